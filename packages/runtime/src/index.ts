@@ -4,9 +4,9 @@
  */
 
 // For users
-export { Action, type RequeueOptions } from './controller/action.ts';
-export { RequeueError, TerminalError } from './controller/author-errors.ts';
-export { Condition } from './controller/condition.ts';
+export { Action, type RequeueOptions } from './controller/loop/action.ts';
+export { RequeueError, TerminalError } from './controller/loop/author-errors.ts';
+export { Condition } from './controller/status/condition.ts';
 export type {
   AnyKind,
   ApplyOptions,
@@ -22,11 +22,11 @@ export type {
   ReadonlyObject,
   ReadOptions,
   StatusOf,
-} from './controller/context.ts';
+} from './controller/context/context.ts';
 export { type Duration, parseDuration } from './controller/duration.ts';
-export type { CachedListQuery, CachedObjects } from './controller/cached-objects.ts';
-export { anyChange, desiredStateChanged, Predicate } from './controller/predicates.ts';
-export { currentReconcile, type ReconcileScope } from './controller/reconcile-scope.ts';
+export type { CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
+export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';
+export { currentReconcile, type ReconcileScope } from './controller/context/reconcile-scope.ts';
 export { isStatusError, StatusError, type StatusCause, type StatusDetails } from './client/status-error.ts';
 export { isRuntimeError, RuntimeError, type RuntimeErrorCode } from './errors.ts';
 export type { Change } from './cache/informer.ts';
@@ -71,7 +71,7 @@ export {
   type OwnedKind,
   type WatchedKind,
 } from './controller/controller-spec.ts';
-export { defaultFinalizer } from './controller/finalizer.ts';
+export { defaultFinalizer } from './controller/finalizers/finalizer.ts';
 export type { CheckResult, HealthCheck } from './manager/health-endpoint.ts';
 export { type ManagedController, Manager, type ManagerOptions, type ManagerPorts } from './manager/manager.ts';
 export { PrometheusMetrics } from './manager/prometheus-metrics.ts';

@@ -2,10 +2,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Informer } from '../src/cache/informer.ts';
 import { SharedInformers } from '../src/cache/shared-informers.ts';
-import { Advice } from '../src/controller/advice.ts';
+import { Advice } from '../src/controller/diagnostics/advice.ts';
 import { CONTROLLER_DEFAULTS } from '../src/controller/controller-spec.ts';
-import { ObjectReader } from '../src/controller/object-reader.ts';
-import { anyChange } from '../src/controller/predicates.ts';
+import { ObjectReader } from '../src/controller/context/object-reader.ts';
+import { anyChange } from '../src/controller/sources/predicates.ts';
 import { silentLogger } from '../src/logger.ts';
 import type { KubeObject } from '../src/object/kube-object.ts';
 import { type ConfigMap, configMap, configMapKind, TestCluster } from './test-cluster.ts';

@@ -8,9 +8,9 @@ import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
 import { groupOf, isSameKind, type ResourceKind } from '../object/resource-kind.ts';
 import type { PacingOptions } from '../queue/pacing.ts';
-import type { CachedObjects } from './cached-objects.ts';
-import type { AnyKind, Handler } from './context.ts';
-import type { Predicate } from './predicates.ts';
+import type { CachedObjects } from './context/cached-objects.ts';
+import type { AnyKind, Handler } from './context/context.ts';
+import type { Predicate } from './sources/predicates.ts';
 
 /** A kind whose objects this controller creates; a change of one runs its owner. */
 export interface OwnedKind {

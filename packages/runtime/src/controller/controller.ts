@@ -18,17 +18,17 @@ import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { ObjectWriter } from '../write/object-writer.ts';
 import type { OwnWrites } from '../write/own-writes.ts';
-import { Advice } from './advice.ts';
-import { ChildReplacement } from './child-replacement.ts';
-import { controllerMetrics } from './controller-metrics.ts';
+import { Advice } from './diagnostics/advice.ts';
+import { ChildReplacement } from './children/child-replacement.ts';
+import { controllerMetrics } from './diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from './controller-spec.ts';
-import { EventRecorder } from './event-recorder.ts';
-import { FailureReport } from './failure-report.ts';
-import type { KindRegistry } from './kind-registry.ts';
-import { ObjectReader } from './object-reader.ts';
-import { Reconciler } from './reconciler.ts';
-import { Sources } from './sources.ts';
-import { Workers } from './workers.ts';
+import { EventRecorder } from './events/event-recorder.ts';
+import { FailureReport } from './diagnostics/failure-report.ts';
+import type { KindRegistry } from './context/kind-registry.ts';
+import { ObjectReader } from './context/object-reader.ts';
+import { Reconciler } from './loop/reconciler.ts';
+import { Sources } from './sources/sources.ts';
+import { Workers } from './loop/workers.ts';
 
 /** What a controller needs from its manager. */
 export interface ControllerPorts {

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { runInScope } from '../controller/reconcile-scope.ts';
+import { runInScope } from '../controller/context/reconcile-scope.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import { logStrayRejections } from './stray-rejections.ts';
 

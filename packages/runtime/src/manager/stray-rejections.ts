@@ -2,7 +2,7 @@
  * Failures of promises that a handler started and did not await. Node would end the process, and with it the work on all other objects;
  * here each is logged against the object whose run began it. Rejections from elsewhere keep their default.
  */
-import { currentReconcile, type ReconcileScope } from '../controller/reconcile-scope.ts';
+import { currentReconcile, type ReconcileScope } from '../controller/context/reconcile-scope.ts';
 import type { Logger } from '../logger.ts';
 
 type Listener = (reason: unknown) => void;

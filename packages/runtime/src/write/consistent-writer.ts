@@ -31,9 +31,9 @@ import type {
 import { changedOnlyWithin, isOwnApply } from './own-change.ts';
 import type { OwnWrites, WriteProof } from './own-writes.ts';
 import { readLive, type SeenObject, sendApply } from './send-apply.ts';
-import { type Statement, statementOf, Statements, subjectOf } from './statements.ts';
+import { type Statement, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
 import { StoredForms } from './stored-forms.ts';
-import { Turns } from './turns.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
 
 export interface ConsistentWriterOptions {
   readonly client: KubeClient;
@@ -62,9 +62,9 @@ export class ConsistentWriter implements ObjectWriter {
   readonly #ownWrites: OwnWrites;
   readonly #applies: Counter;
   readonly #fenced: Counter;
-  readonly #statements = new Statements((kind, key) => this.#mayExist(kind, key));
+  readonly #statements = new AppliedConfigurations((kind, key) => this.#mayExist(kind, key));
   readonly #forms = new StoredForms();
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   readonly #absences = new KnownAbsences();
 
   constructor(options: ConsistentWriterOptions) {
@@ -92,7 +92,7 @@ export class ConsistentWriter implements ObjectWriter {
 
   async #apply<T extends KubeObject>(asked: ApplyRequest<T>): Promise<ApplyResult<T>> {
     const { kind, controller } = asked;
-    const statement = statementOf(asked);
+    const statement = configurationOf(asked);
     const cached = this.#cached(asked);
     if (this.#isSaid({ ...asked, statement }, cached)) return this.#skipped(asked, cached);
     const desired = asked.isFresh === true ? asked.desired : (JSON.parse(statement.text) as T);

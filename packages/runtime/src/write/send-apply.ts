@@ -11,7 +11,7 @@ import { isOwnedBy } from '../object/owner-ref.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
 import { describeConflicts, fieldConflicts, withoutField } from './field-conflicts.ts';
 import { KEEPER } from './kept-replicas.ts';
-import { claimLeftDefaults } from './left-defaults.ts';
+import { claimConflictingDefaults } from './conflicting-defaults.ts';
 import type { ApplyRequest, FieldConflict } from './object-writer.ts';
 
 /** The object as the cache showed it before the apply. */
@@ -33,7 +33,7 @@ export async function sendApply<T extends KubeObject>(
   try {
     return await sendLocked(client, request, seen);
   } catch (error) {
-    const live = await claimLeftDefaults(client, request, { refusal: error, uid: seen.live?.metadata.uid });
+    const live = await claimConflictingDefaults(client, request, { refusal: error, uid: seen.live?.metadata.uid });
     if (live === undefined) throw error;
     const { uid, resourceVersion } = live.metadata;
     const metadata = { uid, resourceVersion, ...request.desired.metadata };

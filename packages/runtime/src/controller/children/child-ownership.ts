@@ -1,0 +1,147 @@
+/**
+ * How a child says whose it is: a controller reference where Kubernetes allows one, otherwise a label with the owner's
+ * UID. Pure.
+ *
+ * A namespaced owner cannot own an object of another namespace or of the cluster: the garbage collector would delete
+ * the child at once. Such a child gets the label instead and is deleted when the owner is finalized, by whichever replica leads
+ * then: it has to be in the cache of an owned kind.
+ */
+
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { parseLabelSelector } from '../../object/label-selector.ts';
+import { keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
+import {
+  controllerRef,
+  findControllerRef,
+  OWNER_NAME_ANNOTATION,
+  OWNER_UID_LABEL,
+  refersToKind,
+} from '../../object/owner-ref.ts';
+import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+
+/** What decides whether children outside the owner's scope are found again. */
+export type ChildScope = Pick<ControllerSpec, 'finalizer' | 'owns' | 'namespaces'>;
+
+/** Whether an owner reference from `child` to `owner` is legal. */
+export function canReference(owner: KubeObject, childNamespace: string | undefined): boolean {
+  const { namespace } = owner.metadata;
+  return namespace === undefined || namespace === childNamespace;
+}
+
+/**
+ * `child` with its mark of ownership.
+ * @throws RuntimeError `OWNER_SCOPE` for a child out of scope when nothing would delete it.
+ */
+export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, scope: ChildScope): T {
+  const { metadata } = child;
+  if (canReference(owner, metadata.namespace)) {
+    const own = controllerRef(owner);
+    const others = (metadata.ownerReferences ?? []).filter((reference) => reference.uid !== own.uid);
+    return { ...child, metadata: { ...metadata, ownerReferences: [...others, own] } };
+  }
+  const remedy = whatLacks(child, scope);
+  if (remedy !== undefined) {
+    throw new RuntimeError(
+      'OWNER_SCOPE',
+      `${child.kind} ${metadata.name} is outside the namespace of its owner ${owner.kind} ` +
+        `${owner.metadata.namespace}/${owner.metadata.name}, so garbage collection cannot delete it; ` +
+        `${remedy}, or apply it with { owned: false }`,
+    );
+  }
+  return {
+    ...child,
+    metadata: {
+      ...metadata,
+      labels: { ...metadata.labels, [OWNER_UID_LABEL]: owner.metadata.uid ?? '' },
+      annotations: { ...metadata.annotations, [OWNER_NAME_ANNOTATION]: `${kindName(owner)}/${keyTextOf(owner)}` },
+    },
+  };
+}
+
+/** `WebApp.example.com`, whatever the version. */
+function kindName({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
+  return `${kind}.${groupOf(apiVersion)}`;
+}
+
+/**
+ * Whether `target` is the object itself or one of its owners. Neither can be its child: objects that own each other in a circle are
+ * never deleted in the foreground.
+ */
+export function isSelfOrOwner(target: KubeObject, object: KubeObject): boolean {
+  if (refersToKind(target, object)) return keyTextOf(target) === keyTextOf(object);
+  const { namespace, name } = target.metadata;
+  const inReach = namespace === undefined || namespace === object.metadata.namespace;
+  return (
+    inReach &&
+    (object.metadata.ownerReferences ?? []).some((owner) => owner.name === name && refersToKind(owner, target))
+  );
+}
+
+/** An object that a child says it belongs to. */
+export interface Holder {
+  readonly uid: string;
+  /** For people, such as `WebApp a`. */
+  readonly name: string;
+  /** Where the holder is; absent for another kind than the one asked about, `unknown` when the child does not say it. */
+  readonly key?: ObjectKey | 'unknown';
+}
+
+/** Whose a child is: by its controller reference, and by its label. */
+export function holdersOf(child: KubeObject, kind: ResourceKind): readonly Holder[] {
+  const { namespace, labels = {}, annotations = {} } = child.metadata;
+  const holders: Holder[] = [];
+  const reference = findControllerRef(child);
+  if (reference !== undefined) {
+    const key =
+      kind.namespaced && namespace !== undefined ? { namespace, name: reference.name } : { name: reference.name };
+    const { uid } = reference;
+    holders.push({
+      uid,
+      name: `${reference.kind} ${reference.name}`,
+      ...(refersToKind(reference, kind) ? { key } : {}),
+    });
+  }
+  const uid = labels[OWNER_UID_LABEL];
+  if (uid !== undefined) holders.push({ uid, ...namedHolder(annotations[OWNER_NAME_ANNOTATION], uid, kind) });
+  return holders;
+}
+
+function namedHolder(text: string | undefined, uid: string, kind: ResourceKind): Omit<Holder, 'uid'> {
+  const slash = text?.indexOf('/') ?? -1;
+  if (text === undefined || slash < 0) return { name: `the ${kind.kind} with the UID ${uid}`, key: 'unknown' };
+  const keyText = text.slice(slash + 1);
+  const isKind = text.slice(0, slash) === kindName(kind);
+  return { name: `${text.slice(0, text.indexOf('.'))} ${keyText}`, ...(isKind ? { key: parseKey(keyText) } : {}) };
+}
+
+/** What the author has to add so that the child is found when its owner is deleted. */
+function whatLacks(child: KubeObject, { finalizer, owns, namespaces }: ChildScope): string | undefined {
+  if (finalizer === undefined) {
+    const right = child.metadata.namespace === undefined ? '' : ` and .uses(${child.kind}, ['delete'])`;
+    return `call .withFinalizer()${right}`;
+  }
+  const owned = owns.find(({ kind }) => refersToKind(child, kind));
+  if (owned === undefined) return `declare its kind with .owns(${child.kind})`;
+  const { namespace, labels = {} } = child.metadata;
+  if (namespace !== undefined && namespaces.length > 0 && !namespaces.includes(namespace))
+    return `add ${namespace} to .namespaces()`;
+  const matches = parseLabelSelector(owned.labels ?? '');
+  return matches(labels) ? undefined : `give it the labels that .owns(${child.kind}) selects (${owned.labels})`;
+}
+
+/** What a child says about its owner. */
+export type OwnerMark =
+  | { readonly type: 'reference'; readonly name: string; readonly uid: string }
+  | { readonly type: 'label'; readonly uid: string };
+
+/** The mark that names an object of `kind`; a label may name an object of any kind. */
+export function ownerMark(child: KubeObject, kind: ResourceKind): OwnerMark | undefined {
+  const reference = findControllerRef(child);
+  if (reference !== undefined && refersToKind(reference, kind)) {
+    return { type: 'reference', name: reference.name, uid: reference.uid };
+  }
+  const uid = child.metadata.labels?.[OWNER_UID_LABEL];
+  return uid === undefined ? undefined : { type: 'label', uid };
+}

@@ -1,0 +1,70 @@
+import { expect, it } from 'vitest';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { Condition } from '../status/condition.ts';
+
+const child = (kind: string, spec: object, status: object, generation = 2): KubeObject =>
+  ({ apiVersion: 'apps/v1', kind, metadata: { name: 'web', generation }, spec, status }) as KubeObject;
+const deployed = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, availableReplicas: 3 };
+const onNodes = { observedGeneration: 2, desiredNumberScheduled: 3, updatedNumberScheduled: 3, numberAvailable: 3 };
+const deadline = { type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded', message: 'timed out' };
+const certificate = (conditions: object[]): KubeObject =>
+  ({
+    apiVersion: 'cert-manager.io/v1',
+    kind: 'Certificate',
+    metadata: { name: 'c' },
+    status: { conditions },
+  }) as KubeObject;
+
+it.each([
+  [child('Deployment', { replicas: 3 }, deployed), 'True RolledOut Deployment web has 3 of 3 pods available'],
+  [child('Deployment', { replicas: 3 }, deployed, 3), 'False RollingOut Deployment web has not begun its change'],
+  [child('Deployment', {}, {}), 'False RollingOut Deployment web has not begun its change'],
+  [
+    child('Deployment', { replicas: 3 }, { ...deployed, updatedReplicas: 1, replicas: 4 }),
+    'False RollingOut Deployment web has 1 of 3 pods up to date',
+  ],
+  [
+    child('Deployment', { replicas: 3 }, { ...deployed, availableReplicas: 2 }),
+    'False RollingOut Deployment web has 2 of 3 pods available',
+  ],
+  [
+    child('Deployment', { replicas: 3 }, { ...deployed, replicas: 4 }),
+    'False RollingOut Deployment web still has 4 pods instead of 3',
+  ],
+  [
+    child('Deployment', { replicas: 3 }, { ...deployed, availableReplicas: 2, conditions: [deadline] }),
+    'False ProgressDeadlineExceeded Deployment web: timed out',
+  ],
+  [
+    child('Deployment', { replicas: 0 }, { observedGeneration: 2 }),
+    'True RolledOut Deployment web has 0 of 0 pods available',
+  ],
+  [child('StatefulSet', { replicas: 3 }, deployed), 'True RolledOut StatefulSet web has 3 of 3 pods available'],
+  [
+    child(
+      'StatefulSet',
+      { replicas: 3, updateStrategy: { rollingUpdate: { partition: 2 } } },
+      { ...deployed, updatedReplicas: 1 },
+    ),
+    'True RolledOut StatefulSet web has 3 of 3 pods available',
+  ],
+  [
+    child('StatefulSet', { replicas: 3, updateStrategy: { type: 'OnDelete' } }, { ...deployed, updatedReplicas: 0 }),
+    'True RolledOut StatefulSet web has 3 of 3 pods available',
+  ],
+  [child('DaemonSet', {}, onNodes), 'True RolledOut DaemonSet web has 3 of 3 pods available'],
+  [
+    child('DaemonSet', {}, { ...onNodes, updatedNumberScheduled: 2 }),
+    'False RollingOut DaemonSet web has 2 of 3 pods up to date',
+  ],
+  [certificate([]), 'False Pending Certificate c does not say yet that it is ready'],
+  [
+    certificate([{ type: 'Ready', status: 'False', reason: 'Issuing', message: 'waits for the issuer' }]),
+    'False Issuing Certificate c: waits for the issuer',
+  ],
+  [certificate([{ type: 'Ready', status: 'True' }]), 'True Ready Certificate c: True'],
+])('an owner is ready as its child is: %j', (object, expected) => {
+  const { type, status, reason, message } = Condition.readyAs(object);
+  expect(type).toBe('Ready');
+  expect(`${status} ${reason} ${message}`).toBe(expected);
+});

@@ -1,0 +1,66 @@
+/** What map functions read to answer questions such as "which backups use this ConfigMap?". Nothing is asked of the API server. */
+import type { CachedListOptions, Informer } from '../../cache/informer.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { parseLabelSelector } from '../../object/label-selector.ts';
+import type { ObjectKey } from '../../object/object-key.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+
+export interface CachedListQuery extends CachedListOptions {
+  /** Only objects for which this index yields `value`. */
+  readonly index?: { readonly name: string; readonly value: string };
+}
+
+/** The cached objects that an index of `controller` finds, or that of another one when it has none of this name. */
+export function listIndexed<T extends KubeObject>(
+  informer: Informer<T>,
+  { name, value }: NonNullable<CachedListQuery['index']>,
+  { namespace, labels = '' }: CachedListOptions,
+  controller: string,
+): readonly T[] {
+  const matches = parseLabelSelector(labels);
+  return informer
+    .byIndex(name, value, controller)
+    .filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace)
+    .filter(({ metadata }) => matches(metadata.labels ?? {}));
+}
+
+/** How to have the content of Secrets and ConfigMaps cached. */
+export function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
+  return `.owns({ kind: ${kind}, metadataOnly: false }) or .watches(${kind}, map, { metadataOnly: false })`;
+}
+
+/**
+ * The cached objects of the kinds that a controller looks after, owns or watches. Secrets and ConfigMaps are there without their `data`,
+ * unless they were declared with `metadataOnly: false`.
+ */
+export class CachedObjects {
+  readonly #controller: string;
+  readonly #informers: () => readonly Informer<KubeObject>[];
+
+  /** `informers` are those of the controller, its own kind first. */
+  constructor(controller: string, informers: () => readonly Informer<KubeObject>[]) {
+    this.#controller = controller;
+    this.#informers = informers;
+  }
+
+  /** Undefined when the cache does not hold it. @throws RuntimeError `CACHE_NOT_DECLARED` */
+  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): T | undefined {
+    return this.#of(kind).get(kind.namespaced ? key : { name: key.name });
+  }
+
+  /** @default of all namespaces @throws RuntimeError `CACHE_NOT_DECLARED`, also for an index that the cache does not have */
+  list<T extends KubeObject>(kind: ResourceKind<T>, query: CachedListQuery = {}): readonly T[] {
+    const { index, namespace, ...selection } = query;
+    const options = kind.namespaced && namespace !== undefined ? { ...selection, namespace } : selection;
+    const informer = this.#of(kind);
+    return index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller);
+  }
+
+  #of<T extends KubeObject>(kind: ResourceKind<T>): Informer<T> {
+    const candidates = this.#informers().filter((candidate) => isSameKind(candidate.kind, kind));
+    const informer = candidates.find(({ metadataOnly }) => !metadataOnly) ?? candidates[0];
+    if (informer !== undefined) return informer as unknown as Informer<T>;
+    throw new RuntimeError('CACHE_NOT_DECLARED', `${kind.kind} is not cached; declare it with .owns() or .watches()`);
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Whether the object of a run still exists, as the server says. The cache may not know: its watch can be silent, refused or of a
+ * version that is no longer served.
+ */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyOf, type ObjectKey } from '../../object/object-key.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { TriggerReason } from '../../queue/trigger.ts';
+import type { ReconcileFacts } from './reconcile-facts.ts';
+
+/** These say that the server has just shown the object itself. */
+const SHOWN: ReadonlySet<TriggerReason> = new Set(['initial', 'created', 'updated']);
+
+export interface RunObjectPorts {
+  readonly client: Pick<KubeClient, 'listPage'>;
+  readonly informers: Pick<InformerRegistry, 'all'>;
+}
+
+export class ObjectExistence {
+  readonly #ports: RunObjectPorts;
+  readonly #kind: ResourceKind;
+  readonly #facts: Pick<ReconcileFacts, 'object' | 'run' | 'attempt' | 'triggers'>;
+  #asked: Promise<void> | undefined;
+
+  constructor(
+    ports: RunObjectPorts,
+    kind: ResourceKind,
+    facts: Pick<ReconcileFacts, 'object' | 'run' | 'attempt' | 'triggers'>,
+  ) {
+    this.#ports = ports;
+    this.#kind = kind;
+    this.#facts = facts;
+  }
+
+  /**
+   * Asks the server, once per run, unless the run began because the server had shown the object.
+   * @throws RuntimeError `OBJECT_DELETED`, which also ends the run; whatever keeps the server from answering.
+   */
+  async assertExists(): Promise<void> {
+    const { attempt, triggers } = this.#facts;
+    if (attempt === 1 && triggers.every(({ reason }) => SHOWN.has(reason))) return;
+    this.#asked ??= this.#ask();
+    await this.#asked;
+  }
+
+  async #ask(): Promise<void> {
+    const { object, run } = this.#facts;
+    const key = keyOf(object);
+    const { uid, deletionTimestamp } = object.metadata;
+    const live = await readListed(this.#ports.client, this.#kind, key, run.signal);
+    const isSame = live !== undefined && live.metadata.uid === uid;
+    if (isSame && (live.metadata.deletionTimestamp === undefined || deletionTimestamp !== undefined)) return;
+    for (const informer of this.#ports.informers.all(this.#kind)) {
+      if (!isSame && uid !== undefined) informer.observeDelete(key, uid);
+      if (live !== undefined) informer.observeWrite(live);
+    }
+    const error = objectDeleted(this.#kind, formatKey(key));
+    run.endWithObject(error);
+    throw error;
+  }
+}
+
+/** Why a run ends whose object was deleted meanwhile. */
+export function objectDeleted(kind: ResourceKind, keyText: string): RuntimeError {
+  return new RuntimeError(
+    'OBJECT_DELETED',
+    `${kind.kind} ${keyText} was deleted while its run went on; nothing more is written for it`,
+  );
+}
+
+/** An object as the server has it now. By a list, because an operator that watches a kind may list it, and perhaps not get it. */
+export async function readListed<T extends KubeObject>(
+  client: Pick<KubeClient, 'listPage'>,
+  kind: ResourceKind<T>,
+  { name, namespace }: ObjectKey,
+  signal: AbortSignal,
+): Promise<T | undefined> {
+  const scope = namespace === undefined ? {} : { namespace };
+  const { items } = await client.listPage(kind, { ...scope, fieldSelector: `metadata.name=${name}`, signal });
+  return items.find(({ metadata }) => metadata.name === name);
+}

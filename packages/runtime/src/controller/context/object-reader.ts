@@ -1,0 +1,160 @@
+/**
+ * `ctx.get` and `ctx.list`: a cache answers where one covers the question, otherwise the API server.
+ *
+ * Several caches can hold one kind, each with its own watch, and one of them is always ahead. The controller's own caches answer first,
+ * because their events start its runs. When another of its caches has seen more, the API server is asked: no later event need correct a run
+ * that has read the past.
+ */
+
+import { handOut } from '../../cache/handed-out.ts';
+import type { Informer } from '../../cache/informer.ts';
+import type { InformerRegistry, InformerScope } from '../../cache/informer-registry.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import { listLive } from '../../client/live-list.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, type ObjectKey } from '../../object/object-key.ts';
+import { isOwnedBy } from '../../object/owner-ref.ts';
+import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
+import { isNewerVersion } from '../../object/resource-version.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import { dataRemedy, listIndexed } from './cached-objects.ts';
+import type { AnyKind, ListOptions, ReadOptions } from './context.ts';
+import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+
+export interface ObjectReaderOptions {
+  readonly spec: ControllerSpec;
+  readonly client: Pick<KubeClient, 'get' | 'listPage'>;
+  readonly informers: Pick<InformerRegistry, 'find'>;
+  /** The informers whose events start runs of the controller. */
+  readonly own: () => readonly Informer<KubeObject>[];
+  readonly metrics: Pick<ControllerMetrics, 'liveRead'>;
+  readonly advice: Advice;
+}
+
+/** Where to look, and by which signal to stop. */
+interface ReadScope extends Pick<ReadOptions, 'from'> {
+  readonly signal: AbortSignal;
+}
+
+type ListQuery = Pick<ListOptions, 'index' | 'labels'> &
+  ReadScope & { readonly namespace: string | undefined; readonly ownerUid?: string | undefined };
+
+export class ObjectReader {
+  readonly #options: ObjectReaderOptions;
+
+  constructor(options: ObjectReaderOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined when the object does not exist. */
+  async get<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    { from, signal }: ReadScope,
+  ): Promise<T | undefined> {
+    const own = this.#own(kind);
+    const informer = this.#informer(kind, { namespace: key.namespace, preferred: own }, from);
+    const cached = informer?.get(key);
+    const readKey = (other: Informer<T>): readonly T[] => present(other.get(key));
+    if (informer === undefined || (from !== 'cache' && isBehind(informer, own, present(cached), readKey))) {
+      return this.#options.client.get(kind, key, { signal });
+    }
+    return cached === undefined ? undefined : handOut(cached);
+  }
+
+  async list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
+    const { namespace, labels, index, ownerUid, from, signal } = query;
+    const { spec, client } = this.#options;
+    const own = this.#own(kind);
+    const scope = namespace === undefined ? {} : { namespace };
+    const selection = { ...scope, ...(labels === undefined ? {} : { labels }) };
+    const place = index === undefined ? scope : this.#indexed(kind, scope, index.name);
+    const informer = this.#informer(kind, { ...place, preferred: own }, index === undefined ? from : 'cache');
+    const isWanted = (object: T): boolean => ownerUid === undefined || isOwnedBy(object, ownerUid);
+    const listIn = (cache: Informer<T>): readonly T[] => {
+      const by = index ?? (ownerUid === undefined ? undefined : { name: 'owner', value: ownerUid });
+      return by === undefined ? cache.list(selection) : listIndexed(cache, by, selection, spec.name).filter(isWanted);
+    };
+    if (informer !== undefined) {
+      const found = listIn(informer);
+      if (from === 'cache' || index !== undefined || !isBehind(informer, own, found, listIn)) return found.map(handOut);
+    }
+    const selector = labels === undefined ? {} : { labelSelector: labels };
+    return (await listLive(client, kind, { ...scope, ...selector, signal })).filter(isWanted);
+  }
+
+  #own<T extends KubeObject>(kind: ResourceKind<T>): readonly Informer<T>[] {
+    return this.#options.own().filter((informer) => isSameKind(informer.kind, kind)) as unknown as Informer<T>[];
+  }
+
+  /** An index that this controller declared is on the informers that select as it does. */
+  #indexed(kind: ResourceKind, scope: InformerScope, name: string): InformerScope {
+    const { spec } = this.#options;
+    const { labelSelector, fieldSelector } = spec;
+    const index = { name, controller: spec.name };
+    if (isSameKind(kind, spec.kind)) return { ...scope, labelSelector, fieldSelector, index };
+    const isOfKind = (one: { readonly kind?: AnyKind }): boolean =>
+      one.kind !== undefined && isSameKind(one.kind, kind);
+    const isOwn = spec.indexes.some((one) => one.name === name && isOfKind(one)) && !spec.watches.some(isOfKind);
+    return { ...scope, labelSelector: isOwn ? spec.owns.find(isOfKind)?.labels : undefined, index };
+  }
+
+  /** The informer that answers a read; undefined when the API server has to. */
+  #informer<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    scope: InformerScope,
+    from: ReadOptions['from'],
+  ): Informer<T> | undefined {
+    if (from === 'live') return undefined;
+    const { spec, informers, metrics, advice } = this.#options;
+    const found = informers.find(kind, scope);
+    if (found?.hasSynced === true) return found;
+    const lacksData = found === undefined && informers.find(kind, { ...scope, metadataOnly: true }) !== undefined;
+    if (from === 'cache') throw new RuntimeError('CACHE_NOT_DECLARED', whyNotCached(kind, found, lacksData));
+    metrics.liveRead(kind.kind);
+    const isMeant = spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
+    // It cannot be watched at present, or is cached without its data: both have been logged.
+    if (found !== undefined || lacksData || isMeant) return undefined;
+    const message = 'live read of a kind without informer; declare it with owns(), watches() or uses()';
+    advice.give(`read ${kindId(kind)}`, message, kind);
+    return undefined;
+  }
+}
+
+/** `informer` is the one that would answer, had it synced. */
+function whyNotCached<T extends KubeObject>(
+  kind: ResourceKind<T>,
+  informer: Informer<T> | undefined,
+  lacksData: boolean,
+): string {
+  const resource = resourceName(kind);
+  if (lacksData) return `only metadata of ${resource} is cached; declare ${dataRemedy(kind)}, or read { from: 'live' }`;
+  if (informer === undefined)
+    return `no informer holds ${resource}; declare the kind with .owns() or .watches(), or read { from: 'live' }`;
+  const { state } = informer;
+  const detail = 'message' in state ? `: ${state.message}` : '';
+  return `the cache of ${resource} is not complete yet${detail}`;
+}
+
+/** Whether another one of the controller's `own` informers knows better than `informer`, which has `found` what `search` finds. */
+function isBehind<T extends KubeObject>(
+  informer: Informer<T>,
+  own: readonly Informer<T>[],
+  found: readonly T[],
+  search: (other: Informer<T>) => readonly T[],
+): boolean {
+  const isUnknown = (object: T): boolean => {
+    const held = informer.get(keyOf(object));
+    return held === undefined || isNewerVersion(object.metadata.resourceVersion, held.metadata.resourceVersion);
+  };
+  return own.some(
+    (other) =>
+      other !== informer && (found.some((object) => other.contradicts?.(object)) || search(other).some(isUnknown)),
+  );
+}
+
+function present<T>(object: T | undefined): readonly T[] {
+  return object === undefined ? [] : [object];
+}

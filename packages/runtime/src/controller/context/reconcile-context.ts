@@ -1,0 +1,369 @@
+/**
+ * The implementation of `Context`: one run of one object against the shared cache and writer.
+ */
+
+import { copyForAuthor } from '../../cache/handed-out.ts';
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { Clock } from '../../clock.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { Leadership } from '../../leadership-gate.ts';
+import type { Logger } from '../../logger.ts';
+import type { ConditionInput } from '../../object/conditions.ts';
+import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
+import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { Trigger } from '../../queue/trigger.ts';
+import type { ReplicatedState } from '../../replicated-state.ts';
+import { Action } from '../loop/action.ts';
+import { adoptFields } from '../children/adopted-fields.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import { ChildClaim } from '../children/child-claim.ts';
+import { type ChildReplacement, isImmutable } from '../children/child-replacement.ts';
+import { canReference, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import type {
+  AnyKind,
+  ApplyOptions,
+  Context,
+  DeleteOptions,
+  Handler,
+  ListOptions,
+  Manifestable,
+  ReadonlyObject,
+  ReadOptions,
+} from './context.ts';
+import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { KindRegistry } from './kind-registry.ts';
+import { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
+import type { ReconcileFacts } from './reconcile-facts.ts';
+import type { ObjectReader } from './object-reader.ts';
+import { ObjectExistence } from './object-existence.ts';
+import { StatusWriter } from '../status/status-writer.ts';
+
+/** What all runs of one controller share. */
+export interface ContextEnvironment {
+  readonly spec: ControllerSpec;
+  readonly client: KubeClient;
+  readonly informers: InformerRegistry;
+  readonly reader: ObjectReader;
+  readonly writer: ObjectWriter;
+  readonly kinds: KindRegistry;
+  readonly replacement: ChildReplacement;
+  readonly recorder: EventRecorder;
+  readonly metrics: ControllerMetrics;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly replicated: ReplicatedState;
+  readonly advice: Advice;
+  /** UIDs of deleted objects for which `onDelete` has done its work, and which wait for their children. */
+  readonly cleanedUp: Set<string>;
+}
+
+/** Delay when the time has passed. Not 0: a handler that names the same time again would never pause. */
+const PASSED_MS = 1_000;
+
+export class ReconcileContext implements Context<AnyKind> {
+  readonly resource: Stored<ReadonlyObject<AnyKind>>;
+  readonly name: string;
+  readonly attempt: number;
+  readonly triggers: readonly Trigger[];
+  readonly signal: AbortSignal;
+  readonly leadership: Leadership;
+  readonly reconcileId: string;
+  readonly #environment: ContextEnvironment;
+  readonly #object: KubeObject;
+  readonly #write: WriteOptions;
+  readonly #run: ReconcileFacts['run'];
+  readonly #claim: ChildClaim;
+  readonly #advice: ReconcileAdvice;
+  #log: Logger | undefined;
+  #status: StatusWriter<KubeObject> | undefined;
+
+  constructor(environment: ContextEnvironment, run: ReconcileFacts) {
+    this.#environment = environment;
+    this.#object = run.object;
+    this.resource = copyForAuthor(run.object) as Stored<ReadonlyObject<AnyKind>>;
+    this.name = run.object.metadata.name ?? '';
+    this.attempt = run.attempt;
+    this.triggers = run.triggers;
+    this.#run = run.run;
+    this.signal = run.run.signal;
+    this.leadership = run.leadership;
+    this.reconcileId = run.reconcileId;
+    this.#write = writeOptions(environment.spec, run);
+    const { kind } = environment.spec;
+    const runObject = new ObjectExistence(environment, kind, run);
+    this.#advice = new ReconcileAdvice(environment, run);
+    this.#claim = new ChildClaim(environment, { kind, owner: run.object, runObject, signal: this.signal });
+  }
+
+  /** Typed `string` for the common case; the facade's `Context<K>` says `undefined` for cluster-scoped kinds. */
+  get namespace(): string {
+    return this.#object.metadata.namespace as string;
+  }
+
+  get labels(): Readonly<Record<string, string>> {
+    return this.#object.metadata.labels ?? {};
+  }
+
+  get annotations(): Readonly<Record<string, string>> {
+    return this.#object.metadata.annotations ?? {};
+  }
+
+  get log(): Logger {
+    this.#log ??= this.#environment.logger.child({
+      ...(this.#object.metadata.namespace === undefined ? {} : { namespace: this.#object.metadata.namespace }),
+      name: this.name,
+      reconcileId: this.reconcileId,
+    });
+    return this.#log;
+  }
+
+  get client(): KubeClient {
+    return this.#environment.client;
+  }
+
+  get replicated(): ReplicatedState {
+    return this.#environment.replicated;
+  }
+
+  now(): Date {
+    return new Date(this.#environment.clock.wallMs());
+  }
+
+  ownerReference(): OwnerReference {
+    return controllerRef(this.#object);
+  }
+
+  done(): Action {
+    return Action.awaitChange();
+  }
+
+  requeueAt(time: Date): Action {
+    const leftMs = Number(time) - this.#environment.clock.wallMs();
+    if (Number.isNaN(leftMs)) {
+      throw new RuntimeError('OPTION_INVALID', `ctx.requeueAt(): ${String(time)} is not a time; give a valid Date`);
+    }
+    return { type: 'requeue', afterMs: leftMs < 0 ? PASSED_MS : leftMs, exact: true };
+  }
+
+  async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<T> {
+    this.#advice.onWrite();
+    const { spec, writer, kinds, replacement } = this.#environment;
+    const stated = toObject(manifest);
+    const kind = kinds.resolve(stated) as ResourceKind<T>;
+    const placed = this.#placed(stated, kind);
+    this.#advice.onApply(placed, kind);
+    const isChild = options.owned !== false && !isSelfOrOwner(placed, this.#object);
+    let desired = isChild ? withOwner(placed, this.#object, spec) : placed;
+    const { fieldManagers = [] } = spec.earlier ?? {};
+    if (fieldManagers.length > 0) {
+      desired = structuredClone(desired); // its author may change it while we wait
+      await this.#adoptFields(kind, keyOf(desired), fieldManagers);
+    }
+    const { onImmutable = 'fail' } = options;
+    if (onImmutable !== 'fail') desired = replacement.scaled(desired);
+    let met: KubeObject | undefined;
+    const admit = async (present: KubeObject | undefined): Promise<void> => {
+      if (onImmutable !== 'fail') replacement.assertNotEnding(present);
+      met = present;
+      await this.#claim.admit(present);
+    };
+    const applied = writer.apply<T>({
+      kind,
+      desired,
+      isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are; they make a new object with each call
+      fieldManager: spec.fieldManager,
+      onConflict: options.onConflict ?? 'owner',
+      onConflicts: (conflicts, action) => this.#reportConflicts(desired, conflicts, action),
+      ...(this.#object.metadata.uid === undefined ? {} : { ownerUid: this.#object.metadata.uid }),
+      ...(isChild ? { admit } : {}),
+      ...this.#write,
+    });
+    const { object, undoneBy } = await applied.catch((refusal: unknown) => {
+      if (onImmutable === 'fail') {
+        if (isChild && isImmutable(refusal)) this.#advice.onImmutableChild(kind);
+        throw refusal;
+      }
+      const change = { kind: kind as ResourceKind, desired, present: met, owner: this.#object, onImmutable, refusal };
+      return replacement.replace(change, this.#write);
+    });
+    if (onImmutable !== 'fail') replacement.created(object);
+    if (undoneBy !== undefined) this.#noteRestored(object, kind.kind, undoneBy);
+    if (isChild) this.#advice.onChild(kind);
+    const { namespace } = placed.metadata;
+    if (isChild && !canReference(this.#object, namespace)) await this.#advice.onChildElsewhere(kind, namespace);
+    return copyForAuthor(object); // the cache keeps parts of it
+  }
+
+  async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
+    this.#advice.onWrite();
+    const { namespace, ...rest } = options;
+    const key = this.#key(kind, name, namespace);
+    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) this.#run.outliveObject();
+    await this.#environment.writer.delete(kind, key, { ...this.#write, ...rest });
+  }
+
+  async get<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    name: string,
+    options: ReadOptions = {},
+  ): Promise<T | undefined> {
+    const key = this.#key(kind, name, options.namespace);
+    return this.#environment.reader.get(kind, key, { ...options, signal: this.signal });
+  }
+
+  async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly T[]> {
+    const own = options.allNamespaces === true ? undefined : this.#object.metadata.namespace;
+    const namespace = kind.namespaced ? (options.namespace ?? own) : undefined;
+    const ownerUid = options.owned === true ? (this.#object.metadata.uid ?? '') : undefined;
+    return this.#environment.reader.list(kind, { ...options, namespace, ownerUid, signal: this.signal });
+  }
+
+  setStatus(status: object): Promise<void> {
+    return this.#statusWriter().setStatus(status);
+  }
+
+  setCondition(...conditions: ConditionInput[]): Promise<void> {
+    return this.#statusWriter().setConditions(conditions);
+  }
+
+  event(reason: string, message: string): Promise<void> {
+    return this.#record('Normal', reason, message);
+  }
+
+  warning(reason: string, message: string): Promise<void> {
+    return this.#record('Warning', reason, message);
+  }
+
+  /** The handler has returned. @throws StatusError for a status that stayed incomplete. */
+  end(): void {
+    this.#status?.assertWritten();
+  }
+
+  #record(type: 'Normal' | 'Warning', reason: string, message: string): Promise<void> {
+    const options = { signal: this.signal, fence: this.leadership };
+    return this.#environment.recorder.record(this.#object, { type, reason, message }, options);
+  }
+
+  #statusWriter(): StatusWriter<KubeObject> {
+    this.#advice.onWrite();
+    const { spec, writer, clock } = this.#environment;
+    this.#status ??= new StatusWriter({
+      writer,
+      clock,
+      kind: spec.kind,
+      object: this.#object,
+      exists: () => this.#exists(),
+      fieldManager: spec.fieldManager,
+      write: this.#write,
+      onTaken: (conflicts) => this.#reportConflicts(this.#object, conflicts, 'taken'),
+      onUndone: (manager) => this.#noteRestored(this.#object, spec.kind.kind, manager),
+    });
+    return this.#status;
+  }
+
+  #noteRestored(object: KubeObject, kind: string, manager: string): void {
+    this.#run.noteRestored({ kind, object: keyTextOf(object), manager });
+  }
+
+  async #exists(): Promise<boolean> {
+    const { spec, client } = this.#environment;
+    const live = await client.get(spec.kind, keyOf(this.#object), { signal: this.signal });
+    return live !== undefined && live.metadata.uid === this.#object.metadata.uid;
+  }
+
+  /** What an earlier version stated about the child becomes ours, so that this apply can remove it. */
+  async #adoptFields(kind: ResourceKind, key: ObjectKey, earlier: readonly string[]): Promise<void> {
+    const { spec, informers, client } = this.#environment;
+    const informer = informers.locate(kind, key);
+    const present = informer === undefined ? await client.get(kind, key, { signal: this.signal }) : informer.get(key);
+    if (present === undefined) return;
+    await adoptFields(this.#environment, kind, present, { earlier, own: spec.fieldManager }, this.#write);
+  }
+
+  #key(kind: ResourceKind, name: string, namespace: string | undefined): ObjectKey {
+    if (!kind.namespaced) return { name };
+    const chosen = namespace ?? this.#object.metadata.namespace;
+    if (chosen !== undefined) return { namespace: chosen, name };
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `${kind.kind} ${name} needs a namespace: ${this.#environment.spec.kind.kind} is cluster-scoped, so none is implied`,
+    );
+  }
+
+  #placed<T extends KubeObject>(stated: T, kind: ResourceKind<T>): T {
+    const { name, namespace } = stated.metadata;
+    if (name === undefined || name === '') {
+      throw new RuntimeError('OPTION_INVALID', `metadata.name of ${kind.kind} is missing; apply needs a fixed name`);
+    }
+    const key = this.#key(kind, name, namespace);
+    if (key.namespace === namespace) return stated;
+    return { ...stated, metadata: { ...stated.metadata, namespace: key.namespace } };
+  }
+
+  #reportConflicts(
+    desired: KubeObject,
+    conflicts: readonly FieldConflict[],
+    action: 'taken' | 'failed' | 'yielded',
+  ): void {
+    const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
+    const { namespace, name = '' } = desired.metadata;
+    const key = formatKey(namespace === undefined ? { name } : { namespace, name });
+    const remedy = conflictRemedy(conflicts);
+    const more = remedy === undefined ? {} : { remedy };
+    // A run that fails for it says so itself.
+    const level = action === 'failed' ? 'debug' : 'warn';
+    this.log[level]('apply met fields of other managers', {
+      kind: desired.kind,
+      object: key,
+      action,
+      conflicts,
+      ...more,
+    });
+    const told = `${desired.kind} ${key}: ${action} ${fields}`;
+    void this.warning('ApplyConflict', remedy === undefined ? told : `${told}; ${remedy}`);
+  }
+}
+
+function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined {
+  if (conflicts.some(({ field }) => field === '.spec.replicas')) {
+    return "if an autoscaler sets it, leave .replicas() out or apply with { onConflict: 'yield' }";
+  }
+  const owner = conflicts.find(({ field }) => field.startsWith('.metadata.ownerReferences['))?.manager;
+  if (owner === undefined || owner === '') return undefined;
+  return `if this operator was called ${owner} before, .adoptFrom({ fieldManagers: ['${owner}'] }) removes what it set and we omit`;
+}
+
+/** Calls `handler` for the object of the run. */
+export async function callHandler(
+  environment: ContextEnvironment,
+  facts: ReconcileFacts,
+  handler: Handler<AnyKind>,
+): Promise<Action | void> {
+  const context = new ReconcileContext(environment, facts);
+  const action = await handler(context);
+  context.end();
+  return action;
+}
+
+/** The options every write of a run carries. */
+export function writeOptions(
+  spec: ControllerSpec,
+  { object, run, leadership }: Pick<ReconcileFacts, 'object' | 'run' | 'leadership'>,
+): WriteOptions {
+  const { name: controller, fieldManager } = spec;
+  return { controller, runOf: keyTextOf(object), fieldManager, signal: run.signal, fence: leadership };
+}
+
+function toObject<T extends KubeObject>(manifest: Manifestable<T>): T {
+  return isBuilder(manifest) ? manifest.toJSON() : (manifest as T);
+}
+
+function isBuilder<T extends KubeObject>(manifest: Manifestable<T>): manifest is Exclude<Manifestable<T>, T> {
+  return 'toJSON' in manifest && typeof manifest.toJSON === 'function';
+}

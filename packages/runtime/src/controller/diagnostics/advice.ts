@@ -1,0 +1,24 @@
+/** Advice to the author of an operator: one line in the log for each topic, however often it applies. */
+import type { Logger } from '../../logger.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+
+export class Advice {
+  readonly #logger: Logger;
+  readonly #topics = new Set<string>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  give(topic: string, message: string, { kind, apiVersion }: Pick<ResourceKind, 'kind' | 'apiVersion'>): void {
+    if (!this.begins(topic)) return;
+    this.#logger.warn(message, { kind, apiVersion });
+  }
+
+  /** Whether the topic comes up for the first time. */
+  begins(topic: string): boolean {
+    const isNew = !this.#topics.has(topic);
+    this.#topics.add(topic);
+    return isNew;
+  }
+}

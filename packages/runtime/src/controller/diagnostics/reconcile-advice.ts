@@ -1,0 +1,77 @@
+/** What the runs of a controller tell the author of its operator: how it uses `ctx` in a way that will not do what it seems to. */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf } from '../../object/object-key.ts';
+import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import type { Advice } from './advice.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { mayDelete } from '../children/delete-permission.ts';
+import type { ReconcileFacts } from '../context/reconcile-facts.ts';
+import { AppliedManifests } from '../context/applied-manifests.ts';
+
+export interface RunAdvicePorts {
+  readonly spec: ControllerSpec;
+  readonly client: KubeClient;
+  readonly informers: InformerRegistry;
+  readonly advice: Advice;
+}
+
+export class ReconcileAdvice {
+  readonly #ports: RunAdvicePorts;
+  readonly #facts: ReconcileFacts;
+  readonly #statements: AppliedManifests = new AppliedManifests();
+
+  constructor(ports: RunAdvicePorts, facts: ReconcileFacts) {
+    this.#ports = ports;
+    this.#facts = facts;
+  }
+
+  /** A write begins. After the handler has returned, it may run beside the next run of the object. */
+  onWrite(): void {
+    if (!this.#facts.run.settled) return;
+    const kind = this.#ports.spec.kind as ResourceKind;
+    this.#ports.advice.give('await', 'a run wrote after it had returned; await every call of ctx', kind);
+  }
+
+  onApply(placed: KubeObject, kind: ResourceKind): void {
+    const { spec, advice } = this.#ports;
+    if (this.#statements.omitsEarlier(placed)) {
+      const message =
+        'a run applied an object twice, and the second apply removed fields of the first; state all in one';
+      advice.give(`state ${kindId(kind)}`, message, kind);
+    }
+    const isKind = (declared: { readonly kind: ResourceKind }): boolean => isSameKind(declared.kind, kind);
+    if (isKind(spec) || spec.owns.some(isKind) || spec.watches.some(isKind)) return;
+    const message = 'applied kind is not owned, so drift is not repaired; declare it with owns()';
+    advice.give(`apply ${kindId(kind)}`, message, kind);
+  }
+
+  onImmutableChild(kind: ResourceKind): void {
+    const message =
+      "a field of a child cannot be changed; ctx.apply(child, { onImmutable: 'replace' }) would create the child anew";
+    this.#ports.advice.give(`replace ${kindId(kind)}`, message, kind);
+  }
+
+  /** A CronJob tells its Jobs by the name of their owner, and deletes those that are done, all but the last. */
+  onChild(kind: ResourceKind): void {
+    if (kind.kind !== 'Job') return;
+    const { spec, informers, advice } = this.#ports;
+    const cronJobs = spec.owns.find((owned) => owned.kind.kind === 'CronJob')?.kind;
+    if (cronJobs === undefined) return;
+    const key = keyOf(this.#facts.object);
+    if (informers.locate(cronJobs as ResourceKind, key)?.get(key) === undefined) return;
+    const message = `Kubernetes deletes Jobs whose owner has the name of a CronJob, as if they were its own; give the CronJob a different name from its ${spec.kind.kind}`;
+    advice.give('name of a CronJob', message, cronJobs);
+  }
+
+  /** Garbage collection leaves children outside the namespace of their owner to the operator. */
+  async onChildElsewhere(kind: ResourceKind, namespace: string | undefined): Promise<void> {
+    const { advice, client } = this.#ports;
+    if (!advice.begins(`may delete ${kindId(kind)}`)) return;
+    if (await mayDelete(client, kind, namespace, this.#facts.run.signal)) return;
+    const remedy = `add .uses(${kind.kind}, ['delete']) and apply the manifests again`;
+    const message = `children outside the namespace could not be deleted with their owner; ${remedy}`;
+    advice.give(`delete ${kindId(kind)}`, message, kind);
+  }
+}

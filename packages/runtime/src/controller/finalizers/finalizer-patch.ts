@@ -1,0 +1,66 @@
+/**
+ * JSON patches that add or remove one entry of `metadata.finalizers`, with its mark, and nothing else. Pure.
+ *
+ * Each begins with a `test`, so the patch fails instead of overwriting what another writer did between our read and
+ * our write. A missing list or map is guarded by the resourceVersion, because RFC 6902 forbids `test` on a missing path.
+ */
+
+import type { JsonPatchOperation } from '../../client/kube-client.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+
+const FINALIZERS = '/metadata/finalizers';
+const ANNOTATIONS = '/metadata/annotations';
+
+/**
+ * The patch that adds `name`, and an annotation of that name with the text `mark`; undefined when both are there already. A mark
+ * beside a finalizer that is there stays as it is.
+ */
+export function addFinalizerPatch(
+  object: KubeObject,
+  name: string,
+  mark?: string,
+): readonly JsonPatchOperation[] | undefined {
+  const { finalizers: present = [], annotations } = object.metadata;
+  const isHeld = present.includes(name);
+  const marked = annotations?.[name];
+  const isMarked = mark === undefined || marked === mark || (isHeld && marked !== undefined);
+  if (isHeld && isMarked) return undefined;
+  const isMissing = (present.length === 0 && !isHeld) || (!isMarked && annotations === undefined);
+  return [
+    isMissing ? versionTest(object) : { op: 'test', path: FINALIZERS, value: present },
+    ...(isHeld ? [] : [listAddition(name, present.length === 0)]),
+    ...(isMarked ? [] : [markAddition(name, mark, annotations === undefined)]),
+  ];
+}
+
+/** The patch that removes `name` and its mark from this incarnation; undefined when it is gone already. */
+export function removeFinalizerPatch(object: KubeObject, name: string): readonly JsonPatchOperation[] | undefined {
+  const at = object.metadata.finalizers?.indexOf(name) ?? -1;
+  if (at < 0) return undefined;
+  const path = `${FINALIZERS}/${at}`;
+  const { uid, annotations } = object.metadata;
+  return [
+    ...(uid === undefined ? [] : [{ op: 'test', path: '/metadata/uid', value: uid } as const]),
+    { op: 'test', path, value: name },
+    { op: 'remove', path },
+    ...(annotations?.[name] === undefined ? [] : [{ op: 'remove', path: pathOfMark(name) } as const]),
+  ];
+}
+
+function versionTest({ metadata }: KubeObject): JsonPatchOperation {
+  return { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion };
+}
+
+function listAddition(name: string, isFirst: boolean): JsonPatchOperation {
+  return isFirst ? { op: 'add', path: FINALIZERS, value: [name] } : { op: 'add', path: `${FINALIZERS}/-`, value: name };
+}
+
+function markAddition(name: string, mark: string | undefined, isFirst: boolean): JsonPatchOperation {
+  return isFirst
+    ? { op: 'add', path: ANNOTATIONS, value: { [name]: mark } }
+    : { op: 'add', path: pathOfMark(name), value: mark };
+}
+
+function pathOfMark(name: string): string {
+  return `${ANNOTATIONS}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+}

@@ -1,0 +1,43 @@
+/**
+ * Which finalizers of an object this controller answers for. Pure.
+ *
+ * Controllers that share the objects of a kind by selector may share the name of their finalizer, too, as replicas of one program do.
+ * So a controller with a selector leaves a mark beside its finalizer, an annotation of the same name that holds the selector, and an
+ * object that is not selected is finished only by the controller that marked it.
+ */
+import type { KubeObject } from '../../object/kube-object.ts';
+import { parseLabelSelector } from '../../object/label-selector.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+
+type Identity = Pick<ControllerSpec, 'finalizer' | 'earlier' | 'labelSelector' | 'fieldSelector'>;
+
+const FIELDS = '; fields: ';
+
+/** The mark that this controller leaves; undefined without a selector. */
+export function selectionMark({ labelSelector, fieldSelector }: Identity): string | undefined {
+  if (fieldSelector === undefined) return labelSelector;
+  return `${labelSelector ?? ''}${FIELDS}${fieldSelector}`;
+}
+
+/** The finalizers that this controller, or an earlier version of it, holds on an object that it selects, or does not select any more. */
+export function ownFinalizers(spec: Identity, object: KubeObject, isSelected: boolean): readonly string[] {
+  const { finalizers = [], annotations = {}, labels = {} } = object.metadata;
+  const { finalizers: earlierNames = [], selectors = [] } = spec.earlier ?? {};
+  const own = selectionMark(spec);
+  return finalizers.filter((name) => {
+    if (name !== spec.finalizer && !earlierNames.includes(name)) return false;
+    const mark = annotations[name];
+    if (mark === own || (mark !== undefined && selectors.includes(mark))) return true;
+    if (mark === undefined) return isSelected || selectors.length > 0 || name !== spec.finalizer;
+    // Both selections hold the object: ours was another one when it was marked. Otherwise the object has moved here, and is finished there.
+    return isSelected && matches(mark, labels);
+  });
+}
+
+function matches(mark: string, labels: Readonly<Record<string, string>>): boolean {
+  try {
+    return parseLabelSelector(mark.split(FIELDS)[0] ?? '')(labels);
+  } catch {
+    return false; // edited by hand
+  }
+}

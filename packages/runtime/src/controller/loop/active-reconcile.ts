@@ -1,0 +1,106 @@
+/**
+ * One run under way: its abort signal, its timeout, and the moment at which it counts as stuck.
+ */
+
+import type { Clock, Timer } from '../../clock.ts';
+import { RuntimeError } from '../../errors.ts';
+
+/** A run that has not settled this long after its signal aborted is stuck. */
+export const STUCK_AFTER_MS = 10_000;
+
+/** An object to which the run gave back what another client had changed. */
+export interface Restored {
+  readonly kind: string;
+  readonly object: string;
+  /** The other client's field manager; empty when it deleted the object. */
+  readonly manager: string;
+}
+
+export class ActiveReconcile {
+  readonly key: string;
+  /** Whether the author's handler is at work on an object that exists; `onDelete` goes on without one. */
+  handlesObject = false;
+  readonly #startedMs: number;
+  readonly #clock: Clock;
+  readonly #abort: AbortController = new AbortController();
+  readonly #onStuck: () => void;
+  #timeout: Timer | undefined;
+  #stuckTimer: Timer | undefined;
+  #settled = false;
+  #outlives = false;
+  #restored: Restored | undefined;
+
+  constructor(options: {
+    readonly key: string;
+    readonly clock: Clock;
+    readonly timeoutMs: number;
+    readonly onStuck: () => void;
+  }) {
+    this.key = options.key;
+    this.#clock = options.clock;
+    this.#startedMs = options.clock.nowMs();
+    this.#onStuck = options.onStuck;
+    this.#timeout = options.clock.setTimer(options.timeoutMs, () => {
+      const seconds = options.timeoutMs / 1000;
+      this.abort(
+        new RuntimeError(
+          'RECONCILE_TIMEOUT',
+          `run of ${options.key} exceeded its timeout of ${seconds} s; see .timeout()`,
+        ),
+      );
+    });
+  }
+
+  /** Milliseconds since the run began. */
+  get ageMs(): number {
+    return this.#clock.nowMs() - this.#startedMs;
+  }
+
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  /** Why the run was aborted. */
+  get abortReason(): RuntimeError | undefined {
+    return this.#abort.signal.aborted ? (this.#abort.signal.reason as RuntimeError) : undefined;
+  }
+
+  /** Aborts the signal; `onStuck` follows 10 s later unless `settle` comes first. The first reason stays. */
+  abort(reason: RuntimeError): void {
+    if (this.#stuckTimer !== undefined) return;
+    this.#timeout?.cancel();
+    this.#stuckTimer = this.#clock.setTimer(STUCK_AFTER_MS, this.#onStuck);
+    this.#abort.abort(reason);
+  }
+
+  /** Aborts the signal because the object is gone. The handler may still take its time, up to the timeout. */
+  endWithObject(reason: RuntimeError): void {
+    if (!this.#outlives) this.#abort.abort(reason);
+  }
+
+  /** The run itself deletes its object, and goes on. */
+  outliveObject(): void {
+    this.#outlives = true;
+  }
+
+  /** The last object that the run restored. */
+  get restored(): Restored | undefined {
+    return this.#restored;
+  }
+
+  noteRestored(restored: Restored): void {
+    this.#restored = restored;
+  }
+
+  /** Whether the handler has returned. */
+  get settled(): boolean {
+    return this.#settled;
+  }
+
+  /** The handler has returned. */
+  settle(): void {
+    this.#settled = true;
+    this.#timeout?.cancel();
+    this.#stuckTimer?.cancel();
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * What a run does for its key: it calls the author's handler, finalizes an object that is being deleted, or removes our finalizer
+ * from an object that is not selected any more.
+ */
+
+import type { KubeObject } from '../../object/kube-object.ts';
+import { type ObjectKey, parseKey } from '../../object/object-key.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
+import type { Action } from './action.ts';
+import { adoptFields } from '../children/adopted-fields.ts';
+import { mayHoldUnseen } from '../controller-spec.ts';
+import { finalizeObject } from '../finalizers/finalization.ts';
+import { ensureFinalizer, releaseFinalizers } from '../finalizers/finalizer.ts';
+import { logBlockingFinalizers } from '../finalizers/blocking-finalizers.ts';
+import { ownFinalizers, selectionMark } from '../finalizers/own-finalizers.ts';
+import { type ContextEnvironment, callHandler, writeOptions } from '../context/reconcile-context.ts';
+import type { ReconcileFacts } from '../context/reconcile-facts.ts';
+import type { Sources } from '../sources/sources.ts';
+
+export class Reconciler {
+  readonly #environment: ContextEnvironment;
+  readonly #sources: Pick<Sources, 'get' | 'owned'>;
+
+  constructor(environment: ContextEnvironment, sources: Pick<Sources, 'get' | 'owned'>) {
+    this.#environment = environment;
+    this.#sources = sources;
+  }
+
+  /** What the handler answered; `gone` when nothing is left to do until the object changes or appears again. */
+  async reconcile(keyText: string, run: Omit<ReconcileFacts, 'object'>): Promise<Action | void | 'gone'> {
+    run.leadership.assertHeld();
+    const { spec } = this.#environment;
+    const key = parseKey(keyText);
+    const cached = this.#sources.get(key);
+    const object = cached ?? (await this.#deselected(key, run.run.signal));
+    if (object === undefined) return 'gone';
+    const facts: ReconcileFacts = { ...run, object };
+    const finalizers = ownFinalizers(spec, object, cached !== undefined);
+    if (object.metadata.deletionTimestamp !== undefined) {
+      const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
+      if ('action' in finalized) return finalized.action;
+      return finalized.left === undefined ? 'gone' : logBlockingFinalizers(this.#environment, facts, finalized.left);
+    }
+    const write = writeOptions(spec, facts);
+    if (cached === undefined) {
+      await releaseFinalizers(this.#environment, spec.kind, object, finalizers, write);
+      return 'gone';
+    }
+    const held = await this.#hold(object, finalizers, write);
+    return held === undefined ? 'gone' : this.#handle({ ...facts, object: held });
+  }
+
+  /** The object with our finalizer, and with nothing that an earlier version left; undefined when it vanished. */
+  async #hold(object: KubeObject, finalizers: readonly string[], write: WriteOptions): Promise<KubeObject | undefined> {
+    const { kind, finalizer, earlier, fieldManager } = this.#environment.spec;
+    const managers = { earlier: earlier?.fieldManagers ?? [], own: fieldManager };
+    const adopted =
+      managers.earlier.length === 0 ? object : await adoptFields(this.#environment, kind, object, managers, write);
+    if (adopted === undefined) return undefined;
+    const mark = selectionMark(this.#environment.spec);
+    const held =
+      finalizer === undefined
+        ? adopted
+        : await ensureFinalizer(this.#environment, kind, adopted, finalizer, write, mark);
+    const outdated = finalizers.filter((name) => name !== finalizer);
+    return held === undefined ? undefined : releaseFinalizers(this.#environment, kind, held, outdated, write);
+  }
+
+  /** Runs the author's handler. Its signal aborts when the object is deleted, so that `onDelete` need not wait. */
+  async #handle(facts: ReconcileFacts): Promise<Action | void> {
+    const { run } = facts;
+    run.handlesObject = true;
+    try {
+      return await callHandler(this.#environment, facts, this.#environment.spec.reconcile);
+    } finally {
+      run.handlesObject = false;
+    }
+  }
+
+  /** An object that left the selector while it held our finalizer: no other program would remove that. */
+  async #deselected(key: ObjectKey, signal: AbortSignal): Promise<KubeObject | undefined> {
+    const { spec, client } = this.#environment;
+    if (!mayHoldUnseen(spec)) return undefined;
+    const live = await client.get(spec.kind, key, { signal });
+    return live !== undefined && ownFinalizers(spec, live, false).length > 0 ? live : undefined;
+  }
+}

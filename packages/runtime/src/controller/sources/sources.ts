@@ -1,0 +1,367 @@
+/**
+ * From watches to the queue: which change of which object runs which key.
+ *
+ * Each declared kind has an informer. A change of a primary runs the primary, a change of an owned object runs its owner, and
+ * a change of a watched object runs what the author's map function names. What a run itself wrote does not run its key again.
+ *
+ * A standby replica fills its queue, too, so that its work is ready when it begins to lead.
+ */
+
+import type { Change, Informer, InformerState } from '../../cache/informer.ts';
+import type { InformerLease, InformerRegistry } from '../../cache/informer-registry.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import type { Clock } from '../../clock.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { Logger } from '../../logger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
+import type { WorkQueue } from '../../queue/work-queue.ts';
+import type { Random } from '../../random.ts';
+import type { AttributedHandler, OwnWrites } from '../../write/own-writes.ts';
+import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
+import { ownerMark } from '../children/child-ownership.ts';
+import {
+  type ControllerSpec,
+  type MappedObject,
+  namespacesOf,
+  type OwnedKind,
+  type WatchedKind,
+} from '../controller-spec.ts';
+import { followDeselected } from '../finalizers/deselected-objects.ts';
+import { isBlocked, syncedOrBlocked } from './informer-readiness.ts';
+import { BACKGROUND_PRIORITY } from '../loop/reconcile-outcome.ts';
+
+export interface SourcesOptions {
+  readonly spec: ControllerSpec;
+  readonly client: Pick<KubeClient, 'listPage'>;
+  readonly informers: InformerRegistry;
+  readonly ownWrites: OwnWrites;
+  readonly queue: WorkQueue;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Whether this replica takes no keys from the queue at present. */
+  readonly isStandby: () => boolean;
+  /** Told when the object of a key is deleted or leaves the selector. */
+  readonly ended: (key: string) => void;
+}
+
+/** What a kind is to the controller: its own, one that readiness asks for, or one that a cluster may lack. */
+type Need = 'own' | 'required' | 'optional';
+
+const needOf = ({ optional }: OwnedKind | WatchedKind): Need => (optional === true ? 'optional' : 'required');
+
+const UID_INDEX = 'k8sop-uid';
+
+export class Sources {
+  readonly #options: SourcesOptions;
+  readonly #leases: InformerLease<KubeObject>[] = [];
+  /** Informers that the controller cannot do without. */
+  readonly #required: Informer<KubeObject>[] = [];
+  readonly #owned: Informer<KubeObject>[] = [];
+  readonly #unsubscribe: (() => void)[] = [];
+  /** By watched kind whose map function threw at its last call: what to say about it. */
+  readonly #mapFailures: Map<WatchedKind, string> = new Map();
+  readonly #brokenIndexes: Set<string> = new Set();
+  readonly #cache: CachedObjects;
+  #primaries: Informer<KubeObject> | undefined;
+
+  constructor(options: SourcesOptions) {
+    this.#options = options;
+    this.#cache = new CachedObjects(options.spec.name, () => this.informers);
+  }
+
+  /** Acquires the informers; returns before anything has synced. */
+  start(): void {
+    const { owns, watches } = this.#options.spec;
+    this.#primaries = this.#startPrimary();
+    for (const owned of owns) this.#startOwned(owned);
+    for (const watched of watches) this.#startWatched(watched);
+  }
+
+  /** Releases the informers. */
+  stop(): void {
+    for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
+    for (const lease of this.#leases.splice(0)) lease.release();
+  }
+
+  /** Whether every declared informer has completed its first list. */
+  get synced(): boolean {
+    return this.#required.every((informer) => informer.hasSynced);
+  }
+
+  /** All of them, that of the controller's own kind first. */
+  get informers(): readonly Informer<KubeObject>[] {
+    return this.#leases.map(({ informer }) => informer);
+  }
+
+  /** The informers of owned kinds. */
+  get owned(): readonly Informer<KubeObject>[] {
+    return this.#owned;
+  }
+
+  /** One sentence for each map function that threw at its last call. */
+  get mapFailures(): readonly string[] {
+    return [...this.#mapFailures.values()];
+  }
+
+  /** The cached primary. */
+  get(key: ObjectKey): KubeObject | undefined {
+    return this.#primaries?.get(key);
+  }
+
+  /**
+   * Resolves once runs can begin: the controller's own kind has synced, and each other one has, or is blocked. Runs do without a blocked
+   * kind, as far as they can, and are repeated when it appears. @throws the signal's reason.
+   */
+  async whenReady({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    await Promise.all([this.#primaries?.waitForSync({ signal }), this.whenSyncedOrBlocked({ signal })]);
+  }
+
+  /** Resolves once every informer has synced or is known to be denied, absent or broken. */
+  async whenSyncedOrBlocked({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    await Promise.all(this.#required.map((informer) => syncedOrBlocked(informer, signal)));
+  }
+
+  /** Adds every cached primary, behind whatever changes. */
+  enqueueAll(): void {
+    for (const object of this.#primaries?.list() ?? []) this.#enqueueInBackground(object, 'initial');
+  }
+
+  /** Adds the objects that hold our finalizer and are not watched, at once and from time to time. */
+  async followDeselected({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    await followDeselected({
+      ...this.#options,
+      isCached: (key) => this.get(key) !== undefined,
+      found: (object) => this.#enqueueInBackground(object, 'updated'),
+      signal,
+    });
+  }
+
+  #enqueueInBackground(object: KubeObject, reason: TriggerReason): void {
+    this.#options.queue.add(keyTextOf(object), { trigger: triggerOf(reason, object), priority: BACKGROUND_PRIORITY });
+  }
+
+  #startPrimary(): Informer<KubeObject> {
+    const { spec, informers, queue, isStandby } = this.#options;
+    const { kind, labelSelector, fieldSelector, predicate } = spec;
+    const lease = informers.acquire<KubeObject>({
+      kind,
+      metadataOnly: false,
+      ...namespacesOf(spec, kind),
+      ...(labelSelector === undefined ? {} : { labelSelector }),
+      ...(fieldSelector === undefined ? {} : { fieldSelector }),
+    });
+    const { informer } = lease;
+    informer.addIndex(UID_INDEX, (object) => (object.metadata.uid === undefined ? [] : [object.metadata.uid]));
+    this.#subscribe(
+      lease,
+      (change, runOf) => {
+        const key = keyTextOf(change.object);
+        if (change.type === 'deleted' || change.object.metadata.deletionTimestamp !== undefined)
+          this.#options.ended(key);
+        if (isStandby() && change.type === 'deleted') {
+          queue.forget(key); // a standby runs nothing, and each new leader looks for deselected objects anyway
+          return;
+        }
+        if (key === runOf || !(awaitsFinalizer(change) || predicate.test(change))) return;
+        const priority = change.initial ? BACKGROUND_PRIORITY : 0;
+        // The newest changes are those that a leader who has just gone may not have handled.
+        const standby = isStandby() && !change.initial ? 'changed' : undefined;
+        queue.add(key, { trigger: triggerOf(primaryReason(change), change.object), priority, standby });
+      },
+      'own',
+    );
+    return informer;
+  }
+
+  #startOwned(owned: OwnedKind): void {
+    const { spec, informers, queue, isStandby } = this.#options;
+    const lease = informers.acquire<KubeObject>({
+      kind: owned.kind,
+      ...namespacesOf(spec, owned.kind),
+      ...(owned.metadataOnly === undefined ? {} : { metadataOnly: owned.metadataOnly }),
+      ...(owned.labels === undefined ? {} : { labelSelector: owned.labels }),
+    });
+    this.#tellMetadataOnly(owned, lease);
+    this.#owned.push(lease.informer);
+    this.#subscribe(
+      lease,
+      (change, runOf) => {
+        if (change.initial || owned.where?.test(change) === false) return; // the first list of primaries runs them all
+        const standby = isStandby() ? 'answered' : undefined; // most likely a write of the leader
+        for (const key of this.#ownersOf(change)) {
+          if (key !== runOf) queue.add(key, { trigger: triggerOf('owned', change.object), standby });
+        }
+      },
+      needOf(owned),
+    );
+  }
+
+  #startWatched(watched: WatchedKind): void {
+    const { spec, informers, queue, isStandby } = this.#options;
+    const { kind, metadataOnly } = watched;
+    const lease = informers.acquire<KubeObject>({
+      kind,
+      ...namespacesOf(spec, kind),
+      ...(metadataOnly === undefined ? {} : { metadataOnly }),
+    });
+    this.#tellMetadataOnly(watched, lease);
+    this.#subscribe(
+      lease,
+      (change, runOf) => {
+        if (change.initial || watched.where?.test(change) === false) return;
+        try {
+          for (const target of mappedObjects(watched, change, this.#cache)) {
+            const key = primaryKey(spec.kind, watched, target);
+            // On standby no worker would remove a key without an object; when the object appears, its own event adds the key.
+            if (key === undefined || (isStandby() && this.get(key) === undefined)) continue;
+            const text = formatKey(key);
+            if (text !== runOf) queue.add(text, { trigger: triggerOf('watched', change.object) });
+          }
+          this.#mapFailures.delete(watched);
+        } catch (error) {
+          this.#mapFailures.set(watched, `the map function of watches(${watched.kind.kind}) threw; see the log`);
+          throw error;
+        }
+      },
+      needOf(watched),
+    );
+  }
+
+  /** Handlers read the data from the server. A map function, a predicate or an index of the kind would miss it. */
+  #tellMetadataOnly(declared: OwnedKind | WatchedKind, { informer }: InformerLease<KubeObject>): void {
+    const { kind, metadataOnly, where } = declared;
+    const isIndexed = this.#options.spec.indexes.some(
+      (index) => index.kind !== undefined && isSameKind(index.kind, kind),
+    );
+    const isRead = 'map' in declared || where !== undefined || isIndexed;
+    if (metadataOnly !== undefined || !informer.metadataOnly || !isRead) return;
+    this.#options.logger.info('the cache holds metadata only, no data', { kind: kind.kind, remedy: dataRemedy(kind) });
+  }
+
+  #subscribe(lease: InformerLease<KubeObject>, handler: AttributedHandler<KubeObject>, need: Need): void {
+    const { spec, ownWrites, logger } = this.#options;
+    const { informer } = lease;
+    this.#leases.push(lease);
+    for (const { name, values, kind = spec.kind } of spec.indexes) {
+      if (isSameKind(kind, informer.kind))
+        informer.addIndex(name, (object) => this.#indexed(name, values, object), spec.name);
+    }
+    if (need !== 'own') this.#runAllWhenItAppears(informer);
+    if (need !== 'optional') this.#required.push(informer);
+    let told: InformerState['phase'] | undefined;
+    this.#unsubscribe.push(
+      informer.addHandler(ownWrites.filter(spec.name, informer.kind, handler)),
+      informer.onState((state) => {
+        if (state.phase === 'synced') told = undefined;
+        if ((state.phase === 'denied' || state.phase === 'absent') && state.phase !== told) {
+          told = state.phase;
+          const message =
+            need === 'own'
+              ? 'controller waits: its kind cannot be watched'
+              : 'a kind cannot be watched; runs do without it until that changes';
+          logger.warn(message, {
+            kind: informer.kind.kind,
+            apiVersion: informer.kind.apiVersion, // the definition may be there without this version
+            verb: state.verb,
+            resource: state.resource,
+            reason: state.phase,
+            detail: state.message,
+          });
+        }
+      }),
+    );
+  }
+
+  /** What runs left out for want of a kind is made up for. */
+  #runAllWhenItAppears(informer: Informer<KubeObject>): void {
+    let isMissing = false;
+    const follow = ({ phase }: InformerState): void => {
+      if (isBlocked(informer)) isMissing = true;
+      if (phase !== 'synced' || !isMissing) return;
+      isMissing = false;
+      this.enqueueAll();
+    };
+    this.#unsubscribe.push(informer.onState(follow));
+  }
+
+  /** What an author's index function yields; nothing when it throws, because otherwise the object could not be cached. */
+  #indexed(name: string, values: (object: KubeObject) => Iterable<string>, object: KubeObject): readonly string[] {
+    try {
+      return [...values(object)];
+    } catch (error) {
+      if (!this.#brokenIndexes.has(name)) {
+        const fields = { index: name, key: keyTextOf(object), err: error };
+        this.#options.logger.error('an index function threw; the index lacks the object', fields);
+      }
+      this.#brokenIndexes.add(name);
+      return [];
+    }
+  }
+
+  /** The owners before and after the change. */
+  #ownersOf(change: Change<KubeObject>): Set<string> {
+    const states = change.type === 'updated' ? [change.previous, change.object] : [change.object];
+    const keys = new Set<string>();
+    for (const child of states) {
+      const mark = ownerMark(child, this.#options.spec.kind);
+      const owner = mark === undefined ? undefined : this.#primaries?.byIndex(UID_INDEX, mark.uid)[0];
+      if (owner !== undefined) keys.add(keyTextOf(owner));
+    }
+    return keys;
+  }
+}
+
+/** Whether an object has just been deleted and waits for finalizers; such a change runs it whatever the author's predicate says. */
+function awaitsFinalizer(change: Change<KubeObject>): boolean {
+  const { deletionTimestamp, finalizers = [] } = change.object.metadata;
+  const ends = change.type === 'deleted' || deletionTimestamp !== undefined;
+  const ended = change.type === 'updated' && change.previous.metadata.deletionTimestamp !== undefined;
+  return ends && !ended && finalizers.length > 0;
+}
+
+function primaryReason(change: Change<KubeObject>): TriggerReason {
+  if (change.initial) return 'initial';
+  if (change.type === 'deleted' || change.object.metadata.deletionTimestamp !== undefined) return 'deleted';
+  return change.type === 'added' ? 'created' : 'updated';
+}
+
+function triggerOf(reason: TriggerReason, object: KubeObject): Trigger {
+  const { name = '', namespace } = object.metadata;
+  return { reason, kind: object.kind, name, ...(namespace === undefined ? {} : { namespace }) };
+}
+
+/** What the map function names for the new and the old state. */
+function* mappedObjects(
+  { map }: WatchedKind,
+  change: Change<KubeObject>,
+  cache: CachedObjects,
+): Generator<MappedObject> {
+  yield* map(change, cache);
+  if (change.type !== 'updated') return;
+  yield* map({ type: 'deleted', object: change.previous, initial: change.initial }, cache);
+}
+
+/**
+ * Undefined for an empty name, which stands for a label or a field that is not there.
+ * @throws RuntimeError `OPTION_INVALID` for a key that cannot name a primary; it would silently run nothing.
+ */
+function primaryKey(kind: ResourceKind, { kind: from }: WatchedKind, target: MappedObject): ObjectKey | undefined {
+  const key = isObject(target) ? keyOf(target) : (Object(target) as Partial<ObjectKey>);
+  const { namespace, name } = key;
+  if (name === '') return undefined;
+  const placed = kind.namespaced ? namespace !== undefined && namespace !== '' : namespace === undefined;
+  if (name !== undefined && placed) return key as ObjectKey;
+  const wanted = kind.namespaced ? '{ namespace, name }' : '{ name }: it is cluster-scoped';
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `.watches(${from.kind}): the map function named ${JSON.stringify(key)}; name a ${kind.kind} by ${wanted}`,
+  );
+}
+
+function isObject(target: MappedObject): target is KubeObject {
+  return 'metadata' in Object(target);
+}
