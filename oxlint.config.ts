@@ -56,7 +56,7 @@ const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/runtime/src/client/auth-provider.ts', [...runtime, '@kubernetes/client-node'], layers.slice(2)],
   ['packages/apiserver/src/**', apiserver],
   ['packages/operator/src/**', operator],
-  ['packages/operator/src/ha/{protocol,raft-thread}/**', operator, ['main-thread']],
+  ['packages/operator/src/leader-election/raft/{protocol,raft-thread}/**', operator, ['main-thread']],
   ['packages/operator/src/testing/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
   ['apps/*/src/**', ['node:*', 'typebox', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it

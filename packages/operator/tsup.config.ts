@@ -7,7 +7,7 @@ export default defineConfig(
     entry: {
       index: 'src/index.ts',
       testing: 'src/testing/index.ts',
-      'raft-thread-entry': 'src/ha/raft-thread/raft-thread-entry.ts',
+      'raft-thread-entry': 'src/leader-election/raft/raft-thread/raft-thread-entry.ts',
       'bin/k8sop-raft': 'src/bin/k8sop-raft.ts',
     },
   }),

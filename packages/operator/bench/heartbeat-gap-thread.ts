@@ -14,8 +14,8 @@ import {
 import { GrpcTransport } from '@k8sop/raft-grpc';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { monotonicClock } from '@k8sop/discovery-dns';
-import { withHandler } from '../src/ha/raft-thread/with-handler.ts';
-import { staticDiscovery } from '../src/ha/protocol/static-discovery.ts';
+import { withHandler } from '../src/leader-election/raft/raft-thread/with-handler.ts';
+import { staticDiscovery } from '../src/leader-election/raft/protocol/static-discovery.ts';
 
 export interface GapSetup {
   readonly ordinal: number;

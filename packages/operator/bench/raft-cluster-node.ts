@@ -4,9 +4,9 @@
  */
 import { type NodeId, nodeIdOf } from '@k8sop/raft-core';
 import { TlsConfig } from '@k8sop/raft-grpc';
-import { encodeCommand } from '../src/ha/protocol/kv-command.ts';
-import { KvStateMachine } from '../src/ha/raft-thread/kv-state-machine.ts';
-import { RaftNode } from '../src/ha/raft-thread/raft-node.ts';
+import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
+import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
+import { RaftNode } from '../src/leader-election/raft/raft-thread/raft-node.ts';
 
 export interface NodeSetup {
   readonly ordinal: number;

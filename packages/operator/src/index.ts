@@ -71,13 +71,17 @@ export {
 export type { DeployOptions } from './deploy/deploy-options.ts';
 export { type PinoLogger, pinoLogger } from './pino-logger.ts';
 
-export { LeaseElection } from './lease-election.ts';
-export { type ClusterMember, ClusterManager } from './cluster-manager.ts';
-export { LeaderElection } from './leader-election.ts';
-export { RaftConfig } from './raft-config.ts';
-export { type BeginNodeOptions, RaftNodeManager, type RaftNodeOptions } from './raft-node-manager.ts';
+export { LeaseElection } from './leader-election/lease/lease-election.ts';
+export { type ClusterMember, ClusterManager } from './leader-election/raft/cluster-manager.ts';
+export { LeaderElection } from './leader-election/leader-election.ts';
+export { RaftConfig } from './leader-election/raft/raft-config.ts';
+export {
+  type BeginNodeOptions,
+  RaftNodeManager,
+  type RaftNodeOptions,
+} from './leader-election/raft/raft-node-manager.ts';
 export { TlsConfig, type TlsFiles } from '@k8sop/raft-grpc/tls-config';
 
 // For implementers
-export type { Election, ElectionNeeds, ElectionPorts, OpenElection } from './election.ts';
+export type { Election, ElectionNeeds, ElectionPorts, OpenElection } from './leader-election/election.ts';
 export type { HealthCheck, Leadership, LeadershipGate, ReplicatedState } from '@k8sop/runtime';

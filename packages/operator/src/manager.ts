@@ -13,7 +13,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import type { DeployOptions } from './deploy/deploy-options.ts';
-import { type Election, needsOf } from './election.ts';
+import { type Election, needsOf } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
 import {
   completeSpec,
@@ -25,7 +25,7 @@ import {
   settingsOf,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
-import { takenByTool } from './taken-by-tool.ts';
+import { takenByTool } from './module-loader-hook.ts';
 
 export interface AddOptions {
   /** All replicas run it, unfenced. @default false: only the leader */

@@ -17,7 +17,7 @@ import {
   type PrometheusMetrics,
   RuntimeError,
 } from '@k8sop/runtime';
-import type { Election } from './election.ts';
+import type { Election } from './leader-election/election.ts';
 
 export interface ProbeOptions {
   /** 0 takes any free port, which the log names. @default 8081 */

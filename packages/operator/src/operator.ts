@@ -30,7 +30,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import type { DeployOptions } from './deploy/deploy-options.ts';
-import { type Election, needsOf } from './election.ts';
+import { type Election, needsOf } from './leader-election/election.ts';
 import {
   completeSpec,
   defaultSettings,
@@ -46,7 +46,7 @@ import {
   type Verb,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
-import { takenByTool } from './taken-by-tool.ts';
+import { takenByTool } from './module-loader-hook.ts';
 
 /** A kind of children, with what to watch of them. */
 export type Owned = OwnedKind;

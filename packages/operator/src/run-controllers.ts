@@ -21,7 +21,7 @@ import {
   systemRandom,
   unfailingLogger,
 } from '@k8sop/runtime';
-import { asElection } from './election.ts';
+import { asElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
 import type { ManagerSettings, ProbeOptions, RunOptions } from './operator-settings.ts';

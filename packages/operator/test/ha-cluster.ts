@@ -5,7 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { GenesisRecord } from '../src/ha/founding/genesis-record.ts';
+import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { type LogLine, OperatorProcess } from './operator-process.ts';
 import { paths, TestCluster, type Thing } from './test-cluster.ts';

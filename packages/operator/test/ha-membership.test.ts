@@ -1,7 +1,7 @@
 /** Who belongs to a cluster, and how that changes: joining, leaving, scaling; never by silence. */
 import type { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
-import type { GenesisRecord } from '../src/ha/founding/genesis-record.ts';
+import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { HaCluster } from './ha-cluster.ts';
 import { NodeGroup } from './node-group.ts';
 import type { LogLine } from './operator-process.ts';

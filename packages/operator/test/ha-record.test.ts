@@ -21,8 +21,8 @@ import {
   GenesisRecords,
   type RecordOutcome,
   type VotersChange,
-} from '../src/ha/founding/genesis-record.ts';
-import { confirmVoters, MembershipLoop } from '../src/ha/raft-thread/membership-loop.ts';
+} from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import { confirmVoters, MembershipLoop } from '../src/leader-election/raft/raft-thread/membership-loop.ts';
 import { NodeGroup } from './node-group.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 

@@ -10,8 +10,8 @@ import { type LogStore, openMemoryLogStore, type RaftDriver, startRaftDriver } f
 import { ManualClock, MemoryNetwork } from '@k8sop/raft-core/testing';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { afterAll, describe, expect, it } from 'vitest';
-import { encodeCommand } from '../src/ha/protocol/kv-command.ts';
-import { KvStateMachine } from '../src/ha/raft-thread/kv-state-machine.ts';
+import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
+import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
 
 const signal = new AbortController().signal;
 const golden = join(import.meta.dirname, 'golden', 'format-1');

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { GenesisRecord } from '../src/ha/founding/genesis-record.ts';
+import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { NodeGroup } from './node-group.ts';
 
 /** Three voters, and ordinal 0 stopped. */

@@ -1,8 +1,8 @@
 /** A pod that restarts is level with the others again, whether the leader's log still holds what it missed or not. */
 import { RaftNodeManager } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
-import { encodeCommand } from '../src/ha/protocol/kv-command.ts';
-import { KvStateMachine } from '../src/ha/raft-thread/kv-state-machine.ts';
+import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
+import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
 import { NodeGroup } from './node-group.ts';
 
 const ordinals = [0, 1, 2];

@@ -6,7 +6,7 @@ import { RaftConfig, RaftNodeManager } from '@k8sop/operator';
 import type { RaftStatus } from '@k8sop/raft-core';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock, systemRandom } from '@k8sop/runtime';
 import { vi } from 'vitest';
-import { GenesisRecords, type StoredRecord } from '../src/ha/founding/genesis-record.ts';
+import { GenesisRecords, type StoredRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 

@@ -3,7 +3,7 @@ import { monotonicClock } from '@k8sop/discovery-dns';
 import { randomUUID } from 'node:crypto';
 import { openMemoryLogStore, type RaftDriver, startRaftDriver } from '@k8sop/raft-core';
 import { GrpcTransport, type GrpcTransportOptions } from '@k8sop/raft-grpc';
-import { withHandler } from '../src/ha/raft-thread/with-handler.ts';
+import { withHandler } from '../src/leader-election/raft/raft-thread/with-handler.ts';
 
 export interface VersionRange {
   readonly protocolMin: number;

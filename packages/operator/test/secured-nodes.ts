@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { RaftConfig, RaftNodeManager, TlsConfig } from '@k8sop/operator';
 import type { GrpcTransportOptions } from '@k8sop/raft-grpc';
-import { staticDiscovery } from '../src/ha/protocol/static-discovery.ts';
+import { staticDiscovery } from '../src/leader-election/raft/protocol/static-discovery.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { type Authority, type SecretContent, writeSecret } from './certificates.ts';
 

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { customResource, Operator, RaftConfig } from '@k8sop/operator';
 import type { KubeClient } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
-import { raftReadiness } from '../src/ha/main-thread/raft-readiness.ts';
-import { readReplicas } from '../src/ha/main-thread/wanted-replicas.ts';
-import type { NodeView } from '../src/ha/protocol/raft-thread-protocol.ts';
+import { raftReadiness } from '../src/leader-election/raft/main-thread/raft-readiness.ts';
+import { readReplicas } from '../src/leader-election/raft/main-thread/wanted-replicas.ts';
+import type { NodeView } from '../src/leader-election/raft/protocol/raft-thread-protocol.ts';
 import { nextStep, type PodState, type SetState, type Step } from './stateful-set-rules.ts';
 
 const { signal } = new AbortController();

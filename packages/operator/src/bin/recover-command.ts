@@ -14,7 +14,11 @@ import {
 } from '@k8sop/runtime';
 import { RaftError } from '@k8sop/raft-core';
 import { readEnvironment, readRaftEnvironment } from '../env.ts';
-import { type GenesisRecord, GenesisRecords, type StoredRecord } from '../ha/founding/genesis-record.ts';
+import {
+  type GenesisRecord,
+  GenesisRecords,
+  type StoredRecord,
+} from '../leader-election/raft/bootstrap/membership-config-map.ts';
 import type { RaftCommandOutput } from './command-output.ts';
 
 export interface RecoverOptions {

@@ -5,7 +5,7 @@
 import { stat } from 'node:fs/promises';
 import { decodeConfiguration, ordinalOf, RaftError } from '@k8sop/raft-core';
 import { inspectDataDirectory } from '@k8sop/raft-level';
-import type { ElectionReport, MemberReport } from '../ha/protocol/node-report.ts';
+import type { ElectionReport, MemberReport } from '../leader-election/raft/protocol/node-report.ts';
 import { isSound } from './inspect-command.ts';
 import type { RaftCommandOutput } from './command-output.ts';
 

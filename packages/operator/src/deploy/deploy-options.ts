@@ -1,6 +1,6 @@
 /** What a deployment of an operator leaves open, and how that is filled in. */
 import { RuntimeError } from '@k8sop/runtime';
-import type { ElectionNeeds } from '../election.ts';
+import type { ElectionNeeds } from '../leader-election/election.ts';
 import type { DeployedSpec } from '../operator-settings.ts';
 
 export interface DeployOptions {

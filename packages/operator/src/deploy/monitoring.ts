@@ -1,6 +1,6 @@
 /** For the Prometheus operator: a PodMonitor, and alerts for problems that a person has to solve. docs/how-to/alerts.md explains each alert. */
 import type { KubeObject } from '@k8sop/builders';
-import type { ElectionNeeds } from '../election.ts';
+import type { ElectionNeeds } from '../leader-election/election.ts';
 
 interface Alert {
   readonly alert: string;

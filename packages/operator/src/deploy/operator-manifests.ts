@@ -14,11 +14,11 @@ import {
   ServiceAccount,
 } from '@k8sop/builders';
 import { RuntimeError } from '@k8sop/runtime';
-import type { ElectionNeeds } from '../election.ts';
+import type { ElectionNeeds } from '../leader-election/election.ts';
 import type { DeployedSpec } from '../operator-settings.ts';
 import { type DeployOptions, resolveDeployment } from './deploy-options.ts';
 import { monitoringOf } from './monitoring.ts';
-import { rolesOf } from './rights.ts';
+import { rolesOf } from './rbac.ts';
 import { deploymentOf, statefulSetOf } from './workload.ts';
 
 export function operatorManifests(

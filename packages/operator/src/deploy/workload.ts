@@ -15,7 +15,7 @@ import {
   StatefulSet,
   Volume,
 } from '@k8sop/builders';
-import type { ElectionNeeds } from '../election.ts';
+import type { ElectionNeeds } from '../leader-election/election.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
 

@@ -24,7 +24,7 @@ import { partsOf } from '../operator-settings.ts';
 import { runControllers } from '../run-controllers.ts';
 import { Complaints } from './complaints.ts';
 import { MovableClock } from './movable-clock.ts';
-import { kindsOf, reportRights, type RightsReport } from './rights-report.ts';
+import { kindsOf, reportRights, type RightsReport } from './rbac-report.ts';
 import { type ObjectOptions, TestObjects, type WaitOptions } from './test-objects.ts';
 import { Workload } from './workload.ts';
 

@@ -14,7 +14,7 @@ import {
   RaftError,
   type RaftStatus,
 } from '@k8sop/raft-core';
-import type { RecordOutcome, VotersChange } from '../founding/genesis-record.ts';
+import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import { heirOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind, sleep } from '@k8sop/runtime';
 import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
-import { withinLimit } from './within-limit.ts';
+import { withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
 const limitMs = 4_000;

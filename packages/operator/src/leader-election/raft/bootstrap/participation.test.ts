@@ -2,7 +2,7 @@ import type { BootstrapOptions, IdentifyAnswer, JoinAnswer } from '@k8sop/raft-c
 import { type KubeClient, type KubeObject, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { GenesisRecords } from './genesis-record.ts';
+import { GenesisRecords } from './membership-config-map.ts';
 import { Participation } from './participation.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import { readReplicas } from '../main-thread/wanted-replicas.ts';

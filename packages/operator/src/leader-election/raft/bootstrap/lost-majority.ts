@@ -11,7 +11,7 @@
  * hold for as long as any timing lets a lease last.
  */
 import { maxElectionTimeoutMs, type Member, type NodeId } from '@k8sop/raft-core';
-import type { GenesisRecord } from './genesis-record.ts';
+import type { GenesisRecord } from './membership-config-map.ts';
 
 /** What one node said when asked who it is. */
 export interface SelfDescription {

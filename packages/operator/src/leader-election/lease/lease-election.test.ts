@@ -11,7 +11,7 @@ import {
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { LeaseElection } from './lease-election.ts';
-import type { OpenElection } from './election.ts';
+import type { OpenElection } from '../election.ts';
 
 interface Stored extends KubeObject {
   readonly spec: { readonly holderIdentity: string; readonly leaseTransitions: number };

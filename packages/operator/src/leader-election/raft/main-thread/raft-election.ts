@@ -14,19 +14,19 @@ import {
 } from '@k8sop/runtime';
 import type { ElectionPorts, OpenElection } from '../../election.ts';
 import { ApiSilence } from './api-silence.ts';
-import { GenesisRecords } from '../founding/genesis-record.ts';
-import { type GrantedLease, LeaseGate } from './lease-gate.ts';
+import { GenesisRecords } from '../bootstrap/membership-config-map.ts';
+import { type GrantedLease, LeaseGate } from '../../lease-gate.ts';
 import type { ElectionReport } from '../protocol/node-report.ts';
-import { Participation } from '../founding/participation.ts';
+import { Participation } from '../bootstrap/participation.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { raftReadiness } from './raft-readiness.ts';
 import { RaftThread } from './raft-thread.ts';
 import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
-import type { HandOver } from '../raft-thread/succession.ts';
+import type { HandOver } from '../raft-thread/leadership-transfer.ts';
 import { readReplicas, type ReplicaReading, wants, watchReplicas } from './wanted-replicas.ts';
-import { withinLimit } from './within-limit.ts';
+import { withinLimit } from '../../within-limit.ts';
 
 /** How long a process that stops waits for the others to remove it. */
 const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };

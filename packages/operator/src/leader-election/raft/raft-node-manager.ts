@@ -8,14 +8,14 @@ import { monotonicClock, parsePodName } from '@k8sop/discovery-dns';
 import { configurationOf, nodeIdOf, RaftError, type RaftStatus, type StateMachine } from '@k8sop/raft-core';
 import { type KubeClient, sleep, systemClock } from '@k8sop/runtime';
 import { ClusterManager } from './cluster-manager.ts';
-import { readRaftEnvironment } from './env.ts';
-import { GenesisRecords } from './ha/founding/genesis-record.ts';
-import { LeaseGate } from './ha/main-thread/lease-gate.ts';
-import { Participation } from './ha/founding/participation.ts';
-import type { RaftNode } from './ha/raft-thread/raft-node.ts';
-import type { RaftSettings } from './ha/protocol/raft-settings.ts';
-import { readReplicas } from './ha/main-thread/wanted-replicas.ts';
-import { LeaderElection, rejected } from './leader-election.ts';
+import { readRaftEnvironment } from '../../env.ts';
+import { GenesisRecords } from './bootstrap/membership-config-map.ts';
+import { LeaseGate } from '../lease-gate.ts';
+import { Participation } from './bootstrap/participation.ts';
+import type { RaftNode } from './raft-thread/raft-node.ts';
+import type { RaftSettings } from './protocol/raft-settings.ts';
+import { readReplicas } from './main-thread/wanted-replicas.ts';
+import { LeaderElection, rejected } from '../leader-election.ts';
 import type { RaftConfig } from './raft-config.ts';
 
 export interface RaftNodeOptions {
@@ -139,7 +139,7 @@ export class RaftNodeManager implements AsyncDisposable {
   }
 
   async #open(): Promise<RaftNode> {
-    const { RaftNode } = await import('./ha/raft-thread/raft-node.ts'); // with gRPC and LevelDB: only who runs a node pays for it
+    const { RaftNode } = await import('./raft-thread/raft-node.ts'); // with gRPC and LevelDB: only who runs a node pays for it
     return await RaftNode.open(this.#settings, {
       stateMachine: this.#options.stateMachine ?? noState,
       leadership: {

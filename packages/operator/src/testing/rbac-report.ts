@@ -2,7 +2,7 @@
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { groupOf, type Right, rightsOf } from '../deploy/rights.ts';
+import { groupOf, type Right, rightsOf } from '../deploy/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
 export interface RightsReport {

@@ -11,7 +11,7 @@ import {
   type RaftErrorCode,
 } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
-import type { RecordOutcome, VotersChange } from '../founding/genesis-record.ts';
+import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
 import type { NodeReport } from '../protocol/node-report.ts';
 import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
@@ -27,7 +27,7 @@ import {
   type ToThread,
 } from '../protocol/raft-thread-protocol.ts';
 import { SharedLease } from '../protocol/shared-lease.ts';
-import type { HandOver } from '../raft-thread/succession.ts';
+import type { HandOver } from '../raft-thread/leadership-transfer.ts';
 
 export interface RaftThreadListener {
   leadership(lease: { readonly clusterId: string; readonly generation: number; readonly term: number }): void;

@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { type BootstrapOptions, configurationOf, type NodeId } from '@k8sop/raft-core';
-import type { GenesisRecord, GenesisRecords } from './genesis-record.ts';
+import type { GenesisRecord, GenesisRecords } from './membership-config-map.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 
 export type Beginning =

@@ -38,7 +38,7 @@ import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.
 import { Presence } from './presence.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { staticDiscovery } from '../protocol/static-discovery.ts';
-import { type HandOver, Succession } from './succession.ts';
+import { type HandOver, LeadershipTransfer } from './leadership-transfer.ts';
 
 export interface RaftNodePorts {
   readonly stateMachine: StateMachine;
@@ -68,7 +68,7 @@ export class RaftNode implements AsyncDisposable {
   #transport: GrpcTransport | undefined;
   #driver: RaftDriver | undefined;
   #membership: MembershipLoop | undefined;
-  #succession: Succession | undefined;
+  #succession: LeadershipTransfer | undefined;
   #replicas: WantedReplicas = { admitted: undefined, kept: undefined };
 
   private constructor(settings: RaftSettings, ports: RaftNodePorts, store: LogStore, storage: OpenedStorage) {
@@ -141,7 +141,7 @@ export class RaftNode implements AsyncDisposable {
     this.#driver = driver;
     this.#membership = new MembershipLoop({ driver, maxVoters, record, problem, replicas: () => this.#replicas });
     this.#membership.start();
-    this.#succession = new Succession({ driver: () => this.driver, presence, problem, changeMembership });
+    this.#succession = new LeadershipTransfer({ driver: () => this.driver, presence, problem, changeMembership });
     void driver.closed.then(() => {
       const { failure } = driver;
       if (failure === undefined) return;
@@ -253,7 +253,7 @@ export class RaftNode implements AsyncDisposable {
     await this.#membership.change(change);
   }
 
-  /** Hands leadership over, as `Succession` does. @throws `RAFT_STOPPED` before `start`. */
+  /** Hands leadership over, as `LeadershipTransfer` does. @throws `RAFT_STOPPED` before `start`. */
   async handOver(way: HandOver): Promise<boolean> {
     if (this.#succession === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
     return await this.#succession.handOver(way);

@@ -7,7 +7,7 @@
 import type { KubeClient, ResourceKind } from '@k8sop/runtime';
 import { isOvertaken, isStatusError, type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { isRaftError, type Member, RaftError } from '@k8sop/raft-core';
-import { isServerAway } from '../main-thread/within-limit.ts';
+import { isServerAway } from '../../within-limit.ts';
 
 export interface GenesisRecord {
   readonly clusterId: string;

@@ -4,7 +4,7 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type Member, RaftError, type RaftErrorCode, type RaftStatus } from '@k8sop/raft-core';
-import type { RecordOutcome, VotersChange } from '../founding/genesis-record.ts';
+import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import { Grants } from './grants.ts';
 import { KvStateMachine } from './kv-state-machine.ts';
 import { voterTarget } from './membership-plan.ts';

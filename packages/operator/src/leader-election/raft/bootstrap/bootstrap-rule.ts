@@ -36,7 +36,7 @@ export type FoundingVerdict =
 /** Longer than a leader takes to write a deleted record again: it looks every 30 s. */
 export const recordBackMs = 40_000;
 
-export function foundingVerdict(facts: FoundingFacts): FoundingVerdict {
+export function bootstrapVerdict(facts: FoundingFacts): FoundingVerdict {
   const { selfId, answers, replicas, maxVoters, heldMs, volumesReturn, agreed } = facts;
   const members = [...answers.values()].filter(({ clusterId }) => clusterId !== '');
   const clusters = [...new Set(members.map(({ clusterId }) => clusterId))].sort();

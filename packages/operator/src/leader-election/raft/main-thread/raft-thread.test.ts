@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
-import { RaftConfig } from '../../raft-config.ts';
+import { RaftConfig } from '../raft-config.ts';
 import { RaftThread, type RaftThreadListener } from './raft-thread.ts';
 
 const listener: RaftThreadListener = {

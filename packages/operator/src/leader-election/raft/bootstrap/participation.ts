@@ -16,8 +16,8 @@ import {
 } from '@k8sop/raft-core';
 import { type Clock, sleep } from '@k8sop/runtime';
 import { beginningOf, decideBeginning, foundingRecord } from './begin-node.ts';
-import { foundingVerdict } from './founding-rule.ts';
-import { type GenesisRecords, nextGeneration, type StoredRecord } from './genesis-record.ts';
+import { bootstrapVerdict } from './bootstrap-rule.ts';
+import { type GenesisRecords, nextGeneration, type StoredRecord } from './membership-config-map.ts';
 import { lostMajority, type SelfDescription } from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
@@ -188,7 +188,7 @@ export class Participation {
     const set = typeof reading === 'object' ? reading : undefined;
     const { wanted, asked } = replicaIds(settings, set);
     const answers = await this.#askAll(asked);
-    const verdict = foundingVerdict({
+    const verdict = bootstrapVerdict({
       selfId: id,
       answers,
       replicas: wanted,

@@ -3,7 +3,7 @@
  * removal or with the wanted replicas, never because a member does not answer.
  */
 import { nodeIdOf, ordinalOf, RaftError, type RaftStatus } from '@k8sop/raft-core';
-import type { RaftNode } from './ha/raft-thread/raft-node.ts';
+import type { RaftNode } from './raft-thread/raft-node.ts';
 
 export interface ClusterMember {
   readonly ordinal: number;

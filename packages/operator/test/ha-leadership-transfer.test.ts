@@ -2,8 +2,8 @@
 import { configurationOf } from '@k8sop/raft-core';
 import { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
-import { KvStateMachine } from '../src/ha/raft-thread/kv-state-machine.ts';
-import { RaftNode } from '../src/ha/raft-thread/raft-node.ts';
+import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
+import { RaftNode } from '../src/leader-election/raft/raft-thread/raft-node.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { HaCluster } from './ha-cluster.ts';
 import { paths } from './test-cluster.ts';

@@ -4,11 +4,11 @@ import { RaftNodeManager } from '@k8sop/operator';
 import type { LogStore } from '@k8sop/raft-core';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { describe, expect, it, vi } from 'vitest';
-import { beginningOf, decideBeginning, foundingRecord } from '../src/ha/founding/begin-node.ts';
-import { GenesisRecords } from '../src/ha/founding/genesis-record.ts';
-import type { OpenedStorage } from '../src/ha/protocol/participating-node.ts';
-import { encodeCommand } from '../src/ha/protocol/kv-command.ts';
-import { KvStateMachine } from '../src/ha/raft-thread/kv-state-machine.ts';
+import { beginningOf, decideBeginning, foundingRecord } from '../src/leader-election/raft/bootstrap/begin-node.ts';
+import { GenesisRecords } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import type { OpenedStorage } from '../src/leader-election/raft/protocol/participating-node.ts';
+import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
+import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
 import { NodeGroup } from './node-group.ts';
 import { TestCluster } from './test-cluster.ts';
 

@@ -1,7 +1,7 @@
 import type { Member } from '@k8sop/raft-core';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { GenesisRecord } from './genesis-record.ts';
+import type { GenesisRecord } from './membership-config-map.ts';
 import { lostMajority, type LossVerdict, type SelfDescription } from './lost-majority.ts';
 
 const clusterId = 'c';

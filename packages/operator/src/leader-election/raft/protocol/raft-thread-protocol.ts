@@ -4,11 +4,11 @@
  */
 import type { BootstrapOptions, ClusterName, Member, NodeId, Role } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
-import type { RecordOutcome, VotersChange } from '../founding/genesis-record.ts';
+import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
 import type { OpenedStorage } from './participating-node.ts';
 import type { RaftSettings } from './raft-settings.ts';
-import type { HandOver } from '../raft-thread/succession.ts';
+import type { HandOver } from '../raft-thread/leadership-transfer.ts';
 
 export interface ThreadData {
   readonly settings: RaftSettings;

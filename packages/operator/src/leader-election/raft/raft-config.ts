@@ -6,11 +6,11 @@ import { clusterDomainFrom, parsePodName } from '@k8sop/discovery-dns';
 import { nodeIdOf, RaftError } from '@k8sop/raft-core';
 import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
 import { type Duration, parseDuration } from '@k8sop/runtime';
-import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from './election.ts';
-import { readRaftEnvironment } from './env.ts';
-import { assertSettings } from './ha/main-thread/assert-settings.ts';
-import { openRaftElection } from './ha/main-thread/raft-election.ts';
-import type { RaftSettings } from './ha/protocol/raft-settings.ts';
+import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
+import { readRaftEnvironment } from '../../env.ts';
+import { assertSettings } from './main-thread/assert-settings.ts';
+import { openRaftElection } from './main-thread/raft-election.ts';
+import type { RaftSettings } from './protocol/raft-settings.ts';
 
 interface Choices {
   readonly clusterName: string;

@@ -20,7 +20,7 @@ export interface HandOver {
   readonly forGood?: boolean;
 }
 
-export interface SuccessionOptions {
+export interface LeadershipTransferOptions {
   /** The running one. @throws `RAFT_STOPPED` once the node has stopped: a successor no longer matters then. */
   readonly driver: () => RaftDriver;
   readonly presence: Presence;
@@ -33,10 +33,10 @@ export interface SuccessionOptions {
 /** How long a node that ends for good waits for its only possible successor to catch up and to be made a voter. */
 const heirLimitMs = 5_000;
 
-export class Succession {
-  readonly #options: SuccessionOptions;
+export class LeadershipTransfer {
+  readonly #options: LeadershipTransferOptions;
 
-  constructor(options: SuccessionOptions) {
+  constructor(options: LeadershipTransferOptions) {
     this.#options = options;
   }
 

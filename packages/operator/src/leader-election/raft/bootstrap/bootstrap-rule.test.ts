@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type FoundingFacts, foundingVerdict, recordBackMs } from './founding-rule.ts';
+import { type FoundingFacts, bootstrapVerdict, recordBackMs } from './bootstrap-rule.ts';
 import type { SelfDescription } from './lost-majority.ts';
 
 const empty = (id: number): [number, SelfDescription] => [
@@ -33,21 +33,21 @@ const facts = (answers: readonly [number, SelfDescription][], more: Partial<Foun
 describe('an empty node without a record', () => {
   it('joins a cluster that any replica knows of, in its latest generation, whatever else holds', () => {
     const answers = [empty(1), member(2, 'c', 4), member(3, 'c', 5)];
-    expect(foundingVerdict(facts(answers))).toMatchObject({ type: 'join', clusterId: 'c', generation: 5 });
+    expect(bootstrapVerdict(facts(answers))).toMatchObject({ type: 'join', clusterId: 'c', generation: 5 });
     const sure = { agreed: true, volumesReturn: false, heldMs: 1e9 };
-    expect(foundingVerdict(facts([empty(1), member(2, 'c')], sure))).toMatchObject({ type: 'join', clusterId: 'c' });
+    expect(bootstrapVerdict(facts([empty(1), member(2, 'c')], sure))).toMatchObject({ type: 'join', clusterId: 'c' });
     const beyond = [empty(1), empty(2), empty(3), member(7, 'c')];
-    expect(foundingVerdict(facts(beyond))).toMatchObject({ type: 'join', clusterId: 'c' });
+    expect(bootstrapVerdict(facts(beyond))).toMatchObject({ type: 'join', clusterId: 'c' });
   });
 
   it('founds nothing if it is not among the wanted replicas: it is about to be stopped', () => {
-    const verdict = foundingVerdict(facts([empty(1), empty(2), empty(3)], { selfId: 4, agreed: true }));
+    const verdict = bootstrapVerdict(facts([empty(1), empty(2), empty(3)], { selfId: 4, agreed: true }));
     expect(verdict).toMatchObject({ type: 'wait', why: '3 is not among the wanted replicas' });
   });
 
   it('takes no side between several clusters', () => {
     const answers = [empty(1), member(2, 'c'), member(3, 'd')];
-    expect(foundingVerdict(facts(answers, { agreed: true }))).toMatchObject({
+    expect(bootstrapVerdict(facts(answers, { agreed: true }))).toMatchObject({
       type: 'ask',
       why: expect.stringContaining('c, d'),
     });
@@ -69,7 +69,7 @@ describe('an empty node without a record', () => {
     ({ replicas, answer, maxVoters, type }) => {
       const ids = Array.from({ length: replicas }, (_, index) => index + 1);
       const answers = ids.slice(0, answer).map(empty);
-      expect(foundingVerdict(facts(answers, { replicas: ids, maxVoters }))).toMatchObject({ type });
+      expect(bootstrapVerdict(facts(answers, { replicas: ids, maxVoters }))).toMatchObject({ type });
     },
   );
 
@@ -83,7 +83,7 @@ describe('an empty node without a record', () => {
     { why: 'the silent may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
     { why: 'a person says that they do not', more: { agreed: true }, type: 'found' },
   ])('with a silent majority: $type, because $why', ({ more, type }) => {
-    expect(foundingVerdict(facts([empty(1)], more))).toMatchObject({
+    expect(bootstrapVerdict(facts([empty(1)], more))).toMatchObject({
       type,
       why: expect.stringContaining('silent: 1, 2'),
     });

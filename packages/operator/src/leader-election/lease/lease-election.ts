@@ -15,16 +15,11 @@ import {
   RuntimeError,
   sleep,
 } from '@k8sop/runtime';
-import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from './election.ts';
-import { readRaftEnvironment } from './env.ts';
-import { LeaseGate } from './ha/main-thread/lease-gate.ts';
-import {
-  defaultLeaseSeconds,
-  type HeldLease,
-  LeaseRecord,
-  type LeaseRecordOptions,
-} from './ha/main-thread/lease-record.ts';
-import { isServerAway, withinLimit } from './ha/main-thread/within-limit.ts';
+import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
+import { readRaftEnvironment } from '../../env.ts';
+import { LeaseGate } from '../lease-gate.ts';
+import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseRecordOptions } from './lease-record.ts';
+import { isServerAway, withinLimit } from '../within-limit.ts';
 
 /** Between two attempts while the API server is away: its return ends the wait of everything else within a second, too. */
 const lookEveryMs = 500;
