@@ -44,13 +44,13 @@ const sections: readonly { name: string; file: string; title: string; text: stri
   },
   {
     name: 'RaftConfig',
-    file: `${operator}/raft-config.ts`,
+    file: `${operator}/leader-election/raft/raft-config.ts`,
     title: '`new RaftConfig(clusterName)`',
     text: 'For `.withLeaderElection()`: three replicas or more elect their leader among themselves.',
   },
   {
     name: 'LeaseElection',
-    file: `${operator}/lease-election.ts`,
+    file: `${operator}/leader-election/lease/lease-election.ts`,
     title: '`new LeaseElection(name)`',
     text: 'For `.withLeaderElection()`: one or two replicas take turns by a Lease.',
   },
