@@ -22,6 +22,7 @@ const tools = {
   kinds: 'src/kinds/index.ts',
   'kubectl-yaml': 'src/values/kubectl-yaml.ts',
   quantity: 'src/values/quantity-value.ts',
+  'run-interception': 'src/bin/run-interception.ts',
   schema: 'src/schema/index.ts',
   'k8sop-manifests': 'src/bin/k8sop-manifests.ts',
 };

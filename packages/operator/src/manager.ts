@@ -12,6 +12,7 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
+import { interceptedRun } from '@k8sop/builders/run-interception';
 import type { DeployOptions } from './deploy/deploy-options.ts';
 import { type Election, needsOf } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
@@ -25,7 +26,6 @@ import {
   settingsOf,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
-import { takenByTool } from './module-loader-hook.ts';
 
 export interface AddOptions {
   /** All replicas run it, unfenced. @default false: only the leader */
@@ -104,7 +104,7 @@ export class Manager {
    * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
    */
   async run(options: RunOptions = {}): Promise<void> {
-    await (takenByTool(this) ?? runControllers(this.#controllers, this.#settings, options));
+    await (interceptedRun(this) ?? runControllers(this.#controllers, this.#settings, options));
   }
 
   #with(change: Partial<ManagerSettings>): Manager {

@@ -29,6 +29,7 @@ import {
   type WatchedKind,
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
+import { interceptedRun } from '@k8sop/builders/run-interception';
 import type { DeployOptions } from './deploy/deploy-options.ts';
 import { type Election, needsOf } from './leader-election/election.ts';
 import {
@@ -46,7 +47,6 @@ import {
   type Verb,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
-import { takenByTool } from './module-loader-hook.ts';
 
 /** A kind of children, with what to watch of them. */
 export type Owned = OwnedKind;
@@ -292,7 +292,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   run(this: Operator<K, never>, options: RunOptions = {}): Promise<void> {
     const { controllers, settings } = partsOf(this);
-    return takenByTool(this) ?? runControllers(controllers, settings, options);
+    return interceptedRun(this) ?? runControllers(controllers, settings, options);
   }
 
   #with(change: Partial<OperatorSettings['spec']>): this {

@@ -6,7 +6,8 @@
  */
 import { isBuilderError, type Problem } from '../builder-error.ts';
 import type { ManifestsInput } from '../manifests.ts';
-import { isOperator, type LoadedModule, loadModule, reasonOf, type RunnableOperator } from './load-module.ts';
+import { isOperator, type LoadedModule, loadModule, reasonOf } from './load-module.ts';
+import type { RunnableOperator } from './run-interception.ts';
 
 /** How long an exported promise may take. */
 const SETTLE_LIMIT_MS = 30_000;

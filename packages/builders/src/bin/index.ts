@@ -1,4 +1,5 @@
 /** Entry `@k8sop/builders/command`: what a command needs that takes its users' modules and YAML files. */
-export { loadOperator, type RunnableOperator, stopTaking } from './load-module.ts';
+export { loadOperator } from './load-module.ts';
+export { type RunnableOperator, stopInterceptingRuns, stopInterceptingRuns as stopTaking } from './run-interception.ts';
 export { readDocuments } from './read-documents.ts';
 export { type ManifestsOutput, type PrintOptions, printManifests } from './print-manifests.ts';

@@ -1,31 +1,22 @@
 /**
- * Imports a user's module and starts nothing: operators on which it calls `.run()` are handed over instead.
+ * Imports a user's module and starts nothing: its calls of `.run()` are intercepted. docs/reference/operator-module.md is the
+ * contract for users.
  */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { BuilderError, isBuilderError } from '../builder-error.ts';
-import type { Manifests } from '../manifests.ts';
 import { locationOf } from './error-location.ts';
+import { interceptRuns, type RunnableOperator } from './run-interception.ts';
 import { listenForStrayEnds } from './stray-ends.ts';
 
-/** An `Operator` or a `Manager` of `@k8sop/operator`, recognised by shape. */
-export interface RunnableOperator {
-  manifests(options?: object): Promise<Manifests>;
-  run(options?: object): Promise<void>;
-}
-
 export interface LoadedModule {
-  /** Empty for a module that waits for its operator to end. */
+  /** Empty if the module awaits `.run()`, because its import then never completes. */
   readonly exports: Readonly<Record<string, unknown>>;
-  /** What it called `.run()` on. */
+  /** The operators on which the module called `.run()`. */
   readonly started: readonly RunnableOperator[];
 }
-
-/** Where `.run()` looks for a tool that takes the operator; see `taken-by-tool.ts` of `@k8sop/operator`. */
-const taker = Symbol.for('k8sop.take');
-const global = globalThis as { [taker]?: (operator: RunnableOperator) => void };
 
 /** @throws Error naming the file, and the line when it is known; BuilderError with the line in each problem */
 export async function loadModule(file: string): Promise<LoadedModule> {
@@ -36,11 +27,11 @@ export async function loadModule(file: string): Promise<LoadedModule> {
   if (/\.ya?ml$/i.test(file)) throw new Error(`${file} is not a module; k8sop-manifests import ${file} prints one`);
   const started: RunnableOperator[] = [];
   const running = Promise.withResolvers<Record<string, never>>();
-  // It stays: a module may come to its `.run()` later.
-  global[taker] = (operator) => {
+  // Interception outlasts the import, because a module may call `.run()` later.
+  interceptRuns((operator) => {
     started.push(operator);
     running.resolve({});
-  };
+  });
   using stray = listenForStrayEnds();
   try {
     const options = path.endsWith('.json') ? { with: { type: 'json' } } : {};
@@ -56,11 +47,6 @@ export async function loadModule(file: string): Promise<LoadedModule> {
   }
 }
 
-/** From now on `.run()` runs again. */
-export function stopTaking(): void {
-  delete global[taker];
-}
-
 export function isOperator(value: unknown): value is RunnableOperator {
   return (
     typeof value === 'object' &&
@@ -73,8 +59,9 @@ export function isOperator(value: unknown): value is RunnableOperator {
 }
 
 /**
- * The one operator that `file` exports or starts.
- * @throws Error that says what to export
+ * Imports `file` and returns the one operator or manager that it exports or calls `.run()` on. Nothing starts, and `.run()` stays
+ * intercepted until `stopInterceptingRuns()`.
+ * @throws Error if the module fails to load, or has no operator or several
  */
 export async function loadOperator(file: string): Promise<RunnableOperator> {
   const { exports, started } = await loadModule(file);

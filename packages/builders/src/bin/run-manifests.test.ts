@@ -72,6 +72,7 @@ beforeAll(async () => {
     'alone.ts': `${imports}
       export const operator = { run() {}, manifests: async () => manifests(new ConfigMap('deployed')) };`,
     'starts.ts': `${imports}
+      // The way in which k8sop 0.1.0 reports a .run(): a newer tool must still load its modules.
       const operator = { run() { globalThis[Symbol.for('k8sop.take')](this); return new Promise(() => {}); },
         manifests: async () => manifests(new ConfigMap('started')) };
       await operator.run();`,

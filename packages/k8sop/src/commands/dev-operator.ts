@@ -8,7 +8,7 @@ import nodeModule from 'node:module';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { KubeObject } from '@k8sop/builders';
-import { loadOperator, type RunnableOperator, stopTaking } from '@k8sop/builders/command';
+import { loadOperator, type RunnableOperator, stopInterceptingRuns } from '@k8sop/builders/command';
 import { openGate } from '@k8sop/runtime';
 import type { Command } from './command.ts';
 import { readableLine } from './readable-line.ts';
@@ -44,7 +44,7 @@ export const operateCommand: Command = {
       const prepared = once(process, 'message');
       tell({ manifests: objects });
       await prepared;
-      stopTaking();
+      stopInterceptingRuns();
       await operator.withLeaderElection(openGate).probes({ host: '127.0.0.1' }).run();
     } catch (error) {
       tell({ failed: error instanceof Error ? error.message : String(error) });
