@@ -138,8 +138,8 @@ export class Controller {
     return this.#sources.mapFailures;
   }
 
-  get activeRuns(): number {
-    return this.#workers.activeRuns;
+  get activeReconciles(): number {
+    return this.#workers.activeCount;
   }
 
   /** On standby nothing is due: the keys are there for the case that it leads. */
@@ -164,7 +164,7 @@ export class Controller {
       const reason = this.#closing.signal.aborted
         ? shuttingDown()
         : new RuntimeError('LEADERSHIP_LOST', `leadership ${leadership.token} ended; the next leader goes on`);
-      this.#workers.abortRuns(reason);
+      this.#workers.abortAll(reason);
     };
     const onClosing = (): void => stop.abort(this.#closing.signal.reason);
     if (leadership.signal.aborted) return;
@@ -200,8 +200,8 @@ export class Controller {
   }
 
   /** Aborts the signals of all runs under way. */
-  abortRuns(): void {
-    this.#workers.abortRuns(shuttingDown());
+  abortReconciles(): void {
+    this.#workers.abortAll(shuttingDown());
   }
 
   /** Writes pending event counts. */

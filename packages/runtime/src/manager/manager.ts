@@ -207,7 +207,7 @@ export class Manager {
     const idle = this.#idle();
     if (!(await within(clock, idle, drainTimeoutMs))) {
       logger.warn('drain timeout: aborting runs', { activeRuns: this.#activeRuns() });
-      for (const { controller } of this.#controllers) controller.abortRuns();
+      for (const { controller } of this.#controllers) controller.abortReconciles();
       await within(clock, idle, leftMs());
     }
     gateStop.abort(new Error('the manager has stopped'));
@@ -230,7 +230,7 @@ export class Manager {
   }
 
   #activeRuns(): number {
-    return this.#controllers.reduce((sum, { controller }) => sum + controller.activeRuns, 0);
+    return this.#controllers.reduce((sum, { controller }) => sum + controller.activeReconciles, 0);
   }
 
   async #flushEvents(limitMs: number): Promise<void> {

@@ -24,6 +24,9 @@ import { mergeTriggers, type Trigger } from './trigger.ts';
 /** One point of priority is worth this much waiting: −100 starts at most 5 s behind later arrivals. */
 export const MS_PER_PRIORITY = 50;
 
+/** The priority of initial lists and resyncs, which events overtake. */
+export const BACKGROUND_PRIORITY = -100;
+
 /** A new leader finds a key for each object that the old leader had handled already; they must not delay a new change. */
 const ANSWERED_WAIT_MS = 1_000;
 
@@ -53,20 +56,19 @@ export interface QueueItem {
   readonly waitedMs: number;
 }
 
-/** What a run asks of the queue. */
+export interface RequeueOptions {
+  readonly priority?: number;
+  /** Keeps the failure count (a requeue asked for by an error). @default false */
+  readonly keepFailures?: boolean;
+  /** Changes of children and watched objects do not requeue the key earlier. @default false */
+  readonly ignoresOthers?: boolean;
+}
+
+/** What a reconcile asks of the queue. */
 export type QueueOutcome =
   | { readonly type: 'settled' } // nothing more to do until the next event
-  | { readonly type: 'failed' } // run again after the backoff
-  | {
-      readonly type: 'again'; // run again after `afterMs`
-      readonly afterMs: number;
-      readonly trigger: Trigger;
-      readonly priority?: number;
-      /** Keeps the failure count (a requeue asked for by an error). @default false */
-      readonly keepFailures?: boolean;
-      /** Changes of children and watched objects do not run the key earlier. @default false */
-      readonly ignoresOthers?: boolean;
-    };
+  | { readonly type: 'failed' } // retry after the backoff
+  | ({ readonly type: 'again'; readonly afterMs: number; readonly trigger: Trigger } & RequeueOptions);
 
 /** Counters a metrics registry reads; called synchronously, must not throw. */
 export interface QueueObserver {

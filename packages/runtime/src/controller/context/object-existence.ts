@@ -22,13 +22,13 @@ export interface RunObjectPorts {
 export class ObjectExistence {
   readonly #ports: RunObjectPorts;
   readonly #kind: ResourceKind;
-  readonly #facts: Pick<ReconcileFacts, 'object' | 'run' | 'attempt' | 'triggers'>;
+  readonly #facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>;
   #asked: Promise<void> | undefined;
 
   constructor(
     ports: RunObjectPorts,
     kind: ResourceKind,
-    facts: Pick<ReconcileFacts, 'object' | 'run' | 'attempt' | 'triggers'>,
+    facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>,
   ) {
     this.#ports = ports;
     this.#kind = kind;
@@ -47,10 +47,10 @@ export class ObjectExistence {
   }
 
   async #ask(): Promise<void> {
-    const { object, run } = this.#facts;
+    const { object, active } = this.#facts;
     const key = keyOf(object);
     const { uid, deletionTimestamp } = object.metadata;
-    const live = await readListed(this.#ports.client, this.#kind, key, run.signal);
+    const live = await readListed(this.#ports.client, this.#kind, key, active.signal);
     const isSame = live !== undefined && live.metadata.uid === uid;
     if (isSame && (live.metadata.deletionTimestamp === undefined || deletionTimestamp !== undefined)) return;
     for (const informer of this.#ports.informers.all(this.#kind)) {
@@ -58,7 +58,7 @@ export class ObjectExistence {
       if (live !== undefined) informer.observeWrite(live);
     }
     const error = objectDeleted(this.#kind, formatKey(key));
-    run.endWithObject(error);
+    active.endWithObject(error);
     throw error;
   }
 }

@@ -77,28 +77,28 @@ export class ReconcileContext implements Context<AnyKind> {
   readonly #environment: ContextEnvironment;
   readonly #object: KubeObject;
   readonly #write: WriteOptions;
-  readonly #run: ReconcileFacts['run'];
+  readonly #active: ReconcileFacts['active'];
   readonly #claim: ChildClaim;
   readonly #advice: ReconcileAdvice;
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
-  constructor(environment: ContextEnvironment, run: ReconcileFacts) {
+  constructor(environment: ContextEnvironment, facts: ReconcileFacts) {
     this.#environment = environment;
-    this.#object = run.object;
-    this.resource = copyForAuthor(run.object) as Stored<ReadonlyObject<AnyKind>>;
-    this.name = run.object.metadata.name ?? '';
-    this.attempt = run.attempt;
-    this.triggers = run.triggers;
-    this.#run = run.run;
-    this.signal = run.run.signal;
-    this.leadership = run.leadership;
-    this.reconcileId = run.reconcileId;
-    this.#write = writeOptions(environment.spec, run);
+    this.#object = facts.object;
+    this.resource = copyForAuthor(facts.object) as Stored<ReadonlyObject<AnyKind>>;
+    this.name = facts.object.metadata.name ?? '';
+    this.attempt = facts.attempt;
+    this.triggers = facts.triggers;
+    this.#active = facts.active;
+    this.signal = facts.active.signal;
+    this.leadership = facts.leadership;
+    this.reconcileId = facts.reconcileId;
+    this.#write = writeOptions(environment.spec, facts);
     const { kind } = environment.spec;
-    const runObject = new ObjectExistence(environment, kind, run);
-    this.#advice = new ReconcileAdvice(environment, run);
-    this.#claim = new ChildClaim(environment, { kind, owner: run.object, runObject, signal: this.signal });
+    const runObject = new ObjectExistence(environment, kind, facts);
+    this.#advice = new ReconcileAdvice(environment, facts);
+    this.#claim = new ChildClaim(environment, { kind, owner: facts.object, runObject, signal: this.signal });
   }
 
   /** Typed `string` for the common case; the facade's `Context<K>` says `undefined` for cluster-scoped kinds. */
@@ -204,7 +204,7 @@ export class ReconcileContext implements Context<AnyKind> {
     this.#advice.onWrite();
     const { namespace, ...rest } = options;
     const key = this.#key(kind, name, namespace);
-    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) this.#run.outliveObject();
+    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) this.#active.outliveObject();
     await this.#environment.writer.delete(kind, key, { ...this.#write, ...rest });
   }
 
@@ -268,7 +268,7 @@ export class ReconcileContext implements Context<AnyKind> {
   }
 
   #noteRestored(object: KubeObject, kind: string, manager: string): void {
-    this.#run.noteRestored({ kind, object: keyTextOf(object), manager });
+    this.#active.noteRestored({ kind, object: keyTextOf(object), manager });
   }
 
   async #exists(): Promise<boolean> {
@@ -354,10 +354,10 @@ export async function callHandler(
 /** The options every write of a run carries. */
 export function writeOptions(
   spec: ControllerSpec,
-  { object, run, leadership }: Pick<ReconcileFacts, 'object' | 'run' | 'leadership'>,
+  { object, active, leadership }: Pick<ReconcileFacts, 'object' | 'active' | 'leadership'>,
 ): WriteOptions {
   const { name: controller, fieldManager } = spec;
-  return { controller, runOf: keyTextOf(object), fieldManager, signal: run.signal, fence: leadership };
+  return { controller, runOf: keyTextOf(object), fieldManager, signal: active.signal, fence: leadership };
 }
 
 function toObject<T extends KubeObject>(manifest: Manifestable<T>): T {

@@ -3,13 +3,13 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ActiveReconcile } from '../loop/active-reconcile.ts';
 
-/** What belongs to one run only. */
+/** What belongs to one reconcile only. */
 export interface ReconcileFacts {
   readonly object: KubeObject;
   readonly attempt: number;
   readonly triggers: readonly Trigger[];
-  /** Tells whether the run is over, and ends it. */
-  readonly run: Pick<
+  /** The reconcile in progress: its abort signal, and whether it has ended. */
+  readonly active: Pick<
     ActiveReconcile,
     'signal' | 'settled' | 'handlesObject' | 'endWithObject' | 'outliveObject' | 'noteRestored'
   >;

@@ -6,11 +6,10 @@ import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
-import { TerminalError } from '../loop/author-errors.ts';
 import type { ControllerMetrics } from './controller-metrics.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { LoggedDenials } from './logged-denials.ts';
-import { isInterruption, isOwnNamespaceEnding, isPanic, type RunOutcome } from '../loop/reconcile-outcome.ts';
+import { type Failure, isPanic } from '../loop/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';
 import { messageOf } from '../loop/thrown-value.ts';
@@ -28,7 +27,7 @@ export interface FailureReportPorts {
   readonly sources: Pick<Sources, 'get'>;
 }
 
-export interface FailedRun {
+export interface FailedReconcile {
   readonly item: QueueItem;
   readonly reconcileId: string;
   readonly leadership: Leadership;
@@ -42,31 +41,32 @@ export class FailureReport {
     this.#ports = ports;
   }
 
-  tell({ item, reconcileId, leadership }: FailedRun, error: Error, { queue, result }: RunOutcome): void {
+  report({ item, reconcileId, leadership }: FailedReconcile, failure: Failure): void {
+    const { type, error } = failure;
     const { logger, metrics, sources } = this.#ports;
     const remedy = remedyOf(error);
     const more = remedy === undefined ? {} : { remedy };
     const fields = { key: item.key, reconcileId, attempt: item.attempt, ...more, err: error };
-    if (isInterruption(error)) {
+    if (type === 'interrupted') {
       logger.info('run interrupted', fields);
       return;
     }
     if (error instanceof RuntimeError && error.code === 'RECONCILE_TIMEOUT') metrics.timeout();
-    if (error instanceof TerminalError) metrics.terminalError();
+    if (type === 'terminal') metrics.terminalError();
     if (isPanic(error)) metrics.panic();
     const key = parseKey(item.key);
     const object = sources.get(key);
-    const isEnding = isOwnNamespaceEnding(error, key.namespace);
+    const isEnding = type === 'namespaceTerminating';
     const isDeleted = object?.metadata.deletionTimestamp !== undefined;
     const ofNamespace = isEnding && !isDeleted;
     if (!this.#refusals.isNews(item.key, error, { ofNamespace })) logger.debug('run failed as before', fields);
     else if (isEnding && isDeleted) logger.error('a namespace cannot end', { ...fields, remedy: ENDING_REMEDY });
     else if (isEnding) logger.warn('a namespace is being deleted; runs of its objects wait', fields);
-    else if (queue.type === 'again' && result !== 'error') {
-      logger.info('run asked to be repeated', { ...fields, afterMs: queue.afterMs });
-    } else logger.error(queue.type === 'settled' ? 'run failed for good' : 'run failed', fields);
+    else if (failure.type === 'requeueError') {
+      logger.info('run asked to be repeated', { ...fields, afterMs: failure.error.afterMs });
+    } else logger.error(type === 'terminal' ? 'run failed for good' : 'run failed', fields);
     // A first failure that is retried at once is often over before it is noticed, and a conflict has an event of its own.
-    const lasts = result === 'error' && (queue.type !== 'failed' || item.attempt > 1);
+    const lasts = type !== 'requeueError' && (type !== 'failed' || item.attempt > 1);
     if (object !== undefined && lasts && !isEnding && !isRuntimeError(error, 'APPLY_CONFLICT')) {
       // Rights that the server lists on further lines would push the remedy out of an event.
       const message = remedy === undefined ? messageOf(error) : `${messageOf(error).split('\n', 1)[0]}; ${remedy}`;

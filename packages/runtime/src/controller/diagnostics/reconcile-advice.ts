@@ -10,7 +10,7 @@ import { mayDelete } from '../children/delete-permission.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import { AppliedManifests } from '../context/applied-manifests.ts';
 
-export interface RunAdvicePorts {
+export interface ReconcileAdvicePorts {
   readonly spec: ControllerSpec;
   readonly client: KubeClient;
   readonly informers: InformerRegistry;
@@ -18,25 +18,25 @@ export interface RunAdvicePorts {
 }
 
 export class ReconcileAdvice {
-  readonly #ports: RunAdvicePorts;
+  readonly #ports: ReconcileAdvicePorts;
   readonly #facts: ReconcileFacts;
-  readonly #statements: AppliedManifests = new AppliedManifests();
+  readonly #applied: AppliedManifests = new AppliedManifests();
 
-  constructor(ports: RunAdvicePorts, facts: ReconcileFacts) {
+  constructor(ports: ReconcileAdvicePorts, facts: ReconcileFacts) {
     this.#ports = ports;
     this.#facts = facts;
   }
 
   /** A write begins. After the handler has returned, it may run beside the next run of the object. */
   onWrite(): void {
-    if (!this.#facts.run.settled) return;
+    if (!this.#facts.active.settled) return;
     const kind = this.#ports.spec.kind as ResourceKind;
     this.#ports.advice.give('await', 'a run wrote after it had returned; await every call of ctx', kind);
   }
 
   onApply(placed: KubeObject, kind: ResourceKind): void {
     const { spec, advice } = this.#ports;
-    if (this.#statements.omitsEarlier(placed)) {
+    if (this.#applied.omitsEarlier(placed)) {
       const message =
         'a run applied an object twice, and the second apply removed fields of the first; state all in one';
       advice.give(`state ${kindId(kind)}`, message, kind);
@@ -69,7 +69,7 @@ export class ReconcileAdvice {
   async onChildElsewhere(kind: ResourceKind, namespace: string | undefined): Promise<void> {
     const { advice, client } = this.#ports;
     if (!advice.begins(`may delete ${kindId(kind)}`)) return;
-    if (await mayDelete(client, kind, namespace, this.#facts.run.signal)) return;
+    if (await mayDelete(client, kind, namespace, this.#facts.active.signal)) return;
     const remedy = `add .uses(${kind.kind}, ['delete']) and apply the manifests again`;
     const message = `children outside the namespace could not be deleted with their owner; ${remedy}`;
     advice.give(`delete ${kindId(kind)}`, message, kind);

@@ -13,7 +13,7 @@ import { fitName, fitText } from '../../object/fitted-text.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Random } from '../../random.ts';
-import { isNamespaceEnding } from '../loop/reconcile-outcome.ts';
+import { isNamespaceTerminating } from '../loop/reconcile-outcome.ts';
 import { EventSeries, SERIES_PATCH_INTERVAL_MS, type Series } from './event-series.ts';
 
 /** `events.k8s.io/v1` Event, as far as the recorder writes it. */
@@ -208,7 +208,8 @@ export class EventRecorder {
   #giveUp(error: unknown, what: string): void {
     const { logger } = this.#options;
     // The event has expired, or its namespace is gone or ending.
-    const refusal = isStatusError(error) && error.code !== 404 && !isNamespaceEnding(error) ? error.code : undefined;
+    const refusal =
+      isStatusError(error) && error.code !== 404 && !isNamespaceTerminating(error) ? error.code : undefined;
     if (refusal !== undefined && !this.#loggedCodes.has(refusal)) {
       this.#loggedCodes.add(refusal);
       logger.warn('event not recorded; check that the operator may create events', {

@@ -15,7 +15,7 @@ const REPEAT_MS = 600_000;
 /** When to look again; `gone` when nothing of this kind keeps the object. */
 export function logBlockingFinalizers(
   environment: ContextEnvironment,
-  { run, leadership }: Pick<ReconcileFacts, 'run' | 'leadership'>,
+  { active, leadership }: Pick<ReconcileFacts, 'active' | 'leadership'>,
   object: KubeObject,
 ): Action | 'gone' {
   const { spec, clock, logger, recorder } = environment;
@@ -30,7 +30,7 @@ export function logBlockingFinalizers(
   void recorder.record(
     object,
     { type: 'Warning', reason: 'DeletionHeldBack', message },
-    { signal: run.signal, fence: leadership },
+    { signal: active.signal, fence: leadership },
   );
   return { type: 'requeue', afterMs: REPEAT_MS, exact: false };
 }

@@ -22,21 +22,21 @@ export type Finalized = { readonly action: Action } | { readonly left: KubeObjec
 /** `finalizers`: those of the object that are ours. Without any, nothing is done. */
 export async function finalizeObject(
   environment: ContextEnvironment,
-  run: ReconcileFacts,
+  facts: ReconcileFacts,
   owned: readonly Informer<KubeObject>[],
   finalizers: readonly string[],
 ): Promise<Finalized> {
   const { spec } = environment;
-  const { object } = run;
+  const { object } = facts;
   if (finalizers.length === 0) return { left: object };
   const { uid = '' } = object.metadata;
   if (!environment.cleanedUp.has(uid)) {
-    const action = spec.onDelete === undefined ? undefined : await callHandler(environment, run, spec.onDelete);
+    const action = spec.onDelete === undefined ? undefined : await callHandler(environment, facts, spec.onDelete);
     checkAction(action); // before the finalizer is removed
     if (action?.type === 'requeue') return { action };
-    run.run.signal.throwIfAborted();
+    facts.active.signal.throwIfAborted();
   }
-  const write = writeOptions(spec, run);
+  const write = writeOptions(spec, facts);
   const remaining = await deleteLabelledChildren(environment, owned, uid, write);
   if (remaining.length > 0) {
     environment.cleanedUp.add(uid);

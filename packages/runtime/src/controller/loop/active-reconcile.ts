@@ -1,14 +1,15 @@
 /**
- * One run under way: its abort signal, its timeout, and the moment at which it counts as stuck.
+ * One reconcile in progress: its abort signal, its timeout, and the moment at which it counts as stuck.
  */
 
+import { randomUUID } from 'node:crypto';
 import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
 
-/** A run that has not settled this long after its signal aborted is stuck. */
+/** A reconcile that has not settled this long after its signal aborted is stuck. */
 export const STUCK_AFTER_MS = 10_000;
 
-/** An object to which the run gave back what another client had changed. */
+/** An object on which the reconcile reverted another client's change. */
 export interface Restored {
   readonly kind: string;
   readonly object: string;
@@ -18,6 +19,7 @@ export interface Restored {
 
 export class ActiveReconcile {
   readonly key: string;
+  readonly id: string = randomUUID();
   /** Whether the author's handler is at work on an object that exists; `onDelete` goes on without one. */
   handlesObject = false;
   readonly #startedMs: number;
@@ -51,7 +53,7 @@ export class ActiveReconcile {
     });
   }
 
-  /** Milliseconds since the run began. */
+  /** Milliseconds since the reconcile began. */
   get ageMs(): number {
     return this.#clock.nowMs() - this.#startedMs;
   }
@@ -60,7 +62,7 @@ export class ActiveReconcile {
     return this.#abort.signal;
   }
 
-  /** Why the run was aborted. */
+  /** Why the reconcile was aborted. */
   get abortReason(): RuntimeError | undefined {
     return this.#abort.signal.aborted ? (this.#abort.signal.reason as RuntimeError) : undefined;
   }
@@ -78,12 +80,12 @@ export class ActiveReconcile {
     if (!this.#outlives) this.#abort.abort(reason);
   }
 
-  /** The run itself deletes its object, and goes on. */
+  /** The reconcile itself deletes its object, and continues. */
   outliveObject(): void {
     this.#outlives = true;
   }
 
-  /** The last object that the run restored. */
+  /** The last object that the reconcile restored. */
   get restored(): Restored | undefined {
     return this.#restored;
   }

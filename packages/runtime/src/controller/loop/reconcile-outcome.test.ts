@@ -4,36 +4,25 @@ import { describe, expect, it } from 'vitest';
 import { RuntimeError } from '../../errors.ts';
 import { Action } from './action.ts';
 import { RequeueError, TerminalError } from './author-errors.ts';
-import { isPanic, outcomeOfAction, outcomeOfError, RESYNC_MS } from './reconcile-outcome.ts';
+import { isPanic, outcomeOfAction, outcomeOfError, resultOf } from './reconcile-outcome.ts';
 
-const options = { random: { next: () => 0.5 }, requeueAfterMs: 300_000 };
-const low = { random: { next: () => 0 }, requeueAfterMs: 300_000 };
-
-describe('the outcome of a run that returned', () => {
-  it('is requeueAfter in the background for nothing', () => {
-    expect(outcomeOfAction(undefined, options)).toMatchObject({
-      result: 'success',
-      queue: { type: 'again', afterMs: 300_000, priority: -100 },
-    });
+describe('the outcome of a reconcile that returned', () => {
+  it.each([
+    { action: undefined, type: 'returned', result: 'success' },
+    { action: Action.awaitChange(), type: 'awaitChange', result: 'success' },
+    { action: Action.requeue('10s'), type: 'requeue', result: 'requeue_after' },
+    { action: Action.requeue('0s'), type: 'requeue', result: 'requeue' },
+  ])('is $type and counts as $result', ({ action, type, result }) => {
+    const outcome = outcomeOfAction(action);
+    expect([outcome.type, resultOf(outcome)]).toEqual([type, result]);
   });
 
   it.each([42, 'soon', null, {}, [], { type: 'requeue' }, { type: 'requeue', afterMs: Number.NaN }, { type: 'sleep' }])(
     'is an error for anything but an Action: %j',
     (action) => {
-      expect(() => outcomeOfAction(action as never, options)).toThrow(
-        /^the handler returned .*; return Action\.requeue/,
-      );
+      expect(() => outcomeOfAction(action as never)).toThrow(/^the handler returned .*; return Action\.requeue/);
     },
   );
-
-  it('varies a requested delay by ±10 % unless it is exact', () => {
-    expect(outcomeOfAction(Action.requeue('10s'), low).queue).toMatchObject({ afterMs: 9_000 });
-    expect(outcomeOfAction(Action.requeue('10s', { exact: true }), low).queue).toMatchObject({ afterMs: 10_000 });
-  });
-
-  it('waits for changes with a safety net of 10 h ±10 %', () => {
-    expect(outcomeOfAction(Action.awaitChange(), low).queue).toMatchObject({ afterMs: RESYNC_MS * 0.9 });
-  });
 });
 
 function refusal(code: number, reason: string, ...causes: readonly StatusCause[]): StatusError {
@@ -46,46 +35,24 @@ function endingNamespace(name: string): StatusError {
   return new StatusError(message, { code: 403, reason: 'Forbidden', details });
 }
 
-describe('the outcome of a run that threw', () => {
+describe('the outcome of a reconcile that threw', () => {
+  const badPatch = 'failed to create typed patch object (shop/a; /v1, Kind=Secret): .data.key: bad base64';
   it.each([
-    { error: new Error('x'), queue: { type: 'failed' }, result: 'error' },
-    { error: 'a string', queue: { type: 'failed' }, result: 'error' },
-    { error: new TerminalError('x'), queue: { type: 'settled' }, result: 'error' },
-    {
-      error: new RequeueError('x', { after: '7s' }),
-      queue: { type: 'again', afterMs: 7_000, keepFailures: true },
-      result: 'requeue_after',
-    },
-    {
-      error: new RuntimeError('LEADERSHIP_LOST', 'x'),
-      queue: { type: 'again', afterMs: 0, keepFailures: true },
-      result: 'requeue',
-    },
-    { error: new RuntimeError('RECONCILE_TIMEOUT', 'x'), queue: { type: 'failed' }, result: 'error' },
-    {
-      error: endingNamespace('shop'),
-      queue: { type: 'again', afterMs: RESYNC_MS, ignoresOthers: true },
-      result: 'error',
-    },
-    { error: endingNamespace('another'), queue: { type: 'failed' }, result: 'error' },
-    { error: refusal(422, 'Invalid', { field: 'spec' }), queue: { type: 'again', afterMs: 300_000 }, result: 'error' },
-    {
-      error: new BuilderError('ConfigMap "a"', []),
-      queue: { type: 'again', afterMs: 300_000, keepFailures: true },
-      result: 'error',
-    },
-    {
-      error: new StatusError('failed to create typed patch object (shop/a; /v1, Kind=Secret): .data.key: bad base64', {
-        code: 500,
-        reason: 'InternalError',
-      }),
-      queue: { type: 'again', afterMs: 300_000, keepFailures: true },
-      result: 'error',
-    },
-    { error: refusal(403, 'Forbidden'), queue: { type: 'failed' }, result: 'error' },
-    { error: refusal(422, 'Invalid'), queue: { type: 'failed' }, result: 'error' },
-  ])('$error: $queue.type', ({ error, queue, result }) => {
-    expect(outcomeOfError(error, 'shop')).toMatchObject({ queue, result });
+    { error: new Error('x'), type: 'failed', result: 'error' },
+    { error: new TerminalError('x'), type: 'terminal', result: 'error' },
+    { error: new RequeueError('x', { after: '7s' }), type: 'requeueError', result: 'requeue_after' },
+    { error: new RuntimeError('LEADERSHIP_LOST', 'x'), type: 'interrupted', result: 'requeue' },
+    { error: new RuntimeError('RECONCILE_TIMEOUT', 'x'), type: 'failed', result: 'error' },
+    { error: endingNamespace('shop'), type: 'namespaceTerminating', result: 'error' },
+    { error: endingNamespace('another'), type: 'failed', result: 'error' },
+    { error: refusal(422, 'Invalid', { field: 'spec' }), type: 'invalid', result: 'error' },
+    { error: new BuilderError('ConfigMap "a"', []), type: 'invalid', result: 'error' },
+    { error: new StatusError(badPatch, { code: 500, reason: 'InternalError' }), type: 'invalid', result: 'error' },
+    { error: refusal(403, 'Forbidden'), type: 'failed', result: 'error' },
+    { error: refusal(422, 'Invalid'), type: 'failed', result: 'error' },
+  ])('$error: $type', ({ error, type, result }) => {
+    const outcome = outcomeOfError(error, 'shop');
+    expect([outcome.type, resultOf(outcome)]).toEqual([type, result]);
   });
 
   it('tells programming errors from states of the world', () => {

@@ -1,62 +1,66 @@
 /**
- * From how a run ended to what the queue does next. Pure apart from jitter.
+ * The ways in which a reconcile can end. This file only classifies; `workers.ts` shows what each outcome does to the queue.
  */
 
 import { isDenied, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
-import type { QueueOutcome } from '../../queue/work-queue.ts';
-import { jitter, type Random } from '../../random.ts';
 import type { Action } from './action.ts';
 import { RequeueError, TerminalError } from './author-errors.ts';
 
-/** The safety net behind `Action.awaitChange()`. */
-export const RESYNC_MS = 36_000_000;
-/** For initial lists and resyncs, which events overtake. */
-export const BACKGROUND_PRIORITY = -100;
-/** Delay after the server refused an object as invalid: its definition may change without an event that runs the object. */
-const REFUSED_RETRY_MS = 300_000;
-const JITTER = 0.1;
 const INTERRUPTIONS: ReadonlySet<RuntimeErrorCode> = new Set(['LEADERSHIP_LOST', 'SHUTTING_DOWN', 'OBJECT_DELETED']);
+
+/** The outcome of a reconcile that returned. */
+export type Success =
+  | Action
+  | { readonly type: 'returned' } // the handler returned nothing
+  | { readonly type: 'gone' }; // the object is deleted or no longer selected
+
+/** The outcome of a reconcile that threw. */
+export type Failure =
+  | { readonly type: 'requeueError'; readonly error: RequeueError }
+  | {
+      readonly type:
+        | 'failed' // any error not listed below
+        | 'terminal' // a TerminalError
+        | 'invalid' // a builder or the API server rejected a manifest as invalid
+        | 'namespaceTerminating' // the object's own namespace accepts no new objects
+        | 'interrupted'; // by lost leadership, shutdown, or the deletion of the object
+      readonly error: Error;
+    };
+
+export type ReconcileOutcome = Success | Failure;
 
 /** The label `result` of `controller_runtime_reconcile_total`. */
 export type ReconcileResult = 'success' | 'error' | 'requeue' | 'requeue_after';
 
-export interface RunOutcome {
-  readonly queue: QueueOutcome;
-  readonly result: ReconcileResult;
-}
-
-export interface OutcomeOptions {
-  readonly random: Random;
-  /** Delay after a handler that returned nothing. */
-  readonly requeueAfterMs: number;
+/** How metrics count `outcome`. */
+export function resultOf(outcome: ReconcileOutcome): ReconcileResult {
+  switch (outcome.type) {
+    case 'returned':
+    case 'awaitChange':
+    case 'gone':
+      return 'success';
+    case 'requeue':
+      return outcome.afterMs === 0 ? 'requeue' : 'requeue_after';
+    case 'requeueError':
+      return 'requeue_after';
+    case 'interrupted':
+      return 'requeue';
+    case 'failed':
+    case 'terminal':
+    case 'invalid':
+    case 'namespaceTerminating':
+      return 'error';
+  }
 }
 
 /**
- * The outcome of a handler that returned.
+ * The outcome of a reconcile that returned `action`.
  * @throws RuntimeError `OPTION_INVALID` for any other value, which a handler in JavaScript may return.
  */
-export function outcomeOfAction(action: Action | void, { random, requeueAfterMs }: OutcomeOptions): RunOutcome {
-  if (action === undefined) {
-    const afterMs = jitter(random, requeueAfterMs, JITTER);
-    const trigger = { reason: 'requeue' } as const;
-    return { result: 'success', queue: { type: 'again', afterMs, trigger, priority: BACKGROUND_PRIORITY } };
-  }
+export function outcomeOfAction(action: Action | void): Success {
   checkAction(action);
-  switch (action.type) {
-    case 'requeue': {
-      const afterMs = action.exact ? action.afterMs : jitter(random, action.afterMs, JITTER);
-      return {
-        result: action.afterMs === 0 ? 'requeue' : 'requeue_after',
-        queue: { type: 'again', afterMs, trigger: { reason: 'requeue' } },
-      };
-    }
-    case 'awaitChange': {
-      const afterMs = jitter(random, RESYNC_MS, JITTER);
-      const trigger = { reason: 'resync' } as const;
-      return { result: 'success', queue: { type: 'again', afterMs, trigger, priority: BACKGROUND_PRIORITY } };
-    }
-  }
+  return action ?? { type: 'returned' };
 }
 
 /** @throws RuntimeError `OPTION_INVALID` for what is neither an `Action` nor nothing. */
@@ -74,50 +78,28 @@ export function checkAction(action: Action | void): void {
   );
 }
 
-/** The outcome of a run that threw, of an object in `namespace`. */
-export function outcomeOfError(error: unknown, namespace: string | undefined): RunOutcome {
-  if (error instanceof TerminalError) return { result: 'error', queue: { type: 'settled' } };
-  if (error instanceof RequeueError) {
-    const { afterMs } = error;
-    return {
-      result: 'requeue_after',
-      queue: { type: 'again', afterMs, trigger: { reason: 'requeue' }, keepFailures: true },
-    };
-  }
-  if (isInterruption(error)) {
-    return {
-      result: 'requeue',
-      queue: { type: 'again', afterMs: 0, trigger: { reason: 'retry' }, keepFailures: true },
-    };
-  }
-  if (isOwnNamespaceEnding(error, namespace)) {
-    const trigger = { reason: 'retry' } as const;
-    const again = { type: 'again', afterMs: RESYNC_MS, trigger, priority: BACKGROUND_PRIORITY } as const;
-    return { result: 'error', queue: { ...again, ignoresOthers: true } };
-  }
-  if (isRefusedForGood(error)) {
-    const again = {
-      type: 'again',
-      afterMs: REFUSED_RETRY_MS,
-      trigger: { reason: 'retry' },
-      keepFailures: true,
-    } as const;
-    return { result: 'error', queue: again };
-  }
-  return { result: 'error', queue: { type: 'failed' } };
+/** The outcome of a reconcile that threw `error`, for an object in `namespace`. */
+export function outcomeOfError(error: Error, namespace: string | undefined): Failure {
+  if (error instanceof TerminalError) return { type: 'terminal', error };
+  if (error instanceof RequeueError) return { type: 'requeueError', error };
+  if (isRuntimeError(error) && INTERRUPTIONS.has(error.code)) return { type: 'interrupted', error };
+  if (isOwnNamespaceTerminating(error, namespace)) return { type: 'namespaceTerminating', error };
+  return { type: isRefusedForGood(error) ? 'invalid' : 'failed', error };
 }
 
 /** A namespace is being deleted: nothing can be created in it any more. */
-export function isNamespaceEnding(error: unknown): boolean {
+export function isNamespaceTerminating(error: unknown): boolean {
   return (
     isStatusError(error, 403) && error.details.causes?.some(({ reason }) => reason === 'NamespaceTerminating') === true
   );
 }
 
 /** The namespace of the object itself is being deleted, and the object will go. Children in another one can come back after it. */
-export function isOwnNamespaceEnding(error: unknown, namespace: string | undefined): boolean {
+function isOwnNamespaceTerminating(error: unknown, namespace: string | undefined): boolean {
   return (
-    isStatusError(error) && isNamespaceEnding(error) && error.message.includes(` in namespace ${namespace} because `)
+    isStatusError(error) &&
+    isNamespaceTerminating(error) &&
+    error.message.includes(` in namespace ${namespace} because `)
   );
 }
 
@@ -134,11 +116,6 @@ export function isRefusedForGood(error: unknown): boolean {
     isStatusError(error) &&
     /strict decoding error|failed to create typed patch|failed to convert new object/.test(error.message)
   );
-}
-
-/** Nothing failed: another replica, the next process or the object's deletion goes on. */
-export function isInterruption(error: unknown): error is RuntimeError {
-  return isRuntimeError(error) && INTERRUPTIONS.has(error.code);
 }
 
 /** A mistake in the program rather than a state of the world. */

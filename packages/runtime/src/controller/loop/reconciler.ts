@@ -1,5 +1,5 @@
 /**
- * What a run does for its key: it calls the author's handler, finalizes an object that is being deleted, or removes our finalizer
+ * What a reconcile does for its key: it calls the author's handler, finalizes an object that is being deleted, or removes our finalizer
  * from an object that is not selected any more.
  */
 
@@ -26,15 +26,15 @@ export class Reconciler {
     this.#sources = sources;
   }
 
-  /** What the handler answered; `gone` when nothing is left to do until the object changes or appears again. */
-  async reconcile(keyText: string, run: Omit<ReconcileFacts, 'object'>): Promise<Action | void | 'gone'> {
-    run.leadership.assertHeld();
+  /** What the handler returned; `gone` when nothing is left to do until the object changes or appears again. */
+  async reconcile(keyText: string, request: Omit<ReconcileFacts, 'object'>): Promise<Action | void | 'gone'> {
+    request.leadership.assertHeld();
     const { spec } = this.#environment;
     const key = parseKey(keyText);
     const cached = this.#sources.get(key);
-    const object = cached ?? (await this.#deselected(key, run.run.signal));
+    const object = cached ?? (await this.#deselected(key, request.active.signal));
     if (object === undefined) return 'gone';
-    const facts: ReconcileFacts = { ...run, object };
+    const facts: ReconcileFacts = { ...request, object };
     const finalizers = ownFinalizers(spec, object, cached !== undefined);
     if (object.metadata.deletionTimestamp !== undefined) {
       const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
@@ -68,12 +68,12 @@ export class Reconciler {
 
   /** Runs the author's handler. Its signal aborts when the object is deleted, so that `onDelete` need not wait. */
   async #handle(facts: ReconcileFacts): Promise<Action | void> {
-    const { run } = facts;
-    run.handlesObject = true;
+    const { active } = facts;
+    active.handlesObject = true;
     try {
       return await callHandler(this.#environment, facts, this.#environment.spec.reconcile);
     } finally {
-      run.handlesObject = false;
+      active.handlesObject = false;
     }
   }
 

@@ -1,11 +1,10 @@
 /**
- * From the queue to runs: workers take keys, run them one at a time per key, and tell the queue how each run ended.
+ * The reconcile loop. `#processNextItem` shows all of it: take a key, reconcile, and requeue the key as the outcome demands.
  *
- * Guarantees: never two runs of one key at once, not even when a run ignores its abort signal (its key stays blocked, its worker
- * goes on with other keys); what a run throws stays within its key.
+ * Guarantees: a key is never reconciled concurrently, not even when a reconcile ignores its abort signal (its key stays blocked, its
+ * worker continues with other keys); an error affects only its own key.
  */
 
-import { randomUUID } from 'node:crypto';
 import { tracingChannel } from 'node:diagnostics_channel';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../clock.ts';
@@ -13,8 +12,9 @@ import type { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
-import type { QueueItem, WorkQueue } from '../../queue/work-queue.ts';
-import type { Random } from '../../random.ts';
+import type { TriggerReason } from '../../queue/trigger.ts';
+import { BACKGROUND_PRIORITY, type QueueItem, type RequeueOptions, type WorkQueue } from '../../queue/work-queue.ts';
+import { jitter, type Random } from '../../random.ts';
 import { TurnBudget } from '../../turn-budget.ts';
 import { ActiveReconcile, type Restored } from './active-reconcile.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
@@ -23,7 +23,7 @@ import type { FailureReport } from '../diagnostics/failure-report.ts';
 import type { Reconciler } from './reconciler.ts';
 import { runInScope } from '../context/reconcile-scope.ts';
 import { objectDeleted } from '../context/object-existence.ts';
-import { outcomeOfAction, outcomeOfError, type RunOutcome } from './reconcile-outcome.ts';
+import { outcomeOfAction, outcomeOfError, type ReconcileOutcome, resultOf } from './reconcile-outcome.ts';
 import { asError } from './thrown-value.ts';
 
 export interface WorkersOptions {
@@ -37,6 +37,11 @@ export interface WorkersOptions {
   readonly metrics: ControllerMetrics;
 }
 
+/** The safety net behind `Action.awaitChange()`: 10 hours. */
+const RESYNC_MS = 36_000_000;
+/** The delay after an invalid manifest. A CRD may change without an event that requeues the object. */
+const INVALID_RETRY_MS = 300_000;
+const JITTER = 0.1;
 /** Workers let timers and sockets have a turn after this much work without waiting. */
 const TURN_BUDGET_MS = 1;
 const SAME_NAME =
@@ -46,7 +51,7 @@ const reconcileChannel = tracingChannel('k8sop:reconcile');
 export class Workers {
   readonly #options: WorkersOptions;
   readonly #turn: TurnBudget;
-  /** A list, because the table of a `Set` keeps deleted entries, and so the memory of ended runs, until it is rebuilt. */
+  /** A list, because the table of a `Set` keeps deleted entries, and so the memory of ended reconciles, until it is rebuilt. */
   readonly #active: ActiveReconcile[] = [];
   readonly #stuck: Set<string> = new Set();
   readonly #idleWaiters: (() => void)[] = [];
@@ -56,33 +61,33 @@ export class Workers {
     this.#turn = new TurnBudget(options.clock, TURN_BUDGET_MS);
   }
 
-  /** Keys whose run ignores its abort signal. */
+  /** Keys whose reconcile ignores its abort signal. */
   get stuckKeys(): readonly string[] {
     return [...this.#stuck];
   }
 
-  get activeRuns(): number {
+  get activeCount(): number {
     return this.#active.length;
   }
 
-  /** Takes keys until `stop` aborts or the queue closes; resolves when each run has settled or is stuck. */
+  /** Takes keys until `stop` aborts or the queue closes; resolves when each reconcile has settled or is stuck. */
   async run(leadership: Leadership, stop: AbortSignal): Promise<void> {
     this.#options.metrics.activeWorkers(this.#active.length); // the series is there from the start, not from the first run
     await this.#startWorkers(this.#options.spec.concurrency, leadership, stop);
   }
 
-  /** Aborts the signals of all runs under way. */
-  abortRuns(reason: RuntimeError): void {
-    for (const run of this.#active) run.abort(reason);
+  /** Aborts the signals of all reconciles in progress. */
+  abortAll(reason: RuntimeError): void {
+    for (const reconcile of this.#active) reconcile.abort(reason);
   }
 
-  /** The object of `key` is gone: aborts the signal of its run, if that handles the object. */
+  /** The object of `key` is gone: aborts the signal of its reconcile, if that handles the object. */
   endWithObject(key: string): void {
-    const run = this.#active.find((one) => one.key === key);
-    if (run?.handlesObject === true) run.endWithObject(objectDeleted(this.#options.spec.kind, key));
+    const reconcile = this.#active.find((one) => one.key === key);
+    if (reconcile?.handlesObject === true) reconcile.endWithObject(objectDeleted(this.#options.spec.kind, key));
   }
 
-  /** Resolves when no run is under way. Stuck runs do not count: they may never end, and a successor waits. */
+  /** Resolves when no reconcile is in progress. Stuck reconciles do not count: they may never end, and a successor waits. */
   whenIdle(): Promise<void> {
     return new Promise((resolve) => {
       this.#idleWaiters.push(resolve);
@@ -92,7 +97,7 @@ export class Workers {
 
   /**
    * One at a time, two turns of the event loop apart: an idle socket is used a turn after it was asked for, and a new leader's
-   * first write leaves before the other workers take the processor.
+   * first write leaves before the other workers take the CPU.
    */
   async #startWorkers(count: number, leadership: Leadership, stop: AbortSignal): Promise<void> {
     const others = async (): Promise<void> => {
@@ -104,76 +109,117 @@ export class Workers {
     await Promise.all([this.#work(leadership, stop), others()]);
   }
 
+  /** A worker moves to the next key when a reconcile has ended or is stuck. */
   async #work(leadership: Leadership, stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
-      const item = await this.#options.queue.take({ signal: stop }).catch(() => undefined);
-      if (item === undefined) return;
-      await this.#process(item, leadership);
-      // Handlers that never wait would otherwise keep the event loop busy for ever.
+      const isOpen = await new Promise<boolean>((resolve) => {
+        void this.#processNextItem(leadership, stop, () => resolve(true)).then(resolve);
+      });
+      if (!isOpen) return;
+      // Handlers that never wait would otherwise keep the event loop busy forever.
       if (this.#turn.spent) await this.#turn.giveWay();
     }
   }
 
-  /** Resolves when the run has settled or is stuck. */
-  #process(item: QueueItem, leadership: Leadership): Promise<void> {
-    const { clock, spec, metrics } = this.#options;
-    return new Promise((resolve) => {
-      const run = new ActiveReconcile({
-        key: item.key,
-        clock,
-        timeoutMs: spec.timeoutMs,
-        onStuck: () => {
-          this.#markStuck(item.key);
-          resolve();
-        },
-      });
-      this.#active.push(run);
-      metrics.activeWorkers(this.#active.length);
-      void this.#settleRun(item, run, leadership).then(resolve);
-    });
+  /** One pass of the loop. Returns false when the queue is closed or `stop` has aborted. */
+  async #processNextItem(leadership: Leadership, stop: AbortSignal, onStuck: () => void): Promise<boolean> {
+    const { queue, spec, random, failures } = this.#options;
+    const item = await queue.take({ signal: stop }).catch(() => undefined);
+    if (item === undefined) return false;
+
+    const reconcile = this.#begin(item.key, onStuck);
+    const outcome = await this.#reconcile(item, reconcile, leadership);
+    this.#end(reconcile, outcome);
+
+    const requeue = (reason: TriggerReason, afterMs: number, options?: RequeueOptions): void =>
+      queue.done(item.key, { type: 'again', trigger: { reason }, afterMs, ...options });
+    switch (outcome.type) {
+      case 'returned':
+        requeue('requeue', jitter(random, spec.requeueAfterMs, JITTER), { priority: BACKGROUND_PRIORITY });
+        break;
+      case 'requeue':
+        requeue('requeue', outcome.exact ? outcome.afterMs : jitter(random, outcome.afterMs, JITTER));
+        break;
+      case 'awaitChange':
+        requeue('resync', jitter(random, RESYNC_MS, JITTER), { priority: BACKGROUND_PRIORITY });
+        break;
+      case 'gone':
+      case 'terminal':
+        queue.done(item.key, { type: 'settled' }); // only the next event requeues the key
+        break;
+      case 'failed':
+        queue.done(item.key, { type: 'failed' }); // retried with exponential backoff
+        break;
+      case 'requeueError':
+        requeue('requeue', outcome.error.afterMs, { keepFailures: true });
+        break;
+      case 'invalid':
+        requeue('retry', INVALID_RETRY_MS, { keepFailures: true });
+        break;
+      case 'namespaceTerminating':
+        requeue('retry', RESYNC_MS, { priority: BACKGROUND_PRIORITY, ignoresOthers: true });
+        break;
+      case 'interrupted':
+        requeue('retry', 0, { keepFailures: true });
+        break;
+    }
+
+    if ('error' in outcome) failures.report({ item, reconcileId: reconcile.id, leadership }, outcome);
+    else failures.forget(item.key);
+    this.#noteIdle();
+    return true;
   }
 
-  async #settleRun(item: QueueItem, run: ActiveReconcile, leadership: Leadership): Promise<void> {
-    const { queue, metrics } = this.#options;
-    const outcome = await this.#outcome(item, run, leadership);
-    const tookMs = run.ageMs;
-    run.settle();
-    this.#active.splice(this.#active.indexOf(run), 1);
+  #begin(key: string, onStuck: () => void): ActiveReconcile {
+    const { clock, spec, metrics } = this.#options;
+    const reconcile = new ActiveReconcile({
+      key,
+      clock,
+      timeoutMs: spec.timeoutMs,
+      onStuck: () => {
+        this.#markStuck(key);
+        onStuck();
+      },
+    });
+    this.#active.push(reconcile);
     metrics.activeWorkers(this.#active.length);
-    this.#clearStuck(item.key);
-    metrics.reconciled(outcome.result, tookMs / 1000);
-    if (run.restored !== undefined) this.#reportDispute(item.key, run.restored);
-    queue.done(item.key, outcome.queue);
-    this.#noteIdle();
+    return reconcile;
+  }
+
+  /** Never rejects. */
+  async #reconcile(item: QueueItem, active: ActiveReconcile, leadership: Leadership): Promise<ReconcileOutcome> {
+    const { spec, reconciler } = this.#options;
+    const { key, attempt, triggers } = item;
+    const reconcileId = active.id;
+    try {
+      const action = await runInScope({ controller: spec.name, key, reconcileId }, () =>
+        this.#traced(item, reconcileId, () =>
+          reconciler.reconcile(key, { attempt, triggers, active, leadership, reconcileId }),
+        ),
+      );
+      const { abortReason } = active;
+      if (abortReason?.code === 'RECONCILE_TIMEOUT' || abortReason?.code === 'OBJECT_DELETED') throw abortReason;
+      return action === 'gone' ? { type: 'gone' } : outcomeOfAction(action);
+    } catch (error) {
+      // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
+      return outcomeOfError(active.abortReason ?? asError(error), parseKey(key).namespace);
+    }
+  }
+
+  #end(reconcile: ActiveReconcile, outcome: ReconcileOutcome): void {
+    const { metrics } = this.#options;
+    const tookMs = reconcile.ageMs;
+    reconcile.settle();
+    this.#active.splice(this.#active.indexOf(reconcile), 1);
+    metrics.activeWorkers(this.#active.length);
+    this.#clearStuck(reconcile.key);
+    metrics.reconciled(resultOf(outcome), tookMs / 1000);
+    if (reconcile.restored !== undefined) this.#reportDispute(reconcile.key, reconcile.restored);
   }
 
   #noteIdle(): void {
     if (this.#active.length > this.#stuck.size) return;
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
-  }
-
-  async #outcome(item: QueueItem, run: ActiveReconcile, leadership: Leadership): Promise<RunOutcome> {
-    const { spec, random, reconciler, failures } = this.#options;
-    const { key, attempt, triggers } = item;
-    const reconcileId = randomUUID();
-    try {
-      const action = await runInScope({ controller: spec.name, key, reconcileId }, () =>
-        this.#traced(item, reconcileId, () =>
-          reconciler.reconcile(key, { attempt, triggers, run, leadership, reconcileId }),
-        ),
-      );
-      const { abortReason } = run;
-      if (abortReason?.code === 'RECONCILE_TIMEOUT' || abortReason?.code === 'OBJECT_DELETED') throw abortReason;
-      failures.forget(key);
-      if (action === 'gone') return { result: 'success', queue: { type: 'settled' } };
-      return outcomeOfAction(action, { random, requeueAfterMs: spec.requeueAfterMs });
-    } catch (error) {
-      // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
-      const cause = run.abortReason ?? asError(error);
-      const outcome = outcomeOfError(cause, parseKey(key).namespace);
-      failures.tell({ item, reconcileId, leadership }, cause, outcome);
-      return outcome;
-    }
   }
 
   #traced<T>({ key, attempt }: QueueItem, reconcileId: string, fn: () => Promise<T>): Promise<T> {

@@ -17,7 +17,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
-import type { WorkQueue } from '../../queue/work-queue.ts';
+import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Random } from '../../random.ts';
 import type { AttributedHandler, OwnWrites } from '../../write/own-writes.ts';
 import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
@@ -31,7 +31,6 @@ import {
 } from '../controller-spec.ts';
 import { followDeselected } from '../finalizers/deselected-objects.ts';
 import { isBlocked, syncedOrBlocked } from './informer-readiness.ts';
-import { BACKGROUND_PRIORITY } from '../loop/reconcile-outcome.ts';
 
 export interface SourcesOptions {
   readonly spec: ControllerSpec;
