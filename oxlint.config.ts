@@ -40,8 +40,9 @@ const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/builders/src/bin/**', ['node:*']],
   ['packages/builders/src/bin/{read-documents,yaml-problem}.ts', ['node:*', 'yaml']],
   ['packages/builders/src/render/write-manifests.ts', ['node:*']],
-  ['packages/raft-core/src/**', []],
-  ['packages/raft-core/src/core/**', [], ['driver', 'ports', 'inspect', 'testing']],
+  ['packages/raft-core/src/**', [], ['node']],
+  ['packages/raft-core/src/core/**', [], ['driver', 'ports', 'inspect', 'testing', 'node']],
+  ['packages/raft-core/src/node/**', ['node:crypto']],
   ['packages/raft-grpc/src/**', ['node:*', '@bufbuild/protobuf', '@grpc/grpc-js', '@k8sop/raft-core']],
   ['packages/raft-level/src/**', ['node:*', 'classic-level', '@k8sop/raft-core']],
   ['packages/discovery-dns/src/**', ['node:*', '@k8sop/raft-core']],
@@ -92,7 +93,7 @@ export default defineConfig({
     })),
     {
       files: ['packages/raft-core/src/**'],
-      excludeFiles: ['**/*.test.ts'],
+      excludeFiles: ['**/*.test.ts', 'packages/raft-core/src/node/**'],
       rules: {
         'import/no-nodejs-modules': 'error',
         'no-restricted-globals': ['error', ...impure.split(' ')],

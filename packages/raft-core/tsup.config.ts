@@ -2,5 +2,8 @@ import { defineConfig } from 'tsup';
 import { packageBuild } from '../../scripts/package-build.ts';
 
 export default defineConfig(
-  packageBuild({ folder: import.meta.dirname, entry: { index: 'src/index.ts', testing: 'src/testing/index.ts' } }),
+  packageBuild({
+    folder: import.meta.dirname,
+    entry: { index: 'src/index.ts', node: 'src/node/index.ts', testing: 'src/testing/index.ts' },
+  }),
 );

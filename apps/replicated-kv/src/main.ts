@@ -1,31 +1,18 @@
-import { randomInt, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type BootstrapOptions,
-  type Clock,
   configurationOf,
   isRaftError,
   type NodeId,
   type RaftDriver,
   startRaftDriver,
 } from '@k8sop/raft-core';
+import { nodeDefaults } from '@k8sop/raft-core/node';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { createHttpApi } from './http-api.ts';
 import { KvStore } from './kv-store.ts';
 import { type NodeOptions, readOptions } from './options.ts';
 import { TcpTransport } from './tcp-transport.ts';
-
-const clock: Clock = {
-  nowMs: () => Number(process.hrtime.bigint()) / 1e6,
-  setTimer(delayMs, callback) {
-    const timer = setTimeout(callback, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer(callback) {
-    const immediate = setImmediate(callback);
-    return () => clearImmediate(immediate);
-  },
-};
 
 const options = parse();
 const { id, dataDir, addresses, founders } = options;
@@ -38,9 +25,7 @@ const driver = await startRaftDriver({
   store,
   transport,
   stateMachine: kv,
-  clock,
-  seed: randomInt(2 ** 47),
-  bootId: randomUUID(),
+  ...nodeDefaults(),
   ...(founders.length === 0 ? {} : { bootstrap: foundation(founders) }),
 });
 const http = createHttpApi({ driver, store: kv, addresses });

@@ -14,11 +14,11 @@ import {
   type PeerAddressChange,
   type PeerDiscovery,
 } from '@k8sop/raft-core';
+import { monotonicClock } from '@k8sop/raft-core/node';
 import { PeerChanges } from './peer-changes.ts';
 import { assertHeadlessService, type HeadlessService, podDnsName, serviceDnsName } from './pod-identity.ts';
 import { dnsResolver, type Resolver } from './resolver.ts';
 import { portOf } from './srv-records.ts';
-import { monotonicClock } from './monotonic-clock.ts';
 
 export interface HeadlessServiceDiscoveryOptions extends HeadlessService {
   /** Port of a peer for which no SRV record is known. 1–65535. */

@@ -13,6 +13,6 @@ export {
 } from './pod-identity.ts';
 
 // For implementers
-export { monotonicClock } from './monotonic-clock.ts';
+export { monotonicClock } from '@k8sop/raft-core/node';
 export { dnsResolver, type DnsResolverOptions, type Resolver } from './resolver.ts';
 export { portOf, type SrvRecord } from './srv-records.ts';

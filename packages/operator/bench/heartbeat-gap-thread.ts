@@ -13,7 +13,7 @@ import {
 } from '@k8sop/raft-core';
 import { GrpcTransport } from '@k8sop/raft-grpc';
 import { openLevelLogStore } from '@k8sop/raft-level';
-import { monotonicClock } from '@k8sop/discovery-dns';
+import { monotonicClock, nodeDefaults } from '@k8sop/raft-core/node';
 import { withHandler } from '../src/leader-election/raft/raft-thread/with-handler.ts';
 import { staticDiscovery } from '../src/leader-election/raft/protocol/static-discovery.ts';
 
@@ -84,9 +84,7 @@ async function start(): Promise<RaftDriver> {
     store: await openLevelLogStore({ directory: dataDir, newUuid: () => `node-${ordinal}` }),
     transport: listening(transport),
     stateMachine: imageOf(setup.snapshotBytes),
-    clock: monotonicClock,
-    seed: ordinal + 1,
-    bootId: `node-${ordinal}`,
+    ...nodeDefaults(),
     bootstrap: { clusterId: 'bench', generation: 1, configuration },
     snapshotEntries: 100,
     trailingEntries: 0,

@@ -58,7 +58,7 @@ describe('a configuration that cannot work says what to change', () => {
     {
       what: 'a peer without a port',
       attempt: () => config.peers({ 0: 'elsewhere' }).settings(),
-      says: 'peers: "0": "elsewhere" is not an ordinal with host:port, as in 0: "127.0.0.1:8080"',
+      says: 'peers: "elsewhere" is not host:port, as in "127.0.0.1:8080"',
     },
     {
       what: 'a port that is none',

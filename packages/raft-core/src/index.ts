@@ -77,6 +77,7 @@ export type { CoreTrace, Role, TraceSink } from './core/trace.ts';
 export type { ClusterName } from './driver/own-cluster.ts';
 export { RaftDriver, type CallOptions } from './driver/raft-driver.ts';
 export { startRaftDriver } from './driver/start-raft-driver.ts';
+export { staticDiscovery } from './static-discovery.ts';
 export { MemoryLogStore, openMemoryLogStore } from './memory/memory-log-store.ts';
 export type { BootstrapOptions, CoreSettings, LeadershipListener, RaftDriverOptions } from './driver/driver-options.ts';
 export type { Session } from './driver/command-envelope.ts';

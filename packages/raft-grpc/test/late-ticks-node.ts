@@ -1,6 +1,5 @@
 /** A real driver over a real gRPC transport, for the late-tick test and its worker thread. */
 import {
-  type Clock,
   configurationOf,
   type Message,
   startRaftDriver,
@@ -9,23 +8,12 @@ import {
   type Transport,
   type TransportHandler,
 } from '@k8sop/raft-core';
+import { monotonicClock } from '@k8sop/raft-core/node';
 import { MemoryStateMachine, openMemoryLogStore } from '@k8sop/raft-core/testing';
 import { GrpcTransport } from '../src/grpc-transport.ts';
 import { type AddressBook, discoveryOf } from './node.ts';
 
 const voters = [1, 2, 3].map((id) => ({ id, uuid: `uuid-${id}` }));
-
-export const clock: Clock = {
-  nowMs: () => Number(process.hrtime.bigint()) / 1e6,
-  setTimer: (delayMs, callback) => {
-    const timer = setTimeout(callback, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer: (callback) => {
-    const immediate = setImmediate(callback);
-    return () => clearImmediate(immediate);
-  },
-};
 
 export function transportOf(book: AddressBook): GrpcTransport {
   return new GrpcTransport({ discovery: discoveryOf(book), host: '127.0.0.1', port: 0 });
@@ -42,7 +30,7 @@ export async function startVoter(
     store: openMemoryLogStore({ uuid: `uuid-${id}` }),
     transport,
     stateMachine: new MemoryStateMachine(),
-    clock,
+    clock: monotonicClock,
     seed: id,
     bootId: `boot-${id}`,
     bootstrap: { clusterId: 'late', generation: 1, configuration: configurationOf(voters) },

@@ -6,8 +6,9 @@ import { on, once } from 'node:events';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '@k8sop/raft-core';
+import { monotonicClock } from '@k8sop/raft-core/node';
 import { expect, it } from 'vitest';
-import { clock, startVoter, tapped, transportOf } from './late-ticks-node.ts';
+import { startVoter, tapped, transportOf } from './late-ticks-node.ts';
 import type { AddressBook } from './node.ts';
 
 const stallMs = 400;
@@ -34,14 +35,14 @@ it(`campaigns in none of ${stallCount} stalls of ${stallMs} ms, and reads what t
   const deferring = new Set<() => void>(); // on a busy machine a tick may be late before a stall, and put off until after it
   const defer: Clock['defer'] = (callback) => {
     deferring.add(callback);
-    return clock.defer(() => {
+    return monotonicClock.defer(() => {
       deferring.delete(callback);
       callback();
     });
   };
   const transport = transportOf(book);
   const follower = await startVoter(2, tapped(transport, { received: ({ type }) => void events.push(type) }), {
-    clock: { ...clock, defer },
+    clock: { ...monotonicClock, defer },
     tracer: {
       trace: ({ type }) => void events.push(type),
     },

@@ -70,6 +70,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   #pumping = false;
   #ledTerm: Term = 0;
   #announced = '';
+  #roleChanged: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Term whose published lease is not revoked yet; 0: none. */
   #leasedTerm: Term = 0;
   #ticks: Ticks | undefined;
@@ -133,6 +134,11 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     this.#stop('disposed');
     await this.#background.settled();
     this.#resolveClosed();
+  }
+
+  /** Resolves at the next change of role, term or known leader, and when the node stops. */
+  get roleChanged(): Promise<void> {
+    return this.#roleChanged.promise;
   }
 
   assertRunning(): void {
@@ -251,6 +257,8 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     const announced = `${role} ${term} ${leaderId}`;
     if (announced === this.#announced) return;
     this.#announced = announced;
+    this.#roleChanged.resolve();
+    this.#roleChanged = Promise.withResolvers();
     this.options.leadership?.changed?.({ role, term, leaderId });
   }
 
@@ -411,6 +419,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#ticks?.stop();
+    this.#roleChanged.resolve();
     if (this.#leasedTerm !== 0) this.options.leadership?.revoke(this.#leasedTerm);
     this.#controller.abort(new RaftError('RAFT_STOPPED', `the node has stopped: ${reason}`, { cause: this.#failure }));
     this.proposals.stop(this.#failure);

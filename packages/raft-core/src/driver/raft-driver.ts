@@ -3,9 +3,10 @@ import type { ConfigurationChange } from '../configuration.ts';
 import type { RaftStatus } from '../core/status.ts';
 import type { Timing } from '../entry.ts';
 import { RaftError } from '../errors.ts';
-import type { LogIndex, NodeId, Term } from '../ids.ts';
+import { type LogIndex, type NodeId, noNode, type Term } from '../ids.ts';
 import type { StoreIdentity } from '../ports/log-store.ts';
 import type { JoinAnswer } from '../ports/transport.ts';
+import { cancellable } from './cancellable.ts';
 import { encodeEnvelope, type Session } from './command-envelope.ts';
 import type { DriverLimits } from './driver-options.ts';
 import { EffectsLoop, type LoopParts } from './effects-loop.ts';
@@ -42,6 +43,20 @@ export class RaftDriver implements AsyncDisposable {
   /** Starts transport and ticks; called once by `startRaftDriver`. */
   async start(): Promise<void> {
     await this.#loop.start();
+  }
+
+  /**
+   * Resolves with the leader's id as soon as this node knows one, which may be its own. Leadership can change at any time afterwards.
+   * @throws `RAFT_STOPPED`, the signal's reason.
+   */
+  async waitForLeader({ signal }: CallOptions = {}): Promise<NodeId> {
+    for (;;) {
+      signal?.throwIfAborted();
+      this.#loop.assertRunning();
+      const { core, roleChanged } = this.#loop;
+      if (core.leaderId !== noNode) return core.leaderId;
+      await (signal === undefined ? roleChanged : cancellable(roleChanged, signal));
+    }
   }
 
   /**
