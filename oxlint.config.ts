@@ -28,14 +28,17 @@ const operator = [
   '@k8sop/runtime',
   ...raft,
 ];
-const apiserver =
-  'node:* @bufbuild/protobuf/wire @k8sop/builders re2js @peculiar/x509 reflect-metadata sorted-btree undici ws yaml'.split(
-    ' ',
-  );
+/** Types, API definitions and parsers, but no builder: the server's validation is an independent check on theirs. */
+const buildersForServer = ['k8s', 'kubectl-yaml', 'quantity', 'schema', 'syntax'];
+const apiserver = [
+  ...'node:* @bufbuild/protobuf/wire re2js @peculiar/x509 reflect-metadata sorted-btree undici ws yaml'.split(' '),
+  ...buildersForServer.map((entry) => `@k8sop/builders/${entry}`),
+];
 
 /** Later rows win. */
 const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/builders/src/**', []],
+  ['packages/builders/src/syntax/**', [], ['check', 'crd', 'lint', 'meta', 'values']],
   ['packages/builders/src/crd/**', ['typebox']],
   ['packages/builders/src/bin/**', ['node:*']],
   ['packages/builders/src/bin/{read-documents,yaml-problem}.ts', ['node:*', 'yaml']],

@@ -24,6 +24,7 @@ const tools = {
   quantity: 'src/values/quantity-value.ts',
   'run-interception': 'src/bin/run-interception.ts',
   schema: 'src/schema/index.ts',
+  syntax: 'src/syntax/index.ts',
   'k8sop-manifests': 'src/bin/k8sop-manifests.ts',
 };
 

@@ -30,6 +30,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
+import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
 import type { DeployOptions } from './deploy/deploy-options.ts';
 import { type Election, needsOf } from './leader-election/election.ts';
 import {
@@ -100,7 +101,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * without it names what it held before in `.adoptFrom()`. @default none: one controller looks after each object
    */
   named(name: string): this {
-    if (!/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(name)) {
+    if (name.length > 32 || !isDnsLabel(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `.named(): ${JSON.stringify(name)} must have 1 to 32 lower-case letters, digits and inner hyphens, as in 'dns'`,
@@ -123,7 +124,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   withFinalizer(name?: string): this {
     if (name === undefined) return this.#withIdentity({ finalizer: true });
-    if (!/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?\/[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/.test(name)) {
+    if (!name.includes('/') || !isQualifiedName(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `.withFinalizer(): ${JSON.stringify(name)} must be a domain and a name, as in 'example.com/finalizer'`,

@@ -4,9 +4,9 @@
  *
  * Not here: defaults that an object has by itself (`schema/builtin`).
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import type { ObjectRequest } from '../rest/write/write-context.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import { withDefaultIngressClass, withDefaultStorageClass } from './default-classes.ts';
 import { withDefaultLimits } from './limit-ranger.ts';
@@ -49,7 +49,7 @@ export function completeObject(core: ApiCore, request: ObjectRequest, warnings: 
   if (!rounds.isNeeded) return first;
   rounds.beginSecond();
   const again = byServer(core, { ...request, object: first });
-  if (!deepEqual(again, first)) rounds.changed();
+  if (!sameJson(again, first)) rounds.changed();
   return byUsers(again);
 }
 

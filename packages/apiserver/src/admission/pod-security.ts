@@ -4,11 +4,11 @@
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden, invalid, type ResourceName } from '../rest/reply/status-error.ts';
 import type { FieldError } from '../schema/field-error.ts';
 import { invalidValue } from '../schema/field-errors.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import { objectAt } from '../store/read-member.ts';
 import { type SecurityFinding, securityFindings, type SecurityLevel } from './pod-security-standards.ts';
@@ -92,7 +92,7 @@ export function checkSecurityLabels(
   });
   if (errors.length > 0) throw invalid({ group: '', kind: 'Namespace' }, name, errors);
   const [policy, before] = [policyOf(namespace, 'enforce'), policyOf(old, 'enforce')];
-  if (policy === undefined || old === undefined || deepEqual({ ...policy }, { ...before })) return;
+  if (policy === undefined || old === undefined || sameJson({ ...policy }, { ...before })) return;
   const podsByReasons = new Map<string, string[]>();
   store.collection('pods').forEach(name, ({ object }) => {
     const reasons = findingsIn(object, [], policy).map(({ reason }) => reason);

@@ -4,11 +4,11 @@
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#privilege-escalation-prevention-and-bootstrapping
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { forbidden, notFound, type ResourceName } from '../rest/reply/status-error.ts';
 import type { Authorizer } from '../rest/auth/authorizer.ts';
 import type { UserInfo } from '../rest/auth/user-info.ts';
 import { isJsonObject, type KubeObject } from '../store/kube-object.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { textAt } from '../store/read-member.ts';
 import { type PolicyRule, resourceAccess, rulesOf } from './policy-rule.ts';
 import type { RoleAuthorizer } from './role-authorizer.ts';
@@ -76,5 +76,5 @@ function changesOnlyOwnership(object: KubeObject, old: KubeObject): boolean {
     const { ownerReferences: _, finalizers: __, managedFields: ___, resourceVersion: ____, ...kept } = metadata;
     return { ...content, metadata: kept } as KubeObject;
   };
-  return deepEqual(rest(object), rest(old));
+  return sameJson(rest(object), rest(old));
 }

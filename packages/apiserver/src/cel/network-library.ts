@@ -3,20 +3,10 @@
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-ip-address-library
  */
+import { type Cidr, containsCidr, type IpAddress, maskCidr } from '@k8sop/builders/syntax';
 import { CelError } from './cel-error.ts';
 import { CelOpaque } from './cel-value.ts';
-import {
-  formatIp,
-  formatNetwork,
-  holdsIp,
-  holdsNetwork,
-  inNetwork,
-  type IpAddress,
-  type IpNetwork,
-  masked,
-  parseIp,
-  parseNetwork,
-} from './ip-address.ts';
+import { formatIp, formatNetwork, holdsIp, inNetwork, parseNetwork, parseStrictIp } from './ip-address.ts';
 import { LibraryBuilder, perCharacter, type Sizes, traversal } from './overload.ts';
 import { hostName, parseRequestUri, portOf, type RequestUri } from './request-uri.ts';
 
@@ -29,7 +19,7 @@ const parsing = { cost: traversal(0) };
 const holding = { cost: (sizes: Sizes): number => 4 + Math.ceil(sizes.size(1) * perCharacter) };
 
 function ipOf(text: string): CelOpaque {
-  const ip = parseIp(text);
+  const ip = parseStrictIp(text);
   if (ip === undefined)
     throw new CelError(`IP Address ${JSON.stringify(text)} parse error during conversion from string`);
   return wrapIp(ip);
@@ -45,12 +35,12 @@ function cidrOf(text: string): CelOpaque {
   return wrapCidr(network);
 }
 
-function wrapCidr(network: IpNetwork): CelOpaque {
+function wrapCidr(network: Cidr): CelOpaque {
   return new CelOpaque(cidrType, formatNetwork(network), network);
 }
 
 const ip = (value: CelOpaque): IpAddress => value.content as IpAddress;
-const cidr = (value: CelOpaque): IpNetwork => value.content as IpNetwork;
+const cidr = (value: CelOpaque): Cidr => value.content as Cidr;
 const within =
   (four: string, six: string) =>
   (value: CelOpaque): boolean =>
@@ -63,7 +53,7 @@ const isLinkLocalUnicast = within('169.254.0.0/16', 'fe80::/10');
 
 networkLibrary
   .define(`ip(string): ${ipType}`, ipOf, parsing)
-  .define('isIP(string): bool', (text: string) => parseIp(text) !== undefined, parsing)
+  .define('isIP(string): bool', (text: string) => parseStrictIp(text) !== undefined, parsing)
   .define('ip.isCanonical(string): bool', (text: string) => ipOf(text).key === text, {
     cost: traversal(0, 2 * perCharacter),
   })
@@ -83,7 +73,7 @@ networkLibrary
   .define('isCIDR(string): bool', (text: string) => parseNetwork(text) !== undefined, parsing)
   .define(`string(${cidrType}): string`, (value: CelOpaque) => value.key)
   .define(`[${cidrType}].ip(): ${ipType}`, (value: CelOpaque) => wrapIp(cidr(value).address))
-  .define(`[${cidrType}].masked(): ${cidrType}`, (value: CelOpaque) => wrapCidr(masked(cidr(value))))
+  .define(`[${cidrType}].masked(): ${cidrType}`, (value: CelOpaque) => wrapCidr(maskCidr(cidr(value))))
   .define(`[${cidrType}].prefixLength(): int`, (value: CelOpaque) => BigInt(cidr(value).prefix))
   .define(`[${cidrType}].containsIP(${ipType}): bool`, (a: CelOpaque, b: CelOpaque) => holdsIp(cidr(a), ip(b)), {
     cost: () => 4,
@@ -91,14 +81,14 @@ networkLibrary
   .define(`[${cidrType}].containsIP(string): bool`, (a: CelOpaque, b: string) => holdsIp(cidr(a), ip(ipOf(b))), holding)
   .define(
     `[${cidrType}].containsCIDR(${cidrType}): bool`,
-    (a: CelOpaque, b: CelOpaque) => holdsNetwork(cidr(a), cidr(b)),
+    (a: CelOpaque, b: CelOpaque) => containsCidr(cidr(a), cidr(b)),
     {
       cost: () => 7,
     },
   )
   .define(
     `[${cidrType}].containsCIDR(string): bool`,
-    (a: CelOpaque, b: string) => holdsNetwork(cidr(a), cidr(cidrOf(b))),
+    (a: CelOpaque, b: string) => containsCidr(cidr(a), cidr(cidrOf(b))),
     holding,
   );
 

@@ -2,6 +2,7 @@
  * What the rules of a schema find wrong with a value. All rules together have a budget, each call has a limit; where either
  * ends, so does checking, with an error that says so.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { FieldError } from '../schema/field-error.ts';
 import {
   duplicate,
@@ -12,7 +13,6 @@ import {
   required,
 } from '../schema/field-errors.ts';
 import type { JsonValue } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { isJsonObject } from '../store/kube-object.ts';
 import { textAt } from '../store/read-member.ts';
 import { CelCostError, CelError } from './cel-error.ts';
@@ -59,7 +59,7 @@ class RuleRun {
   visit(tree: RuleTree, place: Place, mayBeForgiven = true): void {
     const { value, old } = place;
     if (value === null) return;
-    const unchanged = place.unchanged || (mayBeForgiven && old !== undefined && deepEqual(value, old));
+    const unchanged = place.unchanged || (mayBeForgiven && old !== undefined && sameJson(value, old));
     const here = { ...place, old: old === null ? undefined : old, unchanged };
     if (tree.rules.length > 0) this.#applyRules(tree, here);
     for (const part of tree.allOf) this.visit(part, here, false);

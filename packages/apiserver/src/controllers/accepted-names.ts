@@ -2,8 +2,8 @@
  * Which names a CustomResourceDefinition gets. Within a group, the first definition keeps a name; a later one that asks for
  * it, too, waits until the name is free.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Collection } from '../store/collection.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, textAt, textsAt } from '../store/read-member.ts';
 import type { Condition } from './condition.ts';
@@ -32,7 +32,7 @@ const noConflicts: Condition = {
 export function decideNames(definition: KubeObject, definitions: Collection): NameDecision {
   const wanted = objectAt(definition, 'spec', 'names');
   const accepted = acceptedNames(definition);
-  if (deepEqual(wanted, accepted)) return { names: wanted, condition: noConflicts };
+  if (sameJson(wanted, accepted)) return { names: wanted, condition: noConflicts };
   const others = acceptedByOthers(definition, definitions);
   const names: JsonObject = {};
   let condition = noConflicts;

@@ -4,6 +4,7 @@
  *
  * Not here: which names are accepted (`accepted-names.ts`).
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { qualified } from '../rest/reply/status-error.ts';
 import type { RequestInfo } from '../rest/request-info.ts';
@@ -13,7 +14,6 @@ import { plainDelete } from '../rest/write/delete-options.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
 import { systemWrite } from '../rest/write/write-context.ts';
 import { timestamp } from '../store/clock.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { canonicalMetadata, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt } from '../store/read-member.ts';
 import type { StoreEntry } from '../store/store-entry.ts';
@@ -127,7 +127,7 @@ export class CrdController {
     const now = timestamp(this.#core.clock.nowMs());
     const conditions = withConditions(now, objectsAt(before, 'conditions'), changed);
     const status: JsonObject = { ...before, conditions, acceptedNames };
-    if (deepEqual(status, before)) return entry;
+    if (sameJson(status, before)) return entry;
     const next: KubeObject = { ...object, status };
     const tracked = trackFields(this.#core, this.#served, object, next, { ...systemWrite, subresource: 'status' });
     const { managedFields } = tracked.metadata;
@@ -141,7 +141,7 @@ export class CrdController {
   /** Compiles again only when the spec or its names have changed, because caches are keyed by compiled versions. */
   #serve(name: string, object: KubeObject, names: JsonObject): void {
     const spec: JsonObject = { ...objectAt(object, 'spec'), names };
-    if (deepEqual(this.#specs.get(name), spec)) return;
+    if (sameJson(this.#specs.get(name), spec)) return;
     this.#endWatches(name);
     this.#specs.set(name, spec);
     this.#core.registry.setCustom(name, serveCrd(this.#core, { ...object, spec }));

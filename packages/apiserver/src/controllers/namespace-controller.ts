@@ -2,6 +2,7 @@
  * Deletes what terminating namespaces hold, and then the namespaces. Objects that finalizers keep are named in the
  * namespace's conditions.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { admitDeletion } from '../admission/admit-deletion.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';
@@ -12,7 +13,6 @@ import { trackFields } from '../rest/write/track-fields.ts';
 import { controllerWrite } from '../rest/write/write-context.ts';
 import { timestamp } from '../store/clock.ts';
 import type { Collection } from '../store/collection.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textsAt } from '../store/read-member.ts';
 import type { StoreEntry } from '../store/store-entry.ts';
@@ -123,7 +123,7 @@ export class NamespaceController {
     const before = objectsAt(status, 'conditions');
     const now = timestamp(this.#core.clock.nowMs());
     const conditions = conditionsOf(remains).map((condition) => conditionAt(now, before, condition));
-    if (deepEqual(before, conditions)) return entry;
+    if (sameJson(before, conditions)) return entry;
     const next: KubeObject = { ...entry.object, status: { ...status, conditions } };
     const context = { ...asController, subresource: 'status' };
     const result = this.#served.collection.update(

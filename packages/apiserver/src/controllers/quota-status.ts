@@ -1,4 +1,5 @@
 /** Tells in the status of each ResourceQuota what its namespace uses. What is created, admission counts by itself. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { isAbout, isInScope, usageOf } from '../admission/quota-usage.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
@@ -6,7 +7,6 @@ import { controllerWrite } from '../rest/write/write-context.ts';
 import { type Amounts, sum, toJson } from '../schema/builtin/pod/pod-totals.ts';
 import { quantityOf } from '../schema/rules/quantity-checks.ts';
 import type { Collection } from '../store/collection.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import { objectAt } from '../store/read-member.ts';
 import type { KeyedWorker } from './keyed-worker.ts';
@@ -26,7 +26,7 @@ export class QuotaStatus {
 
   start(): void {
     this.#quotas.subscribe(({ entry, previous }) => {
-      if (!deepEqual(entry.object['spec'], previous?.object['spec'])) this.#enqueue(entry.key);
+      if (!sameJson(entry.object['spec'], previous?.object['spec'])) this.#enqueue(entry.key);
     });
     this.#core.store.subscribe((collection, { type, entry }) => {
       if (this.#quotas.size === 0 || type === 'ADDED' || collection === this.#quotas) return;
@@ -50,7 +50,7 @@ export class QuotaStatus {
     const hard = objectAt(entry.object, 'spec', 'hard');
     const used = toJson(this.#used(entry.object, Object.keys(hard)));
     const status = objectAt(entry.object, 'status');
-    if (deepEqual(objectAt(status, 'hard'), hard) && deepEqual(objectAt(status, 'used'), used)) return;
+    if (sameJson(objectAt(status, 'hard'), hard) && sameJson(objectAt(status, 'used'), used)) return;
     const next: KubeObject = { ...entry.object, status: { ...status, hard, used } };
     const served = this.#core.registry.builtin('resourcequotas');
     this.#quotas.update(entry, trackFields(this.#core, served, entry.object, next, asController));

@@ -3,11 +3,11 @@
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import type { ServedResource } from '../rest/resource/served-resource.ts';
 import { replaceObject } from '../rest/write/update-object.ts';
 import { selectorMatches } from '../schema/builtin/selector-rules.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt } from '../store/read-member.ts';
 import type { KeyedWorker } from './keyed-worker.ts';
@@ -65,11 +65,11 @@ export class RoleAggregation {
       this.#roles.collection.forEach(undefined, ({ key, object }) => {
         if (key === name || !selectorMatches(selector, object.metadata.labels ?? {})) return;
         for (const rule of objectsAt(object, 'rules')) {
-          if (!rules.some((known) => deepEqual(known, rule))) rules.push(rule);
+          if (!rules.some((known) => sameJson(known, rule))) rules.push(rule);
         }
       });
     }
-    if (deepEqual(rules, objectsAt(entry.object, 'rules'))) return;
+    if (sameJson(rules, objectsAt(entry.object, 'rules'))) return;
     replaceObject(this.#core, this.#roles, entry, { ...entry.object, rules }, write, 'precondition');
   }
 }

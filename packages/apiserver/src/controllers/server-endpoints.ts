@@ -1,9 +1,9 @@
 /** The endpoints of the service `default/kubernetes`: where this server listens. */
 import { isIP } from 'node:net';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { storeKey } from '../rest/resource/served-resource.ts';
 import { newMetadata } from '../rest/write/object-metadata.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 
 const name = 'kubernetes';
@@ -36,5 +36,5 @@ function publish(core: ApiCore, resource: string, object: KubeObject): void {
   const metadata = current?.object.metadata ?? newMetadata(core, served, object);
   const next: KubeObject = { ...object, metadata };
   if (current === undefined) served.collection.create(storeKey(namespace, name), next);
-  else if (!deepEqual(next, current.object)) served.collection.update(current, next);
+  else if (!sameJson(next, current.object)) served.collection.update(current, next);
 }

@@ -8,8 +8,8 @@
  *
  * @see https://github.com/evanphx/json-patch/tree/v4.13.0
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { setMember } from '../store/set-member.ts';
 
@@ -76,7 +76,7 @@ function applyOperation(target: JsonValue | undefined, operation: JsonPatchOpera
 
 function test(target: JsonValue | undefined, path: readonly string[], operation: JsonPatchOperation): Step {
   const found = read(target, path);
-  const matches = found === undefined ? operation.value === null : deepEqual(found, operation.value);
+  const matches = found === undefined ? operation.value === null : sameJson(found, operation.value);
   return matches ? { ok: true, value: target } : fail(`testing value ${operation.path} failed: test failed`);
 }
 

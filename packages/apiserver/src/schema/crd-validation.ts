@@ -5,12 +5,12 @@
  * (`cel/definition-rule-errors.ts`).
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { definitionRuleErrors } from '../cel/definition-rule-errors.ts';
 import { resolveFieldPath } from '../cel/field-path.ts';
 import { ruleErrors } from '../cel/rule-errors.ts';
 import { compileRuleTree } from '../cel/rule-tree.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { objectAt, objectsAt, textAt, textsAt } from '../store/read-member.ts';
 import type { FieldError } from './field-error.ts';
 import { duplicate, invalidValue, notSupported, required, tooMany } from './field-errors.ts';
@@ -67,7 +67,7 @@ function versionErrors(spec: JsonObject, old: JsonObject | undefined): FieldErro
   const known = objectsAt(objectAt(old ?? {}, 'spec'), 'versions').map((version) => version['schema']);
   const versions = objectsAt(spec, 'versions');
   const shared = new Set(
-    sharable.filter((field) => versions.every((one) => deepEqual(one[field], versions[0]?.[field]))),
+    sharable.filter((field) => versions.every((one) => sameJson(one[field], versions[0]?.[field]))),
   );
   const errors: FieldError[] = [];
   const seen = new Set<string>();
@@ -131,7 +131,7 @@ function servingErrors(version: JsonObject, index: number, { shared, known, hasS
     return index === 0 ? errorsAt(field === 'schema' ? 'spec.validation' : `spec.${field}`) : [];
   };
   const schema = objectAt(version, 'schema')['openAPIV3Schema'];
-  const isKnown = known.some((other) => deepEqual(other, version['schema']));
+  const isKnown = known.some((other) => sameJson(other, version['schema']));
   const errors =
     schema === undefined || schema === null
       ? [required(`${path}.schema.openAPIV3Schema`)]
@@ -381,7 +381,7 @@ function immutableErrors(crd: JsonObject, old: JsonObject): FieldError[] {
   if (established) fields.unshift(['spec.scope', spec['scope'], before['scope']]);
   fields.push(['spec.names.plural', objectAt(spec, 'names')['plural'], objectAt(before, 'names')['plural']]);
   if (established) fields.push(['spec.names.kind', objectAt(spec, 'names')['kind'], objectAt(before, 'names')['kind']]);
-  const changed = fields.filter(([, now, then]) => !deepEqual(now, then));
+  const changed = fields.filter(([, now, then]) => !sameJson(now, then));
   // a new group or plural also breaks the name, which an update can't change: one complaint is enough
   return changed.map(([path, now]) => invalidValue(path, now, 'field is immutable'));
 }

@@ -3,15 +3,15 @@
  *
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/names/
  */
+import { namePatterns } from '@k8sop/builders/syntax';
 
 /** Problems of a name, usually none or one. */
 export type NameRule = (name: string) => string[];
 
-const labelPattern = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
-const subdomainPattern = `${labelPattern}(\\.${labelPattern})*`;
-const label1035Pattern = '[a-z]([-a-z0-9]*[a-z0-9])?';
-const qualifiedPattern = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]';
-const labelValuePattern = '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?';
+const { dnsLabel: label, dnsSubdomain: subdomain, dns1035Label: label1035, qualified } = namePatterns;
+const unanchored = ({ source }: RegExp): string => source.slice(1, -1);
+
+export const subdomainPattern: string = unanchored(subdomain);
 
 /** A format's description as Kubernetes puts it: what is allowed, examples, and the pattern. */
 export function complaint(text: string, pattern: string, ...examples: string[]): string {
@@ -21,7 +21,7 @@ export function complaint(text: string, pattern: string, ...examples: string[]):
 
 const labelComplaint = complaint(
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
-  labelPattern,
+  unanchored(label),
   'my-name',
   '123-abc',
 );
@@ -32,30 +32,24 @@ const subdomainComplaint = complaint(
 );
 const label1035Complaint = complaint(
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
-  label1035Pattern,
+  unanchored(label1035),
   'my-name',
   'abc-123',
 );
 const qualifiedComplaint = complaint(
   "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
-  qualifiedPattern,
+  unanchored(qualified),
   'MyName',
   'my.name',
   '123-abc',
 );
 const labelValueComplaint = complaint(
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
-  labelValuePattern,
+  `(${unanchored(qualified)})?`,
   'MyValue',
   'my_value',
   '12345',
 );
-
-const label = new RegExp(`^${labelPattern}$`);
-const subdomain = new RegExp(`^${subdomainPattern}$`);
-const label1035 = new RegExp(`^${label1035Pattern}$`);
-const qualified = new RegExp(`^${qualifiedPattern}$`);
-const labelValue = new RegExp(`^${labelValuePattern}$`);
 
 function rule(pattern: RegExp, text: string, maxLength: number): NameRule {
   return (name) => [
@@ -115,7 +109,7 @@ export const qualifiedName: NameRule = (key) => {
 
 export const labelValueRule: NameRule = (value) => [
   ...(value.length > 63 ? [tooLongLabel] : []),
-  ...(labelValue.test(value) ? [] : [labelValueComplaint]),
+  ...(value === '' || qualified.test(value) ? [] : [labelValueComplaint]),
 ];
 
 /** A key of a ConfigMap or Secret, usable as a file name. */

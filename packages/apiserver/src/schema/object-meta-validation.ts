@@ -4,8 +4,8 @@
  *
  * Not here: rules of one kind (`builtin/kind-rules.ts`).
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { FieldError } from './field-error.ts';
 import { forbidden, invalidValue, required, tooLong } from './field-errors.ts';
 import {
@@ -155,7 +155,7 @@ function updateErrors(meta: JsonObject, old: JsonObject): FieldError[] {
   const errors = immutableFields.flatMap((field) => {
     const before = old[field];
     const now = meta[field];
-    if (now === undefined || now === null || now === '' || deepEqual(now, before)) return [];
+    if (now === undefined || now === null || now === '' || sameJson(now, before)) return [];
     return [invalidValue(`metadata.${field}`, now, 'field is immutable')];
   });
   const [generation, before] = [meta['generation'], old['generation']];

@@ -7,6 +7,7 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { parseRequestUri } from '../cel/request-uri.ts';
 import { dns1123Label, dns1123Subdomain } from './name-rules.ts';
+import { parseRange } from './rules/text-checks.ts';
 import { canonicalTimestamp } from './timestamp.ts';
 
 type Recognizer = (text: string) => boolean;
@@ -36,7 +37,7 @@ const recognizers = new Map<string, Recognizer>(
     hostname: fits(hostname),
     ipv4: isIPv4,
     ipv6: isIPv6,
-    cidr: isCidr,
+    cidr: (text) => parseRange(text) !== undefined,
     mac: fits(/^(([0-9a-f]{2}[:-]){5,7}[0-9a-f]{2}|([0-9a-f]{4}\.){2,3}[0-9a-f]{4})$/i),
     uuid: fits(uuid('[0-9a-f]')),
     uuid3: fits(uuid('3')),
@@ -73,12 +74,6 @@ function isDuration(text: string): boolean {
   return (
     /^[+-]?(\d+(\.\d*)?(ns|us|µs|μs|ms|s|m|h))+$|^0$/.test(text) || /^\d+\s*(ns|us|ms|s|m|h|d|w)[a-z]*$/i.test(text)
   );
-}
-
-function isCidr(text: string): boolean {
-  const [address = '', length = '', ...rest] = text.split('/');
-  if (rest.length > 0 || !/^\d{1,3}$/.test(length)) return false;
-  return (isIPv4(address) && Number(length) <= 32) || (isIPv6(address) && Number(length) <= 128);
 }
 
 function isRgb(text: string): boolean {

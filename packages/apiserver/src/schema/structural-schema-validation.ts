@@ -4,10 +4,10 @@
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { compileExpression, weightOf } from '../cel/regular-expression.ts';
 import { ruleFormErrors } from '../cel/rule-form-errors.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { objectAt, objectsAt, textAt, textsAt } from '../store/read-member.ts';
 import { compileJsonSchema } from './compile-json-schema.ts';
 import type { FieldError } from './field-error.ts';
@@ -327,7 +327,7 @@ function combinatorErrors(part: JsonObject, path: string, value: Constrained): F
 function typedParts(schema: JsonObject): readonly JsonObject[] {
   if (schema['x-kubernetes-int-or-string'] !== true) return [];
   const found = [schema, ...objectsAt(schema, 'allOf').slice(0, 1)].map((owner) => objectsAt(owner, 'anyOf'));
-  return found.find((parts) => deepEqual(parts, [{ type: 'integer' }, { type: 'string' }])) ?? [];
+  return found.find((parts) => sameJson(parts, [{ type: 'integer' }, { type: 'string' }])) ?? [];
 }
 
 function constraintErrors(part: JsonObject, path: string, { schema, typed }: Constrained): FieldError[] {

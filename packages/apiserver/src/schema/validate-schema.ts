@@ -4,8 +4,8 @@
  *
  * Not here: rules about whole objects (metadata, embedded objects, list types); see `validate-custom-resource.ts`.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { type CompiledExpression, compileExpression } from '../cel/regular-expression.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import { isJsonObject } from '../store/kube-object.ts';
 import { objectAt, textAt, textsAt } from '../store/read-member.ts';
 import type { FieldError } from './field-error.ts';
@@ -75,7 +75,7 @@ function compile(schema: SchemaJson): Check {
     ...objectChecks(schema),
   ].filter((check) => check !== undefined);
   return (value, path, found, old) => {
-    if (old !== undefined && deepEqual(old, value)) return;
+    if (old !== undefined && sameJson(old, value)) return;
     for (const check of value === null ? asksNull : checks) check(value, path, found, old);
   };
 }
@@ -324,7 +324,7 @@ function enumCheck(schema: SchemaJson): Check[] {
   const scalars = new Set<JsonValue>(values.filter((value) => typeof value !== 'object'));
   return [
     (value, path, found) => {
-      if (scalars.has(value) || (value !== null && values.some((allowed) => deepEqual(allowed, value)))) return;
+      if (scalars.has(value) || (value !== null && values.some((allowed) => sameJson(allowed, value)))) return;
       found.push({ path, type: 'FieldValueNotSupported', value, detail: `supported values: ${shown.join(', ')}` });
     },
   ];

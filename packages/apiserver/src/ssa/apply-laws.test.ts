@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { describeSet, type FieldSet, isSubset, subtractSets, unionSets } from './field-set.ts';
 import { apply, play, type Step, update, WIDGET } from './fixture-story.ts';
@@ -134,7 +134,7 @@ describe('laws of apply (after any history of applies and updates)', () => {
         const { object } = play(WIDGET, [...history, apply('d', fields, { force: true })]);
         const again = play(WIDGET, [...history, apply('d', fields, { force: true }), apply('e', fields)]);
         expect(again.answer).toBe('applied');
-        expect(deepEqual(again.object?.['spec'], object?.['spec'])).toBe(true);
+        expect(sameJson(again.object?.['spec'], object?.['spec'])).toBe(true);
       }),
       { numRuns: 300 },
     );

@@ -5,8 +5,8 @@
  * Not here: reading the request, the checks of uid, resourceVersion and name, defaulting and validation of the result.
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { type Comparison, compareObjects, type ConvertChange } from './compare.ts';
 import { type ApplyConflict, conflictMessage, conflictsOf } from './conflict.ts';
@@ -221,7 +221,7 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
       managers.set(otherId, withFields(manager, subtractSets(manager.fields, lost)));
     }
   }
-  return { outcome: 'merged', object, hasChanged: live === undefined || !deepEqual(live, object), managers };
+  return { outcome: 'merged', object, hasChanged: live === undefined || !sameJson(live, object), managers };
 }
 
 function changedFields(comparison: Comparison | undefined): FieldSet {
@@ -334,7 +334,7 @@ function finish(options: ApplyPatchOptions, attempt: Attempt): ApplyResult {
   const before = decodeManagers(asMap(live?.['metadata'])?.['managedFields']);
   const merged =
     options.manager === LAST_APPLIED_MANAGER ? withLastApplied(attempt.object, options.applied) : attempt.object;
-  const isSame = live !== undefined && deepEqual(withManagedFields(live, undefined), merged);
+  const isSame = live !== undefined && sameJson(withManagedFields(live, undefined), merged);
   if (isSame && before !== undefined && equalOwnership(before, attempt.managers)) {
     return { outcome: 'applied', object: live };
   }

@@ -4,8 +4,8 @@
  *
  * Not here: who owns the changed paths (track-update.ts, apply-patch.ts).
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { JsonObject } from '../store/kube-object.ts';
 import { EMPTY_SET, type FieldSet, fieldNode, LEAF_SET } from './field-set.ts';
 import { fieldElement, type PathElement } from './path-element.ts';
@@ -212,7 +212,7 @@ function compareValues(
   }
   switch (shape) {
     case 'leaf':
-      return deepEqual(old, current) ? undefined : LEAF_MODIFIED;
+      return sameJson(old, current) ? undefined : LEAF_MODIFIED;
     case 'map':
       return compareMaps(old, current, node, kind, path);
     case 'list':
@@ -347,5 +347,5 @@ function compareItems(
 }
 
 function equalLists(a: readonly JsonValue[], b: readonly JsonValue[]): boolean {
-  return a.length === b.length && a.every((item, index) => deepEqual(item, b[index]));
+  return a.length === b.length && a.every((item, index) => sameJson(item, b[index]));
 }

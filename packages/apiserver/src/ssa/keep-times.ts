@@ -1,5 +1,5 @@
 /** A write that would change nothing but the times of its entries has changed nothing. */
-import { deepEqual } from '../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../store/kube-object.ts';
 import { decodeManagers, equalOwnership } from './managers.ts';
 import { withManagedFields } from './track-update.ts';
@@ -14,5 +14,5 @@ export function keepTimes(old: KubeObject, next: KubeObject): KubeObject {
   if (before === undefined || after === undefined || !equalOwnership(before, after)) {
     return next;
   }
-  return deepEqual(withManagedFields(old, undefined), withManagedFields(next, undefined)) ? old : next;
+  return sameJson(withManagedFields(old, undefined), withManagedFields(next, undefined)) ? old : next;
 }

@@ -5,8 +5,8 @@
  * Not here: server-side apply (apply-patch.ts).
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#managers
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { type Comparison, compareObjects, type ConvertChange } from './compare.ts';
 import { intersectSets, isEmptySet, subtractSets, unionSets } from './field-set.ts';
@@ -88,7 +88,7 @@ function isOwned(managers: Managers, { modified, added }: Comparison): boolean {
 function requestedManagers(options: TrackUpdateOptions, liveList: JsonValue | undefined): Managers {
   const live = decodeManagers(liveList) ?? new Map<string, Manager>();
   const requested = asMap(options.new['metadata'])?.['managedFields'];
-  if (options.subresource !== '' || requested === liveList || deepEqual(requested, liveList)) {
+  if (options.subresource !== '' || requested === liveList || sameJson(requested, liveList)) {
     return live;
   }
   if (isReset(requested)) {

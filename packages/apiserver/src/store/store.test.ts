@@ -1,7 +1,5 @@
-import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deepEqual } from './deep-equal.ts';
 import type { KubeObject } from './kube-object.ts';
 import { ObjectStore } from './object-store.ts';
 import { generateName, seededRandom } from './random-source.ts';
@@ -133,20 +131,6 @@ describe('collection', () => {
     expect(store.revision).toBeGreaterThan(revision);
     write(store, 'a/2', 1);
     expect(store.collection('configmaps').get('a/2')?.revision).toBe(store.revision);
-  });
-});
-
-describe('equality of JSON', () => {
-  it('agrees with the standard library, and knows copies', () => {
-    const json = fc.jsonValue({ maxDepth: 3 });
-    fc.assert(
-      fc.property(json, json, (a, b) => {
-        const left = JSON.parse(JSON.stringify(a)) as never;
-        const right = JSON.parse(JSON.stringify(b)) as never;
-        expect(deepEqual(left, right)).toBe(isDeepStrictEqual(left, right));
-        expect(deepEqual(left, JSON.parse(JSON.stringify(left)) as never)).toBe(true);
-      }),
-    );
   });
 });
 

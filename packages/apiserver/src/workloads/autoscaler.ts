@@ -4,8 +4,8 @@ import type {
   V2HorizontalPodAutoscalerCondition,
   V2HorizontalPodAutoscalerStatus,
 } from '@k8sop/builders/k8s/autoscaling/v2';
+import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../store/clock.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';
@@ -35,7 +35,7 @@ export const autoscalers: Controller<typeof kind> = {
     const { apiVersion = 'v1', ...named } = autoscaler.spec?.scaleTargetRef ?? { kind: '', name: '' };
     const target = await cluster.replicasOf({ apiVersion, ...named }, autoscaler.metadata.namespace);
     const status = autoscalerStatus(autoscaler, target?.current ?? 0, target !== undefined, cluster.nowMs());
-    if (!deepEqual(status, autoscaler.status)) await cluster.updateStatus(kind, { ...autoscaler, status });
+    if (!sameJson(status, autoscaler.status)) await cluster.updateStatus(kind, { ...autoscaler, status });
     return longestWaitMs;
   },
 };

@@ -1,7 +1,7 @@
 /** Former templates of StatefulSets and DaemonSets, to which `kubectl rollout undo` goes back. */
 import type { V1ControllerRevision, V1DaemonSet, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
-import { deepEqual } from '../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from './cluster.ts';
 import { claim, ownerReference } from './owners.ts';
 import { templateHash } from './pod-template.ts';
@@ -26,7 +26,7 @@ export async function syncRevisions(owner: Owner, hashLabel: string, cluster: Cl
   const known = await claim(cluster, owner, owner.spec?.selector, kind);
   const all = known.toSorted((a, b) => a.revision - b.revision);
   const data = { spec: { template: { $patch: 'replace', ...owner.spec?.template } } };
-  const same = all.find((revision) => deepEqual(revision.data, data));
+  const same = all.find((revision) => sameJson(revision.data, data));
   const next = (all.at(-1)?.revision ?? 0) + 1;
   if (same !== undefined && same === all.at(-1)) return { latest: same, all };
   const others = all.filter((revision) => revision !== same);

@@ -2,8 +2,8 @@
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1OwnerReference } from '@k8sop/builders/k8s/meta/v1';
 import type { V1PodDisruptionBudget, V1PodDisruptionBudgetStatus } from '@k8sop/builders/k8s/policy/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../store/clock.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';
 import { amountOf } from './deployment/fenceposts.ts';
@@ -32,7 +32,7 @@ export const disruptionBudgets: Controller<typeof kind> = {
       typeof expected === 'string'
         ? failedStatus(budget, expected, cluster.nowMs())
         : budgetStatus(budget, pods, expected, cluster.nowMs());
-    if (!deepEqual(status, budget.status)) await cluster.updateStatus(kind, { ...budget, status });
+    if (!sameJson(status, budget.status)) await cluster.updateStatus(kind, { ...budget, status });
     return undefined;
   },
 };

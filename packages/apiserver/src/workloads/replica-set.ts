@@ -1,9 +1,9 @@
 /** ReplicaSets and ReplicationControllers, their older form: as many pods as asked for. */
 import type { V1ReplicaSetCondition, V1ReplicaSetStatus } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { StatusError } from '../rest/reply/status-error.ts';
 import { timestamp } from '../store/clock.ts';
-import { deepEqual } from '../store/deep-equal.ts';
 import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';
 import type { Kinds } from './kinds.ts';
@@ -29,7 +29,7 @@ function keepsReplicas<Kind extends SetKind>(
       const active = pods.filter(isActive);
       const failure = set.metadata.deletionTimestamp === undefined ? await scale(set, active, cluster) : undefined;
       const status = podSetStatus(set, pods, failure?.message, cluster.nowMs());
-      if (!deepEqual(status, set.status)) await cluster.updateStatus(kind, { ...set, status });
+      if (!sameJson(status, set.status)) await cluster.updateStatus(kind, { ...set, status });
       if (failure !== undefined) throw failure; // to be tried again
       return nextAvailableInMs(active, set.spec?.minReadySeconds ?? 0, cluster.nowMs());
     },

@@ -5,9 +5,7 @@
  */
 import type { Report } from '../builder-error.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
-import { subdomain } from './names.ts';
-
-const word = /^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/;
+import { isDnsSubdomain, namePatterns } from '../syntax/names.ts';
 
 /** Limit of all annotations of an object together, keys and values, in bytes. */
 const maxAnnotationBytes = 262_144;
@@ -17,11 +15,11 @@ export function keyProblem(key: string): string | undefined {
   const slash = key.indexOf('/');
   const prefix = key.slice(0, Math.max(slash, 0));
   const name = key.slice(slash + 1);
-  if (slash >= 0 && (prefix.length > subdomain.maxLength || !subdomain.pattern.test(prefix))) {
+  if (slash >= 0 && !isDnsSubdomain(prefix)) {
     return `key "${key}": the part before '/' must be a DNS subdomain of at most 253 characters`;
   }
   if (name.length > 63) return `key "${key}": the name has ${name.length} characters; at most 63 are allowed`;
-  if (!word.test(name))
+  if (!namePatterns.qualified.test(name))
     return `key "${key}" must be letters, digits, '-', '_' and '.', with a letter or digit at both ends`;
   return undefined;
 }
@@ -30,7 +28,7 @@ export function keyProblem(key: string): string | undefined {
 export function valueProblem(value: unknown): string | undefined {
   if (typeof value !== 'string') return `the value must be text, not ${typeof value}`;
   if (value.length > 63) return `value "${value}" has ${value.length} characters; at most 63 are allowed`;
-  if (value === '' || word.test(value)) return undefined;
+  if (value === '' || namePatterns.qualified.test(value)) return undefined;
   return `value "${value}" must be letters, digits, '-', '_' and '.', with a letter or digit at both ends`;
 }
 

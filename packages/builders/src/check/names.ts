@@ -4,6 +4,7 @@
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/names/
  */
 import type { Report } from '../builder-error.ts';
+import { namePatterns } from '../syntax/names.ts';
 
 /** A rule of names. */
 export interface NameRule {
@@ -13,18 +14,16 @@ export interface NameRule {
   readonly says: string;
 }
 
-const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
-
 /** DNS-1123 subdomain: most objects. */
 export const subdomain: NameRule = {
-  pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/,
+  pattern: namePatterns.dnsSubdomain,
   maxLength: 253,
   says: "lower-case letters, digits, '-' and '.', with a letter or digit at both ends of each part",
 };
 
 /** DNS-1123 label: namespaces, containers, volumes; services, too, though API servers before 1.36 want a letter first. */
 export const dnsLabel: NameRule = {
-  pattern: label,
+  pattern: namePatterns.dnsLabel,
   maxLength: 63,
   says: "lower-case letters, digits and '-', with a letter or digit at both ends",
 };

@@ -1,7 +1,7 @@
 /** What a server writes where a manifest says nothing, and `kubectl get -o yaml` prints beside what was meant. */
 import type { V1PodSpec } from '../gen/core/v1.ts';
-import { sameJson } from '../same-json.ts';
 import { anyDefinitionOf } from '../schema/further-definitions.ts';
+import { sameJson } from '../syntax/same-json.ts';
 
 const files = { defaultMode: 0o644 };
 const port = { protocol: 'TCP' };

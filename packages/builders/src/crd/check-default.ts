@@ -1,6 +1,6 @@
 /** Defaults: they must be valid, complete under pruning, and outside metadata. */
+import { sameJson } from '../syntax/same-json.ts';
 import type { ReportCrd } from './crd-problem.ts';
-import { sameJson } from '../same-json.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 import { defaultValue, pruneValue, valueProblem } from './structural-value.ts';
 

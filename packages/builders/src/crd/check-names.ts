@@ -1,11 +1,10 @@
 /** Names of a definition: group, kind, plural, versions, short names, categories. */
 import type { Report } from '../builder-error.ts';
 import { checkAnnotations, checkLabels } from '../check/label-syntax.ts';
+import { isDns1035Label, isDnsSubdomain } from '../syntax/names.ts';
 import type { ReportCrd } from './crd-problem.ts';
 import type { CustomResourceDefinition } from './custom-resource-definition.ts';
 
-const LABEL = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
-const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const PROTECTED = /(^|\.)(k8s|kubernetes)\.io$/;
 const APPROVAL = 'api-approved.kubernetes.io';
 
@@ -37,7 +36,7 @@ export function checkNames(crd: CustomResourceDefinition, report: ReportCrd): vo
 }
 
 function checkGroup({ metadata, spec: { group } }: CustomResourceDefinition, report: ReportCrd): void {
-  if (group.length > 253 || !SUBDOMAIN.test(group)) {
+  if (!isDnsSubdomain(group)) {
     report('CRD_NAME', 'spec.group', `${JSON.stringify(group)} must be a DNS-1123 subdomain of at most 253 characters`);
   } else if (!group.includes('.')) {
     report('CRD_NAME', 'spec.group', `${JSON.stringify(group)} needs a dot; use a domain you own, as in example.com`);
@@ -49,7 +48,7 @@ function checkGroup({ metadata, spec: { group } }: CustomResourceDefinition, rep
 }
 
 function checkLabel(name: string, path: string, report: ReportCrd): void {
-  if (name.length <= 63 && LABEL.test(name)) return;
+  if (isDns1035Label(name)) return;
   const rule = 'letters, digits and "-", starting with a letter, at most 63 characters';
   report('CRD_NAME', path, `${JSON.stringify(name)} must be a DNS-1035 label: ${rule}`);
 }

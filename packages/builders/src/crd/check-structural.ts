@@ -3,12 +3,12 @@
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
+import { sameJson } from '../syntax/same-json.ts';
 import { checkDefault } from './check-default.ts';
 import { checkLists } from './check-lists.ts';
 import { checkRules } from './check-rules.ts';
 import type { ReportCrd } from './crd-problem.ts';
 import { re2Problem } from './re2-pattern.ts';
-import { sameJson } from '../same-json.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
 const TYPES = new Set(['object', 'array', 'string', 'integer', 'number', 'boolean']);

@@ -1,6 +1,6 @@
 /** Arrays, sets and tuples. */
+import { sameJson } from '../syntax/same-json.ts';
 import { assignSet, type Conversion } from './conversion.ts';
-import { sameJson } from '../same-json.ts';
 import type { JsonSchema } from './schema-marks.ts';
 import { sizeLimit } from './size-limit.ts';
 import type { StructuralSchema } from './structural-schema.ts';

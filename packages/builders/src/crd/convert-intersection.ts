@@ -3,8 +3,8 @@
  *
  * Properties unite, ranges narrow, enums intersect, and what cannot be one keyword (two patterns) moves into `allOf`.
  */
+import { sameJson } from '../syntax/same-json.ts';
 import type { Conversion } from './conversion.ts';
-import { sameJson } from '../same-json.ts';
 import type { StructuralSchema, ValidationRule, ValueValidation } from './structural-schema.ts';
 
 /** Converts `allOf` that stands alone in its schema. */

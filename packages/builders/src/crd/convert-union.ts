@@ -4,9 +4,9 @@
  * A structural schema names each property once, so a tagged union is hoisted: all properties of all members stand side
  * by side, and `oneOf` states per tag value what is required.
  */
+import { sameJson } from '../syntax/same-json.ts';
 import { type Conversion, unknownSchema } from './conversion.ts';
 import { convertValues, intOrString } from './convert-values.ts';
-import { sameJson } from '../same-json.ts';
 import { isJsonSchema, type JsonSchema, listedValues } from './schema-marks.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 import { typeFix } from './unsupported-type.ts';

@@ -4,8 +4,8 @@
  * Used to check defaults and in tests. CEL rules and formats need the server's own engines and are not evaluated here.
  */
 import { join } from '../check/join.ts';
-import { sameJson } from '../same-json.ts';
 import { noField } from '../schema/fields-beside.ts';
+import { sameJson } from '../syntax/same-json.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
 /** A copy of `value` without the fields that `schema` does not specify. */

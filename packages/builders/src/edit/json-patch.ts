@@ -4,7 +4,7 @@
  * @see https://www.rfc-editor.org/rfc/rfc6902
  */
 import { BuilderError } from '../builder-error.ts';
-import { sameJson } from '../same-json.ts';
+import { sameJson } from '../syntax/same-json.ts';
 
 /** One operation. `path` and `from` are JSON Pointers: `/spec/template/spec/containers/0/image`. */
 export type JsonPatchOperation =

@@ -7,7 +7,7 @@
  * @see https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md
  */
 import { ownField, setField } from '../own-field.ts';
-import { sameJson } from '../same-json.ts';
+import { sameJson } from '../syntax/same-json.ts';
 import type { JsonValue, MergeNode } from './merge-node.ts';
 import { orderLikePatch } from './merged-order.ts';
 

@@ -3,7 +3,7 @@ import { asRead, readingProblems } from '../check/definition.ts';
 import type { V1PodSpec, V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { selects } from '../meta/selector.ts';
+import { matchesSelector } from '../syntax/label-selector.ts';
 import { isBuiltIn, isCustom, isMadeBy, mentions } from './cluster-made.ts';
 import { withoutGeneratedLabels } from './generated-labels.ts';
 
@@ -60,7 +60,7 @@ export class Inventory {
     return this.pods.filter((pod) => {
       if (!isSamePlace(pod.owner.metadata.namespace, namespace)) return false;
       const rest = withoutGeneratedLabels(selector, pod.owner);
-      return rest !== undefined && selects(rest, pod.labels);
+      return rest !== undefined && matchesSelector(rest, pod.labels);
     });
   }
 

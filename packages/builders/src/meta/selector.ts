@@ -85,28 +85,3 @@ function isPlainSelector(selector: V1LabelSelector | StringEntries): selector is
   const { matchLabels, matchExpressions } = Object(selector) as V1LabelSelector;
   return typeof matchLabels === 'object' || typeof matchExpressions === 'object';
 }
-
-/** True if `labels` satisfy every requirement of `selector`. */
-export function selects(selector: V1LabelSelector, labels: Readonly<Record<string, string>>): boolean {
-  const equal = Object.entries(selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
-  return equal && (selector.matchExpressions ?? []).every((requirement) => satisfies(requirement, labels));
-}
-
-function satisfies(
-  { key, operator, values = [] }: V1LabelSelectorRequirement,
-  labels: Readonly<Record<string, string>>,
-): boolean {
-  const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
-  switch (operator) {
-    case 'In':
-      return value !== undefined && values.includes(value);
-    case 'NotIn':
-      return value === undefined || !values.includes(value);
-    case 'Exists':
-      return value !== undefined;
-    case 'DoesNotExist':
-      return value === undefined;
-    default:
-      return true;
-  }
-}

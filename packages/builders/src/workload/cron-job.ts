@@ -1,11 +1,12 @@
 /** CronJob: jobs on a schedule. */
 import type { Report } from '../builder-error.ts';
-import { isTimeZone, scheduleProblem } from '../check/cron.ts';
+import { scheduleProblem } from '../check/cron.ts';
 import { limited, type NameRule, subdomain } from '../check/names.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1CronJob } from '../gen/batch/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
+import { isTimeZone } from '../syntax/time-zone.ts';
 import { type Duration, seconds } from '../values/duration.ts';
 import { JobWorkload } from './job-workload.ts';
 

@@ -9,7 +9,8 @@ import { checkWhole } from '../check/numbers.ts';
 import type { V1PodSpec, V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { type SelectorLike, selectorOf, selects } from '../meta/selector.ts';
+import { type SelectorLike, selectorOf } from '../meta/selector.ts';
+import { matchesSelector } from '../syntax/label-selector.ts';
 import { contentHash } from '../values/content-hash.ts';
 import { type Duration, seconds } from '../values/duration.ts';
 import { PodWorkload } from './pod-workload.ts';
@@ -79,7 +80,7 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
     const selector = object.spec?.selector;
     checkSelector(selector, 'spec.selector', report);
     const labels = object.spec?.template?.metadata?.labels ?? {};
-    if (selector && !selects(selector, labels)) {
+    if (selector && !matchesSelector(selector, labels)) {
       report(
         'SELECTOR_CONFLICT',
         'spec.template.metadata.labels',

@@ -1,5 +1,6 @@
 /** What a deployment of an operator leaves open, and how that is filled in. */
 import { RuntimeError } from '@k8sop/runtime';
+import { isDns1035Label, isDnsLabel } from '@k8sop/builders/syntax';
 import type { ElectionNeeds } from '../leader-election/election.ts';
 import type { DeployedSpec } from '../operator-settings.ts';
 
@@ -54,10 +55,10 @@ export function resolveDeployment(
     certificates = 'secret',
     openshift = false,
   } = options;
-  if (!/^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$/.test(name)) {
+  if (name.length > 52 || !isDns1035Label(name)) {
     throw invalid(`name ${JSON.stringify(name)} must have at most 52 of a-z, 0-9 and "-", and begin with a letter`);
   }
-  if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace)) {
+  if (!isDnsLabel(namespace)) {
     throw invalid(`namespace ${JSON.stringify(namespace)} must have at most 63 of a-z, 0-9 and inner "-"`);
   }
   if (options.image !== undefined && !/^\S+$/.test(options.image)) {

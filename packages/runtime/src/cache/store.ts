@@ -8,9 +8,9 @@
  * even where it goes back, as after a restore of the server's storage; indexes move in the same step as
  * objects.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../object/kube-object.ts';
 import { ownerUidsOf } from '../object/owner-ref.ts';
-import { sameJson } from '../object/same-json.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import { compareVersions, isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
 import { IndexBy, type IndexValues } from './index-by.ts';

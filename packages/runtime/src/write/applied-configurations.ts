@@ -6,11 +6,11 @@
  * match, in caches that hold only metadata, too.
  */
 import { hash } from 'node:crypto';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject, ManagedFieldsEntry } from '../object/kube-object.ts';
 import { formatKey, keyOf, type ObjectKey } from '../object/object-key.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
-import { sameJson } from '../object/same-json.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
 import { applyEntry, type FieldSet, rivalFields } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';

@@ -9,9 +9,9 @@
  */
 import { sameQuantity } from '@k8sop/builders/quantity';
 import { fieldType } from '@k8sop/builders/schema';
+import { sameJson } from '@k8sop/builders/syntax';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { kindId } from '../object/resource-kind.ts';
-import { sameJson } from '../object/same-json.ts';
 import {
   appliedFields,
   applyEntry,

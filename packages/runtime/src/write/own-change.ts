@@ -3,8 +3,8 @@
  * doing. An unlocked write may be a no-op that returns the resourceVersion of another writer; without
  * this proof the other writer's change would be taken for our own and lost.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
-import { sameJson } from '../object/same-json.ts';
 import { isObject } from './desired-match.ts';
 import {
   appliedFields,

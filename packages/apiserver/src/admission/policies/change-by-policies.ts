@@ -4,6 +4,7 @@
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy/
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { CelError } from '../../cel/cel-error.ts';
 import type { CelValue } from '../../cel/cel-value.ts';
 import { PolicyExpressions } from '../../cel/policy-expressions.ts';
@@ -12,7 +13,6 @@ import { forbidden, StatusError } from '../../rest/reply/status-error.ts';
 import { inServedVersion, inStorageVersion, type ServedResource } from '../../rest/resource/served-resource.ts';
 import type { ObjectRequest } from '../../rest/write/write-context.ts';
 import { builtinSchema } from '../../schema/bundle.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../store/read-member.ts';
 import type { Cluster } from '../match/admission-request.ts';
@@ -47,7 +47,7 @@ export function changeByPolicies(cluster: Cluster, request: ObjectRequest, round
     failures.push(
       ...problems.map((problem) => ({ message: denial(policy, binding, problem), reason: 'Invalid' as const })),
     );
-    const changed = !deepEqual(outcome.object, object);
+    const changed = !sameJson(outcome.object, object);
     rounds.asked(id, { changed, policy: objectAt(policy, 'spec')['reinvocationPolicy'] });
     if (changed) object = outcome.object;
   }

@@ -1,4 +1,5 @@
 /** Mutating webhooks: one after another, in the order of their names, each on what the former have left. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { decodeJson } from '../../codec/decode-body.ts';
 import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import type { ApiCore } from '../../rest/api-core.ts';
@@ -8,7 +9,6 @@ import { withDefaults } from '../../rest/write/conform-to-schema.ts';
 import { builtinSchema } from '../../schema/bundle.ts';
 import { decodeTyped } from '../../schema/decode-typed.ts';
 import { textAt } from '../../store/read-member.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
 import type { AdmissionRequest } from '../match/admission-request.ts';
 import { inVersion } from '../match/request-values.ts';
@@ -33,7 +33,7 @@ export function changeByWebhooks<Request extends AdmissionRequest>(
     const response = consultWebhook(core, current, webhook, matched, warnings);
     const patch = textAt(response ?? {}, 'patch');
     const next = patch === '' ? object : patched(current, matched, patch, webhook.name);
-    const changed = !deepEqual(next, object);
+    const changed = !sameJson(next, object);
     reinvocation.asked(webhook.id, { changed, policy: webhook.settings['reinvocationPolicy'] });
     if (changed) object = next;
   }

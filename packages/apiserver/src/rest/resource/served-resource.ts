@@ -1,4 +1,5 @@
 /** One resource in one group-version, with all that serving it takes. */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Conversion } from '../../conversion/conversion-webhook.ts';
 import type { ConvertedCollection } from '../../conversion/converted-collection.ts';
 import type { CrdVersion } from '../../schema/crd-model.ts';
@@ -6,7 +7,6 @@ import type { ResourceInfo } from '../../schema/resource-info.ts';
 import type { ResourceSchema } from '../../schema/resource-schema.ts';
 import type { SchemaNode } from '../../schema/schema-node.ts';
 import type { Collection } from '../../store/collection.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
 import type { StoreEntry } from '../../store/store-entry.ts';
 import { notFound } from '../reply/status-error.ts';
@@ -78,7 +78,7 @@ function customInVersion(served: ServedResource, object: KubeObject): KubeObject
   if (rules === undefined) return inVersion(served, object, served.groupVersion);
   const decoded = rules.decode(object);
   const current = rules.applyDefaults(decoded.ok ? decoded.value : object) as KubeObject;
-  return inVersion(served, deepEqual(current, object) ? object : current, served.groupVersion);
+  return inVersion(served, sameJson(current, object) ? object : current, served.groupVersion);
 }
 
 export function inStorageVersion(served: ServedResource, object: KubeObject): KubeObject {

@@ -4,10 +4,10 @@
  * Guarantees: an object with finalizers stays until the last one is removed; deleting it again changes no more than what
  * becomes of its dependents.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { admitDeletion } from '../../admission/admit-deletion.ts';
 import { admitNamespaceDeletion } from '../../admission/namespace-lifecycle.ts';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
 import type { StoreEntry } from '../../store/store-entry.ts';
 import type { ApiCore } from '../api-core.ts';
@@ -172,7 +172,7 @@ function markDeleted(
   const { metadata } = object;
   const already = metadata.deletionTimestamp !== undefined;
   const sameGrace = (metadata.deletionGracePeriodSeconds ?? 0) === grace;
-  if (already && sameGrace && deepEqual(finalizers, metadata.finalizers ?? [])) return object;
+  if (already && sameGrace && sameJson(finalizers, metadata.finalizers ?? [])) return object;
   const isNamespace = served.qualifiedName === 'namespaces';
   const isDefinition = served.qualifiedName === 'customresourcedefinitions.apiextensions.k8s.io';
   const plain = isNamespace || isDefinition;

@@ -1,5 +1,5 @@
 /** When `metadata.generation` rises. */
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 
@@ -48,14 +48,14 @@ export function nextGeneration(served: ServedResource, next: KubeObject, old: Ku
 
 /** Everything but metadata and, where it is a subresource, status. */
 function desiredStateEqual(served: ServedResource, next: KubeObject, old: KubeObject): boolean {
-  if (served.qualifiedName === 'deployments.apps' && !deepEqual(next.metadata.annotations, old.metadata.annotations)) {
+  if (served.qualifiedName === 'deployments.apps' && !sameJson(next.metadata.annotations, old.metadata.annotations)) {
     return false; // annotations reach the replica sets of a deployment
   }
   const fields = new Set([...Object.keys(next), ...Object.keys(old)]);
   for (const field of fields) {
     if (field === 'metadata' || field === 'apiVersion' || field === 'kind') continue;
     if (field === 'status' && (served.info.hasStatus || served.custom === undefined)) continue;
-    if (!deepEqual(next[field], old[field])) return false;
+    if (!sameJson(next[field], old[field])) return false;
   }
   return true;
 }

@@ -3,11 +3,11 @@
  *
  * Not here: defaults and validation of fields (schema).
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { withSender } from '../../admission/certificate-signers.ts';
 import { fill } from '../../schema/builtin/fill.ts';
 import { withStoredVersions } from '../../schema/crd-defaults.ts';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
 import { objectAt, objectsAt } from '../../store/read-member.ts';
 import type { ApiCore } from '../api-core.ts';
@@ -165,7 +165,7 @@ const templateCount = 'deprecated.daemonset.template.generation';
 
 /** Writers can't change the number of a DaemonSet's template, which rises with each new one. */
 function countTemplates(next: KubeObject, old: KubeObject): KubeObject {
-  const isSame = deepEqual(objectAt(next, 'spec')['template'], objectAt(old, 'spec')['template']);
+  const isSame = sameJson(objectAt(next, 'spec')['template'], objectAt(old, 'spec')['template']);
   const count = Number(old.metadata.annotations?.[templateCount] ?? 0) + (isSame ? 0 : 1);
   const annotations = { ...next.metadata.annotations, [templateCount]: String(count) };
   return { ...next, metadata: { ...next.metadata, annotations } };

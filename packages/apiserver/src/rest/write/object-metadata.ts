@@ -1,6 +1,6 @@
 /** The metadata fields that belong to the server: set on creation, carried over on every update. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { canonicalMetadata, type KubeObject, type ObjectMeta, type OwnerReference } from '../../store/kube-object.ts';
 import { generateName } from '../../store/random-source.ts';
 import type { ApiCore } from '../api-core.ts';
@@ -86,7 +86,7 @@ export function updatedMetadata(
     if (generation !== undefined) metadata['generation'] = generation;
   }
   const canonical = canonicalMetadata(metadata as ObjectMeta);
-  return deepEqual(canonical, before) ? before : canonical;
+  return sameJson(canonical, before) ? before : canonical;
 }
 
 /** Kinds whose `/status` takes nothing but status; custom resources are like them. Other kinds take metadata, too. */

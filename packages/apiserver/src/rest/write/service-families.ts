@@ -2,8 +2,8 @@
  * The cluster address and the address families of a Service, as far as no other Service has a say. The cluster of this
  * server has IPv4 addresses only.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Place } from '../../schema/rules/place.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { JsonValue } from '../../schema/schema-node.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
 import { objectAt, textAt } from '../../store/read-member.ts';
@@ -19,7 +19,7 @@ export function withSameAddresses(spec: JsonObject, before: JsonObject): JsonObj
   const first = textAt(spec, 'clusterIP') || old;
   let all = texts(spec['clusterIPs']);
   if (all.length === 0) all = first === old && known.length > 0 ? known : first === '' ? [] : [first];
-  else if (first !== old && deepEqual(all, known)) all = [first];
+  else if (first !== old && sameJson(all, known)) all = [first];
   return { ...spec, clusterIP: first, clusterIPs: all };
 }
 
@@ -31,7 +31,7 @@ export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): J
     textAt(before, 'ipFamilyPolicy') ||
     (isSelfMade ? 'RequireDualStack' : 'SingleStack');
   const given = texts(spec['ipFamilies']);
-  const isReleasing = policy === 'SingleStack' && deepEqual(given, texts(before['ipFamilies']));
+  const isReleasing = policy === 'SingleStack' && sameJson(given, texts(before['ipFamilies']));
   const families = isReleasing ? given.slice(0, 1) : given;
   if (policy === 'SingleStack') {
     for (const [name, list] of Object.entries({ clusterIPs: texts(spec['clusterIPs']), ipFamilies: families })) {

@@ -1,9 +1,9 @@
 /** What the server decides about a Service: its addresses, node ports where the type needs them, and what a change of type drops. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { serviceAddresses } from '../../schema/builtin/network/service-rules.ts';
 import type { FieldError } from '../../schema/field-error.ts';
 import { isEmpty } from '../../schema/rules/checks.ts';
 import { Place } from '../../schema/rules/place.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
 import { objectAt, objectsAt } from '../../store/read-member.ts';
 import { invalid } from '../reply/status-error.ts';
@@ -89,7 +89,7 @@ const needs: Readonly<Record<string, Need>> = {
 function withoutUnusedFields(spec: JsonObject, before: JsonObject): JsonObject {
   const kept = { ...spec };
   for (const [name, isNeeded] of Object.entries(needs)) {
-    if (isNeeded(before) && !isNeeded(spec) && deepEqual(spec[name], before[name])) delete kept[name];
+    if (isNeeded(before) && !isNeeded(spec) && sameJson(spec[name], before[name])) delete kept[name];
   }
   const known = new Set(objectsAt(before, 'ports').map(({ nodePort }) => nodePort));
   const areSame = objectsAt(spec, 'ports').every(({ nodePort }) => nodePort === undefined || known.has(nodePort));

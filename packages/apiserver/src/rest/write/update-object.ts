@@ -5,13 +5,13 @@
  * Guarantees: validation and the commit happen in one synchronous step; a write that changes nothing keeps the
  * resourceVersion and emits no event, unless a custom resource is stored in an earlier form.
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { admitObject } from '../../admission/admit-object.ts';
 import { checkSigner } from '../../admission/certificate-signers.ts';
 import { completeObject } from '../../admission/complete-object.ts';
 import { checkGrant } from '../../authorization/escalation.ts';
 import { withReplicas } from '../../projection/scale.ts';
 import { objectAt } from '../../store/read-member.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { StoreEntry } from '../../store/store-entry.ts';
 import type { ApiCore } from '../api-core.ts';
@@ -75,7 +75,7 @@ export function commitUpdate(
   const settle = admitObject(core, shownTo(served, complete, old, context), context.warnings);
   const stored = inStorageVersion(served, complete);
   if (context.warnings !== undefined) foresee(served, stored);
-  const isSame = context.emptied?.['metadata'] === undefined && deepEqual(complete, old);
+  const isSame = context.emptied?.['metadata'] === undefined && sameJson(complete, old);
   if (isSame && isStoredAs(served, current, stored)) return current;
   const unsaved: StoreEntry = { key: current.key, object: stored, revision: current.revision, json: undefined };
   if (context.dryRun) return unsaved;
@@ -114,7 +114,7 @@ function shownTo(served: ServedResource, object: KubeObject, old: KubeObject, co
  * storage version or defaults, writing back what was read moves an object to its new form.
  */
 function isStoredAs(served: ServedResource, current: StoreEntry, stored: KubeObject): boolean {
-  return served.custom === undefined || deepEqual(stored, current.object);
+  return served.custom === undefined || sameJson(stored, current.object);
 }
 
 function checkIdentity(

@@ -1,6 +1,7 @@
 /** Rules of label selectors, and whether one matches a set of labels. */
+import { matchesSelector } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
-import { objectAt, objectsAt, textAt, textsAt } from '../../store/read-member.ts';
+import { objectAt, objectsAt, textAt } from '../../store/read-member.ts';
 import type { FieldError } from '../field-error.ts';
 import { absent, type Check, each, fields, required } from '../rules/checks.ts';
 import { Place } from '../rules/place.ts';
@@ -40,21 +41,7 @@ export function isEmptySelector(selector: JsonValue | undefined): boolean {
   return labels + objectsAt(selector, 'matchExpressions').length === 0;
 }
 
+/** An absent selector matches nothing. */
 export function selectorMatches(selector: JsonValue | undefined, labels: JsonObject): boolean {
-  if (!isJsonObject(selector)) return false;
-  const wanted = Object.entries(objectAt(selector, 'matchLabels'));
-  if (!wanted.every(([key, value]) => labels[key] === value)) return false;
-  return objectsAt(selector, 'matchExpressions').every((expression) => {
-    const value = labels[textAt(expression, 'key')];
-    switch (textAt(expression, 'operator')) {
-      case 'In':
-        return typeof value === 'string' && textsAt(expression, 'values').includes(value);
-      case 'NotIn':
-        return typeof value !== 'string' || !textsAt(expression, 'values').includes(value);
-      case 'Exists':
-        return value !== undefined;
-      default:
-        return value === undefined;
-    }
-  });
+  return isJsonObject(selector) && matchesSelector(selector, labels as Record<string, string>);
 }

@@ -1,5 +1,5 @@
 /** What an update may not do: checks that see the object as it was, too. */
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../store/kube-object.ts';
 import { valueAt } from '../../store/read-member.ts';
 import type { JsonValue } from '../schema-node.ts';
@@ -16,7 +16,7 @@ function whereChanged(
   const steps = path.split('.');
   return (now, before, at) => {
     const [value, old] = [valueAt(now, steps), valueAt(before, steps)];
-    if (!deepEqual(value, old)) report(value, at.field(path), old);
+    if (!sameJson(value, old)) report(value, at.field(path), old);
   };
 }
 

@@ -1,5 +1,5 @@
 /** Checks of texts: names, paths, addresses and percentages, in the words of Kubernetes. */
-import { isIPv4, isIPv6 } from 'node:net';
+import { type Cidr, maskCidr, parseCidr, parseIp } from '@k8sop/builders/syntax';
 import {
   complaint,
   configMapKey,
@@ -96,18 +96,18 @@ const notAnAddress = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ff
 const notARange = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
 function withoutLeadingZeros(address: string): string {
-  return address.replaceAll(/(^|\.)0+(?=\d)/g, '$1');
+  return address.replaceAll(/(^|[./])0+(?=\d)/g, '$1');
 }
 
 /** Whether a text is an address, be it one that older versions wrote with leading zeros. */
 export function isAddress(text: string): boolean {
-  return isIPv4(withoutLeadingZeros(text)) || (isIPv6(text) && !text.includes('%'));
+  return parseIp(withoutLeadingZeros(text)) !== undefined;
 }
 
 function addressProblem(text: string): string | undefined {
   if (!isAddress(text)) return notAnAddress;
   if (text.includes(':')) return /^::ffff:/i.test(text) ? 'must not be an IPv4-mapped IPv6 address' : undefined;
-  return isIPv4(text) ? undefined : 'must not have leading 0s';
+  return parseIp(text) === undefined ? 'must not have leading 0s' : undefined;
 }
 
 export const address: Check = (value, at) => {
@@ -136,42 +136,18 @@ export const globalAddress: Check = (value, at) => {
   else for (const { pattern, detail } of specialRanges) if (pattern.test(value)) at.invalid(value, detail);
 };
 
-/** An address range as bits and length; `undefined` when the text is none. */
-export function parseRange(
-  text: string,
-): { readonly bits: bigint; readonly length: number; readonly size: number } | undefined {
-  const [base = '', suffix = '', ...rest] = text.split('/');
-  if (rest.length > 0 || !/^\d{1,3}$/.test(suffix) || !isAddress(base)) return undefined;
-  const size = base.includes(':') ? 128 : 32;
-  const length = Number(suffix);
-  return length > size ? undefined : { bits: addressBits(base), length, size };
-}
-
-function addressBits(text: string): bigint {
-  if (!text.includes(':'))
-    return withoutLeadingZeros(text)
-      .split('.')
-      .reduce((sum, part) => sum * 256n + BigInt(part), 0n);
-  const plain = text.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_all, ...parts) => {
-    const [a = 0, b = 0, c = 0, d = 0] = parts.slice(0, 4).map(Number);
-    return `${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`;
-  });
-  const [head = '', tail] = plain.split('::');
-  const groups = (part: string): string[] => (part === '' ? [] : part.split(':'));
-  const [first, last] = [groups(head), groups(tail ?? '')];
-  const all = [...first, ...Array<string>(tail === undefined ? 0 : 8 - first.length - last.length).fill('0'), ...last];
-  return all.reduce((sum, group) => sum * 65_536n + BigInt(`0x${group}`), 0n);
+/** A CIDR range, also one with leading zeros; `undefined` for anything else. */
+export function parseRange(text: string): Cidr | undefined {
+  return parseCidr(withoutLeadingZeros(text));
 }
 
 export const addressRange: Check = (value, at) => {
   if (typeof value !== 'string') return;
   const range = parseRange(value);
-  const [base = '', length = ''] = value.split('/');
   if (range === undefined) at.invalid(value, notARange);
-  else if (/^::ffff:/i.test(base)) at.invalid(value, 'must not have an IPv4-mapped IPv6 address');
-  else if ((range.size === 32 && !isIPv4(base)) || /^0\d/.test(length)) {
-    at.invalid(value, 'must not have leading 0s in IP or prefix length');
-  } else if ((range.bits & ((1n << BigInt(range.size - range.length)) - 1n)) !== 0n) {
+  else if (/^::ffff:/i.test(value)) at.invalid(value, 'must not have an IPv4-mapped IPv6 address');
+  else if (parseCidr(value) === undefined) at.invalid(value, 'must not have leading 0s in IP or prefix length');
+  else if (maskCidr(range).address.bits !== range.address.bits) {
     at.invalid(value, 'must not have bits set beyond the prefix length');
   }
 };

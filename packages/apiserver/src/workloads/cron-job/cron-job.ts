@@ -4,8 +4,8 @@
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
  */
 import type { V1CronJob, V1CronJobStatus, V1Job } from '@k8sop/builders/k8s/batch/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { jobCondition } from '../job/job-progress.ts';
@@ -24,7 +24,7 @@ export const cronJobs: Controller<'cronjobs.batch'> = {
     let status = await observed(cronJob, jobs, cluster);
     const due = spec?.suspend === true ? undefined : lastMissed(cronJob, cluster.nowMs());
     if (due !== undefined) status = await start(cronJob, status, due, cluster);
-    if (!deepEqual(status, cronJob.status ?? {})) await cluster.updateStatus('cronjobs.batch', { ...cronJob, status });
+    if (!sameJson(status, cronJob.status ?? {})) await cluster.updateStatus('cronjobs.batch', { ...cronJob, status });
     const next = spec?.suspend === true ? undefined : strikeAfter(cronJob, cluster.nowMs());
     return next === undefined ? undefined : next - cluster.nowMs();
   },

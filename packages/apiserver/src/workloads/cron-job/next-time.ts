@@ -1,5 +1,5 @@
 /** When a cron schedule strikes next, by the clocks of its time zone. */
-import { type CronFields, cronTimes } from '../../schema/builtin/workload/cron-schedule.ts';
+import { type CronFields, parseCron } from '@k8sop/builders/syntax';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -8,7 +8,8 @@ const farthestMs = 5 * 366 * 24 * hourMs;
 
 /** The first time after `afterMs`; `undefined` when there is none. @param timeZone As the IANA names it. */
 export function nextTime(schedule: string, afterMs: number, timeZone: string): number | undefined {
-  const times = cronTimes(schedule);
+  const times = parseCron(schedule);
+  if ('problem' in times) return undefined;
   if ('everyMs' in times) return Math.floor(afterMs / 1000) * 1000 + times.everyMs;
   const wallClock = wallClockOf(timeZone);
   let atMs = (Math.floor(afterMs / minuteMs) + 1) * minuteMs;

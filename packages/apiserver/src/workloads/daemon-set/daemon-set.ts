@@ -5,7 +5,7 @@
  */
 import type { V1ControllerRevision, V1DaemonSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Node, V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { sweepRevisions, syncRevisions } from '../controller-revisions.ts';
@@ -37,7 +37,7 @@ export const daemonSets: Controller<'daemonsets.apps'> = {
     const failure = await startPods(set, added, cluster);
     const left = ownPods(set, cluster);
     const status = daemonSetStatus(set, left, nodes, hash, cluster.nowMs());
-    if (!deepEqual(status, set.status)) await cluster.updateStatus('daemonsets.apps', { ...set, status });
+    if (!sameJson(status, set.status)) await cluster.updateStatus('daemonsets.apps', { ...set, status });
     const isLive = ({ metadata }: V1ControllerRevision): boolean =>
       left.some((pod) => pod.metadata.labels?.[revisionLabel] === metadata.labels?.[revisionLabel]);
     await sweepRevisions(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);

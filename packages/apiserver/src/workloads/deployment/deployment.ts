@@ -4,8 +4,8 @@
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/deployment/
  */
 import type { V1Deployment, V1DeploymentStatus, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import { StatusError } from '../../rest/reply/status-error.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { claim, controllerOf, controllerOrAdopters } from '../owners.ts';
@@ -148,7 +148,7 @@ async function notesRevision(
   const { minReadySeconds } = deployment.spec ?? {};
   const revised = withRevision(current, deployment, Math.max(0, ...old.map(revisionOf)) + 1);
   const isSlower = (minReadySeconds ?? 0) !== (current.spec?.minReadySeconds ?? 0);
-  if (isSlower || !deepEqual(revised.metadata.annotations, current.metadata.annotations)) {
+  if (isSlower || !sameJson(revised.metadata.annotations, current.metadata.annotations)) {
     const { minReadySeconds: _, ...spec } = revised.spec ?? { selector: {} };
     const next = { ...revised, spec: { ...spec, ...(minReadySeconds !== undefined && { minReadySeconds }) } };
     await cluster.update('replicasets.apps', next);
@@ -195,7 +195,7 @@ async function scaleAll(deployment: V1Deployment, scalings: readonly Scaling[], 
   for (const { set, replicas } of scalings) {
     const before = replicasOf(set);
     const next = withReplicaAnnotations(set, deployment);
-    if (before === replicas && deepEqual(next.metadata.annotations, set.metadata.annotations)) continue;
+    if (before === replicas && sameJson(next.metadata.annotations, set.metadata.annotations)) continue;
     const spec = { ...next.spec, selector: next.spec?.selector ?? {}, replicas };
     await cluster.update('replicasets.apps', { ...next, spec });
     if (before !== replicas) await cluster.event(deployment, scalingEvent(set.metadata.name ?? '', before, replicas));
@@ -220,7 +220,7 @@ async function writeStatus(
   revision: number = revisionOf(deployment),
 ): Promise<boolean> {
   const { metadata } = deployment;
-  if (deepEqual(status, deployment.status ?? {}) && revision === revisionOf(deployment)) return false;
+  if (sameJson(status, deployment.status ?? {}) && revision === revisionOf(deployment)) return false;
   const annotations = { ...metadata.annotations, [revisionAnnotation]: String(revision) };
   const revised = revision > 0 ? { ...metadata, annotations } : metadata; // an empty map would have an owner, too
   await cluster.updateStatus('deployments.apps', { ...deployment, metadata: revised, status });

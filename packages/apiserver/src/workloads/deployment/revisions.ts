@@ -1,7 +1,7 @@
 /** Which ReplicaSet is of which revision of its Deployment, as `kubectl rollout history` and `undo` read it. */
 import type { V1Deployment, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { ownerReference } from '../owners.ts';
 import { templateHash } from '../pod-template.ts';
 import { fencepostsOf, wantedReplicas } from './fenceposts.ts';
@@ -31,7 +31,7 @@ export function revisionOf({ metadata }: V1ReplicaSet | V1Deployment): number {
 export function findNewSet({ spec }: V1Deployment, sets: readonly V1ReplicaSet[]): V1ReplicaSet | undefined {
   return sets
     .toSorted(oldestFirst)
-    .find((set) => deepEqual(withoutHash(set.spec?.template), withoutHash(spec?.template)));
+    .find((set) => sameJson(withoutHash(set.spec?.template), withoutHash(spec?.template)));
 }
 
 export function oldestFirst(a: V1ReplicaSet, b: V1ReplicaSet): number {

@@ -6,10 +6,10 @@
  */
 import type { V1Job, V1JobCondition, V1JobStatus } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { StatusError } from '../../rest/reply/status-error.ts';
 import { formatIndexes } from '../../schema/builtin/workload/index-ranges.ts';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { claim, controllerOf, controllerOrAdopters } from '../owners.ts';
@@ -193,7 +193,7 @@ function condition(
 }
 
 async function write(job: V1Job, status: V1JobStatus, cluster: Cluster): Promise<V1Job> {
-  if (deepEqual(status, job.status)) return job;
+  if (sameJson(status, job.status)) return job;
   return await cluster.updateStatus('jobs.batch', { ...job, status });
 }
 

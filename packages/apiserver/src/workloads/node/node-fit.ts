@@ -1,13 +1,7 @@
 /** Whether a pod can run on a node. */
 import { compareQuantities } from '@k8sop/builders/quantity';
-import type {
-  V1Node,
-  V1NodeSelectorRequirement,
-  V1NodeSelectorTerm,
-  V1Pod,
-  V1PodSpec,
-  V1Toleration,
-} from '@k8sop/builders/k8s/core/v1';
+import type { V1Node, V1NodeSelectorTerm, V1Pod, V1PodSpec, V1Toleration } from '@k8sop/builders/k8s/core/v1';
+import { meetsRequirement } from '@k8sop/builders/syntax';
 import { amountsOf, sum } from '../../schema/builtin/pod/pod-totals.ts';
 import { type NodeLoad, requestsOf } from './node-loads.ts';
 
@@ -67,32 +61,9 @@ function matchesTerm({ matchExpressions = [], matchFields = [] }: V1NodeSelector
   if (matchExpressions.length + matchFields.length === 0) return false;
   const fields = { 'metadata.name': metadata.name ?? '' };
   return (
-    matchExpressions.every((requirement) => matches(requirement, metadata.labels ?? {})) &&
-    matchFields.every((requirement) => matches(requirement, fields))
+    matchExpressions.every((requirement) => meetsRequirement(requirement, metadata.labels ?? {})) &&
+    matchFields.every((requirement) => meetsRequirement(requirement, fields))
   );
-}
-
-function matches(
-  { key, operator, values = [] }: V1NodeSelectorRequirement,
-  labels: Readonly<Record<string, string>>,
-): boolean {
-  const value = labels[key];
-  switch (operator) {
-    case 'In':
-      return value !== undefined && values.includes(value);
-    case 'NotIn':
-      return value === undefined || !values.includes(value);
-    case 'Exists':
-      return value !== undefined;
-    case 'DoesNotExist':
-      return value === undefined;
-    case 'Gt':
-      return Number(value) > Number(values[0]);
-    case 'Lt':
-      return Number(value) < Number(values[0]);
-    default:
-      return false;
-  }
 }
 
 function shortage(spec: V1PodSpec, { status }: V1Node, load: NodeLoad): string | undefined {

@@ -1,7 +1,7 @@
 /** Keeps pods off nodes that are in trouble, and ends those of nodes that are gone. */
 import type { V1Node } from '@k8sop/builders/k8s/core/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../../store/clock.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import type { NewEvent } from '../event-recorder.ts';
@@ -36,7 +36,7 @@ export const nodeLifecycle: Controller<'nodes'> = {
     if (ready === 'Unknown') await markUnready(metadata.name, cluster);
     const before = spec?.taints ?? [];
     const taints = [...before.filter(({ key }) => !ownKeys.has(key)), ...taintsOf(node)];
-    if (deepEqual(taints, before)) return undefined;
+    if (sameJson(taints, before)) return undefined;
     await cluster.update('nodes', { ...node, spec: { ...spec, taints } });
     const news = newsOf(node, ready === 'True');
     if (news !== undefined) await cluster.event(node, news);

@@ -1,7 +1,7 @@
 /** EndpointSlices: the addresses behind each service, at most 100 in each slice. */
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import type { DiscoveryV1EndpointPort, V1Endpoint, V1EndpointSlice } from '@k8sop/builders/k8s/discovery.k8s.io/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { controllerOf, ownerReference } from '../owners.ts';
@@ -41,7 +41,7 @@ export const endpointSlices: Controller<'services'> = {
       .filter(({ metadata }) => controllerOf(metadata)?.uid === service.metadata.uid);
     const contents = sliceContents(service, pods, (pod) => zoneOf(pod, cluster));
     for (const content of contents) {
-      const index = slices.findIndex((slice) => deepEqual(slice.ports ?? [], content.ports ?? []));
+      const index = slices.findIndex((slice) => sameJson(slice.ports ?? [], content.ports ?? []));
       const [slice = slices.shift()] = index === -1 ? [] : slices.splice(index, 1);
       const next = sliceOf(service, content, triggerTime(service, pods));
       if (slice === undefined) await cluster.create(kind, next);
@@ -61,9 +61,9 @@ function changed({
 
 function isSame(a: V1EndpointSlice, b: V1EndpointSlice): boolean {
   return (
-    deepEqual(a.endpoints ?? [], b.endpoints ?? []) &&
-    deepEqual(a.ports ?? [], b.ports ?? []) &&
-    deepEqual(a.metadata.labels, b.metadata.labels)
+    sameJson(a.endpoints ?? [], b.endpoints ?? []) &&
+    sameJson(a.ports ?? [], b.ports ?? []) &&
+    sameJson(a.metadata.labels, b.metadata.labels)
   );
 }
 

@@ -1,6 +1,6 @@
 /** Endpoints: the addresses behind each service, in the form that older programs read. */
 import type { V1EndpointAddress, V1Endpoints, V1EndpointSubset, V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Controller } from '../controller.ts';
 import { isReady } from '../pod-facts.ts';
 import {
@@ -47,7 +47,7 @@ export const endpoints: Controller<'services'> = {
 
 function saysMore(next: V1Endpoints, current: V1Endpoints): boolean {
   return (
-    !deepEqual(next.subsets ?? [], current.subsets ?? []) || !deepEqual(next.metadata.labels, current.metadata.labels)
+    !sameJson(next.subsets ?? [], current.subsets ?? []) || !sameJson(next.metadata.labels, current.metadata.labels)
   );
 }
 

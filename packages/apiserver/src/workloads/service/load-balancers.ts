@@ -1,6 +1,6 @@
 /** Gives services of type LoadBalancer an address. Nothing listens there. */
 import type { V1LoadBalancerIngress, V1Service } from '@k8sop/builders/k8s/core/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Controller } from '../controller.ts';
 
 export const loadBalancers: Controller<'services'> = {
@@ -11,7 +11,7 @@ export const loadBalancers: Controller<'services'> = {
     if (service.spec?.loadBalancerClass !== undefined) return undefined; // another program's
     const ingress = ingressOf(service);
     const known = service.status?.loadBalancer?.ingress ?? [];
-    if (deepEqual(ingress, known)) return undefined;
+    if (sameJson(ingress, known)) return undefined;
     if (ingress.length > 0)
       await cluster.event(service, { reason: 'EnsuredLoadBalancer', message: 'Ensured load balancer' });
     const loadBalancer = ingress.length === 0 ? {} : { ingress };

@@ -5,8 +5,8 @@
  */
 import type { V1ControllerRevision, V1StatefulSet, V1StatefulSetStatus } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
+import { sameJson } from '@k8sop/builders/syntax';
 import { StatusError } from '../../rest/reply/status-error.ts';
-import { deepEqual } from '../../store/deep-equal.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { type Revisions, sweepRevisions, syncRevisions } from '../controller-revisions.ts';
@@ -35,7 +35,7 @@ export const statefulSets: Controller<'statefulsets.apps'> = {
       .list('pods', set.metadata.namespace)
       .filter(({ metadata }) => controllerOf(metadata)?.uid === set.metadata.uid);
     const status = statusOf(set, left, latest.metadata.name ?? '', cluster.nowMs());
-    if (!deepEqual(status, set.status)) await cluster.updateStatus('statefulsets.apps', { ...set, status });
+    if (!sameJson(status, set.status)) await cluster.updateStatus('statefulsets.apps', { ...set, status });
     const isLive = ({ metadata: { name } }: V1ControllerRevision): boolean =>
       name === status.currentRevision || left.some(({ metadata }) => metadata.labels?.[revisionLabel] === name);
     await sweepRevisions(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);
@@ -103,7 +103,7 @@ async function assignClaims(set: V1StatefulSet, pod: V1Pod, cluster: Cluster): P
     const before = known?.metadata.ownerReferences ?? [];
     const others = before.filter(({ uid }) => uid !== set.metadata.uid && uid !== pod.metadata.uid);
     const ownerReferences = owner === undefined ? others : [...others, ownerReference(owner)];
-    if (known === undefined || deepEqual(before, ownerReferences)) continue;
+    if (known === undefined || sameJson(before, ownerReferences)) continue;
     await cluster.update('persistentvolumeclaims', { ...known, metadata: { ...known.metadata, ownerReferences } });
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { V1ObjectReference, V1PersistentVolume, V1PersistentVolumeClaim } from '@k8sop/builders/k8s/core/v1';
 import type { V1StorageClass } from '@k8sop/builders/k8s/storage.k8s.io/v1';
-import { deepEqual } from '../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import type { NewEvent } from '../event-recorder.ts';
@@ -58,7 +58,7 @@ async function bind(claim: V1PersistentVolumeClaim, volume: V1PersistentVolume, 
     ...(accessModes !== undefined && { accessModes }),
     ...(capacity !== undefined && { capacity }),
   };
-  if (!deepEqual(status, claim.status)) await cluster.updateStatus('persistentvolumeclaims', { ...bound, status });
+  if (!sameJson(status, claim.status)) await cluster.updateStatus('persistentvolumeclaims', { ...bound, status });
 }
 
 function referenceTo({ metadata }: V1PersistentVolumeClaim): V1ObjectReference {

@@ -15,6 +15,7 @@ import {
   RuntimeError,
   sleep,
 } from '@k8sop/runtime';
+import { isDnsSubdomain } from '@k8sop/builders/syntax';
 import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readRaftEnvironment } from '../../env.ts';
 import { LeaseGate } from '../lease-gate.ts';
@@ -35,7 +36,7 @@ export class LeaseElection implements Election {
 
   /** @param name of the Lease. @throws RuntimeError `OPTION_INVALID`. */
   constructor(name: string, choices: Omit<Choices, 'name'> = {}) {
-    if (!/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(name) || name.length > 253) {
+    if (!isDnsSubdomain(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `LeaseElection: "${name}" is not a valid name of a Lease: use at most 253 of a-z, 0-9, "-" and "."`,

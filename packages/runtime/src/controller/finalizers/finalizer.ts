@@ -6,6 +6,7 @@
  * object, or another incarnation under the name, ends the attempt quietly.
  */
 
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation, KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isOvertaken } from '../../client/status-error.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
@@ -13,7 +14,6 @@ import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { sameJson } from '../../object/same-json.ts';
 import { addFinalizerPatch, removeFinalizerPatch } from './finalizer-patch.ts';
 
 /** Attempts before `FINALIZER_CONTENDED`. */

@@ -2,9 +2,9 @@
  * Which changes of a primary object make it run. Predicates compose with `.and`, `.or` and `.not`.
  */
 
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Change } from '../../cache/informer.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
-import { sameJson } from '../../object/same-json.ts';
 
 /** A test of one change. A predicate that throws lets the change pass: an extra run is cheaper than a missed one. */
 export class Predicate<T extends KubeObject = KubeObject> {

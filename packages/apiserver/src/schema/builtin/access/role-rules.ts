@@ -1,5 +1,5 @@
 /** rbac.authorization.k8s.io/v1: roles and who has them. */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { textAt } from '../../../store/read-member.ts';
 import { pathSegment } from '../../name-rules.ts';
 import type { Change } from '../../rules/change-checks.ts';
@@ -43,7 +43,7 @@ const subject = (isNamespaced: boolean): Check =>
   });
 
 const roleIsFixed: Change = (now, before, at) => {
-  if (!deepEqual(now['roleRef'], before['roleRef']))
+  if (!sameJson(now['roleRef'], before['roleRef']))
     at.field('roleRef').invalid(now['roleRef'], 'cannot change roleRef');
 };
 

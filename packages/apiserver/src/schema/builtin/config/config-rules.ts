@@ -1,6 +1,6 @@
 /** core/v1 ConfigMap, Secret and Event; events/v1 Event; coordination/v1 Lease. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { describeJsonError } from '../../../codec/describe-json-error.ts';
-import { deepEqual } from '../../../store/deep-equal.ts';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';
@@ -39,7 +39,7 @@ function keepsData(...names: readonly string[]): Change {
     if (before['immutable'] !== true) return;
     if (now['immutable'] !== true) at.field('immutable').forbidden(detail);
     for (const name of names) {
-      if (!deepEqual(now[name], before[name])) at.field(name).forbidden(detail);
+      if (!sameJson(now[name], before[name])) at.field(name).forbidden(detail);
     }
   };
 }
@@ -157,11 +157,10 @@ const keptInEvents = [
 
 /** Only the series goes on, except through core/v1. */
 const changedEvent: Change = (now, before, at) => {
-  if (!deepEqual(now['series'], before['series'])) series(now['series'], at.field('series'));
+  if (!sameJson(now['series'], before['series'])) series(now['series'], at.field('series'));
   for (const [name, core] of keptInEvents) {
     const [value, old] = [now[name], before[name]];
-    if (!deepEqual(value, old) && !(isEmpty(value) && isEmpty(old)))
-      at.field(core).invalid(value, 'field is immutable');
+    if (!sameJson(value, old) && !(isEmpty(value) && isEmpty(old))) at.field(core).invalid(value, 'field is immutable');
   }
 };
 

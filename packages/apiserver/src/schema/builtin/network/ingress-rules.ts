@@ -1,7 +1,7 @@
 /** networking/v1 Ingress and IngressClass. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
-import { complaint, tooLongName } from '../../name-rules.ts';
+import { complaint, subdomainPattern, tooLongName } from '../../name-rules.ts';
 import { immutable } from '../../rules/change-checks.ts';
 import {
   type Check,
@@ -19,7 +19,7 @@ import type { RulesByKind } from '../../rules/kind-rules.ts';
 import { domainPrefixedPath, isAddress, label, named, portName, segment, subdomain } from '../../rules/text-checks.ts';
 import { balancerIngress } from './service-rules.ts';
 
-const wildcardPattern = String.raw`\*\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*`;
+const wildcardPattern = String.raw`\*\.${subdomainPattern}`;
 const wildcard = new RegExp(`^${wildcardPattern}$`);
 
 const wildcardDomain: Check = named((text) => [

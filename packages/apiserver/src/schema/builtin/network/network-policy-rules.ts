@@ -1,4 +1,5 @@
 /** networking/v1 NetworkPolicy, IPAddress and ServiceCIDR. */
+import { containsCidr } from '@k8sop/builders/syntax';
 import { immutable } from '../../rules/change-checks.ts';
 import {
   type Check,
@@ -36,10 +37,7 @@ const block: Check = fields({ cidr: required(addressRange), except: each(address
   if (whole === undefined) return;
   for (const [index, text] of list.entries()) {
     const part = parseRange(textOf(text));
-    if (part === undefined) continue;
-    const shift = BigInt(whole.size - whole.length);
-    const isInside = part.size === whole.size && part.bits >> shift === whole.bits >> shift;
-    if (isInside && part.length > whole.length) continue;
+    if (part === undefined || (part.prefix > whole.prefix && containsCidr(whole, part))) continue;
     at.field('except').index(index).invalid(text, 'must be a strict subset of `cidr`');
   }
 });

@@ -1,7 +1,7 @@
 /**
  * core/v1 Service, apart from what depends on other Services: which addresses and node ports are free.
  */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt, textOf } from '../../../store/read-member.ts';
 import { dns1123Label } from '../../name-rules.ts';
@@ -39,7 +39,7 @@ import {
 export const protocol: Check = required(oneOf('SCTP', 'TCP', 'UDP'));
 
 function isHeadless(spec: JsonObject): boolean {
-  return deepEqual(spec['clusterIPs'], ['None']);
+  return sameJson(spec['clusterIPs'], ['None']);
 }
 
 // --- ports --------------------------------------------------------------------------------------------------------

@@ -1,5 +1,5 @@
 /** core/v1 Pod and PodTemplate. */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';
@@ -93,7 +93,7 @@ const debugChange: Change = (now, before, at) => {
     const place = at.field('spec.ephemeralContainers');
     const name = JSON.stringify(old['name']);
     if (next === undefined) place.forbidden(`existing ephemeral containers ${name} may not be removed`);
-    else if (!deepEqual(next, old)) place.forbidden(`existing ephemeral containers ${name} may not be changed`);
+    else if (!sameJson(next, old)) place.forbidden(`existing ephemeral containers ${name} may not be changed`);
   }
 };
 

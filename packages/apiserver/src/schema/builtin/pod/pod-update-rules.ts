@@ -4,7 +4,7 @@
  * Not here: the node a pod runs on, which `pods/binding` sets; a narrower node affinity of a gated pod is taken as it is.
  * @see https://kubernetes.io/docs/concepts/workloads/pods/#pod-update-and-replacement
  */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import type { Change } from '../../rules/change-checks.ts';
@@ -73,7 +73,7 @@ function deadlineMayBecome(seconds: JsonValue | undefined, old: JsonValue | unde
 
 function keepTolerations(given: readonly JsonObject[], old: readonly JsonObject[], at: Place): void {
   const withoutTime = ({ tolerationSeconds: _seconds, ...toleration }: JsonObject): JsonObject => toleration;
-  if (old.every((one) => given.some((other) => deepEqual(withoutTime(one), withoutTime(other))))) return;
+  if (old.every((one) => given.some((other) => sameJson(withoutTime(one), withoutTime(other))))) return;
   at.field('tolerations').forbidden('existing toleration can not be modified except its tolerationSeconds');
 }
 
@@ -97,7 +97,7 @@ function narrowNodeSelector(given: JsonObject, old: JsonObject, at: Place): void
 function describeDifference(after: JsonObject, before: JsonObject): string {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   return names
-    .filter((name) => !deepEqual(before[name], after[name]) && !(isEmpty(before[name]) && isEmpty(after[name])))
+    .filter((name) => !sameJson(before[name], after[name]) && !(isEmpty(before[name]) && isEmpty(after[name])))
     .flatMap((name) => [describeField('-', name, before[name]), describeField('+', name, after[name])])
     .filter((line) => line !== '')
     .join('\n');

@@ -1,5 +1,5 @@
 /** core/v1 PersistentVolumeClaim */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt, textOf } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';
@@ -46,7 +46,7 @@ const oneDataSource: ObjectCheck = ({ dataSource: source, dataSourceRef: referen
   if (source === undefined || reference === undefined) return;
   const { namespace, ...local } = reference as JsonObject;
   if (!isEmpty(namespace)) at.invalid({}, 'may not be specified when dataSourceRef.namespace is specified');
-  else if (!deepEqual(source, local)) at.invalid({}, 'must match dataSourceRef');
+  else if (!sameJson(source, local)) at.invalid({}, 'must match dataSourceRef');
 };
 
 const requestedStorage: ObjectCheck = (spec, at) => {
@@ -73,7 +73,7 @@ export const claimSpec: Check = fields(
 /** A claim is bound once, and only a bound one may ask for more. */
 const specChange: Change = (now, before, at) => {
   const [spec, old] = [objectAt(now, 'spec'), objectAt(before, 'spec')];
-  if (!deepEqual(restoredSpec(now, before), old)) {
+  if (!sameJson(restoredSpec(now, before), old)) {
     const detail =
       'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
     at.field('spec').forbidden(detail);

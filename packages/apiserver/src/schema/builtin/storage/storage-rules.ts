@@ -1,5 +1,5 @@
 /** Claims and volumes, and storage.k8s.io/v1: what provides volumes, and where. */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
 import { canonicalJson } from '../../item-key.ts';
@@ -108,8 +108,7 @@ const nodeDriverChange: Change = (now, before, at) => {
   const drivers = objectsAt(objectAt(now, 'spec'), 'drivers');
   for (const old of objectsAt(objectAt(before, 'spec'), 'drivers')) {
     const driver = drivers.find(({ name }) => name === old['name']);
-    if (driver !== undefined && !deepEqual(driver, old))
-      at.field('CSINodeDriver').invalid(driver, 'field is immutable');
+    if (driver !== undefined && !sameJson(driver, old)) at.field('CSINodeDriver').invalid(driver, 'field is immutable');
   }
 };
 

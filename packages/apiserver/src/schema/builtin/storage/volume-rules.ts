@@ -1,5 +1,5 @@
 /** core/v1 PersistentVolume */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes } from '../../rules/change-checks.ts';
@@ -98,7 +98,7 @@ const sourceChange: Change = (now, before, at) => {
     const { controllerExpandSecretRef: _added, ...rest } = driver;
     source['csi'] = rest;
   }
-  if (deepEqual(source, old)) return;
+  if (sameJson(source, old)) return;
   at.field('spec.persistentvolumesource').forbidden('spec.persistentvolumesource is immutable after creation');
 };
 
@@ -107,7 +107,7 @@ const modeAndPlaceChange: Change = (now, before, at) => {
   if (spec['volumeMode'] !== old['volumeMode']) {
     at.field('volumeMode').invalid(spec['volumeMode'], 'field is immutable');
   }
-  if (old['nodeAffinity'] !== undefined && !deepEqual(spec['nodeAffinity'], old['nodeAffinity'])) {
+  if (old['nodeAffinity'] !== undefined && !sameJson(spec['nodeAffinity'], old['nodeAffinity'])) {
     const detail = 'field is immutable, except for updating from beta label to GA';
     at.field('nodeAffinity').invalid(spec['nodeAffinity'], detail);
   }

@@ -1,5 +1,5 @@
 /** batch/v1 Job and CronJob. */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson, isTimeZone, parseCron } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import { dns1123Label, tooLongName } from '../../name-rules.ts';
@@ -23,7 +23,6 @@ import type { Place } from '../../rules/place.ts';
 import { domainPrefixedPath, qualified } from '../../rules/text-checks.ts';
 import { podTemplate } from '../pod/pod-spec-rules.ts';
 import { labelSelector, selectorMatches } from '../selector-rules.ts';
-import { cronProblem } from './cron-schedule.ts';
 import { countIndexes, parseIndexRanges } from './index-ranges.ts';
 import { jobLabels } from './job-labels.ts';
 import { jobStatus } from './job-status-rules.ts';
@@ -259,7 +258,7 @@ const nameFitsPods: Check = (job, at) => {
 const completionsChange: Change = (now, before, at) => {
   const spec = objectAt(now, 'spec');
   const { completions, parallelism } = spec;
-  if (deepEqual(completions, objectAt(before, 'spec')['completions'])) return;
+  if (sameJson(completions, objectAt(before, 'spec')['completions'])) return;
   const place = at.field('spec.completions');
   if (spec['completionMode'] !== 'Indexed') place.invalid(completions ?? null, 'field is immutable');
   else if (completions !== undefined && completions !== parallelism) {
@@ -286,7 +285,7 @@ const templateChange: Change = (now, before, at) => {
   const [template, old] = [now, before].map((job) => objectAt(job, 'spec', 'template')) as [JsonObject, JsonObject];
   const isWaiting =
     objectAt(before, 'spec')['suspend'] === true && objectAt(before, 'status')['startTime'] === undefined;
-  if (deepEqual(template, old) || (isWaiting && deepEqual(fixedTemplate(template), fixedTemplate(old)))) return;
+  if (sameJson(template, old) || (isWaiting && sameJson(fixedTemplate(template), fixedTemplate(old)))) return;
   at.field('spec.template').invalid(template, 'field is immutable');
 };
 
@@ -295,8 +294,8 @@ const templateChange: Change = (now, before, at) => {
 const schedule: Check = required((value, at) => {
   if (typeof value !== 'string') return;
   const withoutZone = value.replace(/^(CRON_)?TZ=\S+\s+/, '');
-  const problem = cronProblem(withoutZone);
-  if (problem !== undefined) at.invalid(value, problem);
+  const parsed = parseCron(withoutZone);
+  if ('problem' in parsed) at.invalid(value, parsed.problem);
   if (value.includes('TZ')) {
     at.invalid(value, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead');
   }
@@ -309,16 +308,6 @@ const timeZone: Check = (value, at) => {
     at.invalid(value, 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones');
   } else if (!isTimeZone(value)) at.invalid(value, `unknown time zone ${value}`);
 };
-
-function isTimeZone(name: string): boolean {
-  if (/^[+-]/.test(name)) return false; // an offset, which JavaScript takes, too
-  try {
-    new Intl.DateTimeFormat('en', { timeZone: name });
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 const generatedSelector: ObjectCheck = ({ selector, manualSelector }, at) => {
   if (selector !== undefined) at.field('selector').invalid(selector, '`selector` will be auto-generated');

@@ -1,5 +1,5 @@
 /** apps/v1: Deployment, ReplicaSet, StatefulSet, DaemonSet and ControllerRevision; core/v1 ReplicationController. */
-import { deepEqual } from '../../../store/deep-equal.ts';
+import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable, neverDecreases } from '../../rules/change-checks.ts';
@@ -129,7 +129,7 @@ const statefulSetChange: Change = (now, before, at) => {
     Object.fromEntries(
       Object.entries(objectAt(object, 'spec')).filter(([name]) => !mutableInStatefulSet.includes(name)),
     );
-  if (deepEqual(fixed(now), fixed(before))) return;
+  if (sameJson(fixed(now), fixed(before))) return;
   const named = mutableInStatefulSet.map((name) => `'${name}'`);
   const listed = `${named.slice(0, -1).join(', ')} and ${named.at(-1)}`;
   at.field('spec').forbidden(`updates to statefulset spec for fields other than ${listed} are forbidden`);

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sameJson } from './same-json.ts';
 
@@ -20,5 +22,17 @@ describe('sameJson', () => {
     { a: '1', b: 1, same: false },
   ])('$a and $b: $same', ({ a, b, same }) => {
     expect(sameJson(a, b)).toBe(same);
+  });
+
+  it('agrees with the standard library, and knows copies', () => {
+    const json = fc.jsonValue({ maxDepth: 3 });
+    fc.assert(
+      fc.property(json, json, (a, b) => {
+        const left = JSON.parse(JSON.stringify(a)) as never;
+        const right = JSON.parse(JSON.stringify(b)) as never;
+        expect(sameJson(left, right)).toBe(isDeepStrictEqual(left, right));
+        expect(sameJson(left, JSON.parse(JSON.stringify(left)) as never)).toBe(true);
+      }),
+    );
   });
 });

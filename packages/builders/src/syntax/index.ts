@@ -1,0 +1,16 @@
+/**
+ * Entry `@k8sop/builders/syntax`: parsers and comparisons for the small languages of the Kubernetes API. The builders, the
+ * runtime and the embedded API server share them. Each decides for itself which field must satisfy which rule.
+ */
+export { type CronField, type CronFields, type CronProblem, type CronSchedule, parseCron } from './cron.ts';
+export { type Cidr, containsCidr, type IpAddress, maskCidr, parseCidr, parseIp } from './ip-address.ts';
+export {
+  LabelSelectorError,
+  matchesSelector,
+  meetsRequirement,
+  parseLabelRequirements,
+  type Requirement,
+} from './label-selector.ts';
+export { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName, namePatterns } from './names.ts';
+export { sameJson } from './same-json.ts';
+export { isTimeZone } from './time-zone.ts';
