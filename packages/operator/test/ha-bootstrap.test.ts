@@ -4,8 +4,8 @@ import { RaftNodeManager } from '@k8sop/operator';
 import type { LogStore } from '@k8sop/raft-core';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { describe, expect, it, vi } from 'vitest';
-import { beginningOf, decideBeginning, foundingRecord } from '../src/leader-election/raft/bootstrap/begin-node.ts';
-import { GenesisRecords } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import { beginningOf, decideBeginning, bootstrapRecord } from '../src/leader-election/raft/bootstrap/begin-node.ts';
+import { MembershipConfigMap } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import type { OpenedStorage } from '../src/leader-election/raft/protocol/participating-node.ts';
 import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
 import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
@@ -34,16 +34,16 @@ describe('the founding of a cluster', () => {
   it('has one founder however many race; a crash after it repeats it; a wiped founder joins', async () => {
     await using cluster = await TestCluster.start();
     await using client = await connect(cluster);
-    const records = new GenesisRecords(client, { namespace: 'default', clusterName: 'race' });
+    const configMap = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'race' });
     const begin = (storage: OpenedStorage): ReturnType<typeof decideBeginning> =>
-      decideBeginning({ storage, records, signal, sleep: async () => {}, onRetry: () => {} });
+      decideBeginning({ storage, configMap, signal, sleep: async () => {}, onRetry: () => {} });
     const nodes = [1, 2, 3].map((id) => emptyStorage(id));
     expect(await Promise.all(nodes.map(begin))).toEqual(Array(3).fill({ type: 'search' }));
-    await Promise.all(nodes.map((storage) => records.create(foundingRecord(storage), signal)));
+    await Promise.all(nodes.map((storage) => configMap.create(bootstrapRecord(storage), signal)));
     const beginnings = await Promise.all(nodes.map(begin));
     expect(beginnings.map(({ type }) => type).sort()).toEqual(['bootstrap', 'join', 'join']);
     const founder = nodes[beginnings.findIndex(({ type }) => type === 'bootstrap')] as OpenedStorage;
-    const stored = await records.read(signal);
+    const stored = await configMap.read(signal);
     expect(stored?.record).toMatchObject({ generation: 1, founder: { id: founder.id, uuid: founder.identity.uuid } });
     expect(await begin(founder)).toMatchObject({
       type: 'bootstrap',
@@ -56,7 +56,7 @@ describe('the founding of a cluster', () => {
 
   it("is not repeated from a copy of the founder's directory once there are other voters", () => {
     const storage = emptyStorage(1);
-    const { founder, ...record } = foundingRecord(storage);
+    const { founder, ...record } = bootstrapRecord(storage);
     const other = { id: 2, uuid: 'other' };
     expect(beginningOf(storage, { ...record, founder })).toMatchObject({ type: 'bootstrap' });
     expect(beginningOf(storage, { ...record, founder, pendingVoters: [founder, other] })).toMatchObject({
@@ -68,7 +68,7 @@ describe('the founding of a cluster', () => {
   it('asks again, ever more slowly, while the record cannot be read, and never guesses', async () => {
     await using cluster = await TestCluster.start();
     await using client = await connect(cluster);
-    const broken = new GenesisRecords(client, { namespace: 'default', clusterName: 'away' });
+    const broken = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'away' });
     await cluster.create('/api/v1/namespaces/default/configmaps', {
       metadata: { name: 'raft-away' },
       data: { 'record.json': '{"clusterId":""}' },
@@ -78,7 +78,7 @@ describe('the founding of a cluster', () => {
     const tries = new Map([[6, () => stop.abort(new Error('seen enough'))]]);
     const deciding = decideBeginning({
       storage: emptyStorage(1),
-      records: broken,
+      configMap: broken,
       signal: stop.signal,
       sleep: async () => {},
       onRetry: (_, delayMs) => {
@@ -138,8 +138,8 @@ describe('three nodes from nothing', () => {
       for (const write of founding.slice(0, stored)) await write(store);
       await store[Symbol.asyncDispose]();
       const founder = { id: 2, uuid: identity.uuid };
-      const records = new GenesisRecords(group.client, { namespace: 'default', clusterName: 'group' });
-      await records.create({ clusterId, generation: 1, founder, voters: [founder], pendingVoters: null }, signal);
+      const configMap = new MembershipConfigMap(group.client, { namespace: 'default', clusterName: 'group' });
+      await configMap.create({ clusterId, generation: 1, founder, voters: [founder], pendingVoters: null }, signal);
       await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal)));
       await group.membership([0, 1, 2]);
       expect(await group.record()).toMatchObject({ clusterId, generation: 1, founder });

@@ -5,7 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import type { MembershipRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { type LogLine, OperatorProcess } from './operator-process.ts';
 import { paths, TestCluster, type Thing } from './test-cluster.ts';
@@ -34,7 +34,7 @@ export class HaCluster implements AsyncDisposable {
   readonly #options: HaClusterOptions;
   readonly #replicas = new Map<number, OperatorProcess>();
   readonly #others: OperatorProcess[] = [];
-  readonly #records: GenesisRecord[] = [];
+  readonly #records: MembershipRecord[] = [];
 
   private constructor(kube: TestCluster, directory: string, peers: string, options: HaClusterOptions) {
     this.kube = kube;
@@ -143,8 +143,8 @@ export class HaCluster implements AsyncDisposable {
   }
 
   /** The record, once it is as wanted. Every state seen on the way is kept for `records`. */
-  async record(wanted: (record: GenesisRecord) => boolean, limitMs = 60_000): Promise<GenesisRecord> {
-    let found: GenesisRecord | undefined;
+  async record(wanted: (record: MembershipRecord) => boolean, limitMs = 60_000): Promise<MembershipRecord> {
+    let found: MembershipRecord | undefined;
     await this.kube.until(
       paths.configmaps,
       (byName) => {
@@ -155,11 +155,11 @@ export class HaCluster implements AsyncDisposable {
       },
       limitMs,
     );
-    return found as GenesisRecord;
+    return found as MembershipRecord;
   }
 
   /** The record once that many vote and nothing is pending. */
-  async voters(count: number, generation = 1, limitMs = 60_000): Promise<GenesisRecord> {
+  async voters(count: number, generation = 1, limitMs = 60_000): Promise<MembershipRecord> {
     return await this.record(
       (record) => record.generation === generation && record.voters.length === count && record.pendingVoters === null,
       limitMs,
@@ -167,7 +167,7 @@ export class HaCluster implements AsyncDisposable {
   }
 
   /** Every state of the record that was seen, oldest first. */
-  get records(): readonly GenesisRecord[] {
+  get records(): readonly MembershipRecord[] {
     return this.#records;
   }
 
@@ -216,7 +216,7 @@ export class HaCluster implements AsyncDisposable {
   }
 }
 
-function recordIn(byName: ReadonlyMap<string, Thing>): GenesisRecord | undefined {
+function recordIn(byName: ReadonlyMap<string, Thing>): MembershipRecord | undefined {
   const data = byName.get('raft-ha')?.['data'] as { readonly 'record.json'?: string } | undefined;
-  return data?.['record.json'] === undefined ? undefined : (JSON.parse(data['record.json']) as GenesisRecord);
+  return data?.['record.json'] === undefined ? undefined : (JSON.parse(data['record.json']) as MembershipRecord);
 }

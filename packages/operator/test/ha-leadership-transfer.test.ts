@@ -66,7 +66,7 @@ describe('a planned hand-over', () => {
     const leader = await group.leader();
     const before = leader.driver.status();
 
-    expect(await leader.handOver({ work: 'over' })).toBe(true);
+    expect(await leader.transferLeadership({ work: 'over' })).toBe(true);
 
     const { role, term, lastTerm, lastIndex, commit } = leader.driver.status();
     expect({ role, lastTerm, commit }).toEqual({ role: 'follower', lastTerm: term, commit: lastIndex });

@@ -1,7 +1,7 @@
 /** Who belongs to a cluster, and how that changes: joining, leaving, scaling; never by silence. */
 import type { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
-import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import type { MembershipRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { HaCluster } from './ha-cluster.ts';
 import { NodeGroup } from './node-group.ts';
 import type { LogLine } from './operator-process.ts';
@@ -17,7 +17,7 @@ const ids = (members: readonly { readonly id: number }[]): number[] => members.m
 const other = (leader: number): number => (leader + 1) % 3;
 const settledBelow =
   (count: number) =>
-  ({ voters, pendingVoters }: GenesisRecord): boolean =>
+  ({ voters, pendingVoters }: MembershipRecord): boolean =>
     voters.length < count && pendingVoters === null;
 const resumes = ({ msg, begins }: LogLine): boolean => msg === 'raft: node runs' && begins === 'resume';
 
@@ -97,7 +97,10 @@ describe('leaving a cluster', () => {
     const leader = await cluster.leader();
     const stopped = cluster.replica(leader);
     expect((await stopped.stop()).code).toBe(0);
-    expect(stopped.lines.find(({ msg }) => msg === 'raft: node stops')).toMatchObject({ handedOver: true, left: true });
+    expect(stopped.lines.find(({ msg }) => msg === 'raft: node stops')).toMatchObject({
+      transferred: true,
+      left: true,
+    });
     const rest = await cluster.record(settledBelow(3));
     expect(ids(rest.voters)).not.toContain(leader);
     cluster.run(leader);

@@ -17,8 +17,8 @@ import {
 } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
-  type GenesisRecord,
-  GenesisRecords,
+  type MembershipRecord,
+  MembershipConfigMap,
   type RecordOutcome,
   type VotersChange,
 } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
@@ -29,7 +29,13 @@ import { paths, TestCluster } from './test-cluster.ts';
 const signal = new AbortController().signal;
 const self = { id: 1, uuid: 'u1' };
 const stranger = { id: 2, uuid: 'u2' };
-const ours: GenesisRecord = { clusterId: 'c', generation: 2, founder: stranger, voters: [self], pendingVoters: null };
+const ours: MembershipRecord = {
+  clusterId: 'c',
+  generation: 2,
+  founder: stranger,
+  voters: [self],
+  pendingVoters: null,
+};
 const intervalMs = 30_000;
 
 let cluster: TestCluster;
@@ -50,7 +56,7 @@ afterAll(async () => {
 
 /** A cluster of one voter on a clock that stands still, and its record in the API server. */
 class Leader implements AsyncDisposable {
-  readonly records: GenesisRecords;
+  readonly records: MembershipConfigMap;
   readonly path: string;
   readonly problems: string[] = [];
   readonly #clock = new ManualClock();
@@ -62,7 +68,7 @@ class Leader implements AsyncDisposable {
   constructor() {
     names += 1;
     this.#name = `record-${names}`;
-    this.records = new GenesisRecords(client, { namespace: 'default', clusterName: this.#name });
+    this.records = new MembershipConfigMap(client, { namespace: 'default', clusterName: this.#name });
     this.path = `${paths.configmaps}/raft-${this.#name}`;
   }
 
@@ -74,7 +80,7 @@ class Leader implements AsyncDisposable {
     return leader;
   }
 
-  async #lead(records: GenesisRecords): Promise<void> {
+  async #lead(records: MembershipConfigMap): Promise<void> {
     const driver = await startRaftDriver({
       id: self.id,
       store: openMemoryLogStore({ uuid: self.uuid }),
@@ -109,11 +115,11 @@ class Leader implements AsyncDisposable {
     return this.#asked.length - before;
   }
 
-  async stored(): Promise<GenesisRecord | undefined> {
+  async stored(): Promise<MembershipRecord | undefined> {
     return (await this.#recordsOfAnother().read(signal))?.record;
   }
 
-  async replace(record: GenesisRecord): Promise<void> {
+  async replace(record: MembershipRecord): Promise<void> {
     await cluster.patch(this.path, { data: { 'record.json': JSON.stringify(record) } });
   }
 
@@ -122,20 +128,20 @@ class Leader implements AsyncDisposable {
     await this.#driver?.[Symbol.asyncDispose]();
   }
 
-  #ask(records: GenesisRecords, change: VotersChange): Promise<RecordOutcome> {
+  #ask(records: MembershipConfigMap, change: VotersChange): Promise<RecordOutcome> {
     const confirm = (): Promise<void> => confirmVoters(this.#driver as RaftDriver, change.voters);
     const asked = records.recordVoters(change, { signal: AbortSignal.timeout(30_000), confirm });
     this.#asked.push(asked);
     return asked;
   }
 
-  #recordsOfAnother(): GenesisRecords {
-    return new GenesisRecords(client, { namespace: 'default', clusterName: this.#name });
+  #recordsOfAnother(): MembershipConfigMap {
+    return new MembershipConfigMap(client, { namespace: 'default', clusterName: this.#name });
   }
 }
 
-async function recordsWith(clusterName: string, record: GenesisRecord | undefined): Promise<GenesisRecords> {
-  const records = new GenesisRecords(client, { namespace: 'default', clusterName });
+async function recordsWith(clusterName: string, record: MembershipRecord | undefined): Promise<MembershipConfigMap> {
+  const records = new MembershipConfigMap(client, { namespace: 'default', clusterName });
   await cluster.delete(`${paths.configmaps}/raft-${clusterName}`).catch(() => {}); // from the case before
   if (record !== undefined) await records.create(record, signal);
   return records;
@@ -295,7 +301,7 @@ describe('the leader, every 30 s', () => {
     const busy = {
       get: () => Promise.reject(new StatusError('not now', { code, reason: '' })),
     } as unknown as KubeClient;
-    const records = new GenesisRecords(busy, { namespace: 'default', clusterName: 'busy' });
+    const records = new MembershipConfigMap(busy, { namespace: 'default', clusterName: 'busy' });
     const asked = records.recordVoters({ ...ours, leader: self }, { signal, confirm: async () => {} });
     await expect(asked).rejects.toMatchObject({ code: 'API_UNREACHABLE', message: 'not now' });
   });
@@ -336,7 +342,7 @@ describe('a leader of the past', () => {
   it('never overwrites what its successor wrote after the quorum had answered', async () => {
     const records = await recordsWith('overtaken', ours);
     const newer = { ...ours, voters: [self, stranger] };
-    const successor = new GenesisRecords(client, { namespace: 'default', clusterName: 'overtaken' });
+    const successor = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'overtaken' });
     const answers = [
       async (): Promise<void> =>
         void (await successor.recordVoters({ ...newer, leader: stranger }, { signal, confirm: async () => {} })),
@@ -429,14 +435,14 @@ async function groupOfThree(size: number, storage: 'level' | 'memory' = 'level')
 
 const threeVotersWithout =
   (gone: string) =>
-  ({ voters, pendingVoters }: GenesisRecord): boolean =>
+  ({ voters, pendingVoters }: MembershipRecord): boolean =>
     voters.length === 3 && pendingVoters === null && voters.every(({ uuid }) => uuid !== gone);
 
 it('a record that the first release wrote is read, with the change that was under way', async () => {
   const path = join(import.meta.dirname, 'golden', 'format-1', 'cluster-record.json');
   await cluster.create(paths.configmaps, JSON.parse(readFileSync(path, 'utf8')));
   const member = (id: number): unknown => ({ id, uuid: `b5a1a9f0-0000-4000-8000-00000000000${id}` });
-  const records = new GenesisRecords(client, { namespace: 'default', clusterName: 'released' });
+  const records = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'released' });
   expect((await records.read(signal))?.record).toEqual({
     clusterId: 'b5a1a9f0-0000-4000-8000-0000000000ff',
     generation: 1,

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { GenesisRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import type { MembershipRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { NodeGroup } from './node-group.ts';
 
 /** Three voters, and ordinal 0 stopped. */
@@ -18,7 +18,7 @@ async function withoutTheFirst(): Promise<{ group: NodeGroup; uuid: string }> {
 
 const threeVotersWithout =
   (gone: string) =>
-  ({ voters, pendingVoters }: GenesisRecord): boolean =>
+  ({ voters, pendingVoters }: MembershipRecord): boolean =>
     voters.length === 3 && pendingVoters === null && voters.every(({ uuid }) => uuid !== gone);
 
 async function damage(directory: string): Promise<void> {

@@ -6,7 +6,7 @@ import { RaftConfig, RaftNodeManager } from '@k8sop/operator';
 import type { RaftStatus } from '@k8sop/raft-core';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock, systemRandom } from '@k8sop/runtime';
 import { vi } from 'vitest';
-import { GenesisRecords, type StoredRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
+import { MembershipConfigMap, type StoredRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 
@@ -147,7 +147,7 @@ export class NodeGroup implements AsyncDisposable {
 
   /** The record, once settled. */
   async record(): Promise<StoredRecord['record']> {
-    const records = new GenesisRecords(this.client, { namespace: 'default', clusterName: this.#name });
+    const records = new MembershipConfigMap(this.client, { namespace: 'default', clusterName: this.#name });
     return await vi.waitFor(async () => {
       const stored = await records.read(AbortSignal.timeout(waitMs));
       if (stored?.record.pendingVoters !== null) throw new Error('a change is pending');

@@ -15,8 +15,8 @@ import {
 import { RaftError } from '@k8sop/raft-core';
 import { readEnvironment, readRaftEnvironment } from '../env.ts';
 import {
-  type GenesisRecord,
-  GenesisRecords,
+  type MembershipRecord,
+  MembershipConfigMap,
   type StoredRecord,
 } from '../leader-election/raft/bootstrap/membership-config-map.ts';
 import type { RaftCommandOutput } from './command-output.ts';
@@ -44,15 +44,15 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
   const auth = await openClusterAuth(kubeconfig === undefined ? cluster : { kubeconfig, proxies: cluster.proxies });
   const ports = { clock: systemClock, random: systemRandom, logger: silentLogger, metrics: noMetrics };
   await using client = new HttpKubeClient({ ...ports, auth, userAgent: 'k8sop-raft' });
-  const records = new GenesisRecords(client, { namespace, clusterName });
+  const configMap = new MembershipConfigMap(client, { namespace, clusterName });
   const signal = AbortSignal.timeout(options.waitMs + 30_000);
-  const stored = await records.read(signal);
-  if (stored === undefined && options.acceptDataLoss) return await foundAnew(records, options, signal, output);
-  const { record } = stored ?? missing(records);
+  const stored = await configMap.read(signal);
+  if (stored === undefined && options.acceptDataLoss) return await bootstrapAgain(configMap, options, signal, output);
+  const { record } = stored ?? missing(configMap);
   const tell = (type: string, text: string): void =>
     output.out(options.json ? `${JSON.stringify({ ...summary(record), type })}\n` : text);
   if (options.withdraw) {
-    await mark(records, undefined, signal);
+    await mark(configMap, undefined, signal);
     tell('withdrawn', `cluster ${clusterName}: generation ${record.generation} is kept\n`);
     return 0;
   }
@@ -61,8 +61,8 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
     output.err('k8sop-raft: nothing was changed; repeat with --accept-data-loss to agree\n');
     return 1;
   }
-  await mark(records, record, signal);
-  const next = await awaitRecord(records, (now) => now.generation > record.generation, options.waitMs, signal);
+  await mark(configMap, record, signal);
+  const next = await awaitRecord(configMap, (now) => now.generation > record.generation, options.waitMs, signal);
   if (next === undefined) {
     output.err(
       `k8sop-raft: agreed, but no node has found the majority lost within ${options.waitMs} ms. The agreement stays until ` +
@@ -77,17 +77,17 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
 }
 
 /** The record is gone, and a person says that so is the cluster: an empty node may found one. */
-async function foundAnew(
-  records: GenesisRecords,
+async function bootstrapAgain(
+  configMap: MembershipConfigMap,
   { clusterName, waitMs, json }: RecoverOptions,
   signal: AbortSignal,
   output: RaftCommandOutput,
 ): Promise<number> {
-  await records.vacate(signal);
-  const found = await awaitRecord(records, () => true, waitMs, signal);
+  await configMap.vacate(signal);
+  const found = await awaitRecord(configMap, () => true, waitMs, signal);
   if (found === undefined) {
     output.err(
-      `k8sop-raft: agreed in ConfigMap ${records.name}, but no empty node has founded a cluster within ${waitMs} ms. ` +
+      `k8sop-raft: agreed in ConfigMap ${configMap.name}, but no empty node has founded a cluster within ${waitMs} ms. ` +
         `'k8sop-raft status' on each pod says what it waits for; to take it back, delete the ConfigMap\n`,
     );
     return 1;
@@ -97,51 +97,55 @@ async function foundAnew(
   return 0;
 }
 
-async function readRecord(records: GenesisRecords, signal: AbortSignal): Promise<StoredRecord> {
-  return (await records.read(signal)) ?? missing(records);
+async function readRecord(configMap: MembershipConfigMap, signal: AbortSignal): Promise<StoredRecord> {
+  return (await configMap.read(signal)) ?? missing(configMap);
 }
 
-function missing(records: GenesisRecords): never {
+function missing(configMap: MembershipConfigMap): never {
   throw new RaftError(
     'RAFT_INVALID_INPUT',
-    `there is no ConfigMap ${records.name}: check the cluster's name, as given to RaftConfig, and --namespace. If it was deleted, ` +
+    `there is no ConfigMap ${configMap.name}: check the cluster's name, as given to RaftConfig, and --namespace. If it was deleted, ` +
       `a leader writes it again within 30 s. If all members of the cluster and their disks are lost, repeat with ` +
       `--accept-data-loss: then an empty pod founds a new cluster`,
   );
 }
 
 /** Sets or takes back the agreement, whatever else changes at the same time. */
-async function mark(records: GenesisRecords, agreed: GenesisRecord | undefined, signal: AbortSignal): Promise<void> {
+async function mark(
+  configMap: MembershipConfigMap,
+  agreed: MembershipRecord | undefined,
+  signal: AbortSignal,
+): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
-    const stored = await readRecord(records, signal);
+    const stored = await readRecord(configMap, signal);
     const { abandon: _before, ...record } = stored.record;
     if (agreed !== undefined && record.generation !== agreed.generation) return; // left already
     const next = agreed === undefined ? record : { ...record, abandon: agreed.generation };
-    if ((await records.swap(stored, next, signal)) !== undefined) return;
+    if ((await configMap.swap(stored, next, signal)) !== undefined) return;
   }
 }
 
 async function awaitRecord(
-  records: GenesisRecords,
-  wanted: (record: GenesisRecord) => boolean,
+  configMap: MembershipConfigMap,
+  wanted: (record: MembershipRecord) => boolean,
   waitMs: number,
   signal: AbortSignal,
-): Promise<GenesisRecord | undefined> {
+): Promise<MembershipRecord | undefined> {
   const limitMs = systemClock.nowMs() + waitMs;
   for (;;) {
-    const stored = await records.read(signal);
+    const stored = await configMap.read(signal);
     if (stored !== undefined && wanted(stored.record)) return stored.record;
     if (systemClock.nowMs() >= limitMs) return undefined;
     await sleep(systemClock, pollMs, { signal });
   }
 }
 
-function summary({ clusterId, generation, founder, voters }: GenesisRecord): object {
+function summary({ clusterId, generation, founder, voters }: MembershipRecord): object {
   return { clusterId, generation, founder: founder.id - 1, voters: voters.map(({ id }) => id - 1) };
 }
 
-function textOf(clusterName: string, { clusterId, generation, voters }: GenesisRecord): string {
+function textOf(clusterName: string, { clusterId, generation, voters }: MembershipRecord): string {
   const ordinals = voters.map(({ id }) => id - 1).join(', ');
   return (
     `cluster ${clusterName} (${clusterId}), generation ${generation}, voters ${ordinals}\n` +

@@ -9,7 +9,7 @@ import { configurationOf, nodeIdOf, RaftError, type RaftStatus, type StateMachin
 import { type KubeClient, sleep, systemClock } from '@k8sop/runtime';
 import { ClusterManager } from './cluster-manager.ts';
 import { readRaftEnvironment } from '../../env.ts';
-import { GenesisRecords } from './bootstrap/membership-config-map.ts';
+import { MembershipConfigMap } from './bootstrap/membership-config-map.ts';
 import { LeaseGate } from '../lease-gate.ts';
 import { Participation } from './bootstrap/participation.ts';
 import type { RaftNode } from './raft-thread/raft-node.ts';
@@ -41,7 +41,7 @@ export class RaftNodeManager implements AsyncDisposable {
   readonly #gate: LeaseGate;
   /** Whether this node leads, and work that only the leader may do. */
   readonly election: LeaderElection;
-  #records: GenesisRecords | undefined;
+  #configMap: MembershipConfigMap | undefined;
   #node: RaftNode | undefined;
   #participating: Promise<void> = Promise.resolve();
   #lease = { term: 0, validUntilMs: 0 };
@@ -89,9 +89,9 @@ export class RaftNodeManager implements AsyncDisposable {
   async bootstrapOrJoin({ signal, client }: BeginNodeOptions = {}): Promise<void> {
     const ended = signal === undefined ? this.#stop.signal : AbortSignal.any([signal, this.#stop.signal]);
     const { identity, lastIndex } = this.#opened.storage;
-    const mayFound = lastIndex === 0 && this.#settings.bootstrap === 'expect'; // a crash may have cut its founding short
+    const mayBootstrap = lastIndex === 0 && this.#settings.bootstrap === 'expect'; // a crash may have cut its founding short
     if (client !== undefined) await this.#beginByRecord(client, ended);
-    else if (identity.clusterId !== '' && !mayFound) await this.#opened.start(undefined);
+    else if (identity.clusterId !== '' && !mayBootstrap) await this.#opened.start(undefined);
     else await this.#beginAmongPeers(ended);
   }
 
@@ -123,7 +123,7 @@ export class RaftNodeManager implements AsyncDisposable {
     if (this.#stop.signal.aborted) return;
     this.#stop.abort(new RaftError('RAFT_STOPPED', 'the node was shut down'));
     await using _node = this.#node; // closed whatever happens before
-    if (this.#node?.status()?.role === 'leader') await this.#node.handOver({ work: 'ends' });
+    if (this.#node?.status()?.role === 'leader') await this.#node.transferLeadership({ work: 'ends' });
     await this.#leaveFromMemory();
     await this.election[Symbol.asyncDispose]();
     await this.#participating;
@@ -152,7 +152,7 @@ export class RaftNodeManager implements AsyncDisposable {
       problem: (message) => this.#options.onProblem?.(message),
       failed: (error) => this.#failed(error),
       record: async (change) =>
-        this.#records?.recordVoters(change, {
+        this.#configMap?.recordVoters(change, {
           signal: this.#stop.signal,
           confirm: () => this.#opened.confirmVoters(change.voters),
         }),
@@ -184,7 +184,7 @@ export class RaftNodeManager implements AsyncDisposable {
     const node = this.#opened;
     const refused = new AbortController(); // the caller gave up before this node was a member
     const ended = AbortSignal.any([this.#stop.signal, this.#leaving.signal, refused.signal]);
-    this.#records = new GenesisRecords(client, this.#settings);
+    this.#configMap = new MembershipConfigMap(client, this.#settings);
     const participation = new Participation({
       node: {
         start: (bootstrap) => node.start(bootstrap),
@@ -195,7 +195,7 @@ export class RaftNodeManager implements AsyncDisposable {
         ask: (contact, cluster) => node.ask(contact, ended, cluster),
       },
       storage: node.storage,
-      records: this.#records,
+      configMap: this.#configMap,
       settings: this.#settings,
       replicas: (until) => readReplicas(client, this.#settings, until),
       clock: systemClock,

@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { type BootstrapOptions, configurationOf, type NodeId } from '@k8sop/raft-core';
-import type { GenesisRecord, GenesisRecords } from './membership-config-map.ts';
+import type { MembershipRecord, MembershipConfigMap } from './membership-config-map.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 
 export type Beginning =
@@ -17,10 +17,10 @@ export type Beginning =
   | { readonly type: 'search' };
 
 /** Pure: what an opened storage and the record say. */
-export function beginningOf(storage: OpenedStorage, record: GenesisRecord | undefined): Beginning {
+export function beginningOf(storage: OpenedStorage, record: MembershipRecord | undefined): Beginning {
   const { identity, id } = storage;
   if (hasLog(storage)) return { type: 'resume' };
-  if (record !== undefined && isFoundedBy(storage, record)) {
+  if (record !== undefined && isInitialMember(storage, record)) {
     const { founder, clusterId, generation } = record;
     const configuration = configurationOf([founder]); // crashed between the record and the first entry
     return { type: 'bootstrap', bootstrap: { clusterId, generation, configuration } };
@@ -34,7 +34,7 @@ export function beginningOf(storage: OpenedStorage, record: GenesisRecord | unde
 
 export interface BeginOptions {
   readonly storage: OpenedStorage;
-  readonly records: GenesisRecords;
+  readonly configMap: MembershipConfigMap;
   readonly signal: AbortSignal;
   /** Told of each failure to reach the record, before the next try. */
   readonly onRetry: (error: unknown, delayMs: number) => void;
@@ -45,12 +45,18 @@ const firstRetryMs = 250;
 const lastRetryMs = 5_000;
 
 /** Reads the record, for as long as it takes. @throws only the signal's reason. */
-export async function decideBeginning({ storage, records, signal, onRetry, sleep }: BeginOptions): Promise<Beginning> {
+export async function decideBeginning({
+  storage,
+  configMap,
+  signal,
+  onRetry,
+  sleep,
+}: BeginOptions): Promise<Beginning> {
   if (hasLog(storage)) return { type: 'resume' };
   for (let delayMs = firstRetryMs; ; delayMs = Math.min(lastRetryMs, delayMs * 2)) {
     signal.throwIfAborted();
     try {
-      return beginningOf(storage, (await records.read(signal))?.record);
+      return beginningOf(storage, (await configMap.read(signal))?.record);
     } catch (error) {
       signal.throwIfAborted();
       onRetry(error, delayMs);
@@ -60,7 +66,7 @@ export async function decideBeginning({ storage, records, signal, onRetry, sleep
 }
 
 /** A new cluster, with this node as its founder. */
-export function foundingRecord({ id, identity }: OpenedStorage): GenesisRecord {
+export function bootstrapRecord({ id, identity }: OpenedStorage): MembershipRecord {
   const founder = { id, uuid: identity.uuid };
   return { clusterId: randomUUID(), generation: 1, founder, voters: [founder], pendingVoters: null };
 }
@@ -70,7 +76,10 @@ function hasLog({ identity, lastIndex }: OpenedStorage): boolean {
 }
 
 /** Where there are other voters, the founding was completed: this storage is a copy from before it. */
-function isFoundedBy({ identity, id }: OpenedStorage, { founder, voters, pendingVoters }: GenesisRecord): boolean {
+function isInitialMember(
+  { identity, id }: OpenedStorage,
+  { founder, voters, pendingVoters }: MembershipRecord,
+): boolean {
   const isAlone = [...voters, ...(pendingVoters ?? [])].every(({ uuid }) => uuid === founder.uuid);
   return isAlone && founder.id === id && founder.uuid === identity.uuid;
 }

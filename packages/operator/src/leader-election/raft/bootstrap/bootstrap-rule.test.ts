@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type FoundingFacts, bootstrapVerdict, recordBackMs } from './bootstrap-rule.ts';
+import { type BootstrapFacts, bootstrapVerdict, recordBackMs } from './bootstrap-rule.ts';
 import type { SelfDescription } from './lost-majority.ts';
 
 const empty = (id: number): [number, SelfDescription] => [
@@ -19,7 +19,7 @@ const member = (id: number, clusterId: string, generation = 1): [number, SelfDes
   id,
   { ...empty(id)[1], clusterId, generation, empty: false },
 ];
-const facts = (answers: readonly [number, SelfDescription][], more: Partial<FoundingFacts> = {}): FoundingFacts => ({
+const facts = (answers: readonly [number, SelfDescription][], more: Partial<BootstrapFacts> = {}): BootstrapFacts => ({
   selfId: 1,
   answers: new Map(answers),
   replicas: [1, 2, 3],
@@ -54,16 +54,16 @@ describe('an empty node without a record', () => {
   });
 
   it.each([
-    { replicas: 1, answer: 1, maxVoters: 5, type: 'found' },
+    { replicas: 1, answer: 1, maxVoters: 5, type: 'bootstrap' },
     { replicas: 2, answer: 1, maxVoters: 5, type: 'wait' }, // the other may be the only voter
-    { replicas: 2, answer: 2, maxVoters: 5, type: 'found' },
+    { replicas: 2, answer: 2, maxVoters: 5, type: 'bootstrap' },
     { replicas: 3, answer: 1, maxVoters: 5, type: 'wait' },
-    { replicas: 3, answer: 2, maxVoters: 5, type: 'found' },
+    { replicas: 3, answer: 2, maxVoters: 5, type: 'bootstrap' },
     { replicas: 5, answer: 2, maxVoters: 5, type: 'wait' },
-    { replicas: 5, answer: 3, maxVoters: 5, type: 'found' },
+    { replicas: 5, answer: 3, maxVoters: 5, type: 'bootstrap' },
     { replicas: 5, answer: 3, maxVoters: 3, type: 'wait' }, // the two silent ones may elect among three voters
     { replicas: 7, answer: 4, maxVoters: 5, type: 'wait' },
-    { replicas: 7, answer: 5, maxVoters: 5, type: 'found' },
+    { replicas: 7, answer: 5, maxVoters: 5, type: 'bootstrap' },
   ])(
     'of $replicas replicas, $answer empty, at most $maxVoters voters: $type',
     ({ replicas, answer, maxVoters, type }) => {
@@ -79,9 +79,9 @@ describe('an empty node without a record', () => {
       more: { heldMs: recordBackMs - 1, volumesReturn: false },
       type: 'wait',
     },
-    { why: 'what the silent held is gone', more: { heldMs: recordBackMs, volumesReturn: false }, type: 'found' },
+    { why: 'what the silent held is gone', more: { heldMs: recordBackMs, volumesReturn: false }, type: 'bootstrap' },
     { why: 'the silent may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
-    { why: 'a person says that they do not', more: { agreed: true }, type: 'found' },
+    { why: 'a person says that they do not', more: { agreed: true }, type: 'bootstrap' },
   ])('with a silent majority: $type, because $why', ({ more, type }) => {
     expect(bootstrapVerdict(facts([empty(1)], more))).toMatchObject({
       type,

@@ -10,7 +10,7 @@ import type { NodeId } from '@k8sop/raft-core';
 import type { SelfDescription } from './lost-majority.ts';
 import { voterTarget } from '../raft-thread/membership-plan.ts';
 
-export interface FoundingFacts {
+export interface BootstrapFacts {
   readonly selfId: NodeId;
   /** By the id that was asked, with our own; a node that did not answer is absent. */
   readonly answers: ReadonlyMap<NodeId, SelfDescription>;
@@ -25,10 +25,10 @@ export interface FoundingFacts {
   readonly agreed: boolean;
 }
 
-export type FoundingVerdict =
+export type BootstrapVerdict =
   /** It has members: ask them. */
   | { readonly type: 'join'; readonly clusterId: string; readonly generation: number; readonly why: string }
-  | { readonly type: 'found'; readonly why: string }
+  | { readonly type: 'bootstrap'; readonly why: string }
   | { readonly type: 'wait'; readonly why: string }
   /** Nothing changes until the silent replicas answer, or a person agrees. */
   | { readonly type: 'ask'; readonly why: string };
@@ -36,7 +36,7 @@ export type FoundingVerdict =
 /** Longer than a leader takes to write a deleted record again: it looks every 30 s. */
 export const recordBackMs = 40_000;
 
-export function bootstrapVerdict(facts: FoundingFacts): FoundingVerdict {
+export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
   const { selfId, answers, replicas, maxVoters, heldMs, volumesReturn, agreed } = facts;
   const members = [...answers.values()].filter(({ clusterId }) => clusterId !== '');
   const clusters = [...new Set(members.map(({ clusterId }) => clusterId))].sort();
@@ -51,9 +51,9 @@ export function bootstrapVerdict(facts: FoundingFacts): FoundingVerdict {
   const silent = replicas.filter((id) => answers.get(id)?.empty !== true);
   const why = `of the replicas ${ordinals(replicas)}, silent: ${ordinals(silent)}`;
   const needed = Math.floor(voterTarget(replicas.length, maxVoters) / 2) + 1;
-  if (agreed || silent.length < needed) return { type: 'found', why };
+  if (agreed || silent.length < needed) return { type: 'bootstrap', why };
   if (heldMs < recordBackMs) return { type: 'wait', why };
-  return { type: volumesReturn ? 'ask' : 'found', why };
+  return { type: volumesReturn ? 'ask' : 'bootstrap', why };
 }
 
 function ordinals(ids: readonly NodeId[]): string {

@@ -1,13 +1,13 @@
 import type { Member } from '@k8sop/raft-core';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { GenesisRecord } from './membership-config-map.ts';
+import type { MembershipRecord } from './membership-config-map.ts';
 import { lostMajority, type LossVerdict, type SelfDescription } from './lost-majority.ts';
 
 const clusterId = 'c';
 const member = (id: number): Member => ({ id, uuid: `old-${id}` });
 
-function recordOf(voters: readonly number[], pending: readonly number[] | null = null): GenesisRecord {
+function recordOf(voters: readonly number[], pending: readonly number[] | null = null): MembershipRecord {
   return {
     clusterId,
     generation: 3,
@@ -40,7 +40,7 @@ const member3 = (id: number, change: Partial<SelfDescription> = {}): SelfDescrip
 const led = (id: number): SelfDescription => member3(id, { leaderId: 2, leaderSeenMsAgo: 20 });
 
 function verdictOn(
-  record: GenesisRecord,
+  record: MembershipRecord,
   answers: readonly SelfDescription[],
   heldMs = 300,
   gone: readonly number[] = [],

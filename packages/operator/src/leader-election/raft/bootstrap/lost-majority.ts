@@ -11,7 +11,7 @@
  * hold for as long as any timing lets a lease last.
  */
 import { maxElectionTimeoutMs, type Member, type NodeId } from '@k8sop/raft-core';
-import type { GenesisRecord } from './membership-config-map.ts';
+import type { MembershipRecord } from './membership-config-map.ts';
 
 /** What one node said when asked who it is. */
 export interface SelfDescription {
@@ -49,7 +49,7 @@ export interface LossFacts {
 }
 
 /** @see `begin-node.ts` for who may found a cluster in the first place. */
-export function lostMajority(record: GenesisRecord, facts: LossFacts): LossVerdict {
+export function lostMajority(record: MembershipRecord, facts: LossFacts): LossVerdict {
   const { answers, heldMs, promiseMs } = facts;
   const others = [...answers.values()];
   const newer = others.find((answer) => isOf(record, answer) && answer.generation > record.generation);
@@ -82,7 +82,7 @@ function isLost(voters: readonly Member[], facts: LossFacts): boolean {
   return voters.length > 0 && voters.length - lost < needed;
 }
 
-function isOf({ clusterId }: GenesisRecord, answer: SelfDescription): boolean {
+function isOf({ clusterId }: MembershipRecord, answer: SelfDescription): boolean {
   return answer.clusterId === clusterId;
 }
 
@@ -90,7 +90,7 @@ function hearsLeader({ leaderId, leaderSeenMsAgo }: SelfDescription, withinMs: n
   return leaderId !== 0 && leaderSeenMsAgo >= 0 && leaderSeenMsAgo < withinMs;
 }
 
-function describe(record: GenesisRecord, voters: readonly Member[], facts: LossFacts): string {
+function describe(record: MembershipRecord, voters: readonly Member[], facts: LossFacts): string {
   const ordinals = (members: readonly Pick<Member, 'id'>[]): string =>
     members.map(({ id }) => id - 1).join(', ') || 'none';
   const lost = voters.filter((voter) => isVoterLost(voter, facts));

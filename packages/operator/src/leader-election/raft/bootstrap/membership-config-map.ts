@@ -9,7 +9,7 @@ import { isOvertaken, isStatusError, type KubeObject, RuntimeError } from '@k8so
 import { isRaftError, type Member, RaftError } from '@k8sop/raft-core';
 import { isServerAway } from '../../within-limit.ts';
 
-export interface GenesisRecord {
+export interface MembershipRecord {
   readonly clusterId: string;
   /** Raised when the cluster is founded anew after it lost its majority. ≥ 1. */
   readonly generation: number;
@@ -39,13 +39,13 @@ export interface VotersChange {
 export type RecordOutcome = 'kept' | 'changed' | 'created';
 
 /** The record of the next generation, with its one founder. */
-export function nextGeneration({ clusterId, generation }: GenesisRecord, founder: Member): GenesisRecord {
+export function nextGeneration({ clusterId, generation }: MembershipRecord, founder: Member): MembershipRecord {
   return { clusterId, generation: generation + 1, founder, voters: [founder], pendingVoters: null };
 }
 
 /** A record as read, with what the next swap must find unchanged. */
 export interface StoredRecord {
-  readonly record: GenesisRecord;
+  readonly record: MembershipRecord;
   readonly resourceVersion: string;
 }
 
@@ -67,12 +67,12 @@ function isVacant({ data }: ConfigMap): boolean {
   return data?.[dataKey] === vacant;
 }
 
-export class GenesisRecords {
+export class MembershipConfigMap {
   readonly #client: KubeClient;
   readonly #namespace: string;
   readonly #name: string;
   /** As this process read it last. */
-  #lastRead: GenesisRecord | undefined;
+  #lastRead: MembershipRecord | undefined;
 
   constructor(client: KubeClient, options: { readonly namespace: string; readonly clusterName: string }) {
     this.#client = client;
@@ -90,7 +90,7 @@ export class GenesisRecords {
   }
 
   /** Founds the cluster. Undefined: another node was first; read again. */
-  async create(record: GenesisRecord, signal: AbortSignal): Promise<StoredRecord | undefined> {
+  async create(record: MembershipRecord, signal: AbortSignal): Promise<StoredRecord | undefined> {
     const created = await this.#create(JSON.stringify(record), signal);
     if (created !== undefined) return this.#parse(created);
     const found = await this.#get(signal);
@@ -115,7 +115,7 @@ export class GenesisRecords {
   /** Replaces the record unless it has changed since it was read. Undefined: it has; read again. */
   async swap(
     from: Pick<StoredRecord, 'resourceVersion'>,
-    to: GenesisRecord,
+    to: MembershipRecord,
     signal: AbortSignal,
   ): Promise<StoredRecord | undefined> {
     try {
@@ -175,7 +175,7 @@ export class GenesisRecords {
     throw new RuntimeError('API_UNREACHABLE', 'the cluster record keeps changing');
   }
 
-  #corrected(record: GenesisRecord, change: VotersChange): GenesisRecord {
+  #corrected(record: MembershipRecord, change: VotersChange): MembershipRecord {
     const { clusterId, generation, voters, pendingVoters } = change;
     if (record.clusterId !== clusterId || record.generation > generation) {
       throw new RaftError(
@@ -190,7 +190,7 @@ export class GenesisRecords {
   }
 
   /** The node named as founder holds the cluster's state already, so no node founds it a second time. */
-  #anew({ clusterId, generation, leader, voters, pendingVoters }: VotersChange): GenesisRecord {
+  #anew({ clusterId, generation, leader, voters, pendingVoters }: VotersChange): MembershipRecord {
     const known = this.#lastRead;
     const isKnown = known?.clusterId === clusterId && known.generation === generation;
     return { clusterId, generation, founder: isKnown ? known.founder : leader, voters, pendingVoters };
@@ -238,8 +238,8 @@ export class GenesisRecords {
   }
 }
 
-function parseRecord(value: unknown): GenesisRecord {
-  const record = value as GenesisRecord | null;
+function parseRecord(value: unknown): MembershipRecord {
+  const record = value as MembershipRecord | null;
   const sound =
     typeof record?.clusterId === 'string' &&
     record.clusterId !== '' &&

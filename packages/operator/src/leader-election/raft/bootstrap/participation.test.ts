@@ -2,7 +2,7 @@ import type { BootstrapOptions, IdentifyAnswer, JoinAnswer } from '@k8sop/raft-c
 import { type KubeClient, type KubeObject, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { GenesisRecords } from './membership-config-map.ts';
+import { MembershipConfigMap } from './membership-config-map.ts';
 import { Participation } from './participation.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import { readReplicas } from '../main-thread/wanted-replicas.ts';
@@ -34,7 +34,7 @@ class TwoObjects {
 class Newcomer implements AsyncDisposable {
   readonly clock = new ManualClock();
   readonly api = new TwoObjects();
-  readonly records = new GenesisRecords(this.api.client, { namespace: 'default', clusterName: 'c' });
+  readonly configMap = new MembershipConfigMap(this.api.client, { namespace: 'default', clusterName: 'c' });
   readonly warnings: string[] = [];
   readonly refusals: unknown[] = [];
   readonly asked: number[] = [];
@@ -79,7 +79,7 @@ class Newcomer implements AsyncDisposable {
         },
       },
       storage,
-      records: this.records,
+      configMap: this.configMap,
       replicas: (signal) => readReplicas(this.api.client, { namespace: 'default', set: 'c' }, signal),
       settings: {
         id: 1,
@@ -126,7 +126,10 @@ describe('an empty replica that finds no record', () => {
     );
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.founded).toMatchObject({ generation: 1, configuration: { voters: [{ id: 1, uuid: 'u1' }] } });
-    expect((await newcomer.records.read(new AbortController().signal))?.record.founder).toEqual({ id: 1, uuid: 'u1' });
+    expect((await newcomer.configMap.read(new AbortController().signal))?.record.founder).toEqual({
+      id: 1,
+      uuid: 'u1',
+    });
   });
 
   it('keeps its log on a disk, and whose peers are silent, founds nothing until a person agrees', async () => {
@@ -137,7 +140,7 @@ describe('an empty replica that finds no record', () => {
     expect(newcomer.warnings).toContain(
       'raft: no cluster record, and no replica to ask; start the silent replicas, or run the command',
     );
-    await newcomer.records.vacate(new AbortController().signal);
+    await newcomer.configMap.vacate(new AbortController().signal);
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.founded).toMatchObject({ generation: 1 });
   });
@@ -186,7 +189,7 @@ describe('an empty replica that finds no record', () => {
     newcomer.answers = new Map([[3, answer(3, 'founded')]]);
     const founder = { id: 3, uuid: 'u3' };
     const record = { clusterId: 'founded', generation: 1, founder, voters: [founder], pendingVoters: null };
-    newcomer.whenAsked = () => newcomer.records.create(record, new AbortController().signal);
+    newcomer.whenAsked = () => newcomer.configMap.create(record, new AbortController().signal);
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(0);
     expect(newcomer.asked).toEqual([3]);

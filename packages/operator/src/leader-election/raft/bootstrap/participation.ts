@@ -15,9 +15,9 @@ import {
   ordinalOf,
 } from '@k8sop/raft-core';
 import { type Clock, sleep } from '@k8sop/runtime';
-import { beginningOf, decideBeginning, foundingRecord } from './begin-node.ts';
+import { beginningOf, decideBeginning, bootstrapRecord } from './begin-node.ts';
 import { bootstrapVerdict } from './bootstrap-rule.ts';
-import { type GenesisRecords, nextGeneration, type StoredRecord } from './membership-config-map.ts';
+import { type MembershipConfigMap, nextGeneration, type StoredRecord } from './membership-config-map.ts';
 import { lostMajority, type SelfDescription } from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
@@ -26,7 +26,7 @@ import { type ReplicaReading, type ReplicaSet, wants } from '../main-thread/want
 export interface ParticipationOptions {
   readonly node: ParticipatingNode;
   readonly storage: OpenedStorage;
-  readonly records: GenesisRecords;
+  readonly configMap: MembershipConfigMap;
   readonly settings: Pick<
     RaftSettings,
     'id' | 'electionTimeoutMs' | 'maxVoters' | 'peers' | 'dataDir' | 'clusterName' | 'namespace'
@@ -97,10 +97,10 @@ export class Participation {
   }
 
   async #begin(): Promise<void> {
-    const { node, records, clock, signal, doing, log, settings } = this.#options;
+    const { node, configMap, clock, signal, doing, log, settings } = this.#options;
     const beginning = await decideBeginning({
       storage: this.#storage,
-      records,
+      configMap,
       signal,
       sleep: (delayMs) => sleep(clock, delayMs, { signal }),
       onRetry: (error, delayMs) => {
@@ -137,18 +137,18 @@ export class Participation {
   }
 
   async #look(): Promise<Look> {
-    const { node, records, signal, doing, log } = this.#options;
+    const { node, configMap, signal, doing, log } = this.#options;
     const standing = await node.standing();
     if (this.#isLed(standing)) {
       doing('one is being elected'); // of interest only while none is known
       return 'settled';
     }
-    const stored = await records.read(signal);
+    const stored = await configMap.read(signal);
     if (stored === undefined && standing.clusterId === '') return await this.#seekUnrecorded();
     this.#unrecordedAtMs = undefined;
     if (stored === undefined) {
-      doing(`the cluster's record ConfigMap ${records.name} is gone`);
-      this.#warn(log, 'raft: the cluster record is gone', { configMap: records.name });
+      doing(`the cluster's record ConfigMap ${configMap.name} is gone`);
+      this.#warn(log, 'raft: the cluster record is gone', { configMap: configMap.name });
       return 'waits';
     }
     const { record } = stored;
@@ -181,7 +181,7 @@ export class Participation {
 
   /** A replica whose cluster has lost its record, or the proof that there is none. */
   async #seekUnrecorded(): Promise<Look> {
-    const { records, settings, clock, replicas, signal, doing, log } = this.#options;
+    const { configMap, settings, clock, replicas, signal, doing, log } = this.#options;
     const { id, maxVoters, dataDir, clusterName, namespace } = settings;
     const nowMs = clock.nowMs();
     const reading = await replicas(signal);
@@ -195,20 +195,20 @@ export class Participation {
       maxVoters,
       heldMs: nowMs - (this.#unrecordedAtMs ?? nowMs),
       volumesReturn: dataDir !== undefined && reading !== 'none',
-      agreed: await records.isVacant(signal),
+      agreed: await configMap.isVacant(signal),
     });
     const why = reading === 'denied' ? `${verdict.why}; the StatefulSet may not be read` : verdict.why;
     if (verdict.type === 'join') {
       this.#unrecordedAtMs = undefined;
       doing(`asks ${why}, to let it in`);
       // A cluster that was founded since the first look has its record.
-      if ((await records.read(signal)) === undefined)
-        this.#warn(log, 'raft: the cluster record is gone', { configMap: records.name, members: why });
+      if ((await configMap.read(signal)) === undefined)
+        this.#warn(log, 'raft: the cluster record is gone', { configMap: configMap.name, members: why });
       return (await this.#join(verdict, answers)) ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
-    if (verdict.type === 'found') return await this.#foundFirst(why);
-    doing(`there is no record ConfigMap ${records.name} yet; ${why}`);
+    if (verdict.type === 'bootstrap') return await this.#bootstrapFirst(why);
+    doing(`there is no record ConfigMap ${configMap.name} yet; ${why}`);
     if (verdict.type === 'ask') {
       const command = `k8sop-raft recover ${clusterName} --namespace ${namespace}`;
       this.#warn(log, 'raft: no cluster record, and no replica to ask; start the silent replicas, or run the command', {
@@ -219,13 +219,13 @@ export class Participation {
     return nowMs - this.#unrecordedAtMs < promptMs ? 'suspects' : 'waits';
   }
 
-  async #foundFirst(why: string): Promise<Look> {
-    const { records, signal, log } = this.#options;
-    const created = await records.create(foundingRecord(this.#storage), signal);
+  async #bootstrapFirst(why: string): Promise<Look> {
+    const { configMap, signal, log } = this.#options;
+    const created = await configMap.create(bootstrapRecord(this.#storage), signal);
     const beginning = created === undefined ? undefined : beginningOf(this.#storage, created.record);
     if (beginning?.type !== 'bootstrap') return 'suspects'; // another replica was first: read again
     log('info', 'raft: founds the cluster', { why });
-    await this.#found(beginning.bootstrap);
+    await this.#bootstrap(beginning.bootstrap);
     return 'settled';
   }
 
@@ -235,7 +235,7 @@ export class Participation {
     const { record } = stored;
     const beginning = clusterId === '' ? beginningOf(this.#storage, record) : undefined;
     if (beginning?.type === 'bootstrap') {
-      await this.#found(beginning.bootstrap); // our record was written, and its answer was lost
+      await this.#bootstrap(beginning.bootstrap); // our record was written, and its answer was lost
       return 'settled';
     }
     const startedMs = clock.nowMs();
@@ -258,7 +258,7 @@ export class Participation {
     doing(`asks to join; ${verdict.why}`);
     if (verdict.type === 'alive') this.#suspectedAtMs = undefined;
     else this.#suspectedAtMs ??= clock.nowMs();
-    if (verdict.type === 'lost') return await this.#foundNext(stored, verdict.why);
+    if (verdict.type === 'lost') return await this.#bootstrapNext(stored, verdict.why);
     return verdict.type === 'suspected' ? 'suspects' : 'waits';
   }
 
@@ -270,8 +270,8 @@ export class Participation {
   }
 
   /** Founds the next generation, if that may be done without asking a person, or a person was asked. */
-  async #foundNext(stored: StoredRecord, why: string): Promise<Look> {
-    const { records, settings, signal, doing, log } = this.#options;
+  async #bootstrapNext(stored: StoredRecord, why: string): Promise<Look> {
+    const { configMap, settings, signal, doing, log } = this.#options;
     const { record } = stored;
     const command = `k8sop-raft recover ${settings.clusterName} --namespace ${settings.namespace}`;
     if (settings.dataDir !== undefined && record.abandon !== record.generation) {
@@ -280,17 +280,17 @@ export class Participation {
       return 'suspects';
     }
     const next = nextGeneration(record, { id: settings.id, uuid: this.#storage.identity.uuid });
-    if ((await records.swap(stored, next, signal)) === undefined) return 'suspects'; // another replica was first: read again
+    if ((await configMap.swap(stored, next, signal)) === undefined) return 'suspects'; // another replica was first: read again
     log('warn', 'raft: the majority is lost; this node founds the next generation', {
       why,
       generation: next.generation,
     });
     const { clusterId, generation, founder } = next;
-    await this.#found({ clusterId, generation, configuration: configurationOf([founder]) });
+    await this.#bootstrap({ clusterId, generation, configuration: configurationOf([founder]) });
     return 'settled';
   }
 
-  async #found(bootstrap: BootstrapOptions): Promise<void> {
+  async #bootstrap(bootstrap: BootstrapOptions): Promise<void> {
     await this.#options.node.restart(bootstrap);
     this.#joined.resolve();
   }

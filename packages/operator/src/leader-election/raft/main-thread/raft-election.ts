@@ -14,7 +14,7 @@ import {
 } from '@k8sop/runtime';
 import type { ElectionPorts, OpenElection } from '../../election.ts';
 import { ApiSilence } from './api-silence.ts';
-import { GenesisRecords } from '../bootstrap/membership-config-map.ts';
+import { MembershipConfigMap } from '../bootstrap/membership-config-map.ts';
 import { type GrantedLease, LeaseGate } from '../../lease-gate.ts';
 import type { ElectionReport } from '../protocol/node-report.ts';
 import { Participation } from '../bootstrap/participation.ts';
@@ -24,7 +24,7 @@ import { raftReadiness } from './raft-readiness.ts';
 import { RaftThread } from './raft-thread.ts';
 import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
-import type { HandOver } from '../raft-thread/leadership-transfer.ts';
+import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 import { readReplicas, type ReplicaReading, wants, watchReplicas } from './wanted-replicas.ts';
 import { withinLimit } from '../../within-limit.ts';
 
@@ -51,7 +51,7 @@ class RaftElection implements OpenElection {
   readonly #logger: Logger;
   readonly #problems: Counter;
   readonly #expiry: Gauge;
-  readonly #records: GenesisRecords;
+  readonly #configMap: MembershipConfigMap;
   readonly #stop = new AbortController();
   readonly #silence: ApiSilence;
   #thread: RaftThread | undefined;
@@ -60,7 +60,7 @@ class RaftElection implements OpenElection {
   #failure: Error | undefined;
   /** The StatefulSet creates further pods only once this one is ready. */
   #othersWait = false;
-  #handingOver: Promise<boolean> | undefined;
+  #transferring: Promise<boolean> | undefined;
   /** The StatefulSet does not want this pod any more: its disk will not come back either. */
   #scaledAway = false;
   #background: Promise<unknown> = Promise.resolve();
@@ -80,14 +80,14 @@ class RaftElection implements OpenElection {
       help: 'When the certificate that peers see, and the authority that issued it, end; in seconds since 1970.',
       labels: ['file'],
     });
-    this.#records = new GenesisRecords(ports.client, settings);
+    this.#configMap = new MembershipConfigMap(ports.client, settings);
     this.gate = new LeaseGate({
       clock: ports.clock,
       takeoverGraceMs: settings.takeoverGraceMs,
       confirm: () => this.#started.confirm(),
       onStopped: ({ term }) => this.#thread?.stopped(term),
       // Caches and connections are closed afterwards: that work would take the processor from the election.
-      onEnded: async ({ stopped }) => void (await this.#handOver(stopped ? 'over' : 'ends')),
+      onEnded: async ({ stopped }) => void (await this.#transferOnce(stopped ? 'over' : 'ends')),
     });
   }
 
@@ -126,7 +126,7 @@ class RaftElection implements OpenElection {
         this.#expiry.set(caExpiresAtMs / 1000, { file: 'ca' });
       },
       record: (change) =>
-        this.#records.recordVoters(change, {
+        this.#configMap.recordVoters(change, {
           signal: this.#stop.signal,
           confirm: () => this.#started.confirmVoters(change.voters),
         }),
@@ -146,10 +146,11 @@ class RaftElection implements OpenElection {
     if (this.#stop.signal.aborted || thread === undefined) return;
     if (this.#failure === undefined) {
       // A second time: another one that stops, too, may have handed over to this process meanwhile.
-      const handedOver = (await this.#handOver('ends')) && (await thread.transfer({ work: 'over' }).catch(() => false));
+      const transferred =
+        (await this.#transferOnce('ends')) && (await thread.transfer({ work: 'over' }).catch(() => false));
       this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // no longer asks to be let in
-      const left = handedOver && (await this.#leave(thread));
-      this.#logger.info('raft: node stops', { handedOver, left });
+      const left = transferred && (await this.#leave(thread));
+      this.#logger.info('raft: node stops', { transferred, left });
     }
     this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops'));
     await thread[Symbol.asyncDispose]();
@@ -157,17 +158,17 @@ class RaftElection implements OpenElection {
   }
 
   /** Once; later calls get the same answer. */
-  #handOver(work: HandOver['work']): Promise<boolean> {
-    this.#handingOver ??= this.#thread === undefined ? Promise.resolve(false) : this.#giveAway(this.#thread, work);
-    return this.#handingOver;
+  #transferOnce(work: TransferRequest['work']): Promise<boolean> {
+    this.#transferring ??= this.#thread === undefined ? Promise.resolve(false) : this.#transfer(this.#thread, work);
+    return this.#transferring;
   }
 
-  async #giveAway(thread: RaftThread, work: HandOver['work']): Promise<boolean> {
+  async #transfer(thread: RaftThread, work: TransferRequest['work']): Promise<boolean> {
     const inMemory = this.#settings.dataDir === undefined;
-    const handedOver = await thread.transfer({ work, forGood: inMemory }).catch(() => false);
+    const transferred = await thread.transfer({ work, forGood: inMemory }).catch(() => false);
     await sleep(this.#ports.clock, successorsTurnMs, { signal: this.#stop.signal }).catch(() => {}); // aborted: the election has ended
     this.#scaledAway = !inMemory && (await this.#isScaledAway());
-    return handedOver || (this.#scaledAway && (await thread.transfer({ work, forGood: true }).catch(() => false)));
+    return transferred || (this.#scaledAway && (await thread.transfer({ work, forGood: true }).catch(() => false)));
   }
 
   /** False when all replicas were: the first one to come back needs the others' disks. */
@@ -209,7 +210,7 @@ class RaftElection implements OpenElection {
     await new Participation({
       node: thread,
       storage,
-      records: this.#records,
+      configMap: this.#configMap,
       settings: this.#settings,
       replicas: (until) => readReplicas(client, this.#settings, until),
       clock,

@@ -27,7 +27,7 @@ import {
   type ToThread,
 } from '../protocol/raft-thread-protocol.ts';
 import { SharedLease } from '../protocol/shared-lease.ts';
-import type { HandOver } from '../raft-thread/leadership-transfer.ts';
+import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 
 export interface RaftThreadListener {
   leadership(lease: { readonly clusterId: string; readonly generation: number; readonly term: number }): void;
@@ -147,7 +147,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
   }
 
   /** Whether another node leads now. */
-  async transfer(how: HandOver): Promise<boolean> {
+  async transfer(how: TransferRequest): Promise<boolean> {
     return (await this.#ask({ type: 'transfer', ...how })) as boolean;
   }
 

@@ -8,7 +8,7 @@ import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config
 import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
 import type { OpenedStorage } from './participating-node.ts';
 import type { RaftSettings } from './raft-settings.ts';
-import type { HandOver } from '../raft-thread/leadership-transfer.ts';
+import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 
 export interface ThreadData {
   readonly settings: RaftSettings;
@@ -79,7 +79,7 @@ export type ToThread =
   | { readonly type: 'confirm'; readonly request: number }
   /** And are these the voters in force? */
   | { readonly type: 'confirmVoters'; readonly request: number; readonly voters: readonly Member[] }
-  | ({ readonly type: 'transfer'; readonly request: number } & HandOver)
+  | ({ readonly type: 'transfer'; readonly request: number } & TransferRequest)
   /** `grant`: the newest that the main thread knows of. Ignored when there is a newer one, on which work may begin at any moment. */
   | { readonly type: 'stopped'; readonly term: number; readonly grant: number }
   /** Leave for good, within the limit; answers false when that was not possible. */

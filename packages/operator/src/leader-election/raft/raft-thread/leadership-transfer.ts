@@ -13,7 +13,7 @@ import {
 } from '@k8sop/raft-core';
 import type { Presence } from './presence.ts';
 
-export interface HandOver {
+export interface TransferRequest {
   /** `over`: nothing acts on the lease any more. `ends`: the hand-over revokes it, and waits until nothing does. */
   readonly work: 'over' | 'ends';
   /** This node does not come back: where it is the only voter, the best learner is made a voter first. @default false */
@@ -31,7 +31,7 @@ export interface LeadershipTransferOptions {
 }
 
 /** How long a node that ends for good waits for its only possible successor to catch up and to be made a voter. */
-const heirLimitMs = 5_000;
+const promotionLimitMs = 5_000;
 
 export class LeadershipTransfer {
   readonly #options: LeadershipTransferOptions;
@@ -44,24 +44,24 @@ export class LeadershipTransfer {
    * Hands leadership over; resolves once another node leads, or with false when none takes it within four election timeouts,
    * at once when no other voter is connected: replicas that all stop at the same time do not wait for each other.
    */
-  async handOver({ work, forGood = false }: HandOver): Promise<boolean> {
+  async transferLeadership({ work, forGood = false }: TransferRequest): Promise<boolean> {
     const driver = this.#options.driver();
     const { role, term, timing } = driver.status();
     if (role !== 'leader') return true;
-    if (forGood) await this.#makeHeir();
+    if (forGood) await this.#promoteSuccessor();
     const limitAtMs = monotonicClock.nowMs() + 4 * timing.electionTimeoutMs;
     await this.#changeMade(limitAtMs);
     for (let target: NodeId = 0; monotonicClock.nowMs() < limitAtMs; ) {
       const { role: now, leaderId } = driver.status();
       if (now !== 'leader' && leaderId !== 0) {
-        await this.#successorStands();
+        await this.#successorCommits();
         return true;
       }
-      const heir = now === 'leader' ? this.#heir() : undefined;
-      if (heir === undefined && (now === 'leader' || this.#isAlone())) return false;
-      if (heir !== undefined && (target === 0 || this.#options.presence.isAway(target))) {
-        if (!this.#transfer(heir)) return false;
-        target = heir;
+      const successor = now === 'leader' ? this.#successor() : undefined;
+      if (successor === undefined && (now === 'leader' || this.#isAlone())) return false;
+      if (successor !== undefined && (target === 0 || this.#options.presence.isAway(target))) {
+        if (!this.#transfer(successor)) return false;
+        target = successor;
         if (work === 'over') driver.reconcilerStopped(term);
       }
       await sleep(5);
@@ -73,7 +73,7 @@ export class LeadershipTransfer {
    * Until the successor has committed an entry each answer to it counts, and where both run on one host, closing this process
    * would take the processor from it. No longer than an election timeout.
    */
-  async #successorStands(): Promise<void> {
+  async #successorCommits(): Promise<void> {
     const limitAtMs = monotonicClock.nowMs() + this.#options.driver().status().timing.electionTimeoutMs;
     for (let own = 0; monotonicClock.nowMs() < limitAtMs; await sleep(5)) {
       const { leaderId, term, lastTerm, lastIndex, commit } = this.#options.driver().status();
@@ -88,7 +88,7 @@ export class LeadershipTransfer {
    * else the one that holds most. Undefined: there is none. So leadership goes round until a replica has what others lack, such as a way to
    * the API server.
    */
-  #heir(): NodeId | undefined {
+  #successor(): NodeId | undefined {
     const { id: self, configuration, peers, timing, commit } = this.#options.driver().status();
     const voters = new Set(configuration.voters.map((voter) => voter.id).filter((voter) => voter !== self));
     const isHere = ({ id, seenMsAgo }: RaftStatus['peers'][number]): boolean =>
@@ -105,8 +105,8 @@ export class LeadershipTransfer {
    * Without another voter the state would end with this node, and the cluster would wait for it for ever. A learner that came
    * only now has to catch up first.
    */
-  async #makeHeir(): Promise<void> {
-    const limitAtMs = monotonicClock.nowMs() + heirLimitMs;
+  async #promoteSuccessor(): Promise<void> {
+    const limitAtMs = monotonicClock.nowMs() + promotionLimitMs;
     let best = this.#bestLearner();
     while (best !== undefined && !best.caughtUp && monotonicClock.nowMs() < limitAtMs) {
       await sleep(5);
@@ -117,7 +117,7 @@ export class LeadershipTransfer {
     const changed = this.#options.changeMembership(change).catch((error: Error) => {
       this.#options.problem(`this node is stopping, and no member can take over from it: ${error.message}`);
     });
-    await Promise.race([changed, sleep(heirLimitMs, undefined, { ref: false })]);
+    await Promise.race([changed, sleep(promotionLimitMs, undefined, { ref: false })]);
   }
 
   /** Of an only voter's learners that are connected, the one that holds most. */

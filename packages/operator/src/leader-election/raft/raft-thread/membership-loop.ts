@@ -15,13 +15,13 @@ import {
   type RaftStatus,
 } from '@k8sop/raft-core';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
-import { heirOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
+import { successorOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
 
 /**
  * Where the voters are recorded. Resolves once the record says so (undefined: none is kept), and rejects when it cannot, or when
  * `confirmVoters` rejects, which it must ask before it writes.
  */
-export type MembershipRecord = (change: VotersChange) => Promise<RecordOutcome | undefined>;
+export type RecordVoters = (change: VotersChange) => Promise<RecordOutcome | undefined>;
 
 /** Wanted replicas, as the StatefulSet says. */
 export interface WantedReplicas {
@@ -34,7 +34,7 @@ export interface WantedReplicas {
 export interface MembershipLoopOptions {
   readonly driver: RaftDriver;
   readonly maxVoters: number;
-  readonly record: MembershipRecord;
+  readonly record: RecordVoters;
   readonly replicas: () => WantedReplicas;
   readonly problem: (message: string) => void;
   /** @default the consensus clock */
@@ -147,8 +147,8 @@ export class MembershipLoop {
       kept,
       maxVoters,
     };
-    const heir = heirOfUnwanted(view);
-    if (heir !== undefined) return driver.transferLeadership(heir);
+    const successor = successorOfUnwanted(view);
+    if (successor !== undefined) return driver.transferLeadership(successor);
     const planned = planMembership(view);
     if (planned !== undefined) await this.change(planned.change);
   }

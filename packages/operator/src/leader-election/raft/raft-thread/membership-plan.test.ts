@@ -1,6 +1,6 @@
 import { type ChangeStep, configurationOf, type Member } from '@k8sop/raft-core';
 import { describe, expect, it } from 'vitest';
-import { heirOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
+import { successorOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
 
 const member = (id: number): Member => ({ id, uuid: `u${id}` });
 const members = (...ids: number[]): Member[] => ids.map(member);
@@ -116,21 +116,21 @@ describe('the next membership change', () => {
   });
 
   it.each([
-    { why: 'a wanted leader stays', given: view({ voters: [1, 2, 3], replicas: 1 }), heir: undefined },
-    { why: 'an unwanted one hands over', given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1 }), heir: 1 },
+    { why: 'a wanted leader stays', given: view({ voters: [1, 2, 3], replicas: 1 }), successor: undefined },
+    { why: 'an unwanted one hands over', given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1 }), successor: 1 },
     {
       why: 'to a live voter that is wanted',
       given: view({ voters: [1, 2, 3], selfId: 3, replicas: 2, dead: [1] }),
-      heir: 2,
+      successor: 2,
     },
     {
       why: 'to no other member',
       given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1, dead: [1] }),
-      heir: undefined,
+      successor: undefined,
     },
-    { why: 'nor on one reading', given: view({ voters: [1, 2, 3], selfId: 3, admitted: 1 }), heir: undefined },
-  ])('leadership: $why', ({ given, heir }) => {
-    expect(heirOfUnwanted(given)).toBe(heir);
+    { why: 'nor on one reading', given: view({ voters: [1, 2, 3], selfId: 3, admitted: 1 }), successor: undefined },
+  ])('leadership: $why', ({ given, successor }) => {
+    expect(successorOfUnwanted(given)).toBe(successor);
   });
 
   it('an unwanted leader demotes no member', () => {

@@ -44,7 +44,7 @@ export function planMembership(view: MembershipView): { change: ConfigurationCha
  * The member to which an unwanted leader hands over, before anything else: it would remove the others first, and the last
  * voter can neither be removed nor hand over. Undefined: it is wanted, or no wanted voter is live.
  */
-export function heirOfUnwanted(view: MembershipView): NodeId | undefined {
+export function successorOfUnwanted(view: MembershipView): NodeId | undefined {
   const { configuration, peers, kept } = view;
   if (!isUnwanted(view) || kept === undefined || configuration.outgoing.length > 0) return undefined;
   return configuration.voters.find(({ id }) => id <= kept && peers.some((peer) => peer.id === id && peer.live))?.id;

@@ -90,14 +90,14 @@ export async function leaveCluster(
     if (answer?.type === 'left') return;
     named = answer?.type === 'notLeader' ? answer.leaderId : 0;
     if (answer?.type === 'refused') reason = answer.reason;
-    if (role === 'leader') reason = beginHandOver(driver) ?? reason;
+    if (role === 'leader') reason = beginTransfer(driver) ?? reason;
     await sleep(20, undefined, { signal });
   }
   throw new RaftError('RAFT_CHANGE_REFUSED', `the node could not leave within ${limitMs} ms: ${reason}`);
 }
 
 /** @returns why it cannot. */
-function beginHandOver(driver: RaftDriver): string | undefined {
+function beginTransfer(driver: RaftDriver): string | undefined {
   try {
     driver.transferLeadership();
     return undefined;

@@ -32,13 +32,13 @@ import {
 import { type CertificateExpiry, GrpcTransport, type NodeAddress } from '@k8sop/raft-grpc';
 import { openLevelLogStore, setAsideDataDirectory } from '@k8sop/raft-level';
 import { AddressFile } from './address-file.ts';
-import { confirmVoters, MembershipLoop, type MembershipRecord, type WantedReplicas } from './membership-loop.ts';
+import { confirmVoters, MembershipLoop, type RecordVoters, type WantedReplicas } from './membership-loop.ts';
 import type { OpenedStorage, Standing } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
 import { Presence } from './presence.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { staticDiscovery } from '../protocol/static-discovery.ts';
-import { type HandOver, LeadershipTransfer } from './leadership-transfer.ts';
+import { type TransferRequest, LeadershipTransfer } from './leadership-transfer.ts';
 
 export interface RaftNodePorts {
   readonly stateMachine: StateMachine;
@@ -51,7 +51,7 @@ export interface RaftNodePorts {
   readonly failed: (error: Error) => void;
   readonly trace?: (event: TraceEvent) => void;
   /** Keeps the cluster's record beside its membership. */
-  readonly record: MembershipRecord;
+  readonly record: RecordVoters;
 }
 
 export class RaftNode implements AsyncDisposable {
@@ -68,7 +68,7 @@ export class RaftNode implements AsyncDisposable {
   #transport: GrpcTransport | undefined;
   #driver: RaftDriver | undefined;
   #membership: MembershipLoop | undefined;
-  #succession: LeadershipTransfer | undefined;
+  #transfer: LeadershipTransfer | undefined;
   #replicas: WantedReplicas = { admitted: undefined, kept: undefined };
 
   private constructor(settings: RaftSettings, ports: RaftNodePorts, store: LogStore, storage: OpenedStorage) {
@@ -141,7 +141,7 @@ export class RaftNode implements AsyncDisposable {
     this.#driver = driver;
     this.#membership = new MembershipLoop({ driver, maxVoters, record, problem, replicas: () => this.#replicas });
     this.#membership.start();
-    this.#succession = new LeadershipTransfer({ driver: () => this.driver, presence, problem, changeMembership });
+    this.#transfer = new LeadershipTransfer({ driver: () => this.driver, presence, problem, changeMembership });
     void driver.closed.then(() => {
       const { failure } = driver;
       if (failure === undefined) return;
@@ -254,9 +254,9 @@ export class RaftNode implements AsyncDisposable {
   }
 
   /** Hands leadership over, as `LeadershipTransfer` does. @throws `RAFT_STOPPED` before `start`. */
-  async handOver(way: HandOver): Promise<boolean> {
-    if (this.#succession === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
-    return await this.#succession.handOver(way);
+  async transferLeadership(way: TransferRequest): Promise<boolean> {
+    if (this.#transfer === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
+    return await this.#transfer.transferLeadership(way);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -270,7 +270,7 @@ export class RaftNode implements AsyncDisposable {
     await this.#transport?.[Symbol.asyncDispose]();
     this.#membership = undefined;
     this.#driver = undefined;
-    this.#succession = undefined;
+    this.#transfer = undefined;
     this.#transport = undefined;
   }
 

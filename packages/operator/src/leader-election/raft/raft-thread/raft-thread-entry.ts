@@ -150,7 +150,7 @@ async function answer(message: ThreadRequest): Promise<unknown> {
     case 'confirmVoters':
       return await node.confirmVoters(message.voters);
     case 'transfer':
-      return await node.handOver(message);
+      return await node.transferLeadership(message);
   }
 }
 
@@ -193,7 +193,7 @@ function watchMain(): void {
   }
   const refused = (): void => {}; // no replica could take it, and the lease is not renewed
   void node
-    .handOver({ work: 'ends' })
+    .transferLeadership({ work: 'ends' })
     .catch(refused)
     .finally(() => {
       relieving = false;
