@@ -450,6 +450,14 @@ describe('sockets', () => {
     expect(returns).toBe(0);
   });
 
+  it('after a request times out on a dead connection, its retry opens a new one instead of trying the idle ones', async () => {
+    await using patient = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), readTimeoutMs: 1_500 });
+    const get = (): Promise<unknown> => patient.get(configMapKind, { namespace: 'default', name: 'a' }, { signal });
+    await Promise.all(Array.from({ length: 8 }, get)); // more idle connections than a call has attempts
+    proxy.freeze();
+    await expect(get()).resolves.toBeUndefined();
+  }, 20_000);
+
   it('a write that still waits for a connection when the lease ends is never sent', async () => {
     await using narrow = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), maxInflightRequests: 1 });
     let held = true;

@@ -44,6 +44,14 @@ export class ConnectionPool implements AsyncDisposable {
     return this.#socketsOf(endpoint).lease();
   }
 
+  /**
+   * Closes the idle sockets. Call it after a request timed out: a network fault that killed one connection has probably killed all,
+   * and each of the others would cost another timeout.
+   */
+  dropIdle(): void {
+    this.#current?.dropIdle();
+  }
+
   /** For watches. */
   watchDispatcher(endpoint: Endpoint): Dispatcher {
     return this.#socketsOf(endpoint).watches;
@@ -120,11 +128,17 @@ class Sockets {
     return {
       dispatcher,
       giveBack: once(() => this.#idle.push(dispatcher)),
-      discard: once(() => {
-        this.#all.delete(dispatcher);
-        void dispatcher.destroy();
-      }),
+      discard: once(() => this.#discard(dispatcher)),
     };
+  }
+
+  dropIdle(): void {
+    for (const dispatcher of this.#idle.splice(0)) this.#discard(dispatcher);
+  }
+
+  #discard(dispatcher: Dispatcher): void {
+    this.#all.delete(dispatcher);
+    void dispatcher.destroy();
   }
 
   async close(): Promise<void> {

@@ -121,6 +121,8 @@ export class RequestSender {
       socket.discard();
       const failure = error instanceof ExchangeError ? error : new ExchangeError(true, error as Error);
       metrics.requests.inc({ code: '<error>', method });
+      // A timeout: the deadline of this attempt, or the one with which an election aborts its call.
+      if (isRuntimeError(failure.cause, 'API_UNREACHABLE')) pool.dropIdle();
       if (failure.sent) call.fence?.unanswered?.();
       call.signal.throwIfAborted();
       if (isRuntimeError(failure.cause, 'LEADERSHIP_LOST')) throw failure.cause;
@@ -163,7 +165,7 @@ export class RequestSender {
         control.abort(new RuntimeError('LEADERSHIP_LOST', 'leadership ended while a write was in flight'));
       });
     const timer = this.#options.clock.setTimer(timeoutMs, () => {
-      control.abort(new Error(`no complete answer within ${timeoutMs} ms`));
+      control.abort(new RuntimeError('API_UNREACHABLE', `no complete answer within ${timeoutMs} ms`));
     });
     return () => {
       ignoreSignal();
