@@ -79,7 +79,10 @@ export class Manager {
     return this.#with({ metrics: registry });
   }
 
-  /** How long runs under way may go on after SIGTERM before `ctx.signal` aborts them. @default '5s' */
+  /**
+   * How long reconciles in progress may continue after SIGTERM before `ctx.signal` aborts them. The process exits at most 20 s after
+   * that, and `manifests()` sets the pod's termination grace period to match. @default '5s'
+   */
   drainTimeout(limit: Duration): Manager {
     return this.#with({ drainTimeoutMs: parseDuration(limit, '.drainTimeout()') });
   }
@@ -96,7 +99,8 @@ export class Manager {
   async manifests(options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
     const specs = this.#controllers.map(({ spec }) => spec);
-    return operatorManifests(specs, needsOf(this.#settings.election), { name: this.#settings.name, ...options });
+    const { name, election, drainTimeoutMs } = this.#settings;
+    return operatorManifests(specs, needsOf(election), { name, ...options }, drainTimeoutMs);
   }
 
   /**

@@ -264,7 +264,10 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#withProcess({ metrics: registry });
   }
 
-  /** How long runs under way may go on after SIGTERM before `ctx.signal` aborts them. @default '5s' */
+  /**
+   * How long reconciles in progress may continue after SIGTERM before `ctx.signal` aborts them. The process exits at most 20 s after
+   * that, and `manifests()` sets the pod's termination grace period to match. @default '5s'
+   */
   drainTimeout(limit: Duration): this {
     return this.#withProcess({ drainTimeoutMs: parseDuration(limit, '.drainTimeout()') });
   }
@@ -284,7 +287,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   async manifests(this: Operator<K, never>, options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
-    return operatorManifests([completeSpec(this.#settings)], needsOf(this.#settings.process.election), options);
+    const { election, drainTimeoutMs } = this.#settings.process;
+    return operatorManifests([completeSpec(this.#settings)], needsOf(election), options, drainTimeoutMs);
   }
 
   /**

@@ -6,7 +6,6 @@ import {
   type Clock,
   ConsistentWriter,
   HttpKubeClient,
-  listenForShutdown,
   type Logger,
   Manager as RuntimeManager,
   type ManagedController,
@@ -21,15 +20,16 @@ import {
   systemRandom,
   unfailingLogger,
 } from '@k8sop/runtime';
-import { asElection } from './leader-election/election.ts';
+import { asElection, type OpenElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
 import type { ManagerSettings, ProbeOptions, RunOptions } from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
+import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
 
 const DEFAULT_PROBE_PORT = 8081;
-/** After a signal the process ends within this, even when something keeps the event loop alive. */
-const EXIT_LIMIT_MS = 25_000;
+
+exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
 /**
  * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers go by `clock`, requests by the machine's.
@@ -48,7 +48,13 @@ export async function runControllers(
   const logger = unfailingLogger(settings.logger ?? openDefaultLogger(environment.logLevel));
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(signal?.reason);
-  using _signals = stopOnSignals(stop, logger, systemClock); // first of all: the first process of a container would miss them
+  using _signals = stopOnSignals({
+    process,
+    clock: systemClock,
+    logger,
+    drainTimeoutMs: settings.drainTimeoutMs,
+    stop: (reason) => stop.abort(reason),
+  });
   const cluster = kubeconfig === undefined ? environment.cluster : { kubeconfig, proxies: environment.cluster.proxies };
   const auth = await openClusterAuth({ ...cluster, logger });
   signal?.addEventListener('abort', onAbort, { once: true });
@@ -59,7 +65,14 @@ export async function runControllers(
     const { name: userAgent, writeTimeoutMs } = settings;
     const limits = writeTimeoutMs === undefined ? {} : { mutationTimeoutMs: writeTimeoutMs };
     const client = new HttpKubeClient({ ...shared, ...limits, userAgent });
-    await runElected(controllers, settings, environment, { ...shared, client, clock }, stop.signal);
+    // Its own connections and request slots: a renewal must never queue behind the writes of reconciles.
+    await using electionClient = new HttpKubeClient({ ...shared, userAgent });
+    await using election = await asElection(settings.election ?? openGate).open({
+      ...shared,
+      client: electionClient,
+      clock,
+    });
+    await runElected(controllers, settings, environment, { ...shared, client, clock }, election, stop.signal);
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }
@@ -78,10 +91,9 @@ async function runElected(
   settings: ManagerSettings,
   environment: OperatorEnvironment,
   ports: SharedPorts,
+  election: OpenElection,
   signal: AbortSignal,
 ): Promise<void> {
-  const election = await asElection(settings.election ?? openGate).open(ports);
-  await using _election = election;
   const ownWrites = new OwnWrites(ports);
   const ownManagers = new Set(controllers.map(({ spec }) => spec.fieldManager));
   const earlierManagers = new Set(controllers.flatMap(({ spec }) => spec.earlier?.fieldManagers ?? []));
@@ -117,23 +129,6 @@ function probesFor(
   if (probes === false) return undefined;
   const port = probePort ?? probes.port ?? DEFAULT_PROBE_PORT;
   return probes.host === undefined ? { port } : { port, host: probes.host };
-}
-
-/** Signals stop the work; a second one, or a process that does not end by itself, exits. */
-function stopOnSignals(stop: AbortController, logger: Logger, clock: Clock): Disposable {
-  return listenForShutdown({
-    source: process,
-    clock,
-    onFirst: (name) => {
-      logger.info('signal received: stopping', { signal: name });
-      setTimeout(() => process.exit(process.exitCode ?? 0), EXIT_LIMIT_MS).unref();
-      stop.abort(new Error(`received ${name}`));
-    },
-    onSecond: (name) => {
-      logger.warn('second signal: exiting at once', { signal: name });
-      process.exit(1);
-    },
-  });
 }
 
 const unavailable = (): Promise<never> =>

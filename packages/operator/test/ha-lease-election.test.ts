@@ -1,3 +1,4 @@
+import { ConfigMap } from '@k8sop/builders';
 import { type Context, customResource, LeaseElection, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
@@ -58,4 +59,27 @@ describe('two replicas and one Lease', () => {
       'events.events.k8s.io',
     ]);
   });
+});
+
+describe('a leader whose reconciles use every request slot', () => {
+  it('still renews its Lease', async () => {
+    await using cluster = await TestCluster.start();
+    await cluster.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', Thing.crd().toJSON());
+    await cluster.create(thingsPath, Thing.manifest('a', { spec: {} }));
+    const slow = cluster.api.inject({ resource: 'configmaps', verb: 'patch' }, { delayMs: 60_000 });
+    const operator = new Operator(Thing)
+      .reconcile(async (ctx) => {
+        await Promise.all(Array.from({ length: 40 }, (_, i) => ctx.apply(new ConfigMap(`c${i}`))));
+      })
+      .probes(false)
+      .drainTimeout('1ms')
+      .withLeaderElection(new LeaseElection('things').namespace('default').duration('6s'));
+    await using leader = await RunningOperator.start(cluster, operator);
+    await expect.poll(() => slow.hits, { timeout: 20_000 }).toBeGreaterThanOrEqual(32);
+    const renewals = (): number =>
+      cluster.api.trace.requests({ resource: 'leases.coordination.k8s.io', verb: 'patch' }).length;
+    const before = renewals();
+    await expect.poll(renewals, { timeout: 20_000 }).toBeGreaterThanOrEqual(before + 2);
+    expect(leader.log.lines.filter(({ msg }) => msg === 'controller leads')).toHaveLength(1);
+  }, 45_000);
 });

@@ -221,3 +221,13 @@ it.each([
 ])('refuses what cannot run: %#', async (operator, options, message) => {
   await expect(operator.manifests(options)).rejects.toThrow(message);
 });
+
+const raft = new RaftConfig('r').serviceName('peers');
+
+it.each<{ what: string; operator: { manifests(): Promise<Manifests> }; seconds: number }>([
+  { what: 'an operator', operator: sites.drainTimeout('2m'), seconds: 145 },
+  { what: 'a manager', operator: new Manager({ name: 'm' }).add(sites).drainTimeout('2m'), seconds: 145 },
+  { what: 'a Raft cluster', operator: sites.withLeaderElection(raft).drainTimeout('2m'), seconds: 155 },
+])('the pods of $what get $seconds s to terminate with a drain timeout of 2m', async ({ operator, seconds }) => {
+  expect((await operator.manifests()).toYAML()).toContain(`terminationGracePeriodSeconds: ${seconds}\n`);
+});

@@ -73,6 +73,12 @@ export {
 } from './controller/controller-spec.ts';
 export { defaultFinalizer } from './controller/finalizers/finalizer.ts';
 export type { CheckResult, HealthCheck } from './manager/health-endpoint.ts';
-export { type ManagedController, Manager, type ManagerOptions, type ManagerPorts } from './manager/manager.ts';
+export {
+  type ManagedController,
+  Manager,
+  type ManagerOptions,
+  type ManagerPorts,
+  stopLimitFor,
+} from './manager/manager.ts';
 export { PrometheusMetrics } from './manager/prometheus-metrics.ts';
 export { listenForShutdown, type SignalSource } from './manager/shutdown-signals.ts';

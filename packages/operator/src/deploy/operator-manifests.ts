@@ -25,6 +25,7 @@ export function operatorManifests(
   specs: readonly DeployedSpec[],
   election: ElectionNeeds | undefined,
   options: DeployOptions,
+  drainTimeoutMs?: number,
 ): Manifests {
   const [first] = specs;
   if (first === undefined) {
@@ -46,7 +47,9 @@ export function operatorManifests(
     ),
     ...(election === undefined ? [] : electorate(election, name, account, namespace)),
     ...(options.monitoring === true ? monitoringOf(name, namespace, election?.by) : []),
-    ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
+    ...(election?.by === 'raft'
+      ? statefulSetOf(deployment, election, account, drainTimeoutMs)
+      : deploymentOf(deployment, account, drainTimeoutMs)),
   );
 }
 

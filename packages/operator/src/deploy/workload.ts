@@ -15,6 +15,7 @@ import {
   StatefulSet,
   Volume,
 } from '@k8sop/builders';
+import { stopLimitFor } from '@k8sop/runtime';
 import type { ElectionNeeds } from '../leader-election/election.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
@@ -42,6 +43,11 @@ function budgetOf(pods: DeploymentBuilder | StatefulSet): PodDisruptionBudget {
   return PodDisruptionBudget.for(pods).maxUnavailable(1).unhealthyPodEvictionPolicy('AlwaysAllow');
 }
 
+/** The process exits on its own `spareSeconds` before the kubelet would kill it. */
+function graceOf(drainTimeoutMs: number | undefined, spareSeconds: number): `${number}s` {
+  return `${Math.ceil(stopLimitFor(drainTimeoutMs) / 1_000) + spareSeconds}s`;
+}
+
 const fromMonitoring = new NetworkPolicyIngress()
   .fromNamespaceSelector({ 'kubernetes.io/metadata.name': monitoring })
   .tcpPort(8081);
@@ -50,12 +56,14 @@ const fromMonitoring = new NetworkPolicyIngress()
 export function deploymentOf(
   { name, namespace, replicas, image }: Deployment,
   account: ServiceAccount,
+  drainTimeoutMs: number | undefined,
 ): readonly ManifestsInput[] {
   const pods = new DeploymentBuilder(name)
     .namespace(namespace)
     .replicas(replicas)
     .container(containerOf(image).resources(new Resources().cpuRequest('100m').memory('128Mi', '512Mi')))
     .serviceAccount(account)
+    .terminationGracePeriod(drainTimeoutMs === undefined ? undefined : graceOf(drainTimeoutMs, 5)) // Kubernetes' default fits ours
     .restricted({ readOnlyRoot: true });
   const isolation = NetworkPolicy.selecting(pods).allowIngress(fromMonitoring);
   if (replicas === 1) return [pods.strategy('Recreate'), isolation]; // two at once would both write
@@ -71,6 +79,7 @@ export function statefulSetOf(
   { name, namespace, replicas, image, certificates, openshift }: Deployment,
   { service, port, clusterDomain }: Extract<ElectionNeeds, { by: 'raft' }>,
   account: ServiceAccount,
+  drainTimeoutMs: number | undefined,
 ): readonly ManifestsInput[] {
   /** Peers meet before they are ready, so the Service names pods that are not. */
   const peers = new Service(service)
@@ -100,7 +109,7 @@ export function statefulSetOf(
     .serviceAccount(account)
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' }) // else a drained node keeps its pod Pending
     .podSecurityContext(openshift ? undefined : new PodSecurityContext().runAsUser(1000).runAsGroup(1000).fsGroup(1000))
-    .terminationGracePeriod('40s')
+    .terminationGracePeriod(graceOf(drainTimeoutMs, 15))
     .restricted({ readOnlyRoot: true });
   /**
    * Only peers reach the Raft port, and only Prometheus the probes; the kubelet of a pod's own node is always let in.

@@ -53,7 +53,7 @@ export interface ManagerOptions {
   readonly probes?: { readonly port: number; readonly host?: string };
   /** Runs may finish for this long after a stop, in milliseconds. @default 5000 */
   readonly drainTimeoutMs?: number;
-  /** The whole stop takes no longer, in milliseconds. @default 25000 */
+  /** The whole stop takes no longer, in milliseconds. @default `drainTimeoutMs` + 20000 */
   readonly stopLimitMs?: number;
   /** Names this process in events. */
   readonly instance: string;
@@ -65,10 +65,16 @@ export interface ManagerOptions {
 }
 
 const DEFAULT_DRAIN_TIMEOUT_MS = 5_000;
-const DEFAULT_STOP_LIMIT_MS = 25_000;
+/** For aborted reconciles to return, the leadership transfer, and the last events. */
+const AFTER_DRAIN_MS = 20_000;
 const EVENT_FLUSH_LIMIT_MS = 1_000;
 /** `/healthz` fails when the event loop is later than this. */
 const MAX_LIVE_LAG_MS = 30_000;
+
+/** The longest time that a shutdown takes with this drain timeout, in milliseconds. */
+export function stopLimitFor(drainTimeoutMs: number = DEFAULT_DRAIN_TIMEOUT_MS): number {
+  return drainTimeoutMs + AFTER_DRAIN_MS;
+}
 
 export class Manager {
   readonly #options: ManagerOptions;
@@ -198,7 +204,7 @@ export class Manager {
 
   async #stop(work: Promise<unknown>, gateStop: AbortController): Promise<void> {
     const { clock, logger } = this.#ports;
-    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS, stopLimitMs = DEFAULT_STOP_LIMIT_MS } = this.#options;
+    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS, stopLimitMs = stopLimitFor(drainTimeoutMs) } = this.#options;
     const startedMs = clock.nowMs();
     const leftMs = (): number => Math.max(0, stopLimitMs - (clock.nowMs() - startedMs));
     this.#stopping = true;

@@ -1,0 +1,66 @@
+/** How SIGTERM, SIGINT and SIGHUP end the process, before, during and after `run()`. */
+import { constants } from 'node:os';
+import { type Clock, listenForShutdown, type Logger, stopLimitFor, type Timer } from '@k8sop/runtime';
+
+/** The part of `process` that is used here. */
+export type SignalledProcess = Pick<NodeJS.Process, 'pid' | 'exitCode' | 'on' | 'off' | 'listenerCount'> & {
+  exit(code?: NodeJS.Process['exitCode']): void;
+};
+
+export interface StopOnSignalsOptions {
+  readonly process: SignalledProcess;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly drainTimeoutMs: number | undefined;
+  /** Starts the graceful shutdown. */
+  readonly stop: (reason: Error) => void;
+}
+
+/**
+ * The kernel drops a signal to PID 1 that has no handler, so a container would ignore SIGTERM until `run()` listens. This restores
+ * the default: the process exits unless another listener handles the signal. The Containerfile preloads the same listener, which
+ * covers the time in which Node loads modules.
+ */
+export function exitOnUnhandledSignals(process: SignalledProcess): void {
+  if (process.pid !== 1) return;
+  for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
+    if (process.listenerCount(name) > 0) continue;
+    process.on(name, () => {
+      if (process.listenerCount(name) === 1) process.exit(128 + constants.signals[name]);
+    });
+  }
+}
+
+/**
+ * The first signal starts the shutdown, and a second one exits immediately. Dispose the result when the shutdown is complete: until
+ * then, reaching the deadline is a failure.
+ */
+export function stopOnSignals({ process, clock, logger, drainTimeoutMs, stop }: StopOnSignalsOptions): Disposable {
+  const limitMs = stopLimitFor(drainTimeoutMs);
+  let deadline: Timer | undefined;
+  const listening = listenForShutdown({
+    source: process,
+    clock,
+    onFirst: (name) => {
+      logger.info('signal received: stopping', { signal: name });
+      deadline = clock.setTimer(limitMs, () => {
+        logger.error('shutdown did not finish within its deadline: exiting', { limitMs });
+        process.exit(1);
+      });
+      stop(new Error(`received ${name}`));
+    },
+    onSecond: (name) => {
+      logger.warn('second signal: exiting immediately', { signal: name });
+      process.exit(1);
+    },
+  });
+  return {
+    [Symbol.dispose]: () => {
+      listening[Symbol.dispose]();
+      if (deadline === undefined) return;
+      deadline.cancel();
+      // The program's own cleanup gets some time. A socket or timer that it forgot must not keep the process alive.
+      setTimeout(() => process.exit(process.exitCode ?? 0), stopLimitFor(0)).unref();
+    },
+  };
+}
