@@ -68,7 +68,9 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
     ...owns.map((owned) => right(owned.kind, ['get', 'list', 'watch', 'create', 'patch'])),
     // Garbage collection leaves these to the finalizer. Whether others are in another namespace, only the author knows.
     ...owns
-      .filter((owned) => finalizer !== undefined && kind.namespaced && !owned.kind.namespaced)
+      .filter(
+        (owned) => owned.deletable === true || (finalizer !== undefined && kind.namespaced && !owned.kind.namespaced),
+      )
       .map((owned) => right(owned.kind, ['delete'])),
     ...watches.map((watched) => right(watched.kind, ['list', 'watch'])),
     ...uses.map(({ kind: used, verbs, subresource, names }) => right(used, verbs, subresource, names)),

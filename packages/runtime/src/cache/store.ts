@@ -10,7 +10,7 @@
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../object/kube-object.ts';
-import { ownerUidsOf } from '../object/owner-ref.ts';
+import { ownerKeysOf } from '../object/owner-ref.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import { compareVersions, isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
 import { IndexBy, type IndexValues } from './index-by.ts';
@@ -61,7 +61,7 @@ export class ObjectStore<T extends KubeObject> {
   #size = 0;
 
   constructor() {
-    this.addIndex('owner', ownerUidsOf);
+    this.addIndex('owner', ownerKeysOf);
   }
 
   get size(): number {

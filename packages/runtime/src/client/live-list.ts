@@ -1,5 +1,6 @@
 /** Lists of any length from the API server, page by page. */
 import type { KubeObject } from '../object/kube-object.ts';
+import type { ObjectKey } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import type { KubeClient, Scope } from './kube-client.ts';
 
@@ -38,4 +39,16 @@ export async function listLive<T extends KubeObject>(
     for (const item of page) items.push(item);
   }
   return items;
+}
+
+/** An object as the server has it now. By a list, because an operator that watches a kind may list it, and perhaps not get it. */
+export async function readListed<T extends KubeObject>(
+  client: Pick<KubeClient, 'listPage'>,
+  kind: ResourceKind<T>,
+  { name, namespace }: ObjectKey,
+  signal: AbortSignal,
+): Promise<T | undefined> {
+  const scope = namespace === undefined ? {} : { namespace };
+  const { items } = await client.listPage(kind, { ...scope, fieldSelector: `metadata.name=${name}`, signal });
+  return items.find(({ metadata }) => metadata.name === name);
 }

@@ -20,6 +20,11 @@ export interface OwnedKind {
    * @default true for Secret and ConfigMap, otherwise false
    */
   readonly metadataOnly?: boolean;
+  /**
+   * The generated RBAC rules grant `delete` on the kind. `ctx.prune`, `ctx.delete`, `onImmutable` and children in other namespaces need
+   * it. @default false
+   */
+  readonly deletable?: boolean;
   /** Label selector of the children to watch. @default all */
   readonly labels?: string;
   /** Which changes of a child run its owner. @default all */

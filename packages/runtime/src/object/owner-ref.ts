@@ -1,11 +1,32 @@
 /** Marks of ownership: a reference, by which garbage collection deletes the object, or a label where none is allowed. */
+import { hash } from 'node:crypto';
 import type { KubeObject, OwnerReference } from './kube-object.ts';
+import { keyTextOf } from './object-key.ts';
 import { groupOf } from './resource-kind.ts';
 
 /** Holds the owner's UID on children outside the owner's scope. */
 export const OWNER_UID_LABEL = 'k8sop.dev/owner-uid';
 /** Names that owner, such as `WebApp.example.com/default/a`: by its UID alone it could not be looked up. */
 export const OWNER_NAME_ANNOTATION = 'k8sop.dev/owner';
+/** Identifies the object that the owner label was put on. A label, so that whatever copies the owner label copies this one, too. */
+export const CHILD_LABEL = 'k8sop.dev/child';
+
+/** `WebApp.example.com/default/a`, whatever the version. */
+export function qualifiedName(object: KubeObject): string {
+  return `${object.kind}.${groupOf(object.apiVersion)}/${keyTextOf(object)}`;
+}
+
+/** The value of `CHILD_LABEL` for this object: a hash, because a label value has at most 63 characters. */
+export function childLabelOf(object: KubeObject): string {
+  return hash('sha256', qualifiedName(object), 'hex').slice(0, 32);
+}
+
+/** The UID in the owner label, unless the label was copied from another object. The first release wrote no `CHILD_LABEL`. */
+export function labelledOwnerUid(object: KubeObject): string | undefined {
+  const { labels } = object.metadata;
+  const child = labels?.[CHILD_LABEL];
+  return child === undefined || child === childLabelOf(object) ? labels?.[OWNER_UID_LABEL] : undefined;
+}
 
 /** The reference a child carries to its controller: `controller` and `blockOwnerDeletion` are true. */
 export function controllerRef(owner: KubeObject): OwnerReference {
@@ -35,14 +56,16 @@ export function refersToKind(
   return reference.kind === kind.kind && groupOf(reference.apiVersion) === groupOf(kind.apiVersion);
 }
 
-/** The UIDs that `object` names as its owners, in references and in the label. */
-export function ownerUidsOf({ metadata }: KubeObject): readonly string[] {
+/** The keys of the `owner` index: the owner UIDs in references and in the label, and the owner's name, which survives a restore. */
+export function ownerKeysOf({ metadata }: KubeObject): readonly string[] {
   const referenced = metadata.ownerReferences?.map(({ uid }) => uid) ?? [];
-  const marked = metadata.labels?.[OWNER_UID_LABEL];
-  return marked === undefined ? referenced : [...referenced, marked];
+  const labelled = metadata.labels?.[OWNER_UID_LABEL];
+  if (labelled === undefined) return referenced;
+  const named = metadata.annotations?.[OWNER_NAME_ANNOTATION];
+  return named === undefined ? [...referenced, labelled] : [...referenced, labelled, named];
 }
 
-/** Whether `object` is marked as a child of `owner` (by UID). */
+/** Whether `object` is marked as a child of the owner with this UID. */
 export function isOwnedBy(object: KubeObject, ownerUid: string): boolean {
-  return findControllerRef(object)?.uid === ownerUid || object.metadata.labels?.[OWNER_UID_LABEL] === ownerUid;
+  return findControllerRef(object)?.uid === ownerUid || labelledOwnerUid(object) === ownerUid;
 }

@@ -4,13 +4,14 @@
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
+import { readListed } from '../../client/live-list.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { type Holder, holdersOf } from './child-ownership.ts';
-import { readListed, type ObjectExistence } from '../context/object-existence.ts';
+import type { ObjectExistence } from '../context/object-existence.ts';
 
 export interface ChildClaimPorts {
   readonly client: Pick<KubeClient, 'listPage'>;

@@ -33,8 +33,9 @@ describe('marks of ownership', () => {
   ])('$what: a label, and only where it is found again when its owner is deleted', ({ on }) => {
     const marked = withOwner(on, owner('a'), full);
     expect(marked.metadata.ownerReferences).toBeUndefined();
-    expect(marked.metadata.labels).toEqual({ [OWNER_UID_LABEL]: 'u-1' });
+    expect(marked.metadata.labels).toMatchObject({ [OWNER_UID_LABEL]: 'u-1' });
     expect(ownerMark(marked, kind)).toEqual({ type: 'label', uid: 'u-1' });
+    expect(ownerMark({ ...marked, metadata: { ...marked.metadata, name: 'copy' } }, kind)).toBeUndefined();
     const { owns, namespaces } = full;
     const lacking: readonly (readonly [ChildScope, string])[] = [
       [{ owns, namespaces }, 'call .withFinalizer()'],

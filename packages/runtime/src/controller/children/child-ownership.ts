@@ -7,18 +7,25 @@
  * then: it has to be in the cache of an owned kind.
  */
 
+import type { Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
 import { keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import {
+  CHILD_LABEL,
+  childLabelOf,
   controllerRef,
   findControllerRef,
+  isOwnedBy,
+  labelledOwnerUid,
   OWNER_NAME_ANNOTATION,
   OWNER_UID_LABEL,
+  qualifiedName,
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import { applyEntry } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
 /** What decides whether children outside the owner's scope are found again. */
@@ -54,15 +61,42 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
     ...child,
     metadata: {
       ...metadata,
-      labels: { ...metadata.labels, [OWNER_UID_LABEL]: owner.metadata.uid ?? '' },
-      annotations: { ...metadata.annotations, [OWNER_NAME_ANNOTATION]: `${kindName(owner)}/${keyTextOf(owner)}` },
+      labels: { ...metadata.labels, [OWNER_UID_LABEL]: owner.metadata.uid ?? '', [CHILD_LABEL]: childLabelOf(child) },
+      annotations: { ...metadata.annotations, [OWNER_NAME_ANNOTATION]: qualifiedName(owner) },
     },
   };
 }
 
-/** `WebApp.example.com`, whatever the version. */
-function kindName({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
-  return `${kind}.${groupOf(apiVersion)}`;
+/** Whether the marks of `object` give the kind and name of `owner`, whatever the UID: a restore from backup changes only the UID. */
+export function namesOwner(object: KubeObject, owner: KubeObject): boolean {
+  const { namespace, annotations } = object.metadata;
+  if (canReference(owner, namespace)) {
+    const reference = findControllerRef(object);
+    return reference !== undefined && reference.name === owner.metadata.name && refersToKind(reference, owner);
+  }
+  return annotations?.[OWNER_NAME_ANNOTATION] === qualifiedName(owner) && labelledOwnerUid(object) !== undefined;
+}
+
+/**
+ * Whether `owner` may delete `object` as its child. The name alone counts only beside `CHILD_LABEL`, which rules out a copy. A child
+ * that matches by name may belong to a successor of `owner`, so the caller confirms that `owner` still exists.
+ */
+export function isChildOf(object: KubeObject, owner: KubeObject): boolean {
+  if (isOwnedBy(object, owner.metadata.uid ?? '')) return true;
+  return object.metadata.labels?.[CHILD_LABEL] !== undefined && namesOwner(object, owner);
+}
+
+/** Whether the field manager of this controller, or that of an earlier version, has written `object`. */
+export function isManagedBy(object: KubeObject, spec: Pick<ControllerSpec, 'fieldManager' | 'earlier'>): boolean {
+  const earlier = spec.earlier?.fieldManagers ?? [];
+  const entries = object.metadata.managedFields ?? [];
+  return applyEntry(object, spec) !== undefined || entries.some(({ manager = '' }) => earlier.includes(manager));
+}
+
+/** The cached children of `owner`. */
+export function cachedChildren(informer: Informer<KubeObject>, owner: KubeObject): readonly KubeObject[] {
+  const marked = [owner.metadata.uid ?? '', qualifiedName(owner)].flatMap((key) => informer.byIndex('owner', key));
+  return [...new Set(marked)].filter((object) => isChildOf(object, owner));
 }
 
 /**
@@ -90,7 +124,7 @@ export interface Holder {
 
 /** Whose a child is: by its controller reference, and by its label. */
 export function holdersOf(child: KubeObject, kind: ResourceKind): readonly Holder[] {
-  const { namespace, labels = {}, annotations = {} } = child.metadata;
+  const { namespace, annotations = {} } = child.metadata;
   const holders: Holder[] = [];
   const reference = findControllerRef(child);
   if (reference !== undefined) {
@@ -103,7 +137,7 @@ export function holdersOf(child: KubeObject, kind: ResourceKind): readonly Holde
       ...(refersToKind(reference, kind) ? { key } : {}),
     });
   }
-  const uid = labels[OWNER_UID_LABEL];
+  const uid = labelledOwnerUid(child);
   if (uid !== undefined) holders.push({ uid, ...namedHolder(annotations[OWNER_NAME_ANNOTATION], uid, kind) });
   return holders;
 }
@@ -112,7 +146,7 @@ function namedHolder(text: string | undefined, uid: string, kind: ResourceKind):
   const slash = text?.indexOf('/') ?? -1;
   if (text === undefined || slash < 0) return { name: `the ${kind.kind} with the UID ${uid}`, key: 'unknown' };
   const keyText = text.slice(slash + 1);
-  const isKind = text.slice(0, slash) === kindName(kind);
+  const isKind = text.slice(0, slash) === `${kind.kind}.${groupOf(kind.apiVersion)}`;
   return { name: `${text.slice(0, text.indexOf('.'))} ${keyText}`, ...(isKind ? { key: parseKey(keyText) } : {}) };
 }
 
@@ -142,6 +176,6 @@ export function ownerMark(child: KubeObject, kind: ResourceKind): OwnerMark | un
   if (reference !== undefined && refersToKind(reference, kind)) {
     return { type: 'reference', name: reference.name, uid: reference.uid };
   }
-  const uid = child.metadata.labels?.[OWNER_UID_LABEL];
+  const uid = labelledOwnerUid(child);
   return uid === undefined ? undefined : { type: 'label', uid };
 }

@@ -1,16 +1,20 @@
-/** What one run has stated about each object: a second apply removes the fields that only the first one had. */
+/** The manifests that one reconcile has applied, or tried to apply. */
 import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
-import { objectId } from '../../object/object-key.ts';
+import { qualifiedName } from '../../object/owner-ref.ts';
 
 export class AppliedManifests {
   readonly #last: Map<string, KubeObject> = new Map();
 
-  /** Remembers `next`. Whether it omits what the run stated about the same object before. */
-  omitsEarlier(next: KubeObject): boolean {
-    const id = objectId(next);
+  /** Records `next`. Returns whether it omits fields of an earlier apply of the same object, which removes them. */
+  add(next: KubeObject): boolean {
+    const id = qualifiedName(next);
     const before = this.#last.get(id);
     this.#last.set(id, next);
     return before !== undefined && omits(asJson(before), asJson(next));
+  }
+
+  has(object: KubeObject): boolean {
+    return this.#last.has(qualifiedName(object));
   }
 }
 

@@ -107,6 +107,11 @@ export interface ListOptions extends ReadOptions {
 export interface DeleteOptions extends Pick<ClientDeleteOptions, 'uid' | 'resourceVersion' | 'propagationPolicy'> {
   /** @default the primary's namespace */
   readonly namespace?: string;
+  /**
+   * `true`: delete the object only if it is a child of the reconciled object, and leave anything else alone. `false`: delete it whoever
+   * owns it. @default as `false`, with one warning per `.owns()` kind when the object was not a child
+   */
+  readonly owned?: boolean;
 }
 
 /**
@@ -153,12 +158,18 @@ export interface Context<K = AnyKind> {
    * @throws RuntimeError `APPLY_CONFLICT` (another manager owns a field), `OWNER_SCOPE`, `OWNER_TAKEN`, `OBJECT_DELETED`.
    * @throws RequeueError while a child is being replaced; see `onImmutable`.
    */
-  apply<T extends KubeObject>(manifest: Manifestable<T>, options?: ApplyOptions): Promise<T>;
+  apply<T extends KubeObject>(manifest: Manifestable<T>, options?: ApplyOptions): Promise<Stored<T>>;
   /** Deletes, in the background also what the object owns; an absent object is success. */
   delete(kind: AnyKind, name: string, options?: DeleteOptions): Promise<void>;
+  /**
+   * Deletes the children of these kinds that this controller applied earlier and this reconcile has not applied. Call it after the last
+   * `apply`. It sends no request when there is nothing to delete. Declare each kind with `.owns({ kind, deletable: true })`.
+   * @throws RequeueError when the spec of the reconciled object has changed since the reconcile began.
+   */
+  prune(...kinds: readonly [AnyKind, ...AnyKind[]]): Promise<void>;
   /** Undefined when it does not exist. */
-  get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ReadOptions): Promise<T | undefined>;
-  list<T extends KubeObject>(kind: ResourceKind<T>, options?: ListOptions): Promise<readonly T[]>;
+  get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ReadOptions): Promise<Stored<T> | undefined>;
+  list<T extends KubeObject>(kind: ResourceKind<T>, options?: ListOptions): Promise<readonly Stored<T>[]>;
   /**
    * States the whole status apart from conditions: a field stated before and omitted now disappears. An equal status
    * is not sent. `conditions` are merged as by `setCondition`, in the same write.

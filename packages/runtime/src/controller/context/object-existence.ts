@@ -4,9 +4,10 @@
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
+import { readListed } from '../../client/live-list.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyOf, type ObjectKey } from '../../object/object-key.ts';
+import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { TriggerReason } from '../../queue/trigger.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
@@ -23,7 +24,7 @@ export class ObjectExistence {
   readonly #ports: RunObjectPorts;
   readonly #kind: ResourceKind;
   readonly #facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>;
-  #asked: Promise<void> | undefined;
+  #asked: Promise<KubeObject> | undefined;
 
   constructor(
     ports: RunObjectPorts,
@@ -42,17 +43,18 @@ export class ObjectExistence {
   async assertExists(): Promise<void> {
     const { attempt, triggers } = this.#facts;
     if (attempt === 1 && triggers.every(({ reason }) => SHOWN.has(reason))) return;
-    this.#asked ??= this.#ask();
+    this.#asked ??= this.confirm();
     await this.#asked;
   }
 
-  async #ask(): Promise<void> {
+  /** Reads the object from the server now. @throws as `assertExists`, also when its deletion began during the reconcile. */
+  async confirm(): Promise<KubeObject> {
     const { object, active } = this.#facts;
     const key = keyOf(object);
     const { uid, deletionTimestamp } = object.metadata;
     const live = await readListed(this.#ports.client, this.#kind, key, active.signal);
     const isSame = live !== undefined && live.metadata.uid === uid;
-    if (isSame && (live.metadata.deletionTimestamp === undefined || deletionTimestamp !== undefined)) return;
+    if (isSame && (live.metadata.deletionTimestamp === undefined || deletionTimestamp !== undefined)) return live;
     for (const informer of this.#ports.informers.all(this.#kind)) {
       if (!isSame && uid !== undefined) informer.observeDelete(key, uid);
       if (live !== undefined) informer.observeWrite(live);
@@ -69,16 +71,4 @@ export function objectDeleted(kind: ResourceKind, keyText: string): RuntimeError
     'OBJECT_DELETED',
     `${kind.kind} ${keyText} was deleted while its run went on; nothing more is written for it`,
   );
-}
-
-/** An object as the server has it now. By a list, because an operator that watches a kind may list it, and perhaps not get it. */
-export async function readListed<T extends KubeObject>(
-  client: Pick<KubeClient, 'listPage'>,
-  kind: ResourceKind<T>,
-  { name, namespace }: ObjectKey,
-  signal: AbortSignal,
-): Promise<T | undefined> {
-  const scope = namespace === undefined ? {} : { namespace };
-  const { items } = await client.listPage(kind, { ...scope, fieldSelector: `metadata.name=${name}`, signal });
-  return items.find(({ metadata }) => metadata.name === name);
 }

@@ -14,7 +14,7 @@ import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
-import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import { Action } from '../loop/action.ts';
@@ -22,7 +22,9 @@ import { adoptFields } from '../children/adopted-fields.ts';
 import type { Advice } from '../diagnostics/advice.ts';
 import { ChildClaim } from '../children/child-claim.ts';
 import { type ChildReplacement, isImmutable } from '../children/child-replacement.ts';
-import { canReference, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import { deleteChild, type Parent, pruneChildren } from '../children/child-deletion.ts';
+import { AppliedManifests } from './applied-manifests.ts';
+import { canReference, isChildOf, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
 import type {
   AnyKind,
   ApplyOptions,
@@ -80,6 +82,10 @@ export class ReconcileContext implements Context<AnyKind> {
   readonly #active: ReconcileFacts['active'];
   readonly #claim: ChildClaim;
   readonly #advice: ReconcileAdvice;
+  readonly #parent: Parent;
+  readonly #applied: AppliedManifests = new AppliedManifests();
+  /** The error of an apply whose manifest could not be read: prune cannot know which child to keep for it. */
+  #unreadable: { readonly error: unknown } | undefined;
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -97,6 +103,7 @@ export class ReconcileContext implements Context<AnyKind> {
     this.#write = writeOptions(environment.spec, facts);
     const { kind } = environment.spec;
     const runObject = new ObjectExistence(environment, kind, facts);
+    this.#parent = { owner: facts.object, existence: runObject, write: this.#write };
     this.#advice = new ReconcileAdvice(environment, facts);
     this.#claim = new ChildClaim(environment, { kind, owner: facts.object, runObject, signal: this.signal });
   }
@@ -151,13 +158,11 @@ export class ReconcileContext implements Context<AnyKind> {
     return { type: 'requeue', afterMs: leftMs < 0 ? PASSED_MS : leftMs, exact: true };
   }
 
-  async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<T> {
+  async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
     this.#advice.onWrite();
-    const { spec, writer, kinds, replacement } = this.#environment;
-    const stated = toObject(manifest);
-    const kind = kinds.resolve(stated) as ResourceKind<T>;
-    const placed = this.#placed(stated, kind);
-    this.#advice.onApply(placed, kind);
+    const { spec, writer, replacement } = this.#environment;
+    const { kind, placed } = this.#read(manifest);
+    this.#advice.onApply(kind, this.#applied.add(placed));
     const isChild = options.owned !== false && !isSelfOrOwner(placed, this.#object);
     let desired = isChild ? withOwner(placed, this.#object, spec) : placed;
     const { fieldManagers = [] } = spec.earlier ?? {};
@@ -197,31 +202,52 @@ export class ReconcileContext implements Context<AnyKind> {
     if (isChild) this.#advice.onChild(kind);
     const { namespace } = placed.metadata;
     if (isChild && !canReference(this.#object, namespace)) await this.#advice.onChildElsewhere(kind, namespace);
-    return copyForAuthor(object); // the cache keeps parts of it
+    return copyForAuthor(object) as Stored<T>; // the cache keeps parts of it
   }
 
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
     this.#advice.onWrite();
-    const { namespace, ...rest } = options;
+    const { writer, informers } = this.#environment;
+    const { namespace, owned, ...rest } = options;
     const key = this.#key(kind, name, namespace);
-    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) this.#active.outliveObject();
-    await this.#environment.writer.delete(kind, key, { ...this.#write, ...rest });
+    if (owned === true) return deleteChild(this.#environment, this.#parent, { kind, key }, rest);
+    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) {
+      this.#active.outliveObject();
+      const { uid = '' } = this.#object.metadata; // a successor of the same name stays
+      await writer.delete(kind, key, { ...this.#write, uid, ...rest });
+      return;
+    }
+    const cached = informers.locate(kind, key)?.get(key);
+    const { outcome, object = cached } = await writer.delete(kind, key, { ...this.#write, ...rest });
+    if (owned === undefined && outcome !== 'absent' && object !== undefined) this.#warnUnlessChild(kind, object);
+  }
+
+  async prune(...kinds: readonly AnyKind[]): Promise<void> {
+    this.#advice.onWrite();
+    if (this.#unreadable !== undefined) throw this.#unreadable.error;
+    const deleted = await pruneChildren(this.#environment, this.#parent, kinds, (child) => this.#applied.has(child));
+    for (const child of deleted) this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) });
   }
 
   async get<T extends KubeObject>(
     kind: ResourceKind<T>,
     name: string,
     options: ReadOptions = {},
-  ): Promise<T | undefined> {
+  ): Promise<Stored<T> | undefined> {
     const key = this.#key(kind, name, options.namespace);
-    return this.#environment.reader.get(kind, key, { ...options, signal: this.signal });
+    return this.#environment.reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
   }
 
-  async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly T[]> {
+  async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly Stored<T>[]> {
     const own = options.allNamespaces === true ? undefined : this.#object.metadata.namespace;
     const namespace = kind.namespaced ? (options.namespace ?? own) : undefined;
     const ownerUid = options.owned === true ? (this.#object.metadata.uid ?? '') : undefined;
-    return this.#environment.reader.list(kind, { ...options, namespace, ownerUid, signal: this.signal });
+    return this.#environment.reader.list(kind as ResourceKind<Stored<T>>, {
+      ...options,
+      namespace,
+      ownerUid,
+      signal: this.signal,
+    });
   }
 
   setStatus(status: object): Promise<void> {
@@ -294,6 +320,29 @@ export class ReconcileContext implements Context<AnyKind> {
       'OPTION_INVALID',
       `${kind.kind} ${name} needs a namespace: ${this.#environment.spec.kind.kind} is cluster-scoped, so none is implied`,
     );
+  }
+
+  #read<T extends KubeObject>(manifest: Manifestable<T>): { readonly kind: ResourceKind<T>; readonly placed: T } {
+    try {
+      const object = toObject(manifest);
+      const kind = this.#environment.kinds.resolve(object) as ResourceKind<T>;
+      return { kind, placed: this.#placed(object, kind) };
+    } catch (error) {
+      this.#unreadable = { error };
+      throw error;
+    }
+  }
+
+  /** The plain form of `delete` has deleted `object`. */
+  #warnUnlessChild(kind: ResourceKind, object: KubeObject): void {
+    const { spec, advice } = this.#environment;
+    if (!spec.owns.some((owned) => isSameKind(owned.kind, kind)) || isChildOf(object, this.#object)) return;
+    if (!advice.begins(`deleted other ${kindId(kind)}`)) return;
+    this.log.warn('ctx.delete deleted an object that is not a child of the reconciled object', {
+      kind: kind.kind,
+      object: keyTextOf(object),
+      remedy: 'pass { owned: true } to delete only children, or { owned: false } if this is intended',
+    });
   }
 
   #placed<T extends KubeObject>(stated: T, kind: ResourceKind<T>): T {

@@ -1,14 +1,12 @@
 /** What the runs of a controller tell the author of its operator: how it uses `ctx` in a way that will not do what it seems to. */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Advice } from './advice.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { mayDelete } from '../children/delete-permission.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
-import { AppliedManifests } from '../context/applied-manifests.ts';
 
 export interface ReconcileAdvicePorts {
   readonly spec: ControllerSpec;
@@ -20,7 +18,6 @@ export interface ReconcileAdvicePorts {
 export class ReconcileAdvice {
   readonly #ports: ReconcileAdvicePorts;
   readonly #facts: ReconcileFacts;
-  readonly #applied: AppliedManifests = new AppliedManifests();
 
   constructor(ports: ReconcileAdvicePorts, facts: ReconcileFacts) {
     this.#ports = ports;
@@ -34,9 +31,9 @@ export class ReconcileAdvice {
     this.#ports.advice.give('await', 'a run wrote after it had returned; await every call of ctx', kind);
   }
 
-  onApply(placed: KubeObject, kind: ResourceKind): void {
+  onApply(kind: ResourceKind, omitsEarlier: boolean): void {
     const { spec, advice } = this.#ports;
-    if (this.#applied.omitsEarlier(placed)) {
+    if (omitsEarlier) {
       const message =
         'a run applied an object twice, and the second apply removed fields of the first; state all in one';
       advice.give(`state ${kindId(kind)}`, message, kind);

@@ -1,0 +1,131 @@
+/**
+ * Deletes children and nothing else. The cache says what is a child, and the cache can lag. So each DELETE has the UID and the
+ * resourceVersion of the checked object as preconditions: an object that was replaced, orphaned or given to another owner survives.
+ */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { DeleteOptions, DeleteResult, KubeClient } from '../../client/kube-client.ts';
+import { isOvertaken } from '../../client/status-error.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { isOwnedBy } from '../../object/owner-ref.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { ObjectExistence } from '../context/object-existence.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { RequeueError } from '../loop/author-errors.ts';
+import { cachedChildren, isChildOf, isManagedBy } from './child-ownership.ts';
+
+/** Attempts to delete a child that keeps changing. */
+const MAX_ATTEMPTS = 5;
+
+export interface DeletionPorts {
+  readonly client: Pick<KubeClient, 'get'>;
+  readonly writer: Pick<ObjectWriter, 'delete'>;
+}
+
+export interface ChildDeletionPorts extends DeletionPorts {
+  readonly spec: ControllerSpec;
+  readonly informers: Pick<InformerRegistry, 'all' | 'locate'>;
+}
+
+/** The reconciled object, and how its reconcile writes. */
+export interface Parent {
+  readonly owner: KubeObject;
+  readonly existence: ObjectExistence;
+  readonly write: WriteOptions;
+}
+
+/** Deletes `seen` while `isWanted` holds for its current state; otherwise the outcome is `absent`. */
+export async function deleteIf(
+  { client, writer }: DeletionPorts,
+  { kind, seen }: { readonly kind: ResourceKind; readonly seen: KubeObject },
+  isWanted: (object: KubeObject) => boolean,
+  options: WriteOptions & DeleteOptions,
+): Promise<DeleteResult<KubeObject>['outcome']> {
+  const key = keyOf(seen);
+  const { uid = '' } = seen.metadata;
+  let object: KubeObject | undefined = seen;
+  for (let attempt = 1; object?.metadata.uid === uid && isWanted(object); attempt++) {
+    const { resourceVersion = '', deletionTimestamp } = object.metadata;
+    if (deletionTimestamp !== undefined) return 'terminating';
+    try {
+      return (await writer.delete(kind, key, { resourceVersion, ...options, uid })).outcome;
+    } catch (error) {
+      if (!isOvertaken(error) || options.resourceVersion !== undefined || attempt === MAX_ATTEMPTS) throw error;
+    }
+    object = await client.get(kind, key, { signal: options.signal });
+  }
+  return 'absent';
+}
+
+/** `ctx.delete` with `{ owned: true }`. For an owned kind it sends nothing unless the cache shows a child. */
+export async function deleteChild(
+  ports: ChildDeletionPorts,
+  { owner, existence, write }: Parent,
+  { kind, key }: { readonly kind: ResourceKind; readonly key: ObjectKey },
+  options: Pick<DeleteOptions, 'uid' | 'resourceVersion' | 'propagationPolicy'>,
+): Promise<void> {
+  const informer = isOwnedKind(ports.spec, kind) ? ports.informers.locate(kind, key) : undefined;
+  const seen =
+    informer?.state.phase === 'synced'
+      ? informer.get(key)
+      : await ports.client.get(kind, key, { signal: write.signal });
+  const isWanted = (object: KubeObject): boolean =>
+    isChildOf(object, owner) && (options.uid === undefined || options.uid === object.metadata.uid);
+  if (seen === undefined || seen.metadata.deletionTimestamp !== undefined || !isWanted(seen)) return;
+  if (!isOwnedBy(seen, owner.metadata.uid ?? '')) await existence.confirm();
+  await deleteIf(ports, { kind, seen }, isWanted, { ...write, ...options });
+}
+
+/**
+ * `ctx.prune`. It spares children that this controller never applied: another controller of the same owner made them, or a user
+ * copied a child with its owner reference.
+ * @returns the deleted children
+ * @throws RequeueError when the owner's spec has changed: an earlier leader may already have created children for the new spec.
+ */
+export async function pruneChildren(
+  ports: ChildDeletionPorts,
+  { owner, existence, write }: Parent,
+  kinds: readonly ResourceKind[],
+  isApplied: (child: KubeObject) => boolean,
+): Promise<readonly KubeObject[]> {
+  const { spec, informers } = ports;
+  assertPrunable(spec, kinds);
+  const isWanted = (child: KubeObject): boolean =>
+    !isApplied(child) &&
+    child.metadata.deletionTimestamp === undefined &&
+    isChildOf(child, owner) &&
+    isManagedBy(child, spec);
+  const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
+  for (const kind of kinds) {
+    const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
+    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
+  }
+  if (unwanted.size === 0) return [];
+  if ((await existence.confirm()).metadata.generation !== owner.metadata.generation) {
+    const message = `${owner.kind} ${owner.metadata.name} changed during the reconcile; the next reconcile prunes its children`;
+    throw new RequeueError(message, { after: '1s' });
+  }
+  const deleted: KubeObject[] = [];
+  for (const child of unwanted.values()) {
+    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') deleted.push(child.seen);
+  }
+  return deleted;
+}
+
+function isOwnedKind({ owns }: ControllerSpec, kind: ResourceKind): boolean {
+  return owns.some((owned) => isSameKind(owned.kind, kind));
+}
+
+function assertPrunable(spec: ControllerSpec, kinds: readonly ResourceKind[]): void {
+  if (kinds.length === 0) {
+    throw new RuntimeError('OPTION_INVALID', 'ctx.prune() needs at least one kind, as in ctx.prune(Ingress, Job)');
+  }
+  const { kind } = kinds.find((one) => !isOwnedKind(spec, one)) ?? {};
+  if (kind === undefined) return;
+  throw new RuntimeError(
+    'CACHE_NOT_DECLARED',
+    `ctx.prune(${kind}) finds children in the cache; declare .owns({ kind: ${kind}, deletable: true })`,
+  );
+}
