@@ -6,6 +6,7 @@ import type { CertificateAuthority } from './rest/http/serving-certificates.ts';
 import type { ServerSnapshot } from './server-snapshot.ts';
 import { type Clock, systemClock } from './store/clock.ts';
 import type { HistoryLimits } from './store/history-ring.ts';
+import type { KubeObject } from './store/kube-object.ts';
 import { type RandomSource, seededRandom, systemRandom } from './store/random-source.ts';
 import type { WorkloadOptions } from './workloads/workloads.ts';
 
@@ -18,6 +19,14 @@ export interface TokenUserOptions {
   readonly uid?: string;
   /** What this user may not do in either mode. `api.deny` changes it later. @default [] */
   readonly deny?: readonly DenyRule[];
+}
+
+/** One commit, with the object as it is stored. The objects are shared with the server: do not modify them. */
+export interface StoredChange {
+  /** Undefined if the object was created. */
+  readonly before: object | undefined;
+  /** Undefined if the object was deleted. */
+  readonly after: object | undefined;
 }
 
 export type ControllerName =
@@ -73,6 +82,13 @@ export interface ApiServerOptions {
   readonly history?: Partial<HistoryLimits>;
   /** State to start from, as `api.snapshot()` returned it, of this or another server. @default an empty cluster */
   readonly snapshot?: ServerSnapshot;
+  /**
+   * Objects copied from another cluster, with the CRDs of their kinds. They are loaded verbatim, without admission: UID,
+   * resourceVersion, timestamps, status and managedFields stay. Owners that are not among them count as present. @default none
+   */
+  readonly objects?: readonly object[];
+  /** Called synchronously for every commit. It must not throw. @default none */
+  readonly onChange?: (change: StoredChange) => void;
   /** Requests that `api.trace` remembers. Integer ≥ 0. @default 10,000 */
   readonly traceSize?: number;
   /** Told about defects of the server that no request can be blamed for. @default ignored */
@@ -94,6 +110,8 @@ export interface ResolvedOptions {
   readonly random: RandomSource;
   readonly history: HistoryLimits;
   readonly snapshot: ServerSnapshot | undefined;
+  readonly objects: readonly KubeObject[];
+  readonly onChange: ApiServerOptions['onChange'];
   readonly traceSize: number;
   readonly onError: (error: unknown) => void;
 }
@@ -135,6 +153,8 @@ export function resolveOptions(options: ApiServerOptions): ResolvedOptions {
     random,
     history: { events, ms },
     snapshot: options.snapshot,
+    objects: (options.objects ?? []) as readonly KubeObject[],
+    onChange: options.onChange,
     traceSize,
     onError: options.onError ?? (() => undefined),
   };

@@ -9,6 +9,7 @@ import { type ClusterController, clusterControllers } from './controllers/cluste
 import { CrdController, crdCollection } from './controllers/crd-controller.ts';
 import { KeyedWorker } from './controllers/keyed-worker.ts';
 import { publishEndpoints } from './controllers/server-endpoints.ts';
+import { loadCopies } from './copied-objects.ts';
 import { ApiServerError } from './errors.ts';
 import { OpenApiCatalog } from './openapi/open-api-catalog.ts';
 import { type ApiServerOptions, type ResolvedOptions, resolveOptions, shownOptions } from './options.ts';
@@ -138,6 +139,9 @@ class RunningServer implements ApiServer {
     const requiresAccounts = options.serviceAccounts;
     const steps = new AtomicSteps(clock, random);
     store.subscribe(() => steps.committed());
+    store.subscribe((_, { type, entry, previous }) =>
+      options.onChange?.({ before: previous?.object, after: type === 'DELETED' ? undefined : entry.object }),
+    );
     this.#core = {
       store,
       registry,
@@ -185,6 +189,7 @@ class RunningServer implements ApiServer {
       this.#tls = { serving: await this.#authority.issueServing(host), clientCa: this.#authority.certificate };
     }
     if (snapshot !== undefined) this.#core.store.restore(snapshot.store);
+    if (this.#options.objects.length > 0) loadCopies(this.#core, this.#options.objects);
     this.#authorizer.roles?.resync();
     await this.#core.steps.run(() => {
       bootstrapObjects(this.#core);

@@ -1,4 +1,5 @@
 /** What a cluster keeps in order by itself, as far as the options of the server ask for it. */
+import { uncopiedOwners } from '../copied-objects.ts';
 import type { ControllerName, ResolvedOptions } from '../options.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import type { CertificateAuthority } from '../rest/http/serving-certificates.ts';
@@ -23,7 +24,7 @@ export interface ClusterController {
 export function clusterControllers(
   core: ApiCore,
   worker: KeyedWorker,
-  options: Pick<ResolvedOptions, 'controllers' | 'serviceAccounts' | 'onError'>,
+  options: Pick<ResolvedOptions, 'controllers' | 'serviceAccounts' | 'objects' | 'onError'>,
   authority: () => CertificateAuthority | undefined,
 ): readonly ClusterController[] {
   const wants = (name: ControllerName): boolean => options.controllers.includes(name);
@@ -32,7 +33,7 @@ export function clusterControllers(
   return [
     new VolumeProtection(core, worker),
     wants('namespaces') && new NamespaceController(core, worker),
-    wants('garbage-collector') && new GarbageCollector(core, worker),
+    wants('garbage-collector') && new GarbageCollector(core, worker, uncopiedOwners(options.objects)),
     wants('cluster-roles') && new RoleAggregation(core, worker),
     wantsAccounts && new NamespaceAccounts(core, worker, ca),
     wantsAccounts && new AccountSecrets(core, worker, ca),

@@ -36,8 +36,11 @@ export class GarbageCollector {
   readonly #dependents = new Map<string, Map<string, Place>>();
   /** By uid, deleted owners that still have dependents: their kind may have been deleted, too. */
   readonly #deleted = new Map<string, Pick<OwnerReference, 'apiVersion'> & { readonly namespace: string }>();
+  /** UIDs of owners that exist in the cluster from which their dependents were copied. */
+  readonly #uncopied: ReadonlySet<string>;
 
-  constructor(core: ApiCore, worker: KeyedWorker) {
+  constructor(core: ApiCore, worker: KeyedWorker, uncopied: ReadonlySet<string>) {
+    this.#uncopied = uncopied;
     this.#core = core;
     this.#worker = worker;
   }
@@ -174,6 +177,7 @@ export class GarbageCollector {
   }
 
   #stateOf(reference: OwnerReference, namespace: string | undefined): OwnerState {
+    if (this.#uncopied.has(reference.uid)) return 'solid';
     const owner = this.#find(reference, namespace);
     if (owner === undefined) return this.#isGone(reference, namespace) ? 'gone' : 'unresolvable';
     const { deletionTimestamp, finalizers = [] } = owner.entry.object.metadata;

@@ -93,6 +93,15 @@ export class Collection {
     return { ok: true, entry };
   }
 
+  /** Stores a copy under the revision that it had in another cluster, without an event. Fails when the key is taken. */
+  load(key: string, object: KubeObject, revision: number): boolean {
+    if (this.#tree.get(key) !== undefined) return false;
+    const stamped = { ...object, metadata: withRevision(object, revision) };
+    this.#tree.set(key, { key, object: stamped, revision, json: undefined });
+    this.#recount(key, 1);
+    return true;
+  }
+
   /** Replaces `expected`. Fails when another entry took its place. */
   update(expected: StoreEntry, object: KubeObject): CommitResult {
     if (this.#tree.get(expected.key) !== expected) return { ok: false };

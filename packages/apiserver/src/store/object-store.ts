@@ -6,6 +6,7 @@
  */
 import { Collection, type CollectionState, type RevisionSource } from './collection.ts';
 import { HistoryRing, type HistoryLimits } from './history-ring.ts';
+import type { KubeObject } from './kube-object.ts';
 import type { StoreEvent } from './store-entry.ts';
 
 export interface ObjectStoreOptions {
@@ -53,6 +54,14 @@ export class ObjectStore {
 
   collections(): IterableIterator<Collection> {
     return this.#collections.values();
+  }
+
+  /** Stores a copy from another cluster. It keeps its resourceVersion, and later commits get higher ones. */
+  load(collection: string, key: string, object: KubeObject): boolean {
+    const { resourceVersion = '' } = object.metadata;
+    const revision = /^[1-9]\d{0,14}$/.test(resourceVersion) ? Number(resourceVersion) : this.#revision + 1;
+    this.#revision = Math.max(this.#revision, revision);
+    return this.collection(collection).load(key, object, revision);
   }
 
   /** Forgets all history: older watches and continue tokens get 410. */

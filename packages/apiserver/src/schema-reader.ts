@@ -1,0 +1,30 @@
+/** Shows how a CRD would treat objects that are stored already, without a server. */
+import { describeFieldError } from './rest/reply/status-error.ts';
+import { compileCrd } from './schema/crd-model.ts';
+import type { JsonObject } from './store/kube-object.ts';
+
+export interface SchemaReading<T> {
+  /** The object as the API server returns it: pruned and defaulted. */
+  readonly object: T;
+  /** Why the schema rejects the object, one entry per field, in the wording of Kubernetes. */
+  readonly errors: readonly string[];
+}
+
+/**
+ * Returns a function that reads an object by the schema of its own `apiVersion` in `crd`. That function returns undefined for
+ * a version that the CRD does not have.
+ */
+export function schemaReader(
+  crd: object,
+): <T extends { readonly apiVersion: string }>(stored: T) => SchemaReading<T> | undefined {
+  const schemas = compileCrd(crd as JsonObject).versions[0]?.schemas;
+  return (stored) => {
+    const schema = schemas?.get(stored.apiVersion);
+    if (schema === undefined) return undefined;
+    const decoded = schema.decode(stored as JsonObject);
+    if (!decoded.ok) return { object: stored, errors: [decoded.message] };
+    const object = schema.applyDefaults(decoded.value);
+    const errors = schema.validate(object).map((error) => `${error.path}: ${describeFieldError(error)}`);
+    return { object: object as unknown as typeof stored, errors };
+  };
+}
