@@ -4,6 +4,7 @@
  */
 import {
   type Clock,
+  type ClusterAuth,
   ConsistentWriter,
   HttpKubeClient,
   type Logger,
@@ -31,6 +32,12 @@ const DEFAULT_PROBE_PORT = 8081;
 
 exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
+/** Replaces the kubeconfig for a plan, which has no files and records the writes of each reconcile. */
+export interface Connection {
+  readonly auth: ClusterAuth;
+  readonly Client: typeof HttpKubeClient;
+}
+
 /**
  * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers go by `clock`, requests by the machine's.
  * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
@@ -40,6 +47,7 @@ export async function runControllers(
   settings: ManagerSettings,
   { signal, kubeconfig }: RunOptions = {},
   clock: Clock = systemClock,
+  connection?: Connection,
 ): Promise<void> {
   const environment = readEnvironment();
   if (controllers.length === 0) {
@@ -56,7 +64,7 @@ export async function runControllers(
     stop: (reason) => stop.abort(reason),
   });
   const cluster = kubeconfig === undefined ? environment.cluster : { kubeconfig, proxies: environment.cluster.proxies };
-  const auth = await openClusterAuth({ ...cluster, logger });
+  const auth = connection?.auth ?? (await openClusterAuth({ ...cluster, logger }));
   signal?.addEventListener('abort', onAbort, { once: true });
   if (signal?.aborted === true) onAbort();
   try {
@@ -64,7 +72,7 @@ export async function runControllers(
     const shared = { auth, clock: systemClock, random: systemRandom, logger, metrics };
     const { name: userAgent, writeTimeoutMs } = settings;
     const limits = writeTimeoutMs === undefined ? {} : { mutationTimeoutMs: writeTimeoutMs };
-    const client = new HttpKubeClient({ ...shared, ...limits, userAgent });
+    const client = new (connection?.Client ?? HttpKubeClient)({ ...shared, ...limits, userAgent });
     // Its own connections and request slots: a renewal must never queue behind the writes of reconciles.
     await using electionClient = new HttpKubeClient({ ...shared, userAgent });
     await using election = await asElection(settings.election ?? openGate).open({

@@ -105,6 +105,8 @@ export interface ControllerSpec {
   readonly fieldManager: string;
   /** @default nothing is taken over */
   readonly earlier?: EarlierVersions;
+  /** The value of `ctx.planning`. @default false */
+  readonly planning?: boolean;
 }
 
 /** Whether the controller cannot work without watching `kind`. */

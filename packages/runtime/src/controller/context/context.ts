@@ -136,6 +136,11 @@ export interface Context<K = AnyKind> {
   readonly triggers: readonly Trigger[];
   /** Unique per run; in every log line of it. */
   readonly reconcileId: string;
+  /**
+   * True while `k8sop plan` or `planUpdate` runs the handler on a copy of the cluster. Skip calls to other systems then. The runtime
+   * always sets it; it is optional for contexts that you implement yourself.
+   */
+  readonly planning?: boolean;
   readonly log: Logger;
   readonly leadership: Leadership;
   /** @throws `REPLICATION_UNAVAILABLE` in each call when the manager runs without replication. */

@@ -130,6 +130,10 @@ export class ReconcileContext implements Context<AnyKind> {
     return this.#log;
   }
 
+  get planning(): boolean {
+    return this.#environment.spec.planning === true;
+  }
+
   get client(): KubeClient {
     return this.#environment.client;
   }
