@@ -69,6 +69,8 @@ export interface RaftEnvironment {
   readonly namespace: string;
   /** Text of `/etc/resolv.conf`, empty where there is none. */
   readonly resolvConf: string;
+  /** `K8SOP_CLUSTER_DOMAIN`, as in `cluster.local`. */
+  readonly clusterDomain: string | undefined;
   /** `K8SOP_RAFT_PEERS`, as in `0=127.0.0.1:7000,1=127.0.0.1:7001`. */
   readonly peers: Readonly<Record<number, string>> | undefined;
   /** `K8SOP_RAFT_PORT`. */
@@ -86,6 +88,7 @@ export function readRaftEnvironment(env: NodeJS.ProcessEnv = process.env): RaftE
     hostname: env['POD_NAME'] ?? hostname(),
     namespace: env['POD_NAMESPACE'] ?? (textOf(account).trim() || 'default'),
     resolvConf: textOf('/etc/resolv.conf'),
+    clusterDomain: env['K8SOP_CLUSTER_DOMAIN'] || undefined,
     peers: peersOf(env['K8SOP_RAFT_PEERS']),
     port: portOf(env['K8SOP_RAFT_PORT'], 'K8SOP_RAFT_PORT'),
     dataDir: env['K8SOP_RAFT_DATA_DIR'] || undefined,

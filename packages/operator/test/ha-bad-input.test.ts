@@ -96,6 +96,14 @@ describe('a configuration that cannot work says what to change', () => {
     );
   });
 
+  it.each([
+    { variable: 'corp.example', used: 'corp.example' },
+    { variable: '', used: 'in.code' },
+  ])('K8SOP_CLUSTER_DOMAIN="$variable" makes $used the cluster domain', ({ variable, used }) => {
+    vi.stubEnv('K8SOP_CLUSTER_DOMAIN', variable);
+    expect(config.clusterDomain('in.code').settings().clusterDomain).toBe(used);
+  });
+
   it('a host name without an ordinal', () => {
     vi.stubEnv('POD_NAME', 'laptop');
     const named = new RaftConfig('c').serviceName('c-raft');

@@ -116,7 +116,10 @@ export class RaftConfig implements Election {
     return this.#with({ maxVoters: count });
   }
 
-  /** Last part of the pods' DNS names. @default the search list of `resolv.conf`, else 'cluster.local' */
+  /**
+   * The cluster domain, used to look up peers and to verify their certificates. `K8SOP_CLUSTER_DOMAIN` takes precedence.
+   * @default the search list of `resolv.conf`, else 'cluster.local'
+   */
   clusterDomain(domain: string): RaftConfig {
     return this.#with({ clusterDomain: domain });
   }
@@ -168,7 +171,7 @@ export class RaftConfig implements Election {
       set: pod?.set ?? choices.clusterName,
       service: choices.serviceName ?? choices.clusterName,
       namespace: choices.namespace ?? environment.namespace,
-      clusterDomain: choices.clusterDomain ?? clusterDomainFrom(environment.resolvConf),
+      clusterDomain: environment.clusterDomain ?? choices.clusterDomain ?? clusterDomainFrom(environment.resolvConf),
       host: choices.host,
       port: environment.port ?? choices.port ?? ownPort(peers, ordinal) ?? 8080,
       dataDir: environment.dataDir ?? choices.dataDir,
