@@ -239,7 +239,7 @@ describe('the wanted replicas', () => {
     const { voters } = await cluster.voters(1, 1, 40_000);
     expect(performance.now() - loweredAtMs).toBeGreaterThan(10_000);
     expect(ids(voters)).toEqual([0]);
-    const refused = 'ordinal 1 is not wanted: the last of the replicas is 0';
+    const refused = 'ordinal 1 is not wanted: the StatefulSet has ordinals.start 0 and replicas 1';
     await cluster.replica(1).logged(({ reason }) => String(reason).includes(refused), 40_000);
     await cluster.scale(3);
     expect(ids((await cluster.voters(3, 1, 40_000)).voters)).toEqual([0, 1, 2]);

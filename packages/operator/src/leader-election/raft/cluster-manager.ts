@@ -71,7 +71,8 @@ export class ClusterManager {
 
   /** Members with an ordinal of `count` or more leave while this node leads; undefined: none does. */
   followReplicas(count: number | undefined): void {
-    this.#node.setReplicas({ admitted: count, kept: count });
+    const range = count === undefined ? undefined : { start: 0, end: count };
+    this.#node.setReplicas({ admitted: range, kept: range });
   }
 
   get #status(): RaftStatus {

@@ -12,7 +12,7 @@ import {
 } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
-import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
+import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
 import type { NodeReport } from '../protocol/node-report.ts';
 import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';

@@ -6,7 +6,7 @@ import { ReplicaJudge, watchReplicas } from './wanted-replicas.ts';
 /** Readings [seconds, replicas] and what is kept after each. */
 function keptAfter(readings: readonly (readonly [number, number])[]): readonly (number | undefined)[] {
   const judge = new ReplicaJudge();
-  return readings.map(([seconds, count]) => judge.read(count, seconds * 1_000).kept);
+  return readings.map(([seconds, count]) => judge.read({ start: 0, end: count }, seconds * 1_000).kept?.end);
 }
 
 describe('the number of replicas to keep', () => {
@@ -72,9 +72,15 @@ describe('the number of replicas to keep', () => {
 
   it('lets in at once each replica that the newest reading wants', () => {
     const judge = new ReplicaJudge();
-    expect(judge.read(3, 0).admitted).toBe(3);
-    expect(judge.read(5, 1).admitted).toBe(5);
-    expect(judge.read(3, 2).admitted).toBe(3);
+    const ranges = [3, 5, 3].map((end) => ({ start: 0, end }));
+    expect(ranges.map((range, ms) => judge.read(range, ms).admitted)).toEqual(ranges);
+  });
+
+  it('follows a raised ordinals.start after ten seconds, and a lowered one immediately', () => {
+    const judge = new ReplicaJudge();
+    const starts = [0, 0, 0, 1, 1, 1, 0];
+    const kept = starts.map((start, i) => judge.read({ start, end: start + 3 }, i * 5_000).kept);
+    expect(kept.slice(2).map((range) => `${range?.start}-${range?.end}`)).toEqual(['0-3', '0-4', '0-4', '1-4', '0-4']);
   });
 });
 

@@ -1,9 +1,9 @@
 /**
- * How many replicas the StatefulSet asks for. A lowered number counts only after it was read twice, ten seconds apart: scaling
- * down removes members, and a slip of the hand should not.
+ * Which ordinals the StatefulSet wants. A narrower range counts only after it was read twice, ten seconds apart: scaling down or
+ * raising `ordinals.start` removes members, and a mistake that is corrected in time should not.
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind, sleep } from '@k8sop/runtime';
-import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
+import type { OrdinalRange, WantedReplicas } from '../raft-thread/membership-plan.ts';
 import { withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
@@ -70,26 +70,37 @@ export async function readReplicas(
   }
 }
 
-/**
- * What to make of each reading. Pure. Members are let in at once, and removed only after a second reading, at least ten seconds
- * after the first that asked for so few; the first reading of a process counts as lowered, because it knows of none before.
- */
+/** Turns readings into wanted replicas. Pure. Members are admitted immediately, and removed only after a second reading. */
 export class ReplicaJudge {
-  #kept = Number.POSITIVE_INFINITY;
-  #lower: { count: number; sinceMs: number } | undefined;
+  readonly #end = new ConfirmedLimit();
+  /** Negated: raising the start narrows the range, as lowering the end does. */
+  readonly #start = new ConfirmedLimit();
 
-  /** `count`: one more than the last ordinal. */
-  read(count: number, nowMs: number): WantedReplicas {
-    if (count >= this.#kept) {
-      this.#kept = count;
+  read(admitted: OrdinalRange, nowMs: number): WantedReplicas {
+    const kept = { start: -this.#start.read(-admitted.start, nowMs), end: this.#end.read(admitted.end, nowMs) };
+    return { admitted, kept: Number.isFinite(kept.end) ? kept : undefined };
+  }
+}
+
+/**
+ * An upper limit that rises immediately, and falls only when readings have been lower for ten seconds. It starts at infinity,
+ * because a new process knows no earlier reading.
+ */
+class ConfirmedLimit {
+  #limit = Number.POSITIVE_INFINITY;
+  #lower: { value: number; sinceMs: number } | undefined;
+
+  read(value: number, nowMs: number): number {
+    if (value >= this.#limit) {
+      this.#limit = value;
       this.#lower = undefined;
-    } else if (this.#lower === undefined || count > this.#lower.count) {
-      this.#lower = { count, sinceMs: nowMs };
+    } else if (this.#lower === undefined || value > this.#lower.value) {
+      this.#lower = { value, sinceMs: nowMs };
     } else if (nowMs - this.#lower.sinceMs >= confirmAfterMs) {
-      this.#kept = this.#lower.count; // the highest that was read since
-      this.#lower = count < this.#kept ? { count, sinceMs: nowMs } : undefined;
+      this.#limit = this.#lower.value; // the highest that was read since
+      this.#lower = value < this.#limit ? { value, sinceMs: nowMs } : undefined;
     }
-    return { admitted: count, kept: Number.isFinite(this.#kept) ? this.#kept : undefined };
+    return this.#limit;
   }
 }
 
@@ -121,7 +132,7 @@ export async function watchReplicas(
     else if (!(reading instanceof Error)) refusals = 0;
     if (reading === 'denied' && refusals === 2) denied();
     if (typeof reading === 'object' && !(reading instanceof Error))
-      found(judge.read(reading.start + reading.replicas, clock.nowMs()));
+      found(judge.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
     await sleep(clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
   }
 }

@@ -5,7 +5,7 @@
 import type { BootstrapOptions, ClusterName, Member, NodeId, Role } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
-import type { WantedReplicas } from '../raft-thread/membership-loop.ts';
+import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
 import type { OpenedStorage } from './participating-node.ts';
 import type { RaftSettings } from './raft-settings.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';

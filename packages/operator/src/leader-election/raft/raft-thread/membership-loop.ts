@@ -15,21 +15,19 @@ import {
   type RaftStatus,
 } from '@k8sop/raft-core';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
-import { successorOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
+import {
+  successorOfUnwanted,
+  type MembershipView,
+  planMembership,
+  voterTarget,
+  type WantedReplicas,
+} from './membership-plan.ts';
 
 /**
  * Where the voters are recorded. Resolves once the record says so (undefined: none is kept), and rejects when it cannot, or when
  * `confirmVoters` rejects, which it must ask before it writes.
  */
 export type RecordVoters = (change: VotersChange) => Promise<RecordOutcome | undefined>;
-
-/** Wanted replicas, as the StatefulSet says. */
-export interface WantedReplicas {
-  /** As read last: ordinals below it are let in. Undefined: not known, all are. */
-  readonly admitted: number | undefined;
-  /** Confirmed by a second reading: members at or above it are removed. Undefined: none is. */
-  readonly kept: number | undefined;
-}
 
 export interface MembershipLoopOptions {
   readonly driver: RaftDriver;
@@ -134,7 +132,7 @@ export class MembershipLoop {
     const { driver, maxVoters, replicas } = this.#options;
     await this.#settle(status.configuration);
     const { admitted, kept } = replicas();
-    this.#warnOfEvenNumbers(status.configuration, admitted);
+    this.#warnOfEvenNumbers(status.configuration, admitted && admitted.end - admitted.start);
     const view: MembershipView = {
       configuration: status.configuration,
       selfId: status.id,

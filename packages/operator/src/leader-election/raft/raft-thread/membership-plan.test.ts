@@ -12,17 +12,19 @@ function view(
     lagging?: number[];
     dead?: number[];
     replicas?: number;
+    start?: number;
   },
 ): MembershipView {
-  const { voters, learners = [], lagging = [], dead = [], replicas, selfId = 1, ...rest } = change;
+  const { voters, learners = [], lagging = [], dead = [], replicas, start = 0, selfId = 1, ...rest } = change;
+  const wanted = replicas === undefined ? undefined : { start, end: start + replicas };
   return {
     configuration: configurationOf(members(...voters), members(...learners)),
     selfId,
     peers: [...voters, ...learners]
       .filter((id) => id !== selfId)
       .map((id) => ({ id, caughtUp: !lagging.includes(id), live: !dead.includes(id) })),
-    admitted: replicas,
-    kept: replicas,
+    admitted: wanted,
+    kept: wanted,
     maxVoters: 5,
     ...rest,
   };
@@ -51,6 +53,11 @@ describe('the next membership change', () => {
       why: 'three voters of three are as they should be',
       given: view({ voters: [1, 2, 3], replicas: 3 }),
       steps: undefined,
+    },
+    {
+      why: 'a member below ordinals.start is removed like one above the last ordinal',
+      given: view({ voters: [1, 2, 3], learners: [4], dead: [1], selfId: 2, start: 1, replicas: 3 }),
+      steps: ['remove 1'],
     },
     {
       why: 'a lone founder waits for the second learner: two voters are no better than one',
@@ -86,12 +93,12 @@ describe('the next membership change', () => {
     { why: 'unknown replicas remove no member', given: view({ voters: [1, 2, 3, 4, 5] }), steps: undefined },
     {
       why: 'a lowered number that was read once removes no member',
-      given: view({ voters: [1, 2, 3, 4, 5], admitted: 3 }),
+      given: view({ voters: [1, 2, 3, 4, 5], admitted: { start: 0, end: 3 } }),
       steps: undefined,
     },
     {
       why: 'a lowered number that was read once promotes no member beyond it',
-      given: view({ voters: [1], learners: [2, 3], admitted: 2 }),
+      given: view({ voters: [1], learners: [2, 3], admitted: { start: 0, end: 2 } }),
       steps: undefined,
     },
     {
@@ -128,7 +135,12 @@ describe('the next membership change', () => {
       given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1, dead: [1] }),
       successor: undefined,
     },
-    { why: 'nor on one reading', given: view({ voters: [1, 2, 3], selfId: 3, admitted: 1 }), successor: undefined },
+    { why: 'below ordinals.start too', given: view({ voters: [1, 2, 3], start: 1, replicas: 3 }), successor: 2 },
+    {
+      why: 'nor on one reading',
+      given: view({ voters: [1, 2, 3], selfId: 3, admitted: { start: 0, end: 1 } }),
+      successor: undefined,
+    },
   ])('leadership: $why', ({ given, successor }) => {
     expect(successorOfUnwanted(given)).toBe(successor);
   });

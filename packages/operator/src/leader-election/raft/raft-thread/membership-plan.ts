@@ -3,9 +3,27 @@
  * peer, and how many replicas are wanted; never a DNS answer.
  *
  * One change at a time. Members join as learners; the best learners become voters until the number of voters is the largest
- * odd one that replicas and `maxVoters` allow; members beyond the wanted replicas leave.
+ * odd one that replicas and `maxVoters` allow; members outside the StatefulSet's ordinals are removed.
  */
-import type { Configuration, ConfigurationChange, NodeId } from '@k8sop/raft-core';
+import { type Configuration, type ConfigurationChange, type NodeId, ordinalOf } from '@k8sop/raft-core';
+
+/** The ordinals from `start` up to, but not including, `end`. */
+export interface OrdinalRange {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** The ordinals that the StatefulSet wants. Undefined: not known, which excludes no ordinal. */
+export interface WantedReplicas {
+  /** As read last: only these may join and become voters. */
+  readonly admitted: OrdinalRange | undefined;
+  /** Confirmed by a second reading: all other members are removed. */
+  readonly kept: OrdinalRange | undefined;
+}
+
+export function isWanted(range: OrdinalRange | undefined, id: NodeId): boolean {
+  return range === undefined || (ordinalOf(id) >= range.start && ordinalOf(id) < range.end);
+}
 
 export interface PeerView {
   readonly id: NodeId;
@@ -15,15 +33,11 @@ export interface PeerView {
   readonly live: boolean;
 }
 
-export interface MembershipView {
+export interface MembershipView extends WantedReplicas {
   readonly configuration: Configuration;
   readonly selfId: NodeId;
   /** All members but the leader. */
   readonly peers: readonly PeerView[];
-  /** Wanted replicas as read last: ordinals 0 to n − 1 may vote. Undefined while unknown: all may. */
-  readonly admitted: number | undefined;
-  /** Wanted replicas, confirmed: members beyond them leave. Undefined while unknown: none does. */
-  readonly kept: number | undefined;
   readonly maxVoters: number;
 }
 
@@ -41,17 +55,14 @@ export function planMembership(view: MembershipView): { change: ConfigurationCha
 }
 
 /**
- * The member to which an unwanted leader hands over, before anything else: it would remove the others first, and the last
- * voter can neither be removed nor hand over. Undefined: it is wanted, or no wanted voter is live.
+ * The member to which an unwanted leader transfers leadership, before anything else: it would remove the others first, and the last
+ * voter can neither be removed nor transfer leadership. Undefined: it is wanted, or no wanted voter is live.
  */
 export function successorOfUnwanted(view: MembershipView): NodeId | undefined {
-  const { configuration, peers, kept } = view;
-  if (!isUnwanted(view) || kept === undefined || configuration.outgoing.length > 0) return undefined;
-  return configuration.voters.find(({ id }) => id <= kept && peers.some((peer) => peer.id === id && peer.live))?.id;
-}
-
-function isUnwanted({ selfId, kept }: MembershipView): boolean {
-  return kept !== undefined && selfId > kept;
+  const { configuration, peers, kept, selfId } = view;
+  if (isWanted(kept, selfId) || configuration.outgoing.length > 0) return undefined;
+  return configuration.voters.find(({ id }) => isWanted(kept, id) && peers.some((peer) => peer.id === id && peer.live))
+    ?.id;
 }
 
 type Plan = ReturnType<typeof planMembership>;
@@ -60,7 +71,7 @@ function removal({ configuration, selfId, kept, peers }: MembershipView): Plan {
   const members = [...configuration.learners, ...configuration.voters];
   const unwanted = members
     .map(({ id }) => id)
-    .filter((id) => id !== selfId && kept !== undefined && id > kept)
+    .filter((id) => id !== selfId && !isWanted(kept, id))
     .sort((a, b) => b - a);
   for (const id of unwanted) {
     const voters = configuration.voters.filter((member) => member.id !== id);
@@ -77,8 +88,7 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
   const members = configuration.voters.length + configuration.learners.length;
   const missing = voterTarget(members, maxVoters) - configuration.voters.length;
   const ready = configuration.learners.filter(
-    ({ id }) =>
-      (admitted === undefined || id <= admitted) && peers.some((peer) => peer.id === id && peer.caughtUp && peer.live),
+    ({ id }) => isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.caughtUp && peer.live),
   );
   // From an odd number of voters to the next: both at once, so that an even number never has to agree.
   const count = missing >= 2 && configuration.voters.length % 2 === 1 ? 2 : 1;
@@ -92,9 +102,8 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
   );
 }
 
-function demotion(view: MembershipView): Plan {
-  const { configuration, selfId, maxVoters } = view;
-  if (isUnwanted(view)) return undefined; // it has to leave, not the others
+function demotion({ configuration, selfId, maxVoters, kept }: MembershipView): Plan {
+  if (!isWanted(kept, selfId)) return undefined; // it has to leave, not the others
   const members = configuration.voters.length + configuration.learners.length;
   const surplus = configuration.voters.length - voterTarget(members, maxVoters);
   const last = configuration.voters.filter(({ id }) => id !== selfId).at(-1);

@@ -32,7 +32,8 @@ import {
 import { type CertificateExpiry, GrpcTransport, type NodeAddress } from '@k8sop/raft-grpc';
 import { openLevelLogStore, setAsideDataDirectory } from '@k8sop/raft-level';
 import { AddressFile } from './address-file.ts';
-import { confirmVoters, MembershipLoop, type RecordVoters, type WantedReplicas } from './membership-loop.ts';
+import { confirmVoters, MembershipLoop, type RecordVoters } from './membership-loop.ts';
+import { isWanted, type WantedReplicas } from './membership-plan.ts';
 import type { OpenedStorage, Standing } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
 import { Presence } from './presence.ts';
@@ -280,8 +281,10 @@ export class RaftNode implements AsyncDisposable {
 
   #joinProblem({ member }: JoinRequest): string | undefined {
     const { admitted } = this.#replicas;
-    if (admitted !== undefined && member.id > admitted)
-      return `ordinal ${ordinalOf(member.id)} is not wanted: the last of the replicas is ${admitted - 1}`;
+    if (admitted !== undefined && !isWanted(admitted, member.id)) {
+      const { start, end } = admitted;
+      return `ordinal ${ordinalOf(member.id)} is not wanted: the StatefulSet has ordinals.start ${start} and replicas ${end - start}`;
+    }
     const twin = this.driver.status().peers.find(({ id, uuid }) => id === member.id && uuid !== member.uuid);
     const isLive = twin !== undefined && twin.seenMsAgo >= 0 && twin.seenMsAgo < twinLiveMs;
     if (!isLive && member.id !== this.#settings.id) return undefined;
