@@ -383,9 +383,6 @@ importers:
       '@k8sop/builders':
         specifier: workspace:*
         version: link:../builders
-      '@kubernetes/client-node':
-        specifier: 2.0.1
-        version: 2.0.1(bare-buffer@3.7.3)(supports-color@7.2.0)
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
@@ -396,6 +393,9 @@ importers:
       '@k8sop/apiserver':
         specifier: workspace:*
         version: link:../apiserver
+      '@kubernetes/client-node':
+        specifier: 2.0.1
+        version: 2.0.1(bare-buffer@3.7.3)(supports-color@7.2.0)
       typebox:
         specifier: 1.4.3
         version: 1.4.3

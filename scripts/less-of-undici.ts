@@ -14,6 +14,11 @@ export const lessOfUndici: Plugin = {
   setup(build) {
     // undici drops its experimental parser where this is defined, as in Node.
     build.initialOptions.define = { ...build.initialOptions.define, esbuildDetection: 'true' };
+    // client-node only supplies tokens. It imports the whole of undici for connections, which would fail without the modules above.
+    build.onResolve({ filter: /^undici$/ }, ({ importer }) =>
+      /@kubernetes.client-node/.test(importer) ? { path: 'undici', namespace: 'unused' } : undefined,
+    );
+    build.onLoad({ filter: /^/, namespace: 'unused' }, () => ({ contents: 'module.exports = {}' }));
     for (const [filter, contents] of replaced) build.onLoad({ filter }, () => ({ contents }));
   },
 };

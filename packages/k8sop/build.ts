@@ -7,6 +7,7 @@ import { copyFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } f
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import { bundledLicenses } from '../../scripts/bundled-licenses.ts';
 import { writeDeclarations } from '../../scripts/declarations.ts';
 import { lessOfUndici } from '../../scripts/less-of-undici.ts';
 
@@ -32,19 +33,21 @@ for (const folder of globSync('packages/*/', { cwd: root }).map((path) => join(r
     if (typeof target === 'string' || target['@k8sop/source'] === undefined) continue;
     const source = join(folder, target['@k8sop/source']);
     sources.set(name + subpath.slice(1), source);
-    entries.set(name === '@k8sop/k8sop' ? subpath.slice(2) || 'index' : basename(folder) + subpath.slice(1), source);
+    const isOwn = name === '@k8sop/k8sop';
+    if (isOwn && subpath === './builders') continue; // a re-export for this repository; the entry is that of the package itself
+    entries.set(isOwn ? subpath.slice(2) || 'index' : basename(folder) + subpath.slice(1), source);
   }
   for (const command of Object.keys(bin)) commands.set(`bin/${command}`, join(folder, `src/bin/${command}.ts`));
 }
 
-/** The runtime needs a few files of two libraries; `parts/` names them. */
+/** The runtime needs a few files of three libraries; `parts/` names them. */
 const runtimeParts: Plugin = {
   name: 'runtime parts',
   setup: (hooks) => {
-    hooks.onResolve({ filter: /^(undici|prom-client)(\/|$)/ }, ({ path, importer }) => {
+    hooks.onResolve({ filter: /^(undici|prom-client|@kubernetes\/client-node)(\/|$)/ }, ({ path, importer }) => {
       if (!importer.startsWith(join(root, 'packages/runtime/'))) return undefined;
-      if (path.includes('/')) return { path: createRequire(importer).resolve(path) };
-      return { path: join(root, `packages/runtime/parts/${path}.js`) };
+      if (path.endsWith('.js')) return { path: createRequire(importer).resolve(path) };
+      return { path: join(root, `packages/runtime/parts/${basename(path)}.js`) };
     });
   },
 };
@@ -129,16 +132,4 @@ writeDeclarations({ root: join(root, 'packages'), dist, entries, sources, header
 const level = dirname(createRequire(import.meta.url).resolve('classic-level/package.json'));
 cpSync(join(level, 'prebuilds'), join(dist, 'internal/prebuilds'), { recursive: true });
 
-/** Folders of the packages whose code the bundle holds. */
-const bundled = Object.keys(metafile.inputs).flatMap(
-  (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
-);
-const notices = [...new Set(bundled)].sort().flatMap((folder) => {
-  const { name, version, license } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
-  const texts = globSync('{LICEN[CS]E,licen[cs]e,NOTICE}*', { cwd: join(root, folder) }).sort();
-  return [
-    `${name} ${version} (${license})`,
-    ...texts.map((file) => readFileSync(join(root, folder, file), 'utf8').trim()),
-  ];
-});
-writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), `${notices.join('\n\n')}\n`);
+writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), bundledLicenses(root, metafile));

@@ -1,31 +1,41 @@
-import { copyFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { defineConfig, type Options } from 'tsup';
+import { bundledLicenses } from '../../scripts/bundled-licenses.ts';
 import { lessOfUndici } from '../../scripts/less-of-undici.ts';
 import { packageBuild } from '../../scripts/package-build.ts';
 
 type Plugin = NonNullable<Options['esbuildPlugins']>[number];
 
-/** Libraries of which `parts/` names what we need. Built in, that fits whatever npm installs beside it, and loads less. */
-const builtIn = ['undici', 'prom-client'];
+/**
+ * Libraries of which `parts/` names what we need, each with its file there. Built in, that fits whatever npm installs beside it, and
+ * installs and loads less.
+ */
+const parts: Readonly<Record<string, string>> = {
+  undici: 'parts/undici.js',
+  'prom-client': 'parts/prom-client.js',
+  '@kubernetes/client-node': 'parts/client-node.js',
+};
+const builtIn = Object.keys(parts);
 
 const importParts: Plugin = {
   name: 'import parts',
   setup(build) {
-    build.onResolve({ filter: /^(undici|prom-client)$/ }, ({ path }) => ({
-      path: `./parts/${path}.js`,
+    build.onResolve({ filter: new RegExp(`^(${builtIn.join('|')})$`) }, ({ path }) => ({
+      path: `./${parts[path]}`,
       external: true,
     }));
   },
 };
 
-async function copyLicences(): Promise<void> {
-  const { resolve } = createRequire(import.meta.url);
-  for (const name of builtIn) {
-    await copyFile(join(dirname(resolve(`${name}/package.json`)), 'LICENSE'), `dist/parts/LICENSE-${name}`);
-  }
-}
+const writeLicenses: Plugin = {
+  name: 'write licenses',
+  setup(build) {
+    build.onEnd(async ({ metafile = { inputs: {} } }) => {
+      await mkdir('dist/parts', { recursive: true });
+      await writeFile('dist/parts/THIRD-PARTY-LICENSES', bundledLicenses(import.meta.dirname, metafile));
+    });
+  },
+};
 
 export default defineConfig([
   {
@@ -35,16 +45,16 @@ export default defineConfig([
     esbuildPlugins: [importParts],
   },
   {
-    entry: builtIn.map((name) => `parts/${name}.js`),
+    entry: Object.values(parts),
+    splitting: false, // an operator's start loads nothing of client-node
     outDir: 'dist/parts',
     format: ['esm'],
     minify: true,
     clean: true,
     target: 'node22.19',
     noExternal: [/./],
-    esbuildPlugins: [lessOfUndici],
+    esbuildPlugins: [lessOfUndici, writeLicenses],
     // The libraries are CommonJS and require modules of Node.
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
-    onSuccess: copyLicences,
   },
 ]);
