@@ -4,6 +4,8 @@ import { dirname, join, relative } from 'node:path';
 import ts from 'typescript';
 
 const specifier = /(\bfrom |\bimport\(|^import )(['"])([^'"]+)\2/gm;
+/** Not type aliases: the compiler inlines those that it cannot import. */
+const unexported = /^(?=interface |declare (?!global |module ))/gm;
 
 export interface DeclarationOptions {
   /** Holds all sources. */
@@ -17,11 +19,19 @@ export interface DeclarationOptions {
   readonly header?: string;
 }
 
-/** Writes `ENTRY.d.ts` for each entry, and what they need below `internal/types`. */
+/**
+ * Writes `ENTRY.d.ts` for each entry, and the files that they import below `internal/types`.
+ *
+ * A user's own declarations must be able to name every type that the compiler infers, and the compiler names a type by the file that
+ * declares it. So an entry is declared at its public path, and an internal file exports all of its declarations. Each `package.json`
+ * exports `./internal/types/*`, for types only.
+ */
 export function writeDeclarations(options: DeclarationOptions): void {
   const { root, dist, entries, sources = new Map<string, string>(), header = '' } = options;
-  const place = (source: string): string =>
-    join(dist, 'internal/types', relative(root, source).replace('/src/', '/')).replace(/(\.d)?\.[jt]s$/, '');
+  const entryOf = new Map([...entries].map(([entry, source]) => [source, entry]));
+  const internal = (source: string): string =>
+    join('internal/types', relative(root, source).replace('/src/', '/')).replace(/(\.d)?\.[jt]s$/, '');
+  const place = (source: string): string => join(dist, entryOf.get(source) ?? internal(source));
   const from = (file: string, target: string): string => relative(dirname(file), target).replace(/^(?!\.)/, './');
 
   const pending = [...entries.values()];
@@ -37,13 +47,7 @@ export function writeDeclarations(options: DeclarationOptions): void {
       return `${before}${quote}${from(file, place(target))}.js${quote}`;
     });
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, text);
-  }
-
-  for (const [entry, source] of entries) {
-    const file = join(dist, `${entry}.d.ts`);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, `${header}export * from '${from(file, place(source))}.js';\n`);
+    writeFileSync(file, entryOf.has(source) ? header + text : text.replaceAll(unexported, 'export '));
   }
 }
 

@@ -22,6 +22,7 @@ export function run(cwd: string, program: string, ...args: readonly string[]): P
     const path = `${dirname(process.execPath)}:${process.env['PATH']}`; // commands find the Node that runs this
     const env: NodeJS.ProcessEnv = { ...process.env, PATH: path, NODE_OPTIONS: '', NODE_PATH: '' };
     delete env['pnpm_config_verify_deps_before_run']; // says that the dependencies of this checkout are there
+    delete env['npm_config_user_agent']; // npm would pass on that of the pnpm that runs the tests
     const options = { cwd, env, maxBuffer: 2 ** 26 };
     execFile(program, args, options, (error, stdout, stderr) =>
       done({ code: error === null ? 0 : Number(error.code ?? 1), stdout, stderr }),

@@ -10,6 +10,8 @@ import { whyNo } from '../../apiserver/test/kubectl-binary.ts';
 import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
 import { checkout, EmptyProject, mustRun, pnpm } from './empty-project.ts';
 import { check, deploy, deployed, fromRoot, shellBlock, sound } from './new-operator.ts';
+import { readWithOidc } from './oidc-kubeconfig.ts';
+import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 const noKubectl = whyNo('kubectl');
 const note = noKubectl === undefined ? '' : ` (left out: ${noKubectl})`;
@@ -58,6 +60,10 @@ describe('the installed package k8sop', () => {
     });
   });
 
+  it('accepts a kubeconfig with an auth-provider', async () => {
+    expect(await readWithOidc(project, 'k8sop')).toEqual({ ...passed, stdout: 'default\n' });
+  });
+
   it('stores the log of an election on disk', async () => {
     const script = `import { openLevelLogStore } from 'k8sop/raft-level';
       await using store = await openLevelLogStore({ directory: 'data' });
@@ -80,6 +86,30 @@ describe('the installed package k8sop', () => {
     await project.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['check.ts'] }));
     const tsc = join(dirname(fromRoot.resolve(`${compiler}/package.json`)), 'bin/tsc');
     expect(await project.run(process.execPath, tsc, '--pretty', 'false')).toEqual({ ...passed, stdout: '' });
+  });
+
+  it("lets a user's declarations name a kind, a manifest and an operator by public entries only", async () => {
+    const source = `import { Conditions, type Context, customResource, Operator, PodTemplate, Type } from 'k8sop';
+      import { Container, Deployment } from 'k8sop/builders';
+      export const spec = Type.Object({ template: PodTemplate() });
+      export const status = Type.Object({ conditions: Type.Optional(Conditions()) });
+      export const Shop = customResource({ group: 'example.com', version: 'v1', kind: 'Shop', spec, status });
+      export const crd = Shop.crd();
+      export const builder = new Deployment('web').container(new Container('app', 'web:1'));
+      export const manifest = builder.toJSON();
+      export const read = (ctx: Context<typeof Shop>) => ctx.get(Deployment, ctx.name);
+      export const operator = new Operator(Shop).reconcile(async () => {});`;
+    const { emitted, errors } = await emitLibrary(project, source);
+    expect(errors).toBe('');
+    expect(emitted).toContain('V1Condition');
+    expect(emitted.match(/k8sop\/internal[^"]*"\)\.\w+/g)).toBeNull();
+  });
+
+  it("lets a user's declarations name every type of the package", async () => {
+    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15'); // a few types are theirs
+    const { emitted, errors } = await emitLibrary(project, await libraryOfEveryType(project, ['k8sop']));
+    expect(errors).toBe('');
+    expect(emitted).toContain('import("k8sop/builders/k8s/apps/v1").V1Deployment');
   });
 
   it('runs bundled, but for elections, and says so', async () => {

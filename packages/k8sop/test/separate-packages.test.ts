@@ -1,37 +1,93 @@
-/** Each `@k8sop/*` package packed as it would be published, in an empty project. */
-import { existsSync, readFileSync } from 'node:fs';
+/** Each `@k8sop/*` package packed as it would be published, and installed outside the checkout as its README says. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import { checkout, EmptyProject, pnpm } from './empty-project.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { codeBlocks } from '../../../scripts/markdown.ts';
+import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
+import { readWithOidc } from './oidc-kubeconfig.ts';
+import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 const names = ['apiserver', 'builders', 'discovery-dns', 'operator', 'raft-core', 'raft-grpc', 'raft-level', 'runtime'];
 const built = names.every((name) => existsSync(join(checkout, 'packages', name, 'dist/index.js')));
+const passed = { code: 0, stderr: '' };
 
-it.skipIf(!built)('the separate packages install and work together (needs a build)', { timeout: 300_000 }, async () => {
-  await using project = await EmptyProject.create();
-  const files = await project.pack('./packages/*', '!@k8sop/k8sop');
-  const file = (name: string): string => `file:./${files.find((packed) => packed.startsWith(`k8sop-${name}-`))}`;
-  const packages = Object.fromEntries(names.map((name) => [`@k8sop/${name}`, file(name)]));
-  await project.write(
-    'package.json',
-    JSON.stringify({ type: 'module', dependencies: { ...packages, typebox: '^1.4.0' } }),
-  );
-  // Not on a registry yet: what they ask of each other is found here. Their dependencies' build scripts are not needed.
-  await project.write(
-    'pnpm-workspace.yaml',
-    JSON.stringify({ overrides: packages, allowBuilds: { 'classic-level': false, protobufjs: false } }),
-  );
-  await pnpm(project.folder, 'install', '--prefer-offline');
+describe.skipIf(!built)('the separate packages (need a build)', { timeout: 300_000 }, () => {
+  let project: EmptyProject;
+  let files: readonly string[] = [];
+  const packed = (name: string): string =>
+    join(project.folder, `${files.find((file) => file.startsWith(`k8sop-${name}-`))}`);
 
-  for (const name of names) {
-    const installed = join(project.folder, 'node_modules/@k8sop', name);
-    expect(readFileSync(join(installed, 'LICENSE-MIT'), 'utf8')).toContain('MIT');
-    expect(existsSync(join(installed, 'LICENSE-APACHE'))).toBe(true);
-  }
-  const script = `import { Operator, StatusError } from '@k8sop/operator';
-    import * as runtime from '@k8sop/runtime';
-    ${names.map((name) => `await import('@k8sop/${name}');`).join('\n')}
-    const { testOperator } = await import('@k8sop/operator/testing');
-    console.log(typeof Operator, typeof testOperator, runtime.StatusError === StatusError);`;
-  expect(await project.module(script)).toEqual({ code: 0, stdout: 'function function true\n', stderr: '' });
+  beforeAll(async () => {
+    project = await EmptyProject.create();
+    files = await project.pack('./packages/*', '!@k8sop/k8sop');
+    const packages = Object.fromEntries(names.map((name) => [`@k8sop/${name}`, `file:${packed(name)}`]));
+    const dependencies = { ...packages, typebox: '^1.4.0', 'prom-client': '^15', '@types/node': '^24' };
+    await project.write('package.json', JSON.stringify({ type: 'module', dependencies }));
+    // pnpm would ask a registry for the packages' dependencies on each other. No build script of a dependency is needed.
+    await project.write(
+      'pnpm-workspace.yaml',
+      JSON.stringify({ overrides: packages, allowBuilds: { 'classic-level': false, protobufjs: false } }),
+    );
+    await pnpm(project.folder, 'install', '--prefer-offline');
+  }, 300_000);
+  afterAll(() => project[Symbol.asyncDispose]());
+
+  it('work together, and carry their licenses', async () => {
+    for (const name of names) {
+      const installed = join(project.folder, 'node_modules/@k8sop', name);
+      expect(readFileSync(join(installed, 'LICENSE-MIT'), 'utf8')).toContain('MIT');
+      expect(existsSync(join(installed, 'LICENSE-APACHE'))).toBe(true);
+    }
+    const script = `import { Operator, StatusError } from '@k8sop/operator';
+      import * as runtime from '@k8sop/runtime';
+      ${names.map((name) => `await import('@k8sop/${name}');`).join('\n')}
+      const { testOperator } = await import('@k8sop/operator/testing');
+      console.log(typeof Operator, typeof testOperator, runtime.StatusError === StatusError);`;
+    expect(await project.module(script)).toEqual({ ...passed, stdout: 'function function true\n' });
+  });
+
+  it('accept a kubeconfig with an auth-provider, although @kubernetes/client-node is not installed', async () => {
+    expect(globSync('node_modules/.pnpm/@kubernetes*', { cwd: project.folder })).toEqual([]);
+    expect(await readWithOidc(project, '@k8sop')).toEqual({ ...passed, stdout: 'default\n' });
+  });
+
+  it("let a user's declarations name every type", async () => {
+    const library = await libraryOfEveryType(
+      project,
+      names.map((name) => `@k8sop/${name}`),
+    );
+    const { emitted, errors } = await emitLibrary(project, library);
+    expect(errors).toBe('');
+    expect(emitted).toContain('import("@k8sop/builders/k8s/apps/v1").V1Deployment');
+  });
+
+  it.each([
+    { use: 'builders', packages: ['builders'] },
+    { use: 'raft-core with its store and transport', packages: ['raft-core', 'raft-level', 'raft-grpc'] },
+  ])('$use: npm installs that alone, and the first example of each README runs', async ({ packages }) => {
+    await using alone = await EmptyProject.create();
+    await mustRun(alone.folder, 'npm', 'install', '--prefer-offline', '--no-audit', ...packages.map(packed));
+    for (const name of packages) {
+      const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop', name, 'README.md'), 'utf8');
+      const example = codeBlocks(readme).find(({ language }) => language === 'ts')?.code;
+      expect(example).toContain(`from '@k8sop/${name}'`);
+      await alone.write('example.ts', `${example}`.replaceAll("'/data/", "'data/"));
+      expect(await alone.run(process.execPath, 'example.ts')).toMatchObject(passed);
+    }
+  });
+});
+
+it.each([
+  { name: 'builders', parts: ['package.json'], reason: 'it has not been built' },
+  { name: 'raft-level', parts: ['package.json', 'dist/index.js'], reason: 'only pnpm resolves its workspace:*' },
+])('npm pack in $name fails because $reason, and names the right command', async ({ name, parts, reason }) => {
+  await using copy = await EmptyProject.create();
+  const folder = join(copy.folder, 'packages', name);
+  await cp(join(checkout, 'scripts/prepack.mjs'), join(copy.folder, 'scripts/prepack.mjs'));
+  for (const part of parts) await cp(join(checkout, 'packages', name, 'package.json'), join(folder, part));
+  const { code, stderr } = await run(folder, 'npm', 'pack');
+  expect(code).not.toBe(0);
+  expect(stderr).toContain(reason);
+  expect(stderr).toContain('npm run pack -- --all');
 });

@@ -1,0 +1,51 @@
+/** The packages that this repository publishes, and how to pack them. */
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+
+export const root: string = resolve(import.meta.dirname, '..');
+
+export interface Package {
+  readonly name: string;
+  readonly version: string;
+  readonly folder: string;
+  /** Names of its dependencies and peer dependencies. */
+  readonly needs: readonly string[];
+}
+
+/** Every published package, each after the packages that it depends on. */
+export function publishedPackages(): Package[] {
+  const found = globSync(['package.json', 'packages/*/package.json', 'packages/k8sop/create/package.json'], {
+    cwd: root,
+  })
+    .sort()
+    .flatMap((file): Package[] => {
+      const manifest = JSON.parse(readFileSync(join(root, file), 'utf8'));
+      const needs = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+      const { name, version } = manifest;
+      return manifest.private === true ? [] : [{ name, version, folder: join(root, dirname(file)), needs }];
+    });
+  const withNeeds = (one: Package): Package[] => [
+    ...found.filter(({ name }) => one.needs.includes(name)).flatMap(withNeeds),
+    one,
+  ];
+  return [...new Set(found.flatMap(withNeeds))];
+}
+
+/** Builds the separate packages. `k8sop` itself is built when it is packed. */
+export function buildPackages(): void {
+  runQuietly(root, process.execPath, 'scripts/turbo.mjs', 'build', '--filter=./packages/*');
+}
+
+/** Packs a built package into `destination`, and returns the file's path. */
+export function pack({ name, version, folder }: Package, destination: string): string {
+  runQuietly(folder, 'pnpm', 'pack', '--pack-destination', destination);
+  return join(destination, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`);
+}
+
+/** Returns the program's stdout. @throws Error with all of its output if it fails */
+export function runQuietly(cwd: string, program: string, ...args: readonly string[]): string {
+  const { status, error, stdout, stderr } = spawnSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 2 ** 26 });
+  if (status !== 0) throw new Error(`${program} ${args.join(' ')} failed:\n${error?.message ?? stdout + stderr}`);
+  return stdout;
+}
