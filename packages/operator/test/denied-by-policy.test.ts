@@ -60,7 +60,7 @@ it('a Lease that a policy refuses is named in readiness, and not taken for that 
   await deny(cluster, { apiGroups, resources: ['leases'], operations: ['CREATE', 'UPDATE'] });
   const electing = operator.withLeaderElection(new LeaseElection('sites').namespace('default'));
   await using running = RunningOperator.launch(cluster.kubeconfig, electing);
-  await running.log.logged(({ msg }) => msg === 'lease: will be tried again');
+  await running.log.logged(({ msg }) => msg === 'lease: request failed; retrying');
   const { status, text } = await running.probe('/readyz?verbose');
   expect(status).not.toBe(200);
   expect(text).toContain('change freeze');

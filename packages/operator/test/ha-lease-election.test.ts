@@ -1,5 +1,5 @@
 import { ConfigMap } from '@k8sop/builders';
-import { type Context, customResource, LeaseElection, Operator } from '@k8sop/operator';
+import { Action, type Context, customResource, LeaseElection, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import { RunningOperator } from './running-operator.ts';
@@ -81,5 +81,43 @@ describe('a leader whose reconciles use every request slot', () => {
     const before = renewals();
     await expect.poll(renewals, { timeout: 20_000 }).toBeGreaterThanOrEqual(before + 2);
     expect(leader.log.lines.filter(({ msg }) => msg === 'controller leads')).toHaveLength(1);
+  }, 45_000);
+});
+
+describe('a leader that sees a higher fencing token on a child', () => {
+  it('writes nothing until its Lease is renewed', async () => {
+    await using cluster = await TestCluster.start();
+    await cluster.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', Thing.crd().toJSON());
+    await cluster.create(thingsPath, Thing.manifest('a', { spec: {} }));
+    const writes = new Tally<string>();
+    const operator = new Operator(Thing)
+      .reconcile(async (ctx) => {
+        await ctx.apply(new ConfigMap('child').data('count', `${writes.seen.length}`));
+        writes.add(ctx.name);
+        return Action.requeue('20ms');
+      })
+      .owns(ConfigMap)
+      .probes(false)
+      .withLeaderElection(new LeaseElection('things').namespace('default').duration('1h'));
+    await using _leader = await RunningOperator.start(cluster, operator);
+    await writes.atLeast(1);
+    const path = `${paths.configmaps}/child`;
+    const before = await cluster.get(path);
+    const stamp = before?.metadata.annotations?.['k8sop.dev/fence']?.replace(/1$/, '9');
+    const outage = cluster.api.inject({ resource: 'leases.coordination.k8s.io' }, { status: 503 });
+    await cluster.create(paths.configmaps, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'of-successor', annotations: { 'k8sop.dev/fence': stamp } },
+    });
+    // No renewal is due for minutes: each of these requests asks for confirmation.
+    const asked = (times: number): Promise<void> =>
+      expect.poll(() => outage.hits, { timeout: 20_000 }).toBeGreaterThanOrEqual(times);
+    await asked(2);
+    const paused = await cluster.get(path);
+    await asked(outage.hits + 2);
+    expect(await cluster.get(path)).toEqual(paused);
+    outage.remove();
+    await expect.poll(() => cluster.get(path), { timeout: 20_000 }).not.toEqual(paused);
   }, 45_000);
 });

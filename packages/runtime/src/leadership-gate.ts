@@ -32,6 +32,11 @@ export interface LeadershipGate {
    * A hand-over waits for `lead` to settle; `lead` must settle soon after its leadership's signal aborts.
    */
   run(lead: (leadership: Leadership) => Promise<void>, options: { readonly signal: AbortSignal }): Promise<void>;
+  /**
+   * Starts a leadership transfer and returns true, if this replica is the elected leader. It may be elected again, or remain
+   * leader if no other replica is available. The manager calls it when a controller cannot reconcile.
+   */
+  transferLeadership?(): boolean;
   /** Not called: a successor is elected once the work has ended, while `run` returns. */
   electSuccessor?(): Promise<void>;
 }

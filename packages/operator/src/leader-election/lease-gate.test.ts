@@ -209,7 +209,7 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('ends the leadership when the confirmation fails', async () => {
+  it('ends the leadership when the confirmation fails, and resumes only after one succeeds', async () => {
     const scene = new Scene();
     scene.confirm = () => Promise.reject(new Error('not the leader'));
     const running = scene.run();
@@ -218,6 +218,13 @@ describe('a gate over a lease', () => {
     scene.gate.observe('c.00000001.000000000008');
     await scene.clock.advanceAsync(0);
     expect(scene.led[0]?.signal.aborted).toBe(true);
+    scene.untilMs = 10_000;
+    await scene.clock.advanceAsync(3_000);
+    expect(scene.led).toHaveLength(1);
+    scene.confirm = async () => {};
+    await scene.clock.advanceAsync(500);
+    expect(() => scene.led[1]?.assertHeld()).not.toThrow();
+    expect(scene.led).toHaveLength(2);
     await scene.end(running);
   });
 

@@ -22,17 +22,20 @@ export interface LeaseGateOptions {
    * Asked when a higher token of the same cluster was seen.
    */
   readonly confirm: (lease: GrantedLease) => Promise<void>;
+  /** Starts a leadership transfer. Absent: the election has none. */
+  readonly transfer?: () => void;
   /**
-   * Nothing acts on the lease any more: the acknowledgement that a hand-over waits for. Not called when a write that had
-   * left was cut off just before, because the server may still carry it out: then the lease has to run out by itself.
+   * Nothing acts on the lease any more: the acknowledgement that a leadership transfer waits for. Not called if a write was
+   * aborted in flight just before, because the server may still apply it. The lease has to expire instead.
    */
   readonly onStopped: (lease: GrantedLease) => void;
   /** The process stops, and nothing will act on any lease again. `stopped` as for `onStopped`. `run` waits for it. */
   readonly onEnded?: (end: { readonly stopped: boolean }) => Promise<void> | void;
 }
 
-/** Milliseconds for which a write without an answer holds back the acknowledgement: longer than any lease lasts. */
+/** How long a write without a response holds back the acknowledgement. */
 const recentMs = 15_000;
+const confirmRetryMs = 500;
 
 /** `00000001.000000000042`: sorts as text in the order of grants. */
 export function tokenOf({ generation, term }: Pick<GrantedLease, 'generation' | 'term'>): string {
@@ -49,6 +52,8 @@ export class LeaseGate implements LeadershipGate {
   #held: HeldLeadership | undefined;
   /** The last one whose work has settled. */
   #settled: HeldLeadership | undefined;
+  /** Stamp of a leadership that saw a higher token and has not been confirmed since. */
+  #unconfirmed: string | undefined;
   #failure: Error | undefined;
   #changed = Promise.withResolvers<void>();
 
@@ -91,7 +96,14 @@ export class LeaseGate implements LeadershipGate {
   observe(stamp: string): void {
     const held = this.#held;
     if (held === undefined || stamp <= held.stamp || !stamp.startsWith(`${held.lease.clusterId}.`)) return;
-    held.pause(this.#options.confirm(held.lease));
+    held.pause(() => this.#confirm(held.lease));
+  }
+
+  transferLeadership(): boolean {
+    const { transfer } = this.#options;
+    if (transfer === undefined || (this.#granted?.remainingMs() ?? 0) <= 0) return false;
+    transfer();
+    return true;
   }
 
   async run(
@@ -108,6 +120,7 @@ export class LeaseGate implements LeadershipGate {
         if (this.#failure !== undefined) throw this.#failure;
         const lease = this.#granted;
         if (lease === undefined || lease.remainingMs() <= 0) await this.#changed.promise;
+        else if (stampOf(lease) === this.#unconfirmed) await this.#confirmAgain(lease, signal);
         else await this.#lead(lease, lead, signal);
       }
     } finally {
@@ -135,6 +148,23 @@ export class LeaseGate implements LeadershipGate {
       const goesOn = this.#granted === lease && lease.remainingMs() > 0; // renewed while the work ended
       if (this.#granted === lease && !goesOn) this.#granted = undefined; // comes back with a new grant
       if (!goesOn || signal.aborted) this.#acknowledge(lease);
+    }
+  }
+
+  async #confirm(lease: GrantedLease): Promise<void> {
+    const stamp = stampOf(lease);
+    this.#unconfirmed = stamp;
+    await this.#options.confirm(lease);
+    if (this.#unconfirmed === stamp) this.#unconfirmed = undefined;
+  }
+
+  /** The lease is still valid by this process's clock, but that is not enough: the clock may have been paused. */
+  async #confirmAgain(lease: GrantedLease, signal: AbortSignal): Promise<void> {
+    try {
+      await sleep(this.#options.clock, confirmRetryMs, { signal });
+      await this.#confirm(lease);
+    } catch {
+      // Retried until the lease expires or is revoked.
     }
   }
 
@@ -209,14 +239,14 @@ class HeldLeadership implements Leadership {
     return this.#clock.nowMs() - this.#unansweredMs < recentMs;
   }
 
-  pause(confirmed: Promise<void>): void {
+  pause(confirm: () => Promise<void>): void {
     if (this.#paused) return;
     this.#paused = true;
-    confirmed.then(
+    confirm().then(
       () => {
         this.#paused = false;
       },
-      () => this.end('another process holds a higher token'),
+      () => this.end('a higher fencing token was seen, and the election did not confirm this leader'),
     );
   }
 

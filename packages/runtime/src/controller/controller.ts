@@ -6,6 +6,7 @@
  * every declared informer has synced, or is known to lack rights or its kind.
  */
 
+import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import type { KubeClient } from '../client/kube-client.ts';
 import type { Clock, Timer } from '../clock.ts';
@@ -13,6 +14,7 @@ import { RuntimeError } from '../errors.ts';
 import type { Leadership } from '../leadership-gate.ts';
 import type { Logger } from '../logger.ts';
 import type { Metrics } from '../metrics.ts';
+import type { KubeObject } from '../object/kube-object.ts';
 import { type QueueStats, WorkQueue } from '../queue/work-queue.ts';
 import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
@@ -126,6 +128,16 @@ export class Controller {
   /** Whether every declared informer has completed its first list. */
   get synced(): boolean {
     return this.#sources.synced;
+  }
+
+  /** False while it waits for a first list, and while its own kind cannot be watched. */
+  get canReconcile(): boolean {
+    return this.#sources.canReconcile;
+  }
+
+  /** The informers of all its kinds, after `start()`. */
+  get informers(): readonly Informer<KubeObject>[] {
+    return this.#sources.informers;
   }
 
   /** Keys whose run ignores its abort signal. */

@@ -20,9 +20,11 @@ import { unelectedLeadership } from '../leadership-gate.ts';
 import type { Logger } from '../logger.ts';
 import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
+import { transferWhileBlocked } from './blocked-leader.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 import { type CheckResult, type HealthCheck, type HealthEndpoint, startHealthEndpoint } from './health-endpoint.ts';
 import { declareManagerMetrics } from './manager-metrics.ts';
+import { observeFences } from './observe-fences.ts';
 import type { PrometheusMetrics } from './prometheus-metrics.ts';
 import { logStrayRejections } from './stray-rejections.ts';
 
@@ -80,6 +82,8 @@ export class Manager {
   readonly #options: ManagerOptions;
   readonly #ports: ManagerPorts;
   readonly #controllers: readonly { readonly controller: Controller; readonly everywhere: boolean }[];
+  /** The controllers that need leadership. */
+  readonly #elected: readonly Controller[];
   readonly #lag: EventLoopLag;
   #stopping = false;
   #leading = 0;
@@ -93,10 +97,11 @@ export class Manager {
       controller: new Controller(spec, shared),
       everywhere,
     }));
+    this.#elected = this.#controllers.filter(({ everywhere }) => !everywhere).map(({ controller }) => controller);
     const onLag = declareManagerMetrics(ports.metrics, {
       queues: () =>
         this.#controllers.map(({ controller }) => ({ name: controller.spec.name, stats: controller.queueStats() })),
-      leading: () => ports.gate.current !== undefined,
+      leading: () => ports.gate.current !== undefined && !this.#isBlocked(),
     });
     this.#lag = new EventLoopLag({ clock: ports.clock, onLag });
   }
@@ -119,8 +124,16 @@ export class Manager {
     const { logger } = this.#ports;
     logger.info('manager starts', { controllers: this.#controllers.length, probePort: probes?.port ?? null });
     for (const { controller } of this.#controllers) controller.start();
+    observeFences(
+      this.#controllers.flatMap(({ controller }) => controller.informers),
+      this.#ports.gate,
+    );
     const gateStop = new AbortController();
-    const work = Promise.all([this.#leadAll(signal, gateStop.signal), this.#runEverywhere(gateStop.signal)]);
+    const work = Promise.all([
+      this.#leadAll(signal, gateStop.signal),
+      this.#runEverywhere(gateStop.signal),
+      this.#transferWhileBlocked(AbortSignal.any([signal, gateStop.signal])),
+    ]);
     try {
       await Promise.race([work, aborted(signal)]);
     } finally {
@@ -130,22 +143,35 @@ export class Manager {
   }
 
   async #leadAll(signal: AbortSignal, gateStop: AbortSignal): Promise<void> {
-    const elected = this.#controllers.filter(({ everywhere }) => !everywhere);
+    const elected = this.#elected;
     if (elected.length === 0) {
       await aborted(gateStop);
       return;
     }
-    await Promise.all(elected.map(({ controller }) => controller.whenSyncedOrBlocked({ signal })));
+    await Promise.all(elected.map((controller) => controller.whenSyncedOrBlocked({ signal })));
     if (signal.aborted) return;
     const lead = async (leadership: Leadership): Promise<void> => {
       this.#leading += 1;
       try {
-        await Promise.all(elected.map(({ controller }) => controller.lead(leadership)));
+        await Promise.all(elected.map((controller) => controller.lead(leadership)));
       } finally {
         this.#leading -= 1;
       }
     };
     await this.#ports.gate.run(lead, { signal: gateStop });
+  }
+
+  #transferWhileBlocked(signal: AbortSignal): Promise<void> {
+    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = this.#options;
+    const controllers = this.#elected;
+    const idle = (): Promise<unknown> => Promise.all(controllers.map((controller) => controller.whenIdle()));
+    const drain = (): Promise<boolean> => within(this.#ports.clock, idle(), drainTimeoutMs);
+    return transferWhileBlocked({ ...this.#ports, controllers, drain, signal });
+  }
+
+  /** Whether leadership is of no use here, because none of the controllers that need it can reconcile. */
+  #isBlocked(): boolean {
+    return this.#elected.length > 0 && !this.#elected.some((controller) => controller.canReconcile);
   }
 
   async #runEverywhere(gateStop: AbortSignal): Promise<void> {
@@ -180,6 +206,8 @@ export class Manager {
   #checkLeader(): CheckResult {
     const { current } = this.#ports.gate;
     const leads = this.#leading > 0;
+    if (leads && this.#isBlocked())
+      return { ok: false, detail: 'elected, but no controller can reconcile; see /readyz' };
     return { ok: leads, detail: leads ? `leader ${current?.stamp ?? ''}`.trim() : 'standby' };
   }
 

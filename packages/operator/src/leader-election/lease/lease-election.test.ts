@@ -6,6 +6,7 @@ import {
   noMetrics,
   RuntimeError,
   silentLogger,
+  sleep,
   StatusError,
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
@@ -46,6 +47,12 @@ class OneLease {
     },
   } as unknown as KubeClient;
 
+  /** A change by a user. */
+  edit({ metadata, spec }: { readonly metadata?: object; readonly spec?: object }): void {
+    const stored = this.stored as Stored;
+    this.#store({ ...stored, metadata: { ...stored.metadata, ...metadata }, spec: { ...stored.spec, ...spec } });
+  }
+
   #store(object: Stored): { object: Stored } {
     this.#version += 1;
     this.stored = { ...object, metadata: { ...object.metadata, uid: 'u1', resourceVersion: String(this.#version) } };
@@ -69,6 +76,10 @@ class OneLease {
 
 function conflict(): StatusError {
   return new StatusError('the object has been modified', { code: 409, reason: 'Conflict' });
+}
+
+function partitioned(): KubeClient {
+  return Object.assign(new OneLease(), { down: true }).client;
 }
 
 class Scene {
@@ -162,7 +173,7 @@ describe('an election by a Lease object', () => {
       scene.api.down = false;
       await scene.clock.advanceAsync(500);
       expect(a.election.gate.current?.term).toBe(1);
-      expect(scene.warnings).toEqual(['lease: will be tried again']);
+      expect(scene.warnings).toEqual(['lease: request failed; retrying']);
       await a.stop();
     },
   );
@@ -257,11 +268,131 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('refuses a name that no Lease can have', () => {
-    expect(() => new LeaseElection('My_Lease')).toThrow('is not a valid name of a Lease');
+  it('waits out the duration when a user empties the holder, even as a replica that starts only then', async () => {
+    const scene = new Scene();
+    const flaky = { ...scene.api.client } as unknown as KubeClient;
+    const a = await scene.candidate(flaky);
+    await scene.clock.advanceAsync(100);
+    const b = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    Object.assign(flaky, partitioned());
+    scene.api.edit({ spec: { holderIdentity: '' } });
+    const c = await scene.candidate();
+    const leaders = (): number => [b, c].filter(({ election }) => election.gate.current !== undefined).length;
+    await scene.clock.advanceAsync(14_900);
+    expect(leaders()).toBe(0);
+    await scene.clock.advanceAsync(4_000);
+    expect(leaders()).toBe(1);
+    Object.assign(flaky, scene.api.client);
+    await scene.clock.advanceAsync(4_000);
+    expect(a.election.gate.current).toBeUndefined();
+    await Promise.all([a.stop(), b.stop(), c.stop()]);
   });
 
-  it.each(['2s', '3500ms', '16s'] as const)('refuses to last %s', (duration) => {
-    expect(() => new LeaseElection('op').duration(duration)).toThrow("must be whole seconds from '3s' to '15s'");
+  it('is not interrupted when a user empties the holder or adds an annotation', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    const b = await scene.candidate();
+    const leadership = a.election.gate.current;
+    for (const change of [{ spec: { holderIdentity: '' } }, { metadata: { annotations: { a: 'b' } } }]) {
+      scene.api.edit(change);
+      await scene.clock.advanceAsync(30_000);
+    }
+    expect([leadership?.signal.aborted, b.election.gate.current]).toEqual([false, undefined]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it("fails over although a tool keeps changing the Lease's metadata", async () => {
+    const scene = new Scene();
+    const flaky = { ...scene.api.client } as unknown as KubeClient;
+    const a = await scene.candidate(flaky);
+    await scene.clock.advanceAsync(100);
+    const b = await scene.candidate();
+    Object.assign(flaky, partitioned());
+    for (let i = 0; i < 18; i++) {
+      scene.api.edit({ metadata: { annotations: { checked: `${i}` } } });
+      await scene.clock.advanceAsync(1_000);
+    }
+    expect(b.election.gate.current).toMatchObject({ term: 2 });
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it.each([
+    { duration: '15s', delayMs: 4_900 },
+    { duration: '60s', delayMs: 19_000 },
+  ] as const)('of $duration keeps its leader while each request takes $delayMs ms', async ({ duration, delayMs }) => {
+    const scene = new Scene();
+    const slow = { ...scene.api.client } as unknown as KubeClient;
+    const a = await scene.candidate(slow, duration);
+    await scene.clock.advanceAsync(100);
+    const leadership = a.election.gate.current;
+    for (const verb of ['get', 'jsonPatch'] as const) {
+      const send = scene.api.client[verb] as (...args: unknown[]) => unknown;
+      const delayed = (...args: unknown[]): unknown =>
+        sleep(scene.clock, delayMs, args.at(-1) as { signal: AbortSignal }).then(() => send(...args));
+      Object.assign(slow, { [verb]: delayed });
+    }
+    await scene.clock.advanceAsync(300_000);
+    expect(leadership?.signal.aborted).toBe(false);
+    await Promise.all([a.stop(), scene.clock.advanceAsync(60_000)]);
+  });
+
+  it('retries a release that failed', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    scene.api.down = true;
+    const stopping = a.stop();
+    await scene.clock.advanceAsync(100);
+    scene.api.down = false;
+    await scene.clock.advanceAsync(500);
+    await stopping;
+    expect(scene.api.stored?.spec).toMatchObject({ holderIdentity: '', leaseDurationSeconds: 1 });
+  });
+
+  it('transfers leadership to a standby, also one that may not watch the Lease', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    const watch = (): Promise<never> => Promise.reject(new Error('forbidden'));
+    const b = await scene.candidate({ ...scene.api.client, watch } as unknown as KubeClient);
+    await scene.clock.advanceAsync(100);
+    expect([b, a].map(({ election }) => election.gate.transferLeadership?.())).toEqual([false, true]);
+    await scene.clock.advanceAsync(2_000);
+    expect([a.election.gate.current, b.election.gate.current?.term]).toEqual([undefined, 2]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it('lets the Lease expire in a leadership transfer while an aborted write may still be applied', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    const b = await scene.candidate();
+    a.cutOffWrite();
+    a.election.gate.transferLeadership?.();
+    await scene.clock.advanceAsync(14_000);
+    expect([a.election.gate.current, b.election.gate.current]).toEqual([undefined, undefined]);
+    await scene.clock.advanceAsync(10_000);
+    expect([a.election.gate.current, b.election.gate.current?.term]).toEqual([undefined, 2]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it('leads again after a leadership transfer that no replica accepted', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    a.election.gate.transferLeadership?.();
+    await scene.clock.advanceAsync(4_000);
+    expect(a.election.gate.current?.term).toBe(2);
+    await a.stop();
+  });
+
+  it('refuses a name that no Lease can have', () => {
+    expect(() => new LeaseElection('My_Lease')).toThrow('is not a valid Lease name');
+  });
+
+  it.each(['2s', '3500ms', '61m'] as const)('refuses to last %s', (duration) => {
+    expect(() => new LeaseElection('op').duration(duration)).toThrow("must be whole seconds from '3s' to '1h'");
   });
 });

@@ -1,8 +1,8 @@
 /**
- * Leader election through a `Lease` object of the API server: for one or two replicas, which have no majority of their own.
+ * Leader election through a `Lease` object: for one or two replicas, which have no majority of their own.
  *
- * Same gate and fencing as Raft, with slower hands: a crashed leader is followed after 15 to 17 s unless told otherwise, and without
- * the API server no replica leads.
+ * The gate and the fencing are the same as with Raft. Failover after a crash takes 15 to 17 s by default, and no replica leads while
+ * the API server is unreachable.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -18,12 +18,14 @@ import {
 import { isDnsSubdomain } from '@k8sop/builders/syntax';
 import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readRaftEnvironment } from '../../env.ts';
-import { LeaseGate } from '../lease-gate.ts';
+import { type GrantedLease, LeaseGate } from '../lease-gate.ts';
 import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseRecordOptions } from './lease-record.ts';
-import { isServerAway, withinLimit } from '../within-limit.ts';
+import { isServerAway } from '../within-limit.ts';
 
-/** Between two attempts while the API server is away: its return ends the wait of everything else within a second, too. */
-const lookEveryMs = 500;
+/** Between two attempts while the API server is unreachable. Watches reconnect at the same interval. */
+const retryEveryMs = 500;
+const releaseAttempts = 3;
+const maxLeaseSeconds = 3_600;
 
 interface Choices {
   readonly name: string;
@@ -31,6 +33,7 @@ interface Choices {
   readonly leaseSeconds?: number;
 }
 
+/** Leader election through a `Lease` object. Immutable: each call returns a new election. */
 export class LeaseElection implements Election {
   readonly #choices: Choices;
 
@@ -39,40 +42,40 @@ export class LeaseElection implements Election {
     if (!isDnsSubdomain(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
-        `LeaseElection: "${name}" is not a valid name of a Lease: use at most 253 of a-z, 0-9, "-" and "."`,
+        `LeaseElection: "${name}" is not a valid Lease name: use at most 253 of a-z, 0-9, "-" and "."`,
       );
     }
     this.#choices = { ...choices, name };
   }
 
-  /** Where the Lease is. @default `POD_NAMESPACE`, else the service account's namespace, else 'default' */
+  /** Namespace of the Lease. @default `POD_NAMESPACE`, else the service account's namespace, else 'default' */
   namespace(namespace: string): LeaseElection {
     return new LeaseElection(this.#choices.name, { ...this.#choices, namespace });
   }
 
   /**
-   * After how long without a renewal others take over. Whole seconds from 3 to 15: a short one follows a crash sooner, costs more
-   * requests, and ends the leadership when the API server is slow for two thirds of it. @default '15s'
+   * How long standbys wait after the last renewal before they acquire the Lease. Whole seconds from '3s' to '1h'. A shorter duration
+   * gives faster failover and costs more requests. Each request may take a third of the duration, and the leader stops after two
+   * thirds without a renewal. @default '15s'
    */
   duration(duration: Duration): LeaseElection {
     const leaseSeconds = parseDuration(duration, '.duration()') / 1_000;
-    // Replicas of earlier versions wait 15 s, whatever the holder says.
-    if (!Number.isInteger(leaseSeconds) || leaseSeconds < 3 || leaseSeconds > defaultLeaseSeconds) {
+    if (!Number.isInteger(leaseSeconds) || leaseSeconds < 3 || leaseSeconds > maxLeaseSeconds) {
       throw new RuntimeError(
         'OPTION_INVALID',
-        `LeaseElection: .duration(${JSON.stringify(duration)}) must be whole seconds from '3s' to '${defaultLeaseSeconds}s'`,
+        `LeaseElection: .duration(${JSON.stringify(duration)}) must be whole seconds from '3s' to '1h'`,
       );
     }
     return new LeaseElection(this.#choices.name, { ...this.#choices, leaseSeconds });
   }
 
-  /** What the operator's manifests provide. */
+  /** What the operator's manifests must provide for this election. */
   needs(): ElectionNeeds {
     const { name, namespace } = this.#choices;
     return { by: 'lease', name, namespace };
   }
 
-  /** Called by the operator. Never rejects: an API server that is away is asked again. */
+  /** Called by the operator. Never rejects: requests to an unreachable API server are retried. */
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const environment = readRaftEnvironment();
     const { name, namespace = environment.namespace, leaseSeconds = defaultLeaseSeconds } = this.#choices;
@@ -82,7 +85,7 @@ export class LeaseElection implements Election {
       leaseSeconds,
       identity: `${environment.hostname}_${randomUUID()}`,
     });
-    election.start();
+    void election.run();
     return election;
   }
 }
@@ -92,20 +95,23 @@ class OpenLeaseElection implements OpenElection {
   readonly #logger: Logger;
   readonly #gate: LeaseGate;
   readonly #record: LeaseRecord;
+  readonly #leaseMs: number;
   readonly #renewEveryMs: number;
-  readonly #requestLimitMs: number;
   readonly #stop = new AbortController();
   #held: HeldLease | undefined;
-  #problem = 'the Lease was not read yet';
+  #problem = 'the Lease has not been read yet';
   #isServerAway = false;
-  #running: Promise<void> = Promise.resolve();
+  /** The end of the queue of attempts, transfers and the release. */
+  #queue: Promise<unknown> = Promise.resolve();
   #released: Promise<void> | undefined;
-  /** The other holder that the log names last. */
-  #toldHolder: string | undefined;
-  /** The watch for the release of another's Lease, while one is open. */
+  /** The other holder that was logged last. */
+  #loggedHolder: string | undefined;
+  /** Whether a watch for another holder's release is open. */
   #watching = false;
-  /** Ends the present wait between two attempts. */
+  /** Ends the current wait between two attempts. */
   #wake: () => void = () => {};
+  /** Tells a leadership transfer that the work has stopped. */
+  #workStopped: () => void = () => {};
 
   constructor(
     { clock, client, logger }: ElectionPorts,
@@ -113,15 +119,16 @@ class OpenLeaseElection implements OpenElection {
   ) {
     this.#clock = clock;
     this.#logger = logger;
-    this.#renewEveryMs = (target.leaseSeconds * 2_000) / 15;
-    this.#requestLimitMs = 2 * this.#renewEveryMs;
-    this.#record = new LeaseRecord({ ...target, client, nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() });
+    this.#leaseMs = target.leaseSeconds * 1_000;
+    this.#renewEveryMs = (this.#leaseMs * 2) / 15;
+    this.#record = new LeaseRecord({ ...target, client, clock });
     this.#gate = new LeaseGate({
       clock,
       takeoverGraceMs: 0,
-      confirm: () => this.#confirm(),
-      onStopped: () => {},
-      onEnded: (end) => this.#release(end), // at once: a successor need not wait for the rest of the shutdown
+      confirm: (lease) => this.#confirm(lease),
+      transfer: () => void this.#enqueue(() => this.#transfer()),
+      onStopped: () => this.#workStopped(),
+      onEnded: (end) => this.#close(end), // a successor need not wait for the rest of the shutdown
     });
   }
 
@@ -136,51 +143,79 @@ class OpenLeaseElection implements OpenElection {
     },
   ];
 
-  start(): void {
-    this.#running = this.#loop();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#release({ stopped: true });
-  }
-
-  /** Once; later calls wait for the first. */
-  #release(end: { readonly stopped: boolean }): Promise<void> {
-    this.#released ??= this.#stopAndRelease(end);
-    return this.#released;
-  }
-
-  async #stopAndRelease({ stopped }: { readonly stopped: boolean }): Promise<void> {
-    this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops'));
-    await this.#running;
-    this.#gate.revoke('the process stops');
-    if (this.#held === undefined) return;
-    this.#held = undefined;
-    if (!stopped) {
-      this.#logger.warn('lease: not released, as a write that was cut off may still land; others wait until it ends');
-      return;
-    }
-    try {
-      const released = await this.#limited((signal) => this.#record.release(signal));
-      this.#logger.info('lease: released', { released });
-    } catch (error) {
-      this.#logger.warn('lease: not released; others wait until it ends', { error: (error as Error).message });
-    }
-  }
-
-  async #loop(): Promise<void> {
-    const { signal } = this.#stop;
-    while (!signal.aborted) {
-      await this.#attempt();
+  /** Campaigns and renews until the election is closed. */
+  async run(): Promise<void> {
+    while (!this.#stop.signal.aborted) {
+      const startedMs = this.#clock.nowMs();
+      await this.#enqueue(() => this.#attempt());
       if (this.#held === undefined) void this.#watchRelease();
       const wake = new AbortController();
       this.#wake = () => wake.abort();
-      const waitMs = this.#isServerAway ? Math.min(lookEveryMs, this.#renewEveryMs) : this.#renewEveryMs;
-      await sleep(this.#clock, waitMs, { signal: AbortSignal.any([signal, wake.signal]) }).catch(() => {}); // woken, or the loop ends
+      const intervalMs = this.#isServerAway ? Math.min(retryEveryMs, this.#renewEveryMs) : this.#renewEveryMs;
+      await this.#sleep(startedMs + intervalMs - this.#clock.nowMs(), wake.signal);
     }
   }
 
-  /** A holder that stops is followed at once. Without the watch the next attempt finds out. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#close({ stopped: true });
+  }
+
+  /** Idempotent: later calls wait for the first. */
+  #close({ stopped }: { readonly stopped: boolean }): Promise<void> {
+    this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process is shutting down'));
+    this.#released ??= this.#enqueue(async () => {
+      this.#gate.revoke('the process is shutting down');
+      await this.#release(stopped);
+    });
+    return this.#released;
+  }
+
+  /** One at a time: two concurrent writes of this replica would conflict with each other. `work` must not reject. */
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
+    this.#queue = result;
+    return result;
+  }
+
+  /** Stops the work, releases the Lease, and does not campaign until every standby has had two attempts. */
+  async #transfer(): Promise<void> {
+    if (this.#held === undefined) return;
+    const stopped = new AbortController();
+    this.#workStopped = () => stopped.abort();
+    this.#gate.revoke('leadership transfer');
+    await this.#sleep(this.#held.validUntilMs - this.#clock.nowMs(), stopped.signal);
+    if (this.#stop.signal.aborted) return; // closing releases it
+    const released = await this.#release(stopped.signal.aborted);
+    await this.#sleep(2 * this.#renewEveryMs + (released ? 0 : this.#leaseMs / 3));
+  }
+
+  /** @param stopped whether no write of this leadership can still reach the API server. */
+  async #release(stopped: boolean): Promise<boolean> {
+    const held = this.#held;
+    if (held === undefined) return false;
+    this.#held = undefined;
+    if (!stopped) {
+      this.#logger.warn(
+        'lease: not released, because an aborted write may still be applied; standbys wait until it expires',
+      );
+      return false;
+    }
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const released = await this.#record.release();
+        this.#logger.info('lease: released', { released });
+        return released;
+      } catch (error) {
+        if (attempt === releaseAttempts || this.#clock.nowMs() >= held.validUntilMs) {
+          this.#logger.warn('lease: not released; standbys wait until it expires', { error: (error as Error).message });
+          return false;
+        }
+        await sleep(this.#clock, retryEveryMs, new AbortController()); // also during shutdown
+      }
+    }
+  }
+
+  /** Lets a standby acquire a released Lease immediately. If the watch fails, the next attempt finds the release. */
   async #watchRelease(): Promise<void> {
     if (this.#watching) return;
     this.#watching = true;
@@ -189,33 +224,36 @@ class OpenLeaseElection implements OpenElection {
     if (released) this.#wake();
   }
 
-  /** One round. A failure changes nothing: the lease runs on until its time. */
-  async #attempt(): Promise<void> {
+  /** Acquires or renews. A failure changes nothing: a held Lease stays valid until it expires. */
+  async #attempt(): Promise<HeldLease | undefined> {
+    if (this.#stop.signal.aborted) return undefined;
     try {
-      const held = await this.#limited((signal) => this.#record.attempt(signal));
+      const held = await this.#record.attempt();
       this.#problem = '';
       this.#isServerAway = false;
       if (held === undefined) this.#lost();
       else this.#won(held);
+      return held;
     } catch (error) {
-      if (this.#stop.signal.aborted) return;
+      if (this.#stop.signal.aborted) return undefined;
       const { message } = error as Error;
-      const problem = `the Lease cannot be read or written: ${message}`;
-      if (problem !== this.#problem) this.#logger.warn('lease: will be tried again', { error: message });
+      const problem = `cannot read or write the Lease: ${message}`;
+      if (problem !== this.#problem) this.#logger.warn('lease: request failed; retrying', { error: message });
       this.#problem = problem;
       this.#isServerAway = isServerAway(error);
+      return undefined;
     }
   }
 
   #won(held: HeldLease): void {
     const before = this.#held;
     const same = before?.uid === held.uid && before.term === held.term;
-    if (before !== undefined && !same) this.#gate.revoke('the Lease was made anew');
+    if (before !== undefined && !same) this.#gate.revoke('the Lease was recreated');
     this.#held = held;
-    this.#toldHolder = undefined;
+    this.#loggedHolder = undefined;
     if (!same) this.#logger.info('lease: held', { term: held.term });
     const { uid, term } = held;
-    // The same term may have lapsed meanwhile: granting again is harmless, and resumes it.
+    // Granting is idempotent, and resumes a term that expired meanwhile.
     this.#gate.grant({ clusterId: uid, generation: 0, term, remainingMs: () => this.#remainingMs(uid, term) });
   }
 
@@ -225,8 +263,8 @@ class OpenLeaseElection implements OpenElection {
       this.#held = undefined;
       this.#gate.revoke('another replica holds the Lease');
       this.#logger.warn('lease: lost to another replica', { holder });
-    } else if (holder !== this.#toldHolder) this.#logger.info('lease: another replica holds it', { holder });
-    this.#toldHolder = holder;
+    } else if (holder !== this.#loggedHolder) this.#logger.info('lease: another replica holds it', { holder });
+    this.#loggedHolder = holder;
   }
 
   #remainingMs(uid: string, term: number): number {
@@ -234,17 +272,16 @@ class OpenLeaseElection implements OpenElection {
     return held?.uid === uid && held.term === term ? held.validUntilMs - this.#clock.nowMs() : 0;
   }
 
-  /** A renewal that succeeds proves that no other replica has taken over. */
-  async #confirm(): Promise<void> {
-    const before = this.#held;
-    const held = await this.#limited((signal) => this.#record.attempt(signal));
-    const same = held !== undefined && held.uid === before?.uid && held.term === before.term;
-    if (!same) throw new RuntimeError('LEADERSHIP_LOST', 'another replica holds the Lease');
-    this.#held = held;
+  /** A successful renewal proves that no other replica has acquired the Lease. */
+  async #confirm({ clusterId, term }: GrantedLease): Promise<void> {
+    const held = await this.#enqueue(() => this.#attempt());
+    if (held?.uid !== clusterId || held.term !== term)
+      throw new RuntimeError('LEADERSHIP_LOST', 'the Lease was not renewed');
   }
 
-  /** A request that hangs must not keep the next from being sent. */
-  #limited<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    return withinLimit({ clock: this.#clock, limitMs: this.#requestLimitMs }, work);
+  /** Resolves early when the election is closed or `wake` aborts. */
+  async #sleep(delayMs: number, ...wake: readonly AbortSignal[]): Promise<void> {
+    const signal = AbortSignal.any([this.#stop.signal, ...wake]);
+    await sleep(this.#clock, Math.max(0, delayMs), { signal }).catch(() => {});
   }
 }

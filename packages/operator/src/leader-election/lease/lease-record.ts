@@ -1,24 +1,35 @@
 /**
- * One `Lease` of coordination.k8s.io, changed by compare-and-swap only, and what one candidate knows of it.
+ * One `Lease` of coordination.k8s.io, changed by compare-and-swap only, and what one candidate knows about it.
  *
- * A holder may act for less time after it sent a renewal than others wait after they saw it: the two never meet, whatever the
- * difference between their wall clocks, which are never compared. A Lease that a user deletes is still its holder's for as long:
- * only a candidate that has just started, and never saw it, cannot know.
+ * The holder acts for two thirds of the duration after it sent a renewal. Other candidates wait the whole duration after they saw it.
+ * So two never act together, and wall clocks are never compared. If a user deletes the Lease or empties its holder, the holder may still
+ * be acting, so others wait just as long. The exception is a candidate that starts after a deletion and never saw the Lease.
  */
-import { isOvertaken, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
+import {
+  type Clock,
+  isOvertaken,
+  isStatusError,
+  type KubeClient,
+  type KubeObject,
+  type ResourceKind,
+} from '@k8sop/runtime';
+import { withinLimit } from '../within-limit.ts';
 
-/** Unless the holder says otherwise. */
 export const defaultLeaseSeconds = 15;
+/** A release empties the holder and sets this duration, as client-go does. No holder uses it. */
+const releasedSeconds = 1;
 const watchSeconds = 300;
 
+interface LeaseSpec {
+  readonly holderIdentity?: string;
+  readonly leaseDurationSeconds?: number;
+  readonly acquireTime?: string;
+  readonly renewTime?: string;
+  readonly leaseTransitions?: number;
+}
+
 interface LeaseObject extends KubeObject {
-  readonly spec?: {
-    readonly holderIdentity?: string;
-    readonly leaseDurationSeconds?: number;
-    readonly acquireTime?: string;
-    readonly renewTime?: string;
-    readonly leaseTransitions?: number;
-  };
+  readonly spec?: LeaseSpec;
 }
 
 export const leases: ResourceKind<LeaseObject> = {
@@ -28,7 +39,7 @@ export const leases: ResourceKind<LeaseObject> = {
   namespaced: true,
 } as ResourceKind<LeaseObject>;
 
-/** The lease as this candidate holds it. */
+/** The Lease as this candidate holds it. */
 export interface HeldLease {
   readonly uid: string;
   readonly term: number;
@@ -37,21 +48,22 @@ export interface HeldLease {
 
 export interface LeaseRecordOptions {
   readonly client: Pick<KubeClient, 'get' | 'create' | 'jsonPatch' | 'watch'>;
+  /** Monotonic time decides everything. Wall time is only written to the object. */
+  readonly clock: Clock;
   readonly namespace: string;
   readonly name: string;
-  /** Unique to this process: a restarted one is another candidate. */
+  /** Unique to this process: after a restart it is another candidate. */
   readonly identity: string;
-  /** How long others wait after they saw the record of this holder change last. It acts for two thirds of that. */
+  /** How long others wait after they last saw this holder renew. */
   readonly leaseSeconds: number;
-  /** Monotonic milliseconds, for every decision. */
-  readonly nowMs: () => number;
-  /** Wall time, for people who read the object. */
-  readonly wallMs: () => number;
 }
 
+/** One call at a time. Methods throw as the client does. */
 export class LeaseRecord {
   readonly #options: LeaseRecordOptions;
-  /** Another's record as it changed last. */
+  /** The result of this candidate's last write, while it is the holder as far as it knows. */
+  #written: LeaseObject | undefined;
+  /** The Lease as last read while another candidate may hold it, and when its spec last changed. */
   #seen:
     | {
         readonly key: string;
@@ -61,45 +73,41 @@ export class LeaseRecord {
         readonly atMs: number;
       }
     | undefined;
+  #lastWallMs = 0;
 
   constructor(options: LeaseRecordOptions) {
     this.#options = options;
   }
 
-  /** Who else held it when it was read last. */
+  /** The other holder at the last read. */
   get holder(): string | undefined {
     return this.#seen?.holder;
   }
 
-  /** Renews what is ours, takes what is free or abandoned. Undefined: another candidate holds it. @throws as the client does. */
-  async attempt(signal: AbortSignal): Promise<HeldLease | undefined> {
-    // A renewal whose answer was lost looks like another candidate's change: a second read tells.
-    return (await this.#attemptOnce(signal)) ?? (await this.#attemptOnce(signal));
+  /** Renews our Lease, or acquires one that is released or expired. Undefined: another candidate holds it. */
+  async attempt(): Promise<HeldLease | undefined> {
+    const renewed = this.#written && (await this.#hold(this.#written, {}));
+    // A write whose response was lost looks like another candidate's change, until the Lease is read again.
+    return renewed ?? (await this.#readAndHold()) ?? (await this.#readAndHold());
   }
 
-  async #attemptOnce(signal: AbortSignal): Promise<HeldLease | undefined> {
-    const { client, namespace, name, identity, nowMs } = this.#options;
-    const found = await client.get(leases, { namespace, name }, { signal });
-    const sentMs = nowMs();
-    const holder = found === undefined ? this.#seen?.holder : found.spec?.holderIdentity;
-    const isOthers = holder !== undefined && holder !== '' && holder !== identity;
-    if (!isOthers) this.#seen = undefined;
-    else if (!this.#abandoned(found, holder, sentMs)) return undefined;
-    if (found === undefined) return this.#held(await this.#create(signal), sentMs);
-    return this.#held(await this.#write(found, holder === identity ? 'renew' : 'take', signal), sentMs);
-  }
-
-  /** Gives it up, so that others need not wait. A record that is not ours stays as it is. */
-  async release(signal: AbortSignal): Promise<boolean> {
-    const { client, namespace, name, identity } = this.#options;
-    const found = await client.get(leases, { namespace, name }, { signal });
-    if (found?.spec?.holderIdentity !== identity) return false;
-    return (await this.#write(found, 'release', signal)) !== undefined;
+  /** Gives the Lease up, so that others need not wait. False: it is not ours, and stays unchanged. */
+  async release(): Promise<boolean> {
+    const released = { holderIdentity: '', leaseDurationSeconds: releasedSeconds };
+    let lease = this.#written;
+    while (lease === undefined || (await this.#patch(lease, released)) === undefined) {
+      const found = await this.#read();
+      if (found === undefined || !this.#isOurs(found)) return false;
+      if (found.metadata.resourceVersion === lease?.metadata.resourceVersion) return false; // rejected for another reason
+      lease = found;
+    }
+    this.#written = undefined;
+    return true;
   }
 
   /**
-   * Watches another's Lease. True once its holder has released it; false when the watch ended before.
-   * @throws as the client does, such as where the role does not grant `watch`.
+   * Watches another candidate's Lease. True once it is released; false if the watch ends first.
+   * @throws as the client does, for example if the role does not grant `watch`.
    */
   async released(signal: AbortSignal): Promise<boolean> {
     const { client, namespace, name } = this.#options;
@@ -108,82 +116,105 @@ export class LeaseRecord {
     const scope = { namespace, fieldSelector: `metadata.name=${name}` };
     const stream = await client.watch(leases, { ...scope, resourceVersion, timeoutSeconds: watchSeconds, signal });
     for await (const events of stream) {
-      if (events.some((event) => event.type === 'MODIFIED' && event.object.spec?.holderIdentity === '')) return true;
+      if (events.some((event) => event.type === 'MODIFIED' && isFree(event.object))) return true;
     }
     return false;
   }
 
-  /** Whether the record stood still, or was gone, for as long as its holder said, by our own clock. */
-  #abandoned(found: LeaseObject | undefined, holder: string, nowMs: number): boolean {
-    const resourceVersion = found?.metadata.resourceVersion;
-    const key = found === undefined ? 'gone' : `${found.metadata.uid}/${resourceVersion}`;
-    const leaseSeconds = found?.spec?.leaseDurationSeconds ?? this.#seen?.leaseSeconds ?? defaultLeaseSeconds;
-    if (this.#seen?.key !== key) this.#seen = { key, resourceVersion, holder, leaseSeconds, atMs: nowMs };
+  async #readAndHold(): Promise<HeldLease | undefined> {
+    const found = await this.#read();
+    if (found !== undefined && this.#isOurs(found)) return await this.#hold(found, {});
+    this.#written = undefined;
+    const mayBeHeld = found === undefined ? this.#seen !== undefined : !isFree(found);
+    if (mayBeHeld && !this.#hasExpired(found)) return undefined;
+    const leaseTransitions = (found?.spec?.leaseTransitions ?? 0) + 1;
+    return await this.#hold(found, { acquireTime: this.#microTime(), leaseTransitions });
+  }
+
+  /** Also if a user emptied the holder and no candidate has acquired the Lease since. */
+  #isOurs({ metadata, spec }: LeaseObject): boolean {
+    if (spec?.holderIdentity) return spec.holderIdentity === this.#options.identity;
+    const written = this.#written;
+    const isSameTerm =
+      metadata.uid === written?.metadata.uid && spec?.leaseTransitions === written?.spec?.leaseTransitions;
+    return isSameTerm && !isFree({ spec: spec ?? {} });
+  }
+
+  /** Whether the spec was unchanged, or the Lease gone, for its whole duration by our own clock. Metadata may change meanwhile. */
+  #hasExpired(found: LeaseObject | undefined): boolean {
+    const nowMs = this.#options.clock.nowMs();
+    const seen = this.#seen;
+    const key = JSON.stringify([found?.metadata.uid, found?.spec]);
+    this.#seen = {
+      key,
+      resourceVersion: found?.metadata.resourceVersion,
+      holder: found?.spec?.holderIdentity || (seen?.holder ?? ''),
+      leaseSeconds: found?.spec?.leaseDurationSeconds ?? seen?.leaseSeconds ?? defaultLeaseSeconds,
+      atMs: seen?.key === key ? seen.atMs : nowMs,
+    };
     return nowMs - this.#seen.atMs >= this.#seen.leaseSeconds * 1_000;
   }
 
-  async #create(signal: AbortSignal): Promise<LeaseObject | undefined> {
-    const { client, namespace, name, identity, leaseSeconds } = this.#options;
-    const now = this.#microTime();
-    const spec = {
-      holderIdentity: identity,
-      leaseDurationSeconds: leaseSeconds,
-      acquireTime: now,
-      renewTime: now,
-      leaseTransitions: 1,
-    };
-    const lease = {
-      apiVersion: leases.apiVersion,
-      kind: leases.kind,
-      metadata: { name, namespace },
-      spec,
-    } as LeaseObject;
-    return await unlessChanged(client.create(leases, lease, { signal }));
-  }
-
-  async #write(
-    found: LeaseObject,
-    what: 'renew' | 'take' | 'release',
-    signal: AbortSignal,
-  ): Promise<LeaseObject | undefined> {
-    const { client, namespace, name, identity, leaseSeconds } = this.#options;
-    const now = this.#microTime();
-    const transitions = found.spec?.leaseTransitions ?? 0;
-    const spec = {
-      ...found.spec,
-      holderIdentity: what === 'release' ? '' : identity,
-      leaseDurationSeconds: leaseSeconds,
-      renewTime: now,
-      leaseTransitions: what === 'take' ? transitions + 1 : transitions,
-      ...(what === 'take' ? { acquireTime: now } : {}),
-    };
-    return await unlessChanged(
-      client.jsonPatch(
-        leases,
-        { namespace, name },
-        [
-          { op: 'test', path: '/metadata/resourceVersion', value: found.metadata.resourceVersion },
-          { op: 'add', path: '/spec', value: spec },
-        ],
-        { signal },
-      ),
-    );
-  }
-
-  #held(lease: LeaseObject | undefined, sentMs: number): HeldLease | undefined {
+  /** One write that makes this candidate the holder. Undefined: the Lease is no longer `found`. */
+  async #hold(found: LeaseObject | undefined, change: LeaseSpec): Promise<HeldLease | undefined> {
+    const { clock, identity, leaseSeconds } = this.#options;
+    const spec = { holderIdentity: identity, leaseDurationSeconds: leaseSeconds, ...change };
+    const sentMs = clock.nowMs();
+    const lease = await (found === undefined ? this.#create(spec) : this.#patch(found, spec));
     if (lease === undefined) return undefined;
+    this.#written = lease;
+    this.#seen = undefined;
     const { uid = '' } = lease.metadata;
-    const validUntilMs = sentMs + (this.#options.leaseSeconds * 2_000) / 3;
-    return { uid, term: lease.spec?.leaseTransitions ?? 0, validUntilMs };
+    return { uid, term: lease.spec?.leaseTransitions ?? 0, validUntilMs: sentMs + (leaseSeconds * 2_000) / 3 };
   }
 
-  /** As the API writes it: six digits after the second. */
+  #read(): Promise<LeaseObject | undefined> {
+    const { client, namespace, name } = this.#options;
+    return this.#limited((signal) => client.get(leases, { namespace, name }, { signal }));
+  }
+
+  #create(change: LeaseSpec): Promise<LeaseObject | undefined> {
+    const { client, namespace, name } = this.#options;
+    const spec = { ...change, renewTime: this.#microTime() };
+    const lease = { apiVersion: leases.apiVersion, kind: leases.kind, metadata: { name, namespace }, spec };
+    return unlessChanged(this.#limited((signal) => client.create(leases, lease, { signal })));
+  }
+
+  async #patch(found: LeaseObject, change: LeaseSpec): Promise<LeaseObject | undefined> {
+    const { client, namespace, name } = this.#options;
+    const operations = [
+      { op: 'test', path: '/metadata/resourceVersion', value: found.metadata.resourceVersion },
+      { op: 'add', path: '/spec', value: { ...found.spec, ...change, renewTime: this.#microTime() } },
+    ] as const;
+    try {
+      return await unlessChanged(
+        this.#limited((signal) => client.jsonPatch(leases, { namespace, name }, operations, { signal })),
+      );
+    } catch (error) {
+      if (isStatusError(error, 404)) return undefined; // deleted
+      throw error;
+    }
+  }
+
+  /** A request gets half the time for which the holder acts, so one that hangs leaves time for the next. */
+  #limited<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { clock, leaseSeconds } = this.#options;
+    return withinLimit({ clock, limitMs: Math.round((leaseSeconds * 1_000) / 3) }, request);
+  }
+
+  /** In the API's format, with six decimals. Never the same twice, so that every renewal changes the spec. */
   #microTime(): string {
-    return new Date(this.#options.wallMs()).toISOString().replace('Z', '000Z');
+    this.#lastWallMs = Math.max(Math.floor(this.#options.clock.wallMs()), this.#lastWallMs + 1);
+    return new Date(this.#lastWallMs).toISOString().replace('Z', '000Z');
   }
 }
 
-/** Undefined: another was first. */
+/** Whether the Lease was released, or created empty and never held. */
+function isFree({ spec = {} }: Pick<LeaseObject, 'spec'>): boolean {
+  return !spec.holderIdentity && (spec.leaseDurationSeconds === releasedSeconds || spec.renewTime === undefined);
+}
+
+/** Undefined: another write came first. */
 async function unlessChanged(writing: Promise<{ readonly object: LeaseObject }>): Promise<LeaseObject | undefined> {
   try {
     return (await writing).object;

@@ -91,6 +91,13 @@ export class Sources {
     return this.#required.every((informer) => informer.hasSynced);
   }
 
+  /** Whether reconciles can start and the controller's own kind can still be watched. */
+  get canReconcile(): boolean {
+    const primaries = this.#primaries;
+    if (primaries?.hasSynced !== true || isBlocked(primaries)) return false;
+    return this.#required.every((informer) => informer.hasSynced || isBlocked(informer));
+  }
+
   /** All of them, that of the controller's own kind first. */
   get informers(): readonly Informer<KubeObject>[] {
     return this.#leases.map(({ informer }) => informer);

@@ -85,6 +85,7 @@ class RaftElection implements OpenElection {
       clock: ports.clock,
       takeoverGraceMs: settings.takeoverGraceMs,
       confirm: () => this.#started.confirm(),
+      transfer: () => void this.#thread?.transfer({ work: 'ends' }).catch(() => {}), // a failed node reports that itself
       onStopped: ({ term }) => this.#thread?.stopped(term),
       // Caches and connections are closed afterwards: that work would take the processor from the election.
       onEnded: async ({ stopped }) => void (await this.#transferOnce(stopped ? 'over' : 'ends')),
