@@ -91,6 +91,18 @@ describe('kubeconfig', () => {
     expect(await listWith(await openWith(kubeconfig({ cluster })))).toBe(0);
   });
 
+  it('is read again when a watch meets a certificate error', async () => {
+    await using stranger = await startApiServer({ controllers: 'none' });
+    const cluster = { 'certificate-authority-data': Buffer.from(stranger.ca).toString('base64') };
+    const auth = await openWith(kubeconfig({ cluster }));
+    await auth.credentials({ signal });
+    await writeFile(file, kubeconfig({}));
+    await using client = new HttpKubeClient({ auth });
+    const watch = () => client.watch(configMapKind, { signal, resourceVersion: '1', timeoutSeconds: 60 });
+    await expect(watch()).rejects.toThrow('fetch the kubeconfig again');
+    (await watch()).close();
+  });
+
   it('with a client certificate', async () => {
     const pair = await server.authority?.issueClient('cert-user', ['system:masters']);
     const encode = (pem: string | undefined): string => Buffer.from(String(pem)).toString('base64');
@@ -447,6 +459,16 @@ describe('in a cluster', () => {
     expect(first).toMatchObject({ type: 'ADDED', object: { metadata: { name: 'after' } } });
     watch.close();
   }, 30_000);
+
+  it('reads a rotated CA immediately after a certificate error', async () => {
+    await using stranger = await startApiServer({ controllers: 'none' });
+    await writeVolume(TOKEN);
+    await writeFile(join(directory, 'ca.crt'), stranger.ca);
+    const auth = new InClusterAuth({ host, port: port(), directory, clock: new ManualClock() });
+    await auth.credentials();
+    await writeVolume(TOKEN);
+    expect(await listWith(auth)).toBe(0);
+  });
 
   it('goes on with the last token while the volume cannot be read', async () => {
     const clock = new ManualClock();

@@ -35,4 +35,6 @@ export interface ClusterAuth {
    * so one more attempt makes sense.
    */
   refresh(rejected: Credentials, options: { readonly signal: AbortSignal }): Promise<boolean>;
+  /** Called after a certificate error: the next call of `credentials` reads its files again, because a CA may have been rotated. */
+  reload?(): void;
 }

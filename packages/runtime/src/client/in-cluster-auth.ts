@@ -1,6 +1,6 @@
 /**
  * Credentials of a pod: token and CA from the projected service-account volume, re-read every 60 s
- * and once after a 401, because the kubelet rotates both.
+ * and after a 401 or a certificate error, because the kubelet rotates both.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -51,6 +51,10 @@ export class InClusterAuth implements ClusterAuth {
   async refresh(rejected: Credentials): Promise<boolean> {
     const { credentials } = await this.#read();
     return credentials.headers['authorization'] !== rejected.headers['authorization'];
+  }
+
+  reload(): void {
+    if (this.#latest !== undefined) this.#latest = { ...this.#latest, readMs: Number.NEGATIVE_INFINITY };
   }
 
   /** One read at a time; callers that ask meanwhile share its result. A volume that cannot be read leaves the last one valid. */

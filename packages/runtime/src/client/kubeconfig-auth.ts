@@ -84,6 +84,11 @@ export class KubeconfigAuth implements ClusterAuth {
     return JSON.stringify(await this.credentials(signal === undefined ? {} : { signal })) !== before;
   }
 
+  /** Keeps what an exec plugin has issued: during an outage this is called twice a second. */
+  reload(): void {
+    if (this.#latest !== undefined) this.#latest = { ...this.#latest, untilMs: Number.NEGATIVE_INFINITY };
+  }
+
   async #read(signal: AbortSignal): Promise<Credentials> {
     // A file that is being replaced leaves what was read before valid.
     const stated = await readStated(this.#options, this.#clock).catch(() => this.#stated);

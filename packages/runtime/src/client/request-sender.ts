@@ -17,11 +17,11 @@ import type { ConnectionPool } from './connection-pool.ts';
 import { fenceCheck } from './fence-check.ts';
 import { exchange, type ExchangeControl, ExchangeError, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
 import { RequestSlots } from './request-slots.ts';
-import { decideRetry, parseRetryAfter, type RequestFailure } from './retry-policy.ts';
-import { serverCertificateHint } from './server-certificate-hint.ts';
+import { decideRetry, isOutcomeUnknown, parseRetryAfter, type RequestFailure } from './retry-policy.ts';
+import { isCertificateError, serverCertificateHint } from './server-certificate-hint.ts';
 import { ServerWarnings } from './server-warnings.ts';
 import { parseStatusError } from './status-body.ts';
-import type { StatusError } from './status-error.ts';
+import { isDenied, type StatusError } from './status-error.ts';
 
 export interface RequestSenderOptions {
   readonly auth: ClusterAuth;
@@ -65,6 +65,7 @@ export class RequestSender {
   async send(call: ApiCall): Promise<HttpAnswer> {
     const { auth, clock, random, metrics } = this.#options;
     let refreshed = false;
+    let wasUnknown = false;
     for (let attempt = 1; ; attempt++) {
       const outcome = await this.#attempt(call);
       if (outcome.type === 'answer') return outcome.answer;
@@ -76,7 +77,9 @@ export class RequestSender {
           continue;
         }
       }
-      const decision = decideRetry(failure, attempt, call.repeatability);
+      if (isCertificateError(error.cause)) auth.reload?.();
+      const decision = decideRetry(failure, attempt, call.repeatability, wasUnknown);
+      wasUnknown ||= isOutcomeUnknown(failure);
       if (decision.type === 'throw') throw finalError(decision.as, error, { call, attempt });
       metrics.retries.inc({ method: call.method });
       const exact = failure.type === 'status' && failure.retryAfterMs !== undefined;
@@ -148,12 +151,12 @@ export class RequestSender {
   #judge(call: ApiCall, answer: HttpAnswer, credentials: Credentials): AttemptOutcome {
     if (answer.status >= 200 && answer.status < 300) return { type: 'answer', answer };
     const retryAfterMs = parseRetryAfter(answer.headers['retry-after'], this.#options.clock.wallMs());
-    return {
-      type: 'failed',
-      failure: { type: 'status', code: answer.status, retryAfterMs },
-      error: parseStatusError({ ...answer, retryAfterMs }, describeCall(call), credentials.server),
-      credentials,
-    };
+    const error = parseStatusError({ ...answer, retryAfterMs }, describeCall(call), credentials.server);
+    const failure: RequestFailure = isDenied(error)
+      ? { type: 'denied' }
+      : { type: 'status', code: answer.status, retryAfterMs };
+    if (isOutcomeUnknown(failure)) call.fence?.unanswered?.();
+    return { type: 'failed', failure, error, credentials };
   }
 
   /** Aborts the attempt at its deadline, with the caller's signal, and when its leadership ends. Returns how to stop watching. */
@@ -191,7 +194,7 @@ function finalError(
     case 'outcome-unknown':
       return new RuntimeError(
         'WRITE_OUTCOME_UNKNOWN',
-        `${request} may have happened, its answer was lost (${cause.message}); read the object before repeating it`,
+        `${request} may have been carried out, but its response was lost (${cause.message}); read the object before you retry`,
         { cause },
       );
   }

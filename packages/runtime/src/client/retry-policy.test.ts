@@ -126,3 +126,16 @@ describe('parseRetryAfter', () => {
     expect(parseRetryAfter(header, Date.UTC(2026, 0, 1))).toBe(ms);
   });
 });
+
+describe('a write that uses up its attempts', () => {
+  it.each([
+    { last: status(502), wasUnknown: false, decision: 'outcome-unknown' },
+    { last: status(504), wasUnknown: false, decision: 'outcome-unknown' },
+    { last: notSent, wasUnknown: true, decision: 'outcome-unknown' },
+    { last: status(503), wasUnknown: true, decision: 'outcome-unknown' },
+    { last: status(503), wasUnknown: false, decision: 'status' },
+    { last: status(409), wasUnknown: true, decision: 'status' },
+  ])('ends as $decision after $last; an earlier outcome unknown: $wasUnknown', ({ last, wasUnknown, decision }) => {
+    expect(describeDecision(decideRetry(last, 5, 'repeatable', wasUnknown))).toBe(decision);
+  });
+});

@@ -1,13 +1,15 @@
 /**
- * When a failed request is sent again. A pure table; `request-sender.ts` classifies failures and waits.
+ * When a failed request is retried. A pure table; `request-sender.ts` classifies failures and waits.
  *
- * | Failure                          | repeatable request            | other write                    |
+ * | Failure                          | read or idempotent write      | other write                    |
  * |----------------------------------|-------------------------------|--------------------------------|
  * | 429, or 503 with Retry-After     | wait as told, ≤ 30 s          | same                           |
  * | nothing was sent                 | 100 ms × 2ⁿ                   | same                           |
  * | reset, timeout, 502, 504         | 100 ms × 2ⁿ                   | `WRITE_OUTCOME_UNKNOWN`        |
  * | 503 without Retry-After          | 100 ms × 2ⁿ                   | `StatusError`                  |
- * | any other status                 | `StatusError`                 | `StatusError`                  |
+ * | any other status, or a denial    | `StatusError`                 | `StatusError`                  |
+ *
+ * A write that uses up its attempts ends in `WRITE_OUTCOME_UNKNOWN` if any of them may have been carried out.
  */
 
 /** Attempts of one call, the first included. */
@@ -18,13 +20,15 @@ const MAX_WAIT_MS = 30_000;
 const DEFAULT_WAIT_MS = 1_000;
 
 /**
- * `read` and `repeatable` (apply, guarded patches and deletes) may run twice without harm; `once`
- * (create, unguarded patches and deletes) may not.
+ * `read` and `repeatable` (apply, guarded patches and deletes) are idempotent; `once`
+ * (create, unguarded patches and deletes) is not.
  */
 export type Repeatability = 'read' | 'repeatable' | 'once';
 
 export type RequestFailure =
   | { readonly type: 'status'; readonly code: number; readonly retryAfterMs: number | undefined }
+  /** An admission webhook or policy denied it, with whichever status code. */
+  | { readonly type: 'denied' }
   /** Failed before a byte of the request left: connection refused, TLS refused, name not found. */
   | { readonly type: 'not-sent' }
   /** Sent, but no complete answer came back. */
@@ -34,44 +38,37 @@ export type RetryDecision =
   | { readonly type: 'retry'; readonly delayMs: number }
   | { readonly type: 'throw'; readonly as: 'status' | 'unreachable' | 'outcome-unknown' };
 
-/** `attempt` counts from 1. */
-export function decideRetry(failure: RequestFailure, attempt: number, repeatability: Repeatability): RetryDecision {
-  const exhausted = attempt >= MAX_ATTEMPTS;
-  const backoff: RetryDecision = { type: 'retry', delayMs: BASE_DELAY_MS * 2 ** (attempt - 1) };
-  switch (failure.type) {
-    case 'not-sent':
-      return exhausted ? { type: 'throw', as: 'unreachable' } : backoff;
-    case 'lost':
-      if (repeatability === 'once') {
-        return { type: 'throw', as: 'outcome-unknown' };
-      }
-      return exhausted ? { type: 'throw', as: repeatability === 'read' ? 'unreachable' : 'outcome-unknown' } : backoff;
-    case 'status':
-      return decideByStatus(failure, { exhausted, backoff, repeatability });
-  }
+/** Whether the API server may have carried the request out, or still may. A gateway's 502 or 504 is no better than no response. */
+export function isOutcomeUnknown(failure: RequestFailure): boolean {
+  return failure.type === 'lost' || (failure.type === 'status' && (failure.code === 502 || failure.code === 504));
 }
 
-function decideByStatus(
-  failure: { readonly code: number; readonly retryAfterMs: number | undefined },
-  context: { readonly exhausted: boolean; readonly backoff: RetryDecision; readonly repeatability: Repeatability },
+/** `attempt` counts from 1. `wasUnknown`: the outcome of an earlier attempt is unknown. */
+export function decideRetry(
+  failure: RequestFailure,
+  attempt: number,
+  repeatability: Repeatability,
+  wasUnknown = false,
 ): RetryDecision {
-  const { exhausted, backoff, repeatability } = context;
-  const asStatus: RetryDecision = { type: 'throw', as: 'status' };
-  const told = failure.code === 429 || (failure.code === 503 && failure.retryAfterMs !== undefined);
-  if (told) {
-    const waitMs = Math.min(failure.retryAfterMs ?? DEFAULT_WAIT_MS, MAX_WAIT_MS);
-    return exhausted ? asStatus : { type: 'retry', delayMs: waitMs };
+  const isUnknown = repeatability !== 'read' && (wasUnknown || isOutcomeUnknown(failure));
+  if (isUnknown && repeatability === 'once') return { type: 'throw', as: 'outcome-unknown' };
+  const delayMs = retryDelayMs(failure, attempt, repeatability);
+  if (delayMs === undefined) return { type: 'throw', as: 'status' };
+  if (attempt < MAX_ATTEMPTS) return { type: 'retry', delayMs };
+  if (isUnknown) return { type: 'throw', as: 'outcome-unknown' };
+  return { type: 'throw', as: failure.type === 'status' ? 'status' : 'unreachable' };
+}
+
+/** Undefined for a response that is final. */
+function retryDelayMs(failure: RequestFailure, attempt: number, repeatability: Repeatability): number | undefined {
+  const backoffMs = BASE_DELAY_MS * 2 ** (attempt - 1);
+  if (failure.type === 'denied') return undefined;
+  if (failure.type !== 'status' || isOutcomeUnknown(failure)) return backoffMs;
+  const { code, retryAfterMs } = failure;
+  if (code === 429 || (code === 503 && retryAfterMs !== undefined)) {
+    return Math.min(retryAfterMs ?? DEFAULT_WAIT_MS, MAX_WAIT_MS);
   }
-  if (failure.code === 502 || failure.code === 504) {
-    if (repeatability === 'once') {
-      return { type: 'throw', as: 'outcome-unknown' };
-    }
-    return exhausted ? asStatus : backoff;
-  }
-  if (failure.code === 503 && repeatability !== 'once') {
-    return exhausted ? asStatus : backoff;
-  }
-  return asStatus;
+  return code === 503 && repeatability !== 'once' ? backoffMs : undefined;
 }
 
 /** `Retry-After` in seconds or as an HTTP date; `undefined` when absent or unreadable. */

@@ -1,4 +1,4 @@
-/** What to change in a kubeconfig when the API server's certificate is refused. Pure. */
+/** Certificate errors of a connection to the API server, and what to change in a kubeconfig. Pure. */
 
 const HINTS: readonly (readonly [codes: RegExp, hint: string])[] = [
   [
@@ -16,4 +16,10 @@ export function serverCertificateHint(error: unknown): string {
   const { code = '' } = (error ?? {}) as NodeJS.ErrnoException;
   const hint = HINTS.find(([codes]) => codes.test(code))?.[1];
   return hint === undefined ? '' : `; ${hint}`;
+}
+
+/** Whether either side of the TLS handshake rejected the other's certificate. */
+export function isCertificateError(error: unknown): boolean {
+  const { code } = Object(error) as NodeJS.ErrnoException;
+  return /CERT|^UNABLE_TO_|UNKNOWN_CA/.test(String(code));
 }

@@ -13,6 +13,7 @@ import type { ConnectionPool } from './connection-pool.ts';
 import { type FlowControl, type HttpAnswer, startExchange } from './http-exchange.ts';
 import { HttpWatchStream, type HttpWatchStreamOptions } from './http-watch-stream.ts';
 import { parseRetryAfter } from './retry-policy.ts';
+import { isCertificateError, serverCertificateHint } from './server-certificate-hint.ts';
 import { parseStatusError } from './status-body.ts';
 import { isStatusError } from './status-error.ts';
 
@@ -87,9 +88,11 @@ export class WatchOpener {
         },
         fail: (error) => {
           settle();
+          if (isCertificateError(error.cause)) this.#options.auth.reload?.();
+          const problem = `watch: ${error.message}${serverCertificateHint(error.cause)}`;
           const reason = signal.aborted
             ? abortReason(signal)
-            : new RuntimeError('API_UNREACHABLE', `watch: ${error.message}`, { cause: error });
+            : new RuntimeError('API_UNREACHABLE', problem, { cause: error });
           stream.fail(signal.aborted ? reason : error);
           reject(reason);
         },
