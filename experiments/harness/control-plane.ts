@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, open, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -36,9 +36,9 @@ export class ControlPlane implements AsyncDisposable {
   readonly kubeconfig: string;
   readonly access: ApiAccess;
   readonly #directory: string;
-  readonly #processes: readonly ChildProcess[];
+  readonly #processes: ChildProcess[];
 
-  private constructor(access: ApiAccess, directory: string, processes: readonly ChildProcess[]) {
+  private constructor(access: ApiAccess, directory: string, processes: ChildProcess[]) {
     this.access = access;
     this.kubeconfig = join(directory, 'kubeconfig');
     this.#directory = directory;
@@ -107,6 +107,26 @@ export class ControlPlane implements AsyncDisposable {
     }
   }
 
+  /** Copies the data of etcd, which is frozen meanwhile. */
+  async backUp(): Promise<void> {
+    const [etcd] = this.#processes;
+    etcd?.kill('SIGSTOP');
+    await cp(join(this.#directory, 'etcd'), join(this.#directory, 'backup'), { recursive: true });
+    etcd?.kill('SIGCONT');
+  }
+
+  /** Restarts all programs on the data of `backUp`, so that resourceVersions go backwards. Resolves when the API server is ready. */
+  async restore(signal: AbortSignal): Promise<void> {
+    const stopped = this.#processes.splice(0);
+    await kill(stopped);
+    await rm(join(this.#directory, 'etcd'), { recursive: true });
+    await rename(join(this.#directory, 'backup'), join(this.#directory, 'etcd'));
+    for (const [i, { spawnfile, spawnargs }] of stopped.entries()) {
+      this.#processes.push(spawn(spawnfile, spawnargs.slice(1), { cwd: this.#directory, stdio: 'ignore' }));
+      if (names[i] === 'kube-apiserver') await this.#ready(signal);
+    }
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await end(this.#processes, this.#directory);
   }
@@ -117,14 +137,18 @@ export class ControlPlane implements AsyncDisposable {
   }
 }
 
-/** The newest first: a server that loses its store writes pages of errors. */
 async function end(processes: readonly ChildProcess[], directory: string): Promise<void> {
+  await kill(processes);
+  await rm(directory, { recursive: true });
+}
+
+/** The newest first: a server that loses its store writes pages of errors. */
+async function kill(processes: readonly ChildProcess[]): Promise<void> {
   for (const child of processes.toReversed()) {
     if (child.exitCode !== null || child.signalCode !== null) continue;
     child.kill('SIGKILL'); // nothing of it is kept
     await once(child, 'exit');
   }
-  await rm(directory, { recursive: true });
 }
 
 function writeSecret(file: string, content: string | Buffer): Promise<void> {

@@ -105,8 +105,8 @@ describe('the beginning', () => {
 describe('the end', () => {
   it('comes at once while the address of the API server does not answer', async () => {
     await using child = new OperatorProcess(program, { KUBECONFIG: await deadKubeconfig() });
-    const line = await child.logged(({ msg }) => msg === 'watch interrupted, retrying');
-    expect(line).toMatchObject({ reason: 'unreachable', err: { message: expect.stringContaining('127.0.0.1:1') } });
+    const line = await child.logged(({ msg }) => msg === 'the API server is unavailable; retrying');
+    expect(line).toMatchObject({ level: 'warn', err: { message: expect.stringContaining('127.0.0.1:1') } });
     const { code, afterMs } = await child.stop();
     expect({ code, inTime: afterMs < 7_000 }).toEqual({ code: 0, inTime: true });
   }, 30_000);

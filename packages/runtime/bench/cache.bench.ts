@@ -61,6 +61,7 @@ function openReflector(): Reflector<Pod> {
     emit: () => {},
     onListed: () => {},
     onOpened: () => {},
+    onContradiction: () => {},
     onState: () => {},
     missedEvents: { inc: () => {} },
     logger: silentLogger,

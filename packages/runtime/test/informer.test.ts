@@ -140,14 +140,14 @@ describe('informer', () => {
       expect(metrics.total('k8sop_watch_missed_events_total')).toBe(0);
     });
 
-    it('an HTTP 500 on re-watch, without a list', async () => {
+    it('an HTTP 500 on re-watch, without a full list', async () => {
       const { informer } = await watchConfigMaps();
       const fault = cluster.server.inject(watches, { status: 500, times: 2 });
       cluster.server.closeWatches();
       await until(() => fault.hits === 2);
       await write('a');
       await until(() => has(informer, 'a'));
-      expect(cluster.server.trace.requests({ ...configMaps, verb: 'list' })).toHaveLength(1);
+      expect(fullLists(cluster)).toHaveLength(1);
     });
 
     it('a stream cut inside an event', async () => {
@@ -177,7 +177,7 @@ describe('informer', () => {
       await cluster.server.restart();
       await write('a');
       await until(() => has(informer, 'a'));
-      expect(cluster.server.trace.requests({ ...configMaps, verb: 'list' })).toHaveLength(1);
+      expect(fullLists(cluster)).toHaveLength(1);
     });
 
     it('missing rights: names kind and verb, and goes on once they are granted', async () => {
@@ -423,7 +423,7 @@ describe('sockets', () => {
     expect(proxy.openCount).toBeLessThanOrEqual(20);
   });
 
-  it('a half-open watch is replaced after 70 s, without a list', async () => {
+  it('a half-open watch is replaced after 70 s, without a full list', async () => {
     const clock = new ManualClock();
     await using informers = new SharedInformers({ client, clock });
     const { informer } = informers.acquire({ kind: configMapKind, metadataOnly: false });
@@ -433,7 +433,7 @@ describe('sockets', () => {
     await cluster.client.create(configMapKind, configMap('a'), { signal });
     await clock.advanceAsync(70_001);
     await until(() => informer.get({ namespace: 'default', name: 'a' }) !== undefined);
-    expect(cluster.server.trace.requests({ verb: 'list', resource: 'configmaps' })).toHaveLength(1);
+    expect(fullLists(cluster)).toHaveLength(1);
   });
 
   it('a watch that loses its connection resumes, and nothing takes that for an outage of the server', async () => {
@@ -472,6 +472,21 @@ describe('sockets', () => {
     expect(cluster.server.trace.requests({ verb: 'create', resource: 'configmaps' })).toEqual([]);
   });
 
+  it.each([
+    { status: 502, isUnanswered: true },
+    { status: 504, isUnanswered: true },
+    { status: 500, isUnanswered: false },
+  ])(
+    'after a $status the leadership may still have a write in flight: $isUnanswered',
+    async ({ status, isUnanswered }) => {
+      let wasCalled = false;
+      const fence: Leadership = { ...unelectedLeadership, unanswered: () => (wasCalled = true) };
+      cluster.server.inject({ resource: 'configmaps', verb: 'create' }, { status });
+      await expect(client.create(configMapKind, configMap('a'), { signal, fence })).rejects.toThrow(/./);
+      expect(wasCalled).toBe(isUnanswered);
+    },
+  );
+
   it('a write that the lease has ended resets its connection: its bytes cannot arrive later', async () => {
     const lease = new AbortController();
     const fence: Leadership = { ...unelectedLeadership, signal: lease.signal, assertHeld: () => setImmediate(end) };
@@ -482,6 +497,11 @@ describe('sockets', () => {
     await until(() => proxy.resetCount === 1);
   });
 });
+
+/** Without the lists of one item that compare resourceVersions. */
+function fullLists({ server }: TestCluster): readonly unknown[] {
+  return server.trace.requests({ ...configMaps, verb: 'list' }).filter(({ query }) => !/limit=1\b/.test(query));
+}
 
 function leadershipOver(): never {
   throw new RuntimeError('LEADERSHIP_LOST', 'over');

@@ -242,6 +242,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       onListed: () => this.#listed(part),
       onOpened: () => this.#recovered(part),
       onState: (state) => this.#follow(part, state),
+      onContradiction: () => part.watcher.checkVersion(),
       missedEvents,
       logger: logger.child({ resource: resourceName(kind) }),
     });

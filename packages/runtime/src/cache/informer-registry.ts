@@ -56,6 +56,8 @@ export interface InformerRegistry extends AsyncDisposable {
   all<T extends KubeObject>(kind: ResourceKind<T>): readonly Informer<T>[];
   /** Calls `listener` each time the API server answers again after an outage. Returns what ends it. */
   onServerBack?(listener: () => void): () => void;
+  /** Whether the watches see an API server outage now. */
+  readonly isServerUnavailable?: boolean;
   /** For readiness and metrics. */
   statuses(): readonly InformerStatus[];
 }

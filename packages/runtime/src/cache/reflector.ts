@@ -24,6 +24,8 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly onListed: () => void;
   readonly onOpened: () => void;
   readonly onState: (state: WatchState) => void;
+  /** A response contradicts the stream, as it does after a restore of etcd. */
+  readonly onContradiction: () => void;
   readonly missedEvents: Counter;
   readonly logger: Logger;
 }
@@ -35,6 +37,8 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
   #listCount = 0;
   /** Number of the list in progress. */
   #list: number | undefined;
+  /** From a restore of etcd until the next complete list: an equal version may have other content. */
+  #isRestored = false;
 
   constructor(options: ReflectorOptions<T>) {
     this.#options = options;
@@ -42,7 +46,17 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
 
   /** Shows a write of ours until the stream confirms it. `object` is projected already. */
   observeWrite(object: T): void {
-    this.#options.store.overlayWrite(object, this.#streamVersion, this.#list);
+    const { store, onContradiction } = this.#options;
+    if (store.overlayWrite(object, this.#streamVersion, this.#list)) return;
+    // The stream has passed this version. It has delivered this very state, unless another write followed immediately.
+    const { resourceVersion } = object.metadata;
+    const isDelivered = store.streamed(object)?.metadata.resourceVersion === resourceVersion;
+    if (!isDelivered && isNewerVersion(this.#streamVersion, resourceVersion)) onContradiction();
+  }
+
+  restored(): void {
+    this.#streamVersion = '';
+    this.#isRestored = true;
   }
 
   observeDelete(key: ObjectKey, uid: string): void {
@@ -63,6 +77,8 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
     for (const item of items) {
       const object = project(item, projection);
       this.#countMissed(store.streamed(object), object);
+      const reformed = this.#isRestored ? store.reform(object) : undefined;
+      if (reformed !== undefined) this.#options.emit(reformed, true);
       this.#emitAll(store.upsert(object, list), true);
     }
   }
@@ -73,6 +89,7 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
       return;
     }
     this.#list = undefined;
+    this.#isRestored = false;
     const { store, namespace, onListed } = this.#options;
     this.#emitAll(store.removeUnlisted(namespace, list, resourceVersion), true);
     this.#streamVersion = resourceVersion;

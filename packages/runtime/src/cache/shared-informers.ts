@@ -33,6 +33,8 @@ export interface SharedInformersOptions {
   readonly earlierManagers?: ReadonlySet<string>;
   /** Freeze cached objects deeply. Costs about as much as parsing; meant for development. @default false */
   readonly freeze?: boolean;
+  /** Called with each new informer, before it starts. */
+  readonly onInformer?: (informer: Informer<KubeObject>) => void;
 }
 
 /** More watches than this deserve a warning: one watch over all namespaces is cheaper. */
@@ -57,7 +59,7 @@ export class SharedInformers implements InformerRegistry {
   constructor(options: SharedInformersOptions) {
     this.#options = options;
     this.#log = options.logger ?? silentLogger;
-    this.#presence = new ServerPresence(options.clock ?? systemClock);
+    this.#presence = new ServerPresence(options.clock ?? systemClock, this.#log);
     this.#objects = (options.metrics ?? noMetrics).gauge({
       name: 'k8sop_cache_objects',
       help: 'Objects held by informers.',
@@ -136,6 +138,10 @@ export class SharedInformers implements InformerRegistry {
     return statuses;
   }
 
+  get isServerUnavailable(): boolean {
+    return this.#presence.outage.isOngoing;
+  }
+
   onServerBack(listener: () => void): () => void {
     return this.#presence.onBack(listener);
   }
@@ -179,6 +185,7 @@ export class SharedInformers implements InformerRegistry {
       holderCount: 0,
     };
     this.#entries.set(id, entry);
+    this.#options.onInformer?.(entry.informer);
     informer.start();
     return entry;
   }

@@ -3,9 +3,12 @@
  * others, however long their backoff has become. During the outage one watch at a time tries to connect. A server that answers with errors
  * while no watch is open is away, too.
  *
- * Others that wait for the server, such as runs that failed, can listen for its return.
+ * Others that wait for the server, such as failed reconciles, can listen for its return. When one watch finds that etcd was restored
+ * from a backup, all of them relist.
  */
 import type { Clock, Timer } from '../clock.ts';
+import type { LogFields, Logger } from '../logger.ts';
+import { OutageLog } from './outage-log.ts';
 
 /** How often a connection is tried during an outage. A refused one costs next to nothing. */
 const LOOK_INTERVAL_MS = 500;
@@ -22,7 +25,10 @@ export interface WaitingWatch {
 }
 
 export class ServerPresence {
+  readonly outage: OutageLog;
   readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #relists = new Set<() => void>();
   /** The watch whose last attempt is longest ago comes first. */
   readonly #waiting = new Set<WaitingWatch>();
   readonly #listeners = new Set<() => void>();
@@ -34,8 +40,26 @@ export class ServerPresence {
   #backMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, logger: Logger) {
     this.#clock = clock;
+    this.#logger = logger;
+    this.outage = new OutageLog(clock, logger);
+  }
+
+  get hasOpenWatch(): boolean {
+    return this.#openCount > 0;
+  }
+
+  /** Calls `relist` after each restore of etcd. Returns the unsubscriber. */
+  onRestored(relist: () => void): () => void {
+    this.#relists.add(relist);
+    return () => this.#relists.delete(relist);
+  }
+
+  /** A watch is ahead of the API server. Watches that were further behind cannot tell, but may have missed changes, too. */
+  restored(evidence: LogFields): void {
+    this.#logger.warn('resourceVersion went backwards, as after an etcd restore; relisting all kinds', evidence);
+    for (const relist of this.#relists) relist();
   }
 
   wait(watch: WaitingWatch): void {
@@ -71,6 +95,7 @@ export class ServerPresence {
 
   /** The server has answered. A kind that fails while the server is there keeps its own backoff, but for one attempt. */
   answered(): void {
+    this.outage.responded();
     const hadFailed = this.#hasFailed;
     this.#hasFailed = false;
     if (!this.#isAway) {

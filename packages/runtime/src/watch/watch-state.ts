@@ -17,6 +17,7 @@
  * | `denied`   | a timer, 5 s × 2ⁿ ≤ 60 s   | timer → tries the refused verb again (403)                       |
  * | `absent`   | a timer, 5 s               | timer → `listing` (404: the kind is not served)                  |
  * | any wait   |                            | `server-back` → tries again, with fresh backoffs                 |
+ * | any state  |                            | `restored` → `listing`: no version from before is valid          |
  * | `stopped`  | nothing                    | never                                                            |
  */
 
@@ -110,6 +111,8 @@ export type WatchInput =
   | { readonly type: 'healthy' }
   /** The server answers again after an outage. */
   | { readonly type: 'server-back' }
+  /** The API server's resourceVersion went backwards. */
+  | { readonly type: 'restored' }
   | { readonly type: 'stop' };
 
 /**
@@ -146,6 +149,10 @@ export const initialWatchState: WatchState = { name: 'listing', paginated: true,
 export function stepWatch(state: WatchState, input: WatchInput): WatchStep {
   if (input.type === 'stop') {
     return { state: { name: 'stopped' }, effects: state.name === 'watching' ? [{ type: 'cut' }] : [] };
+  }
+  if (input.type === 'restored' && state.name !== 'stopped') {
+    const step = beginList(state.memory, true);
+    return { ...step, effects: [{ type: 'cut' }, { type: 'restarted', reason: 'restored' }, ...step.effects] };
   }
   switch (state.name) {
     case 'listing':
@@ -230,6 +237,7 @@ function stepWatching(
     case 'page':
     case 'list-failed':
     case 'server-back':
+    case 'restored':
     case 'timer':
       return stay(state);
   }

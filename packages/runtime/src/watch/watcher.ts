@@ -3,6 +3,7 @@
  * sink, and retries until it is stopped. Sink calls are synchronous and in stream order.
  */
 import type { KubeClient, Scope, WatchEvent, WatchStream } from '../client/kube-client.ts';
+import { isStatusError } from '../client/status-error.ts';
 import { listChannel, type ListTrace, watchChannel } from '../client/trace-channels.ts';
 import type { Clock, Timer } from '../clock.ts';
 import type { Logger } from '../logger.ts';
@@ -11,6 +12,8 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { jitter, type Random } from '../random.ts';
 import { TurnBudget } from '../turn-budget.ts';
+import { notServedHint } from './not-served-hint.ts';
+import { VersionCheck } from './version-check.ts';
 import { ServerPresence, type WaitingWatch } from './server-presence.ts';
 import { classifyStatus, classifyWatchError, isBroken, isServed, isUnreachable, isUnserved } from './watch-failure.ts';
 import {
@@ -46,6 +49,8 @@ export interface WatchSink<T> {
   event(type: 'ADDED' | 'MODIFIED' | 'DELETED', object: T): void;
   /** The stream has delivered everything up to this version. */
   bookmark(resourceVersion: string): void;
+  /** Versions from before are no longer valid: the API server may use them again. A list follows. */
+  restored?(): void;
   /** After every change of the state's name. */
   state(state: WatchState): void;
 }
@@ -73,6 +78,10 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     look: () => this.#dispatch({ type: 'timer' }),
     wake: () => this.#dispatch({ type: 'server-back' }),
   };
+  readonly #versionCheck: VersionCheck;
+  #ignoreRestores: (() => void) | undefined;
+  /** Whether a connection was lost since the last list or version check. */
+  #wasDisconnected = false;
   #state: WatchState = initialWatchState;
   #connection = new AbortController();
   #timer: Timer | undefined;
@@ -87,7 +96,18 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     this.#options = options;
     const { kind, scope } = options;
     this.#log = options.logger.child({ resource: resourceName(kind), namespace: scope.namespace ?? '' });
-    this.#presence = options.presence ?? new ServerPresence(options.clock);
+    this.#presence = options.presence ?? new ServerPresence(options.clock, options.logger);
+    this.#versionCheck = new VersionCheck({
+      clock: options.clock,
+      logger: this.#log,
+      watched: () => watchedVersion(this.#state),
+      list: async (signal) => {
+        const { labelSelector: _, ...unlabelled } = scope; // a selector would make the API server scan for a match
+        const small = { ...unlabelled, metadataOnly: true, limit: 1, signal };
+        return (await options.client.listPage(kind, small)).resourceVersion;
+      },
+      wentBack: (versions) => this.#presence.restored({ resource: resourceName(kind), ...versions }),
+    });
     this.#restarts = (options.metrics ?? noMetrics).counter({
       name: 'k8sop_watch_restarts_total',
       help: 'Watch connections ended, by reason.',
@@ -96,7 +116,17 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
   }
 
   start(): void {
+    this.#ignoreRestores = this.#presence.onRestored(() => {
+      this.#options.sink.restored?.();
+      this.#dispatch({ type: 'restored' });
+    });
     this.#dispatch({ type: 'start' });
+  }
+
+  /** Relists if the API server's resourceVersion has gone backwards. */
+  checkVersion(): void {
+    this.#wasDisconnected = false;
+    this.#versionCheck.request();
   }
 
   /** Stops and waits until nothing of this watcher runs. */
@@ -104,7 +134,8 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     this.#dispatch({ type: 'stop' });
     this.#endWait();
     this.#connection.abort(new Error('the watcher was stopped'));
-    await Promise.all(this.#running);
+    this.#ignoreRestores?.();
+    await Promise.all([...this.#running, this.#versionCheck[Symbol.asyncDispose]()]);
   }
 
   #dispatch(input: WatchInput): void {
@@ -121,19 +152,24 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
 
   #report(before: WatchState, state: WatchState): void {
     if (state.name === 'denied' || state.name === 'absent') {
-      const message =
+      const message = state.name === 'denied' ? 'watch is forbidden; retrying' : 'kind is not served; retrying';
+      const remedy =
         state.name === 'denied'
-          ? 'watch denied, grant the verb to this resource; retrying'
-          : 'kind is not served, install its CRD; retrying';
+          ? 'if this persists, grant the operator `list` and `watch` on this resource'
+          : notServedHint(this.#options.kind);
       const level = this.#refusal === state.name ? 'debug' : 'warn'; // once, however often it is tried
-      this.#log[level](message, { verb: state.verb, status: state.message });
+      this.#log[level](message, { verb: state.verb, status: state.message, remedy });
       this.#refusal = state.name;
     } else if (state.name === 'backoff') {
       const fields = { reason: state.reason, failures: state.memory.failureCount, err: this.#lastError };
       // Nothing runs before the first list; an interrupted watch is normal. Once for each reason, however long an outage lasts.
       const level = before.name === 'listing' ? 'warn' : 'info';
-      this.#log[this.#interruption === state.reason ? 'debug' : level]('watch interrupted, retrying', fields);
-      this.#interruption = state.reason;
+      const isOutage = this.#presence.outage.isOngoing; // logged once for all watches
+      this.#log[isOutage || this.#interruption === state.reason ? 'debug' : level](
+        'watch interrupted, retrying',
+        fields,
+      );
+      if (!isOutage) this.#interruption = state.reason;
       this.#lastError = undefined;
     } else if (state.name === 'watching' && this.#refusal !== undefined) {
       this.#log.info('watch is accepted again', { was: this.#refusal });
@@ -149,6 +185,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         sink.beginList();
         return;
       case 'end-list':
+        this.#wasDisconnected = false;
         sink.endList(effect.resourceVersion);
         return;
       case 'list':
@@ -169,6 +206,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         this.#wait(effect);
         return;
       case 'restarted':
+        if (effect.reason !== 'timeout') this.#wasDisconnected = true;
         this.#restarts.inc({ kind: kind.kind, reason: effect.reason });
     }
   }
@@ -199,7 +237,10 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
   #failed(type: 'list-failed' | 'watch-failed', error: unknown): void {
     this.#lastError = error;
     const failure: WatchFailure = classifyWatchError(error);
+    const isOutage = isUnreachable(failure) || (isUnserved(failure) && !this.#presence.hasOpenWatch);
+    if (isOutage) this.#presence.outage.failed(error);
     this.#dispatch({ type, failure, starting: this.#presence.isStarting });
+    if (isStatusError(error, 504)) this.checkVersion(); // "Too large resource version"
     if (isUnreachable(failure)) this.#presence.lost();
     else if (isUnserved(failure)) this.#presence.failed({ broken: isBroken(failure) });
     else if (isServed(failure)) this.#presence.answered();
@@ -255,6 +296,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       if (!signal.aborted) {
         closed = this.#presence.opened();
         sink.opened();
+        if (this.#wasDisconnected) this.checkVersion();
         health = clock.setTimer(HEALTHY_AFTER_MS, () => {
           if (signal.aborted) return;
           this.#interruption = undefined;
@@ -311,6 +353,12 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     }
     this.#dispatch({ type: 'event', resourceVersion, bookmark });
   }
+}
+
+/** The version that the watch has reached, or resumes from. */
+function watchedVersion(state: WatchState): string | undefined {
+  if (state.name === 'watching') return state.resourceVersion;
+  return 'resume' in state && state.resume.to === 'watch' ? state.resume.resourceVersion : undefined;
 }
 
 /** Calls back once when nothing has arrived for `limitMs`. The timer is re-armed when it fires, not for each chunk. */

@@ -2,8 +2,9 @@
 import type { Informer } from '../../cache/informer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { resourceName } from '../../object/resource-kind.ts';
+import { notServedHint } from '../../watch/not-served-hint.ts';
 
-/** Whether an informer lacks rights, its kind, or a server that can list it. */
+/** Whether an informer lacks RBAC permissions, its kind, or a server that can list it. */
 export function isBlocked({ state }: Pick<Informer<KubeObject>, 'state'>): boolean {
   // The server answers, so the fault lies with this kind: a conversion webhook or an aggregated API that is down, a selector
   // that is not supported. Only 429 concerns the server as a whole.
@@ -39,7 +40,7 @@ export function describeInformer(informer: Pick<Informer<KubeObject>, 'kind' | '
     case 'denied':
       return `${kind.kind}: may not ${state.verb} ${state.resource} (${state.message}); grant list and watch`;
     case 'absent':
-      return `${kind.kind}: cannot ${state.verb} ${state.resource}: the server does not serve it in ${kind.apiVersion} (${state.message}); install its CRD`;
+      return `${kind.kind}: cannot ${state.verb} ${state.resource}: the API server does not serve it in ${kind.apiVersion} (${state.message}); ${notServedHint(kind)}`;
     case 'syncing':
       return `${kind.kind}: waiting for the first list of ${resource}${state.lastError === undefined ? '' : ` (${state.lastError})`}`;
     case 'synced':

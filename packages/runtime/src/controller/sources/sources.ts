@@ -16,6 +16,7 @@ import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
 import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Random } from '../../random.ts';
@@ -172,7 +173,7 @@ export class Sources {
           queue.forget(key); // a standby runs nothing, and each new leader looks for deselected objects anyway
           return;
         }
-        if (key === runOf || !(awaitsFinalizer(change) || predicate.test(change))) return;
+        if (key === runOf || !(awaitsFinalizer(change) || wentBack(change) || predicate.test(change))) return;
         const priority = change.initial ? BACKGROUND_PRIORITY : 0;
         // The newest changes are those that a leader who has just gone may not have handled.
         const standby = isStandby() && !change.initial ? 'changed' : undefined;
@@ -327,6 +328,12 @@ function awaitsFinalizer(change: Change<KubeObject>): boolean {
   const ends = change.type === 'deleted' || deletionTimestamp !== undefined;
   const ended = change.type === 'updated' && change.previous.metadata.deletionTimestamp !== undefined;
   return ends && !ended && finalizers.length > 0;
+}
+
+/** After a restore of etcd even a change of the status alone is reconciled: the controller's own writes were lost. */
+function wentBack(change: Change<KubeObject>): boolean {
+  if (change.type !== 'updated' || change.relisted !== true) return false;
+  return isNewerVersion(change.previous.metadata.resourceVersion, change.object.metadata.resourceVersion);
 }
 
 function primaryReason(change: Change<KubeObject>): TriggerReason {
