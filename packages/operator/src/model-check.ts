@@ -2,6 +2,7 @@
  * Whether the installed definitions have the fields that the operator's models have. An operator that is newer than its definitions
  * would otherwise see its new fields vanish without a word: the server drops what it does not know.
  */
+import type { StructuralSchema } from '@k8sop/builders/crd';
 import {
   type AnyKind,
   type Clock,
@@ -25,7 +26,7 @@ interface Schema {
 
 interface Definition extends KubeObject {
   readonly spec: {
-    readonly versions: readonly { readonly name: string; readonly schema?: { openAPIV3Schema?: Schema } }[];
+    readonly versions: readonly { readonly name: string; readonly schema?: { openAPIV3Schema?: StructuralSchema } }[];
   };
 }
 
@@ -73,7 +74,7 @@ export class ModelCheck {
     const { name = '' } = definition.metadata;
     try {
       const installed = (await client.schemaOf?.(kind, { signal })) as Schema | undefined;
-      const missing = missingFields(modelOf(definition, kind), installed);
+      const missing = missingFields(modelOf(kind), installed);
       if (missing.length === 0) {
         // What was read before lacks the defaults of the new fields.
         if (this.#missing.has(name)) for (const informer of informers.all(kind)) await informer.reread?.({ signal });
@@ -106,8 +107,11 @@ function hasModel(kind: AnyKind): kind is ModelledKind {
   return typeof (kind as Partial<ModelledKind>).crd === 'function';
 }
 
-function modelOf({ spec }: Definition, { apiVersion }: AnyKind): Schema | undefined {
-  return spec.versions.find(({ name }) => apiVersion.endsWith(`/${name}`))?.schema?.openAPIV3Schema;
+/** The schema of a kind that `customResource()` made; undefined for any other. */
+export function modelOf(kind: AnyKind): StructuralSchema | undefined {
+  if (!hasModel(kind)) return undefined;
+  const { spec } = kind.crd().toJSON() as Definition;
+  return spec.versions.find(({ name }) => kind.apiVersion.endsWith(`/${name}`))?.schema?.openAPIV3Schema;
 }
 
 /** Paths of fields that `model` has and `installed` would drop. Nothing where no schema is known. */

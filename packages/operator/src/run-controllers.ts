@@ -24,6 +24,7 @@ import {
 import { asElection, type OpenElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
+import { StoredObjectCheck } from './stored-object-check.ts';
 import type { ManagerSettings, ProbeOptions, RunOptions } from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
@@ -105,7 +106,14 @@ async function runElected(
   const ownWrites = new OwnWrites(ports);
   const ownManagers = new Set(controllers.map(({ spec }) => spec.fieldManager));
   const earlierManagers = new Set(controllers.flatMap(({ spec }) => spec.earlier?.fieldManagers ?? []));
-  const informers = new SharedInformers({ ...ports, ownManagers, earlierManagers, freeze: !environment.production });
+  const storedObjects = new StoredObjectCheck(ports.logger);
+  const informers = new SharedInformers({
+    ...ports,
+    ownManagers,
+    earlierManagers,
+    freeze: !environment.production,
+    onInformer: (informer) => storedObjects.watch(informer),
+  });
   const writer = new ConsistentWriter({ ...ports, informers, ownWrites });
   const { gate, replicated = noReplication, liveChecks = [], readyChecks = [], pages = {} } = election;
   const { drainTimeoutMs } = settings;

@@ -75,3 +75,30 @@ it('runs each object again with the defaults of the new fields, once the definit
   stop.abort();
   await run;
 });
+
+it('warns once per kind, with examples, about objects that were stored under an older schema', async () => {
+  await using cluster = await TestCluster.start();
+  await cluster.create(paths.crds, Old.crd().toJSON());
+  for (let i = 0; i < 8; i++) {
+    const note = Old.manifest(`note-${i}`, {
+      spec: { parts: Array.from({ length: Math.min(i, 1) }, () => ({ a: '10Gi' })) },
+    });
+    await cluster.create('/apis/example.com/v1/namespaces/default/notes', JSON.parse(JSON.stringify(note)) as object);
+  }
+  const Numbered = customResource({
+    ...identity,
+    spec: Type.Object({ parts: Type.Array(Type.Object({ a: Type.Integer() })) }),
+  });
+  await cluster.patch(`${paths.crds}/notes.example.com`, { spec: Numbered.crd().toJSON().spec });
+  await using running = await RunningOperator.start(
+    cluster,
+    new Operator(Numbered).reconcile(async () => {}),
+  );
+  expect(running.log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+    {
+      msg: 'stored objects do not match the schema',
+      count: 7,
+      examples: [1, 2, 3, 4, 5].map((i) => `Note default/note-${i}: spec.parts[0].a: expected integer, found string`),
+    },
+  ]);
+});
