@@ -7,8 +7,8 @@ const line = (fields: object): string => JSON.stringify({ level: 'error', time, 
 
 describe('the log in k8sop dev', () => {
   it('has one short line for each', () => {
-    const fields = { controller: 'apps', reconcileId: 'b6f7', attempt: 2, msg: 'run failed' };
-    expect(readableLine(line(fields))).toBe('12:34:56 error run failed  controller=apps  attempt=2');
+    const fields = { controller: 'apps', reconcileId: 'b6f7', attempt: 2, msg: 'reconcile failed' };
+    expect(readableLine(line(fields))).toBe('12:34:56 error reconcile failed  controller=apps  attempt=2');
   });
 
   it('names the error, and where in your own files it was thrown', () => {
@@ -20,8 +20,8 @@ describe('the log in k8sop dev', () => {
       '    at process.processTicksAndRejections (node:internal/process/task_queues:104:5)',
     ].join('\n');
     const err = { type: 'RangeError', message: 'too many:\nreplicas', stack };
-    expect(readableLine(line({ err, msg: 'run failed' })).split('\n')).toEqual([
-      '12:34:56 error run failed',
+    expect(readableLine(line({ err, msg: 'reconcile failed' })).split('\n')).toEqual([
+      '12:34:56 error reconcile failed',
       '  RangeError: too many:',
       '  replicas',
       '  at reconcile (src/operator.ts:24:9)',

@@ -151,6 +151,7 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
   return {
     ...spec,
     readsLive: (spec.uses ?? []).map((used) => used.kind),
+    extraRequests: spec.uses ?? [],
     reconcile,
     name,
     fieldManager,

@@ -144,6 +144,14 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
+   * Shows a failing reconcile on its object: the condition `Degraded` becomes `True` with the error as its message, and `False` after the
+   * next success. The status schema needs `conditions`. @default off
+   */
+  degradedCondition(enabled = true): this {
+    return this.#with({ degradedCondition: enabled });
+  }
+
+  /**
    * Kinds this controller creates: a change of a child runs its owner, so drift is repaired. `{ kind, where }` narrows which changes
    * do; `{ kind: Secret, metadataOnly: false }` has the `data` of Secrets and ConfigMaps cached, too.
    */

@@ -51,7 +51,7 @@ describe('a mistake', () => {
       webApps((ctx) => ctx.setStatus({ note: 'fine' })),
     );
     await cluster.create(paths.webapps, webApp('a'));
-    const { err } = await running.log.logged(({ msg }) => msg === 'run failed');
+    const { err } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(String(err)).toContain('WebApp has no status subresource');
   }, 30_000);
 
@@ -62,7 +62,7 @@ describe('a mistake', () => {
       webApps(async (ctx) => ctx.requeueAt(new Date('soon'))),
     );
     await cluster.create(paths.webapps, webApp('a'));
-    const { err } = await running.log.logged(({ msg }) => msg === 'run failed');
+    const { err } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(String(err)).toContain('ctx.requeueAt(): Invalid Date is not a time; give a valid Date');
   }, 30_000);
 
@@ -79,7 +79,7 @@ describe('a mistake', () => {
     await using running = await RunningOperator.start(cluster, webApps(handler));
     await cluster.create(paths.webapps, webApp('a'));
     await expect.poll(() => cluster.get(`${paths.configmaps}/shared`)).toMatchObject({ data: { key: 'first' } });
-    expect(running.log.lines.filter(({ msg }) => msg === 'run failed')).toEqual([]);
+    expect(running.log.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
   }, 30_000);
 
   it('a promise that was not awaited: the write after the run is told, once', async () => {

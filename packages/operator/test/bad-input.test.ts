@@ -73,7 +73,7 @@ describe('a cluster that is not ready for the operator', () => {
     const { status, text } = await running.probe('/readyz?verbose');
     expect(status).toBe(503);
     expect(text).toMatch(
-      /\[-\]watch\/webapps failed: WebApp: cannot list webapps.example.com.* in example.com\/v1 .*install its CRD/,
+      /\[-\]watch\/webapps failed: WebApp: cannot list webapps.example.com.* in example.com\/v1 .*check that the CRD .* Established/,
     );
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     await cluster.create(paths.webapps, webApp('a'));

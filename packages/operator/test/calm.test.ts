@@ -117,7 +117,7 @@ it('a namespace that is being deleted: each object is refused once, and the log 
   }
   expect(runs.seen.filter((name) => name !== 'w-0')).toHaveLength(19);
   expect(running.log.lines.filter(isProblem).map(({ msg }) => msg)).toEqual([
-    'a namespace is being deleted; runs of its objects wait',
+    'a namespace is terminating; its objects are not reconciled',
   ]);
 });
 
@@ -133,7 +133,7 @@ it('a namespace that an onDelete holds back, because it wants to create somethin
   await t.apply(Note.manifest('a', { metadata: { namespace: 'shop' }, spec: { text: '' } }));
   await t.until(Note, 'a', ({ metadata }) => metadata.finalizers, { namespace: 'shop' });
   await t.delete(Namespace, 'shop');
-  const line = await log.logged(({ msg }) => msg === 'a namespace cannot end');
+  const line = await log.logged(({ msg }) => msg === 'onDelete blocks a terminating namespace');
   expect(line).toMatchObject({ level: 'error', key: 'shop/a', remedy: expect.stringContaining('onDelete') });
 });
 
@@ -157,18 +157,53 @@ it('a namespace that is being deleted while its owner wants it: it comes back at
   expect(await t.until(ConfigMap, 'settings', undefined, { namespace: 'team-a' })).toMatchObject({ kind: 'ConfigMap' });
 });
 
-it('an outage of the API server: each watch tells each reason once, however long it lasts', async () => {
+it('an API server outage is one warning with the cause and one line on recovery, however many objects wait', async () => {
+  const log = new CapturedLog();
+  const operator = new Operator(Note)
+    .reconcile(async (ctx) => {
+      await ctx.apply(ConfigMap.manifest(ctx.name, { data: { at: ctx.reconcileId } }));
+      return Action.requeue('5s');
+    })
+    .owns(ConfigMap)
+    .logger(log.logger());
+  await using t = await testOperator(operator, { within: '40s' });
+  for (const name of ['a', 'b', 'c']) await t.apply(Note.manifest(name, { spec: { text: '' } }));
+  await t.until(ConfigMap, 'c');
+  await t.idle();
+  const before = log.lines.length;
+  await t.api.restart(async () => {
+    await log.logged(({ reason }) => reason === 'unreachable');
+    await t.advance('11s');
+    await log.logged(({ level }) => level === 'warn');
+    for (const name of ['a', 'b', 'c']) await log.logged(({ key }) => key === `default/${name}`);
+  });
+  await log.logged(({ msg }) => msg === 'the API server is available again');
+  const lines = log.lines
+    .slice(before)
+    .filter(({ level }) => level !== 'debug')
+    .filter(({ msg }) => !msg.startsWith('watch interrupted'));
+  expect(lines).toMatchObject([
+    {
+      level: 'warn',
+      msg: 'the API server is unavailable; retrying',
+      err: { message: expect.stringContaining('ECONNREFUSED') },
+    },
+    { level: 'info', msg: 'the API server is available again' },
+  ]);
+}, 60_000);
+
+it('a field that a user keeps removing is blamed on no manager', async () => {
+  const operator = webApps(async (ctx) => {
+    await ctx.apply(ConfigMap.manifest(ctx.name, { metadata: { labels: { team: 'a' } } }));
+  }).owns(ConfigMap);
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, WebApp.crd().toJSON());
-  const operator = webApps(async () => Action.awaitChange()).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
-  const interruptions = (): readonly Line[] =>
-    running.log.lines.filter(({ msg }) => msg.startsWith('watch interrupted'));
-  await cluster.api.restart(async () => {
-    await running.log.logged(() => interruptions().length >= 12);
-  });
-  const told = interruptions().filter(({ level }) => level !== 'debug');
-  const reasons = told.map(({ resource, reason }) => `${String(resource)} ${String(reason)}`);
-  expect(reasons).not.toEqual([]);
-  expect(reasons).toEqual([...new Set(reasons)]);
-});
+  await cluster.create(paths.webapps, webApp('a'));
+  for (let round = 0; round < 3; round++) {
+    await cluster.until(paths.configmaps, (all) => all.get('a')?.metadata.labels?.['team'] === 'a');
+    await cluster.patch(`${paths.configmaps}/a`, { metadata: { labels: { team: null } }, data: { round: `${round}` } });
+  }
+  const line = await running.log.logged(({ msg }) => msg.startsWith('another client undoes'));
+  expect([line['manager'], line['remedy']]).toEqual(['unknown', undefined]);
+}, 60_000);

@@ -188,7 +188,7 @@ describe('throws', () => {
     });
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('a'));
-    await running.log.logged(({ msg }) => msg === 'run failed for good');
+    await running.log.logged(({ msg }) => msg === 'reconcile failed; not retried until something changes');
     await delay(400);
     expect(runs.seen).toHaveLength(1);
     await cluster.patch(`${paths.webapps}/a`, { spec: { replicas: 2 } });
@@ -204,7 +204,7 @@ describe('throws', () => {
     });
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('bad'));
-    await running.log.logged(({ msg }) => msg === 'run failed');
+    await running.log.logged(({ msg }) => msg === 'reconcile failed');
     await cluster.create(paths.webapps, webApp('good'));
     await running.log.logged(() => runs.seen.includes('good'));
     const { text } = await running.probe('/metrics');
@@ -223,7 +223,7 @@ describe('time', () => {
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('a'));
     expect(await runs.atLeast(2)).toEqual([1, 2]);
-    const line = await running.log.logged(({ msg }) => msg === 'run failed');
+    const line = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(line['err']).toMatchObject({ code: 'RECONCILE_TIMEOUT' });
     expect((await running.probe('/metrics')).text).toMatch(/reconcile_timeouts_total\{[^}]*\} 1/);
   }, 60_000);
@@ -241,14 +241,14 @@ describe('time', () => {
       .queue({ concurrency: 1 });
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('stuck'));
-    await running.log.logged(({ msg }) => msg === 'run ignores its abort signal; its key stays blocked');
+    await running.log.logged(({ msg }) => msg === 'reconcile ignores its abort signal; its key stays blocked');
     await cluster.patch(`${paths.webapps}/stuck`, { spec: { replicas: 3 } });
     await cluster.create(paths.webapps, webApp('other'));
     await runs.atLeast(2);
     expect(runs.seen).toEqual(['stuck', 'other']);
     expect((await running.probe('/readyz')).text).toContain('1 run(s) ignore their abort signal');
     release.resolve();
-    await running.log.logged(({ msg }) => msg === 'stuck run has settled');
+    await running.log.logged(({ msg }) => msg === 'stuck reconcile has ended');
     expect((await runs.atLeast(3)).at(-1)).toBe('stuck');
     expect((await running.probe('/readyz')).status).toBe(200);
   }, 60_000);
@@ -257,7 +257,7 @@ describe('time', () => {
     const operator = webApps(() => new Promise<never>(() => {})).timeout('50ms');
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('stuck'));
-    await running.log.logged(({ msg }) => msg === 'run ignores its abort signal; its key stays blocked');
+    await running.log.logged(({ msg }) => msg === 'reconcile ignores its abort signal; its key stays blocked');
     await running.stop();
     const stopping = running.log.lines.slice(running.log.lines.findIndex(({ msg }) => msg === 'manager stops'));
     expect(stopping.map(({ msg, activeRuns }) => [msg, activeRuns])).toEqual([
@@ -404,7 +404,7 @@ describe('one child for two owners', () => {
     await cluster.create(paths.webapps, webApp('a'));
     await cluster.until(paths.configmaps, (all) => all.has('shared'));
     await cluster.create(paths.webapps, webApp('b'));
-    const line = await running.log.logged(({ msg }) => msg === 'run failed');
+    const line = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(line).toMatchObject({
       key: 'default/b',
       err: { code: 'OWNER_TAKEN', message: expect.stringContaining('ConfigMap default/shared belongs to WebApp a;') },

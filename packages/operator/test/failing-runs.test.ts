@@ -57,7 +57,7 @@ it('credentials that the server no longer accepts are named as such', async () =
   await using running = await RunningOperator.start(cluster, operator);
   cluster.api.inject({ verb: 'patch', resource: 'configmaps' }, { status: 401 });
   await cluster.create(paths.webapps, webApp('a'));
-  const { remedy } = await running.log.logged(({ msg }) => msg === 'run failed');
+  const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(remedy).toContain('restart the pod');
 }, 30_000);
 
@@ -66,7 +66,7 @@ it('the right to delete children is to be declared with .uses(), because .owns()
   const operator = webApps(async (ctx) => ctx.delete(ConfigMap, 'old')).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
-  const { remedy } = await running.log.logged(({ msg }) => msg === 'run failed');
+  const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(remedy).toBe('to let the operator delete configmaps, declare it with .uses() and apply its manifests again');
 }, 30_000);
 
@@ -93,7 +93,7 @@ it('what a run waits for is one line in the log, however often it looks', async 
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   await attempts.atLeast(5);
-  expect(running.log.lines.filter(({ msg }) => msg === 'run asked to be repeated')).toHaveLength(1);
+  expect(running.log.lines.filter(({ msg }) => msg === 'reconcile asked for a requeue')).toHaveLength(1);
 }, 30_000);
 
 it('a kind that the server lacks is not a mere 404', async () => {
@@ -101,8 +101,8 @@ it('a kind that the server lacks is not a mere 404', async () => {
   const operator = webApps(async (ctx) => void (await ctx.get(Widget, 'one')));
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
-  const failed = await running.log.logged(({ msg }) => msg === 'run failed');
-  expect(failed).toMatchObject({ remedy: expect.stringContaining('the server lacks a kind') as string });
+  const failed = await running.log.logged(({ msg }) => msg === 'reconcile failed');
+  expect(failed).toMatchObject({ remedy: expect.stringContaining('does not serve this kind') as string });
 }, 30_000);
 
 it('the event has the whole message in one line, of which kubectl shows no more', async () => {
@@ -127,4 +127,23 @@ it('a run that succeeds the second time leaves no event', async () => {
   await done.atLeast(1);
   await running.stop();
   expect(failures(await cluster.list(paths.events))).toEqual([]);
+}, 30_000);
+
+it('an invalid manifest is retried after 5 minutes, and the log says so', async () => {
+  const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap('Not A Name')))).owns(ConfigMap);
+  await using running = await RunningOperator.start(cluster, operator);
+  await cluster.create(paths.webapps, webApp('a'));
+  expect(await running.log.logged(({ msg }) => msg === 'reconcile failed')).toMatchObject({ retryInMs: 300_000 });
+}, 30_000);
+
+it('an event that the API server fails to store is not blamed on RBAC', async () => {
+  cluster.api.inject({ verb: 'create', resource: 'events.events.k8s.io' }, { status: 500 });
+  await using running = await RunningOperator.start(
+    cluster,
+    webApps((ctx) => ctx.event('Seen', 'seen')),
+  );
+  await cluster.create(paths.webapps, webApp('a'));
+  expect(await running.log.logged(({ level }) => level === 'warn')).toEqual(
+    expect.not.objectContaining({ remedy: expect.anything() }),
+  );
 }, 30_000);

@@ -88,6 +88,6 @@ describe('a planned hand-over', () => {
     await cluster.written(1);
     leader.signal('SIGTERM');
     expect(await leader.exitCode()).toBe(0);
-    expect(leader.lines.filter(({ msg }) => msg === 'run failed')).toEqual([]);
+    expect(leader.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
   }, 120_000);
 });

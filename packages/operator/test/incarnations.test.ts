@@ -177,7 +177,7 @@ describe('what an object lives in', () => {
     expect(deletions.seen).toEqual(['a']);
     cluster.api.closeWatches();
     const readiness = async (): Promise<string> => (await running.probe('/readyz')).text;
-    await expect.poll(readiness, { timeout: 40_000 }).toMatch(/cannot list .* install its CRD/);
+    await expect.poll(readiness, { timeout: 40_000 }).toMatch(/cannot list .* check that the CRD .* Established/);
     expect(running.log.lines.filter(({ msg }) => msg.startsWith('controller waits'))).toHaveLength(1);
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     await cluster.create(paths.webapps, webApp('b'));

@@ -87,7 +87,7 @@ describe('what a handler throws', () => {
       await cluster.create(paths.webapps, webApp('good'));
       while (!runs.seen.includes('good')) await runs.atLeast(runs.seen.length + 1);
     });
-    for (const name of names) expect(log).toMatch(new RegExp(`"key":"default/${name}".*"msg":"run failed"`));
+    for (const name of names) expect(log).toMatch(new RegExp(`"key":"default/${name}".*"msg":"reconcile failed"`));
     expect(log).toContain('the handler threw undefined, which is not an Error');
     expect(log).toContain('"message":"frozen"');
   }, 30_000);

@@ -32,7 +32,7 @@ const applying =
     return Action.awaitChange();
   };
 const failureOf = (running: RunningOperator, key: string): Promise<unknown> =>
-  running.log.logged((line) => line.msg === 'run failed' && line['key'] === key).then(({ err }) => err);
+  running.log.logged((line) => line.msg === 'reconcile failed' && line['key'] === key).then(({ err }) => err);
 
 describe('a child whose owner was deleted unseen', () => {
   it.each([
@@ -50,7 +50,7 @@ describe('a child whose owner was deleted unseen', () => {
       cluster.api.closeWatches({ resource: 'webapps.example.com' });
       await expect.poll(() => armed.hits).toBeGreaterThan(0);
       await cluster.delete(`${paths.webapps}/a`);
-      const { err } = await running.log.logged(({ msg }) => msg === 'run interrupted');
+      const { err } = await running.log.logged(({ msg }) => msg === 'reconcile interrupted');
       expect(err).toMatchObject({ code: 'OBJECT_DELETED' });
       const created = cluster.api.trace.requests({ verb: 'patch', resource: 'configmaps' });
       expect(created.map(({ code }) => code)).toEqual([201]);
@@ -92,7 +92,7 @@ describe('one child for two owners', () => {
     await cluster.create(paths.webapps, webApp('a'));
     await cluster.until(paths.configmaps, (all) => all.has('shared'));
     await cluster.create(paths.webapps, webApp('b'));
-    await running.log.logged(({ msg }) => msg === 'run failed as before');
+    await running.log.logged(({ msg }) => msg === 'reconcile failed as before');
     expect(running.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
   }, 30_000);
 
@@ -112,7 +112,7 @@ describe('one child for two owners', () => {
     await cluster.create(paths.webapps, webApp('a'));
     await cluster.create(elsewhere, webApp('b'));
     await using running = await RunningOperator.start(cluster, operator);
-    const { err } = await running.log.logged(({ msg }) => msg === 'run failed');
+    const { err } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(err).toMatchObject({ code: 'OWNER_TAKEN' });
     expect(
       cluster.api.trace.requests({ verb: 'patch', resource: 'clusterroles.rbac.authorization.k8s.io' }),

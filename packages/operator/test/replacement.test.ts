@@ -108,7 +108,7 @@ it('a StatefulSet is as large as before when another process finishes its replac
   await until(({ metadata }) => metadata.deletionTimestamp !== undefined);
   await first.stop();
   await using second = await RunningOperator.start(cluster, operator);
-  await second.log.logged(({ msg }) => msg === 'run asked to be repeated');
+  await second.log.logged(({ msg }) => msg === 'reconcile asked for a requeue');
   await cluster.patch(path, { metadata: { finalizers: null } });
   const fresh = await until(({ metadata }) => metadata.deletionTimestamp === undefined);
   expect(fresh).toMatchObject({ spec: { serviceName: 'two', replicas: 3 } });

@@ -50,7 +50,7 @@ it('conditions alone, where the status has required fields: the failure says how
   await cluster.create(notes, Note.manifest('a', { spec: { text: '1' } }));
   const operator = new Operator(Note).reconcile((ctx) => ctx.setCondition(Condition.ready(false, 'Waiting')));
   await using running = await RunningOperator.start(cluster, operator.probes({ port: 0, host: '127.0.0.1' }));
-  const failure = await running.log.logged(({ msg }) => msg === 'run failed');
+  const failure = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(failure['remedy']).toContain('ctx.setStatus({ …, conditions: […] })');
 });
 

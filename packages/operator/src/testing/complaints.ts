@@ -21,7 +21,7 @@ export class Complaints {
 
   #listen(next: Logger, context: LogFields): Logger {
     const keep = (msg: string, fields: LogFields = {}): void => {
-      const { reconcileId: _, attempt: __, ...told } = { ...context, ...fields }; // a run that fails again says nothing new
+      const { reconcileId: _, attempt: __, retryInMs: ___, ...told } = { ...context, ...fields }; // they differ with each retry
       const details = JSON.stringify(told, (_key, value: unknown) => (value instanceof Error ? placed(value) : value));
       const line = `${msg} ${details}`.slice(0, SHOWN_CHARS);
       this.#newest = [...this.#newest.filter((earlier) => earlier !== line), line].slice(-KEPT);

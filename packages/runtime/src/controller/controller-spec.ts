@@ -91,6 +91,14 @@ export interface ControllerSpec {
   readonly indexes: readonly IndexedKind[];
   /** Kinds that handlers read from the server on purpose. @default none */
   readonly readsLive?: readonly AnyKind[];
+  /** Requests that handlers make beyond what `owns` and `watches` imply. @default none */
+  readonly extraRequests?: readonly {
+    readonly kind: AnyKind;
+    readonly verbs: readonly string[];
+    readonly subresource?: string;
+  }[];
+  /** Show a failing reconcile in the object's `Degraded` condition. @default false */
+  readonly degradedCondition?: boolean;
   /** Runs at once, over all keys. Integer ≥ 1. @default 10 */
   readonly concurrency: number;
   /** @default keys run as soon as they are due */

@@ -30,6 +30,7 @@ import type { KindRegistry } from './context/kind-registry.ts';
 import { ObjectReader } from './context/object-reader.ts';
 import { Reconciler } from './loop/reconciler.ts';
 import { Sources } from './sources/sources.ts';
+import { DegradedCondition } from './status/degraded-condition.ts';
 import { Workers } from './loop/workers.ts';
 
 /** What a controller needs from its manager. */
@@ -96,6 +97,7 @@ export class Controller {
       logger,
       controller: spec.name,
       instance,
+      isServerUnavailable: () => ports.informers.isServerUnavailable === true,
     });
     const parts = { ...ports, spec, logger, metrics, queue: this.#queue };
     this.#sources = new Sources({
@@ -113,7 +115,12 @@ export class Controller {
       cleanedUp: new Set<string>(),
     };
     const failures = new FailureReport({ ...environment, sources: this.#sources });
-    this.#workers = new Workers({ ...parts, failures, reconciler: new Reconciler(environment, this.#sources) });
+    const degraded =
+      spec.degradedCondition === true
+        ? new DegradedCondition({ ...environment, failures, sources: this.#sources })
+        : undefined;
+    const reconciler = new Reconciler(environment, this.#sources);
+    this.#workers = new Workers({ ...parts, failures, degraded, reconciler });
   }
 
   /** Acquires informers and fills the queue; returns at once, before anything has synced. */

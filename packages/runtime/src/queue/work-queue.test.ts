@@ -21,8 +21,6 @@ function drain(queue: WorkQueue): QueueItem[] {
   return items;
 }
 
-const startOf = (item: QueueItem, key: string, clock: ManualClock): number =>
-  item.key === key ? clock.nowMs() : Number.NaN;
 const keysOf = (items: readonly QueueItem[]): string[] => items.map((item) => item.key);
 
 describe('after an outage', () => {
@@ -201,29 +199,80 @@ describe('order', () => {
     expect(keysOf(drain(queue))).toEqual(['other', 'listed', 'late']);
   });
 
-  it('starts a priority −100 key after 5 s under a constant flood of events', () => {
+  it.each<[string, QueueOutcome]>([
+    ['timed requeues', { type: 'again', afterMs: 1_000, trigger: retry }],
+    ['retries', { type: 'failed' }],
+  ])('takes a change before 1,000 overdue %s', (_what, outcome) => {
     const { clock, queue } = queueOf();
-    queue.add('listed', { trigger: { reason: 'initial' }, priority: -100 });
-    let startedAtMs = Number.NaN;
-    for (let i = 0; Number.isNaN(startedAtMs); i++) {
-      queue.add(`flood-${2 * i}`, { trigger: event });
-      queue.add(`flood-${2 * i + 1}`, { trigger: event }); // twice as many as are worked off
-      const item = queue.tryTake() as QueueItem;
-      startedAtMs = startOf(item, 'listed', clock);
-      queue.done(item.key, { type: 'settled' });
-      clock.advance(10);
-      expect(i).toBeLessThan(2000);
-    }
-    // The queue holds arrivals of the last 5 s in front of it; half the work rate doubles that wait.
-    expect(startedAtMs).toBeLessThanOrEqual(10_050);
+    for (let i = 0; i < 1_000; i++) queue.add(`polls-${i}`, { trigger: event });
+    for (const key of keysOf(drain(queue))) queue.done(key, outcome);
+    clock.advance(60_000);
+    queue.add('new', { trigger: { reason: 'created' } });
+    queue.add('polls-999', { trigger: event });
+    expect(keysOf(drain(queue)).slice(0, 3)).toEqual(['polls-999', 'new', 'polls-0']);
   });
 
-  it('overtakes every later arrival once 5 s have passed', () => {
+  it('gives background work every fifth turn under a flood of changes', () => {
     const { clock, queue } = queueOf();
     queue.add('listed', { trigger: { reason: 'initial' }, priority: -100 });
-    clock.advance(5001);
-    queue.add('event', { trigger: event });
-    expect(keysOf(drain(queue))).toEqual(['listed', 'event']);
+    queue.add('timed', { trigger: retry, afterMs: 10 });
+    clock.advance(10);
+    for (let i = 0; i < 100; i++) queue.add(`flood-${i}`, { trigger: event });
+    const keys = keysOf(drain(queue));
+    expect([keys.indexOf('timed'), keys.indexOf('listed')]).toEqual([4, 9]);
+  });
+
+  it('takes a listed key before timed work that became due more than 5 s later', () => {
+    const { clock, queue } = queueOf();
+    queue.add('listed', { trigger: { reason: 'initial' }, priority: -100 });
+    queue.add('timed', { trigger: retry, afterMs: 5_001 });
+    clock.advance(5_001);
+    expect(keysOf(drain(queue))).toEqual(['listed', 'timed']);
+  });
+});
+
+describe('a requeue at a wall time', () => {
+  const HOUR_MS = 3_600_000;
+
+  /** `scheduled` is due in an hour by the wall clock, `timed` in an hour by the monotonic one. */
+  function scheduledQueue(): { clock: ManualClock; queue: WorkQueue; shiftWall: (ms: number) => void } {
+    let shiftMs = 0;
+    const clock = new (class extends ManualClock {
+      override wallMs(): number {
+        return super.wallMs() + shiftMs;
+      }
+    })();
+    const queue = new WorkQueue({ clock, random: middle });
+    for (const key of ['timed', 'scheduled']) queue.add(key, { trigger: event });
+    drain(queue);
+    const inAnHour = { type: 'again', afterMs: HOUR_MS, trigger: retry } as const;
+    queue.done('timed', inAnHour);
+    queue.done('scheduled', { ...inAnHour, atMs: clock.wallMs() + HOUR_MS });
+    return { clock, queue, shiftWall: (ms) => (shiftMs += ms) };
+  }
+
+  it('wakes a worker within a second after a suspend, during which timers stood still', async () => {
+    const { clock, queue, shiftWall } = scheduledQueue();
+    const taken = queue.take({ signal: new AbortController().signal });
+    shiftWall(2 * HOUR_MS);
+    clock.advance(1_000);
+    expect([(await taken)?.key, drain(queue)]).toEqual(['scheduled', []]);
+  });
+
+  it('waits longer when the wall clock is set back', () => {
+    const { clock, queue, shiftWall } = scheduledQueue();
+    shiftWall(-60_000);
+    clock.advance(HOUR_MS + 59_999);
+    expect(keysOf(drain(queue))).toEqual(['timed']);
+    clock.advance(1);
+    expect(keysOf(drain(queue))).toEqual(['scheduled']);
+  });
+
+  it('does not hold back a change when the wall clock is set back', () => {
+    const { queue, shiftWall } = scheduledQueue();
+    queue.add('scheduled', { trigger: event });
+    shiftWall(-HOUR_MS);
+    expect(keysOf(drain(queue))).toEqual(['scheduled']);
   });
 });
 
@@ -473,7 +522,7 @@ describe('changes that arrive on standby', () => {
     expect(keysOf(drain(queue))).toEqual(['a', 'c', 'b', 'later', 'listed']);
   });
 
-  it('wait for what changes within the next second once they are answered', () => {
+  it('are background work once the leader has handled them', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event, standby: 'changed' });
     clock.advance(10);
@@ -486,7 +535,7 @@ describe('changes that arrive on standby', () => {
     queue.add('c', { trigger: event });
     clock.advance(2);
     queue.add('late', { trigger: event });
-    expect(keysOf(drain(queue))).toEqual(['a', 'soon', 'c', 'b', 'late']);
+    expect(keysOf(drain(queue))).toEqual(['a', 'c', 'soon', 'late', 'b']);
   });
 });
 

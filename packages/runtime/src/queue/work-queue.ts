@@ -1,12 +1,14 @@
 /**
- * The queue between watches and workers: which key runs next, and when.
+ * The queue between watches and workers: which key is reconciled next, and when.
  *
  * Guarantees:
- * - One entry per key, and never two runs of one key at once, not even after a timeout: a key stays checked out until `done`.
- * - A key added while it runs runs again afterwards.
- * - Higher priority first, but a low-priority key waits at most 5 s behind later arrivals of priority 0, because its score is
- *   fixed when it enters. Changes that arrive on standby go ahead of all others, the newest first.
+ * - One entry per key, and no concurrent reconciles of one key, not even after a timeout: a key stays checked out until `done`.
+ * - A key that is added during its reconcile is reconciled again afterwards.
+ * - Changes go before background work without starving it (`due-keys.ts`). Changes that arrive on standby go first, newest first.
+ * - Among background work a higher priority goes first, but a key of priority −100 waits at most 5 s behind later arrivals of
+ *   priority 0, because its score is fixed when it enters.
  * - The delay after failures grows per key and is not shortened by events.
+ * - A requeue at a time of day follows the wall clock, within a second of a suspend or a clock correction.
  *
  * Caveat: memory grows with the number of distinct keys that are queued, running or failing, which the number of
  * objects bounds.
@@ -16,6 +18,7 @@ import type { Clock, Timer } from '../clock.ts';
 import { onAbort } from '../on-abort.ts';
 import type { Random } from '../random.ts';
 import { afterFailure, type BackoffState, eventReadyAtMs } from './backoff.ts';
+import { DueKeys } from './due-keys.ts';
 import { MinHeap } from './min-heap.ts';
 import { Pacing, type PacingOptions } from './pacing.ts';
 import { afterRestoring, allowedAtMs, disputedUntilMs, isOfOthers, isOver, type Quiet, quietUntil } from './quiet.ts';
@@ -27,21 +30,18 @@ export const MS_PER_PRIORITY = 50;
 /** The priority of initial lists and resyncs, which events overtake. */
 export const BACKGROUND_PRIORITY = -100;
 
-/** A new leader finds a key for each object that the old leader had handled already; they must not delay a new change. */
-const ANSWERED_WAIT_MS = 1_000;
-
 /** Keys that are retried together are spread over this time. */
 const RETRY_SPREAD_MS = 500;
 
 export interface AddOptions {
   readonly trigger: Trigger;
-  /** Higher runs earlier. Events have 0, initial lists and resyncs −100. @default 0 */
+  /** Higher goes first. Changes have 0; anything lower, or delayed, is background work. @default 0 */
   readonly priority?: number;
   /** Earliest start from now, in milliseconds. @default 0 */
   readonly afterMs?: number;
   /**
    * For keys that arrive while this replica takes none. `changed`: ahead of all others, the newest first. `answered`: the leader has
-   * handled the change since, so the key runs behind whatever changes within the next second. @default neither
+   * handled the change since, so the key is background work. @default neither
    */
   readonly standby?: 'changed' | 'answered' | undefined;
 }
@@ -50,13 +50,15 @@ export interface AddOptions {
 export interface QueueItem {
   readonly key: string;
   readonly triggers: readonly Trigger[];
-  /** 1 for the first run and after each success, then one more per counted failure. */
+  /** 1 for the first reconcile and after each success, then one more per counted failure. */
   readonly attempt: number;
   /** Milliseconds between becoming due and being taken. */
   readonly waitedMs: number;
 }
 
 export interface RequeueOptions {
+  /** The wall time that `afterMs` stands for; the requeue then follows the wall clock. */
+  readonly atMs?: number | undefined;
   readonly priority?: number;
   /** Keeps the failure count (a requeue asked for by an error). @default false */
   readonly keepFailures?: boolean;
@@ -103,10 +105,14 @@ export interface WorkQueueOptions {
 }
 
 interface Request {
+  /** Whether a change is among its causes; otherwise it is background work. */
+  isChange: boolean;
   priority: number;
   score: number;
   readyAtMs: number;
   triggers: readonly Trigger[];
+  /** The wall time that `readyAtMs` follows. */
+  atMs?: number;
 }
 
 interface Entry {
@@ -124,6 +130,10 @@ interface Waiter {
 const DEFAULT_BACKOFF_CAP_MS = 60_000;
 /** The longest wait one timer is trusted with (Node's limit is 2³¹ − 1 ms); longer ones are re-armed. */
 const MAX_TIMER_MS = 2_000_000_000;
+/** Timers stand still during a suspend and ignore clock corrections, so the wall clock is read this often. */
+const WALL_CLOCK_INTERVAL_MS = 1_000;
+/** The two clocks are not read at the same instant. */
+const WALL_CLOCK_TOLERANCE_MS = 20;
 
 export class WorkQueue {
   readonly #clock: Clock;
@@ -132,11 +142,13 @@ export class WorkQueue {
   readonly #pacing: Pacing | undefined;
   readonly #observer: QueueObserver | undefined;
   readonly #entries: Map<string, Entry> = new Map();
-  readonly #ready: MinHeap<Entry> = new MinHeap();
+  readonly #ready: DueKeys<Entry> = new DueKeys();
   readonly #delayed: MinHeap<Entry> = new MinHeap();
   readonly #waiters: Set<Waiter> = new Set();
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
+  /** Wall time minus monotonic time; undefined until a key is requeued at a wall time. */
+  #wallOffsetMs: number | undefined;
   #running = 0;
   #closed = false;
 
@@ -158,8 +170,8 @@ export class WorkQueue {
   }
 
   /**
-   * Makes `key` run. A key that is queued already keeps the better of both places and the earlier start; a running
-   * key runs again once it is done. Returns false after `close()`.
+   * Requeues `key`. A key that is queued already keeps the better of both places and the earlier start; a key
+   * that is being reconciled is reconciled again afterwards. Returns false after `close()`.
    */
   add(key: string, { trigger, priority = 0, afterMs = 0, standby }: AddOptions): boolean {
     if (this.#closed) return false;
@@ -169,14 +181,14 @@ export class WorkQueue {
       afterMs > 0 ? nowMs + afterMs : allowedAtMs(entry.quiet, trigger, eventReadyAtMs(entry.backoff, nowMs));
     this.#observer?.added();
     this.#pacing?.added(key, trigger, nowMs);
-    const place = readyAtMs - MS_PER_PRIORITY * priority;
-    const score = standby === 'changed' ? -nowMs : standby === 'answered' ? place + ANSWERED_WAIT_MS : place;
-    if (standby === 'answered' && entry.request !== undefined) entry.request.score = score;
-    this.#request(entry, { priority, score, readyAtMs, trigger });
+    const score = standby === 'changed' ? -nowMs : readyAtMs - MS_PER_PRIORITY * priority;
+    const isChange = priority >= 0 && afterMs === 0 && standby !== 'answered';
+    if (standby === 'answered' && entry.request !== undefined) entry.request = { ...entry.request, score, isChange };
+    this.#request(entry, { isChange, priority, score, readyAtMs, trigger });
     return true;
   }
 
-  /** Drops what is queued for a key, and its failures. A run under way goes on. */
+  /** Drops what is queued for a key, and its failures. A reconcile in progress continues. */
   forget(key: string): void {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
@@ -258,10 +270,13 @@ export class WorkQueue {
     return { key: entry.key, triggers: request.triggers, attempt: (entry.backoff?.failures ?? 0) + 1, waitedMs };
   }
 
-  /** Returns a key taken before. A second call for the same run is ignored. */
-  done(key: string, outcome: QueueOutcome): void {
+  /**
+   * Hands back a key taken before. A second call for the same reconcile is ignored.
+   * @returns milliseconds until the key is due again; undefined when only an event requeues it.
+   */
+  done(key: string, outcome: QueueOutcome): number | undefined {
     const entry = this.#entries.get(key);
-    if (entry?.runningSinceMs === undefined) return;
+    if (entry?.runningSinceMs === undefined) return undefined;
     const nowMs = this.#clock.nowMs();
     this.#observer?.finished(nowMs - entry.runningSinceMs);
     entry.runningSinceMs = undefined;
@@ -269,10 +284,12 @@ export class WorkQueue {
     this.#settle(entry, outcome, nowMs);
     if (entry.request !== undefined && !this.#closed) this.#place(entry);
     else if (entry.request === undefined && entry.backoff === undefined) this.#entries.delete(key);
+    const dueInMs = entry.request === undefined ? undefined : Math.max(0, this.#dueAtMs(entry) - nowMs);
     this.#wake();
+    return dueInMs;
   }
 
-  /** Refuses further adds, drops what is queued and answers waiters with undefined. Running keys finish normally. */
+  /** Rejects further adds, drops what is queued and resolves waiters with undefined. Running keys finish normally. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -321,6 +338,7 @@ export class WorkQueue {
     // A timed run that is overtaken is not a cause of the run that overtakes it.
     const overtaken = present !== undefined && wanted.readyAtMs < present.readyAtMs;
     entry.request = {
+      isChange: wanted.isChange || present?.isChange === true,
       priority: Math.max(present?.priority ?? wanted.priority, wanted.priority),
       score: Math.min(present?.score ?? wanted.score, wanted.score),
       readyAtMs: Math.min(present?.readyAtMs ?? wanted.readyAtMs, wanted.readyAtMs),
@@ -343,12 +361,7 @@ export class WorkQueue {
           entry.quiet = quietUntil(nowMs + outcome.afterMs);
           if (entry.request?.triggers.every(isOfOthers) === true) entry.request = undefined;
         } else if (isOver(entry.quiet, nowMs)) entry.quiet = undefined;
-        this.#requestWhileIdle(
-          entry,
-          Math.max(nowMs + outcome.afterMs, disputedUntilMs(entry.quiet)),
-          outcome.trigger,
-          outcome.priority ?? 0,
-        );
+        this.#requeue(entry, outcome, nowMs);
         return;
       case 'failed':
         entry.backoff = afterFailure(entry.backoff, nowMs, { capMs: this.#backoffCapMs, random: this.#random });
@@ -362,13 +375,42 @@ export class WorkQueue {
     }
   }
 
+  #requeue(entry: Entry, outcome: Extract<QueueOutcome, { type: 'again' }>, nowMs: number): void {
+    const { afterMs, atMs, trigger, priority = 0 } = outcome;
+    if (atMs !== undefined) this.#followWallClock();
+    const wantedMs = atMs === undefined ? nowMs + afterMs : Math.max(nowMs, nowMs + atMs - this.#clock.wallMs());
+    const pending = entry.request;
+    this.#requestWhileIdle(entry, Math.max(wantedMs, disputedUntilMs(entry.quiet)), trigger, priority);
+    if (atMs !== undefined && pending === undefined) (entry.request as Request).atMs = atMs;
+  }
+
+  /** Moves the requeues at a wall time when the wall clock has jumped. */
+  #followWallClock(): void {
+    const offsetMs = this.#clock.wallMs() - this.#clock.nowMs();
+    if (this.#wallOffsetMs === undefined) {
+      this.#wallOffsetMs = offsetMs;
+      this.#disarm();
+      this.#arm();
+    }
+    if (Math.abs(offsetMs - this.#wallOffsetMs) <= WALL_CLOCK_TOLERANCE_MS) return;
+    this.#wallOffsetMs = offsetMs;
+    for (const entry of this.#entries.values()) {
+      const { request } = entry;
+      if (request?.atMs === undefined) continue;
+      request.readyAtMs = Math.max(request.atMs - offsetMs, disputedUntilMs(entry.quiet));
+      request.score = request.readyAtMs;
+      this.#place(entry);
+    }
+  }
+
   /** Like `#request`, but leaves placing to the caller. */
   #requestWhileIdle(entry: Entry, readyAtMs: number, trigger: Trigger, priority: number): void {
     const present = entry.request;
     // A pending event says why the key runs next; the timed run is absorbed by it.
     if (present !== undefined && present.readyAtMs <= readyAtMs) return;
     const score = readyAtMs - MS_PER_PRIORITY * priority;
-    entry.request = { priority, score, readyAtMs, triggers: mergeTriggers(present?.triggers ?? [], [trigger]) };
+    const triggers = mergeTriggers(present?.triggers ?? [], [trigger]);
+    entry.request = { isChange: present?.isChange === true, priority, score, readyAtMs, triggers };
   }
 
   #place(entry: Entry): void {
@@ -376,7 +418,7 @@ export class WorkQueue {
     const dueAtMs = this.#dueAtMs(entry);
     if (dueAtMs <= this.#clock.nowMs()) {
       this.#delayed.remove(entry);
-      this.#ready.push(entry, (entry.request as Request).score);
+      this.#ready.push(entry, entry.request as Request);
     } else {
       this.#ready.remove(entry);
       this.#delayed.push(entry, dueAtMs);
@@ -390,11 +432,12 @@ export class WorkQueue {
   }
 
   #promoteDue(): void {
+    if (this.#wallOffsetMs !== undefined) this.#followWallClock();
     const nowMs = this.#clock.nowMs();
     for (let entry = this.#delayed.peek(); entry !== undefined; entry = this.#delayed.peek()) {
       if (this.#dueAtMs(entry) > nowMs) break;
       this.#delayed.remove(entry);
-      this.#ready.push(entry, (entry.request as Request).score);
+      this.#ready.push(entry, entry.request as Request);
     }
   }
 
@@ -413,8 +456,9 @@ export class WorkQueue {
     const atMs = this.#dueAtMs(next);
     if (atMs >= this.#timerAtMs) return;
     this.#disarm();
-    this.#timerAtMs = atMs;
-    const waitMs = Math.min(Math.max(0, Math.ceil(atMs - this.#clock.nowMs())), MAX_TIMER_MS);
+    const limitMs = this.#wallOffsetMs === undefined ? MAX_TIMER_MS : WALL_CLOCK_INTERVAL_MS;
+    const waitMs = Math.min(Math.max(0, Math.ceil(atMs - this.#clock.nowMs())), limitMs);
+    this.#timerAtMs = Math.min(atMs, this.#clock.nowMs() + limitMs);
     this.#timer = this.#clock.setTimer(waitMs, () => {
       this.#timer = undefined;
       this.#timerAtMs = Number.POSITIVE_INFINITY;

@@ -107,6 +107,20 @@ export class AppliedConfigurations {
     );
   }
 
+  /**
+   * Who undid the statement, where no conflict names a manager: `''` for a client that deleted the object, and `'unknown'` for one that
+   * removed a field, which leaves no trace. Only an apply under our own name renews our entry in `managedFields` or adds to it.
+   */
+  undoer<T extends KubeObject>({ subject }: Statement, request: ApplyRequest<T>, live: T | undefined): string {
+    const answer = this.#answers.get(subject);
+    if (live === undefined || answer?.uid !== live.metadata.uid) return '';
+    const [before, now] = [answer?.owned, applyEntry(live, request)];
+    const isReapplied =
+      now !== undefined &&
+      ((now.time ?? '') > (before?.time ?? '') || !isWithin(now.fieldsV1 as FieldSet, before?.fieldsV1 as FieldSet));
+    return isReapplied ? request.fieldManager : 'unknown';
+  }
+
   /** A request leaves: until its answer arrives, the last apply that the server carried out is unknown. */
   forget(subject: string): void {
     this.#answers.delete(subject);
@@ -139,6 +153,10 @@ export class AppliedConfigurations {
     }
     this.#many = Math.max(FEW, 2 * this.#answers.size);
   }
+}
+
+function isWithin(fields: FieldSet | undefined, all: FieldSet | undefined): boolean {
+  return Object.entries(fields ?? {}).every(([name, below]) => all?.[name] !== undefined && isWithin(below, all[name]));
 }
 
 /** Writes of a subresource carry no annotation, so only the leadership that made them can vouch for them. */

@@ -227,7 +227,9 @@ export class ConsistentWriter implements ObjectWriter {
     const live = (await keepReplicas(this.#client, request, seen)) ?? seen;
     const write = this.#ownWrites.begin(request, kind as ResourceKind, keyOf(desired));
     let proof = NOT_OWN;
-    const isUndone = this.#statements.isUndone(statement, live);
+    const undoer = this.#statements.isUndone(statement, live)
+      ? this.#statements.undoer(statement, request, live)
+      : undefined;
     let told: readonly FieldConflict[] = [];
     const onConflicts: ApplyRequest<T>['onConflicts'] = (conflicts, action) => {
       // The second attempt, after a change in between, meets them again.
@@ -259,8 +261,7 @@ export class ConsistentWriter implements ObjectWriter {
       const outcome = result.created ? 'created' : moved ? 'updated' : 'noop';
       if (outcome === 'noop' && conflicting === undefined) learnForms(desired, object, request, this.#forms);
       this.#count(controller, kind, outcome);
-      const undoneBy =
-        isUndone && moved ? (conflicting ?? (live === undefined ? '' : lastManager(object, request))) : undefined;
+      const undoneBy = undoer !== undefined && moved ? (conflicting ?? undoer) : undefined;
       return { object, outcome, undoneBy };
     } finally {
       write.settle(proof);
@@ -305,17 +306,6 @@ export class ConsistentWriter implements ObjectWriter {
   ): void {
     this.#applies.inc({ controller, kind: kind.kind, result });
   }
-}
-
-/**
- * The other manager that wrote last. Where there is none, this manager, because then another process uses its name. For an apply of the
- * status only writes of the status count; the rest of an object may also be written through subresources such as `scale`.
- */
-function lastManager<T extends KubeObject>({ metadata }: T, { fieldManager, subresource }: ApplyRequest<T>): string {
-  const others = (metadata.managedFields ?? []).filter(
-    (entry) => entry.manager !== fieldManager && (subresource === undefined || entry.subresource === subresource),
-  );
-  return others.toSorted((a, b) => (b.time ?? '').localeCompare(a.time ?? ''))[0]?.manager ?? fieldManager;
 }
 
 function isWatched<T extends KubeObject>(informer: Informer<T> | undefined, namespace: string | undefined): boolean {

@@ -159,7 +159,8 @@ export class ReconcileContext implements Context<AnyKind> {
     if (Number.isNaN(leftMs)) {
       throw new RuntimeError('OPTION_INVALID', `ctx.requeueAt(): ${String(time)} is not a time; give a valid Date`);
     }
-    return { type: 'requeue', afterMs: leftMs < 0 ? PASSED_MS : leftMs, exact: true };
+    if (leftMs < 0) return { type: 'requeue', afterMs: PASSED_MS, exact: true };
+    return { type: 'requeue', afterMs: leftMs, exact: true, atMs: Number(time) };
   }
 
   async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {

@@ -1,29 +1,29 @@
-/** Tells about a run that threw: in the log, in metrics, and on the object itself, where its users look. */
-import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
-import { isRuntimeError, RuntimeError } from '../../errors.ts';
+/** Reports a reconcile that threw: in the log, in metrics, and in an event on the object, where its users look. */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import { isUnavailable } from '../../client/unavailable.ts';
+import { isRuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
 import { parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
-import type { ControllerMetrics } from './controller-metrics.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
-import { LoggedDenials } from './logged-denials.ts';
 import { type Failure, isPanic } from '../loop/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
-import { lacksStatusFields } from '../status/status-writer.ts';
-import { messageOf } from '../loop/thrown-value.ts';
+import type { ControllerMetrics } from './controller-metrics.ts';
+import { fingerprintOf, messageWithCauses } from './failure-message.ts';
+import { LoggedDenials } from './logged-denials.ts';
+import { remedyOf } from './remedy.ts';
 
-/** What `.owns()` grants. */
-const ownedVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'create', 'patch']);
-
-const ENDING_REMEDY =
-  'onDelete created an object, which no namespace takes while it is being deleted; let onDelete return without it then';
+const TERMINATING_REMEDY =
+  'onDelete created an object, which a terminating namespace rejects; let onDelete return without it in that case';
 
 export interface FailureReportPorts {
+  readonly spec: ControllerSpec;
   readonly logger: Logger;
   readonly metrics: ControllerMetrics;
   readonly recorder: EventRecorder;
+  readonly informers: Pick<InformerRegistry, 'isServerUnavailable'>;
   readonly sources: Pick<Sources, 'get'>;
 }
 
@@ -31,77 +31,78 @@ export interface FailedReconcile {
   readonly item: QueueItem;
   readonly reconcileId: string;
   readonly leadership: Leadership;
+  /** Undefined when only a change requeues the object. */
+  readonly retryInMs: number | undefined;
 }
 
 export class FailureReport {
   readonly #ports: FailureReportPorts;
-  readonly #refusals: LoggedDenials = new LoggedDenials();
+  readonly #logged: LoggedDenials = new LoggedDenials();
 
   constructor(ports: FailureReportPorts) {
     this.#ports = ports;
   }
 
-  report({ item, reconcileId, leadership }: FailedReconcile, failure: Failure): void {
+  report(reconcile: FailedReconcile, failure: Failure): void {
+    const { metrics, sources, recorder } = this.#ports;
+    const { item, leadership } = reconcile;
     const { type, error } = failure;
-    const { logger, metrics, sources } = this.#ports;
-    const remedy = remedyOf(error);
-    const more = remedy === undefined ? {} : { remedy };
-    const fields = { key: item.key, reconcileId, attempt: item.attempt, ...more, err: error };
-    if (type === 'interrupted') {
-      logger.info('run interrupted', fields);
-      return;
-    }
-    if (error instanceof RuntimeError && error.code === 'RECONCILE_TIMEOUT') metrics.timeout();
+    const object = sources.get(parseKey(item.key));
+    if (isRuntimeError(error, 'RECONCILE_TIMEOUT')) metrics.timeout();
     if (type === 'terminal') metrics.terminalError();
     if (isPanic(error)) metrics.panic();
-    const key = parseKey(item.key);
-    const object = sources.get(key);
-    const isEnding = type === 'namespaceTerminating';
-    const isDeleted = object?.metadata.deletionTimestamp !== undefined;
-    const ofNamespace = isEnding && !isDeleted;
-    if (!this.#refusals.isNews(item.key, error, { ofNamespace })) logger.debug('run failed as before', fields);
-    else if (isEnding && isDeleted) logger.error('a namespace cannot end', { ...fields, remedy: ENDING_REMEDY });
-    else if (isEnding) logger.warn('a namespace is being deleted; runs of its objects wait', fields);
-    else if (failure.type === 'requeueError') {
-      logger.info('run asked to be repeated', { ...fields, afterMs: failure.error.afterMs });
-    } else logger.error(type === 'terminal' ? 'run failed for good' : 'run failed', fields);
-    // A first failure that is retried at once is often over before it is noticed, and a conflict has an event of its own.
-    const lasts = type !== 'requeueError' && (type !== 'failed' || item.attempt > 1);
-    if (object !== undefined && lasts && !isEnding && !isRuntimeError(error, 'APPLY_CONFLICT')) {
-      // Rights that the server lists on further lines would push the remedy out of an event.
-      const message = remedy === undefined ? messageOf(error) : `${messageOf(error).split('\n', 1)[0]}; ${remedy}`;
-      this.#record(object, message.replaceAll(/\s*\n\s*/g, ' '), leadership); // kubectl shows the first line of an event
-    }
+    this.#log(reconcile, failure, object?.metadata.deletionTimestamp !== undefined);
+    const message = this.messageForObject(item, failure);
+    if (object === undefined || message === undefined) return;
+    if (isRuntimeError(error, 'APPLY_CONFLICT')) return; // it has an event of its own
+    const event = { type: 'Warning', reason: 'ReconcileFailed', message, fingerprint: fingerprintOf(message) } as const;
+    void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
   }
 
-  /** A run of `key` has succeeded. */
+  /** What the object shows of the failure, in one line because kubectl prints no more; undefined for a failure that it does not show. */
+  messageForObject({ attempt }: QueueItem, { type, error }: Failure): string | undefined {
+    // A first failure is retried after 200 ms, and is often over before anyone looks.
+    const lasts = type === 'terminal' || type === 'invalid' || (type === 'failed' && attempt > 1);
+    if (!lasts || this.#isOutage(error)) return undefined;
+    const message = messageWithCauses(error);
+    const remedy = remedyOf(error, this.#ports.spec);
+    // Permissions that the API server lists on further lines would push the remedy out of an event.
+    const line = remedy === undefined ? message : `${message.split('\n', 1)[0]}; ${remedy}`;
+    return line.replaceAll(/\s*\n\s*/g, ' ');
+  }
+
+  /** A reconcile of `key` has succeeded. */
   forget(key: string): void {
-    this.#refusals.forget(key);
+    this.#logged.forget(key);
   }
 
-  #record(object: KubeObject, message: string, leadership: Leadership): void {
-    const event = { type: 'Warning', reason: 'ReconcileFailed', message } as const;
-    void this.#ports.recorder.record(object, event, { signal: leadership.signal, fence: leadership });
+  #log({ item, reconcileId, retryInMs }: FailedReconcile, failure: Failure, isDeleted: boolean): void {
+    const { logger, spec } = this.#ports;
+    const { type, error } = failure;
+    const isTerminating = type === 'namespaceTerminating';
+    const remedy = isTerminating && isDeleted ? TERMINATING_REMEDY : remedyOf(error, spec);
+    const fields = {
+      key: item.key,
+      reconcileId,
+      attempt: item.attempt,
+      ...(retryInMs === undefined || type === 'interrupted' ? {} : { retryInMs: Math.round(retryInMs) }),
+      ...(remedy === undefined ? {} : { remedy }),
+      err: error,
+    };
+    if (type === 'interrupted') logger.info('reconcile interrupted', fields);
+    else if (this.#isOutage(error)) logger.debug('reconcile failed during an API server outage', fields);
+    else if (!this.#logged.isNews(item.key, error, { ofNamespace: isTerminating && !isDeleted }))
+      logger.debug('reconcile failed as before', fields);
+    else if (isTerminating && isDeleted) logger.error('onDelete blocks a terminating namespace', fields);
+    else if (isTerminating) logger.warn('a namespace is terminating; its objects are not reconciled', fields);
+    else if (failure.type === 'requeueError')
+      logger.info('reconcile asked for a requeue', { ...fields, afterMs: failure.error.afterMs });
+    else if (type === 'terminal') logger.error('reconcile failed; not retried until something changes', fields);
+    else logger.error('reconcile failed', fields);
   }
-}
 
-/** What the author or the installer can do about it, where that is known. */
-function remedyOf(error: Error): string | undefined {
-  if (lacksStatusFields(error)) {
-    return 'state them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the definition';
+  /** The watches log an outage once, for all objects. */
+  #isOutage(error: Error): boolean {
+    return isUnavailable(error) && this.#ports.informers.isServerUnavailable === true;
   }
-  if (isStatusError(error, 404) && !isObjectMissing(error)) {
-    return 'the server lacks a kind that the run used, or its version; install its definition';
-  }
-  if (isStatusError(error, 401)) {
-    return 'the server no longer accepts the credentials of this process; if its ServiceAccount was made anew, restart the pod';
-  }
-  const refusal = isStatusError(error, 403) ? error.message : '';
-  if (refusal.includes('attempting to grant RBAC permissions not currently held')) {
-    return "to let the operator give rights that it lacks, declare 'bind' for the role that it binds, or 'escalate' for the one that it writes, with .uses() and apply its manifests again";
-  }
-  const [, verb = '', resource] = / cannot (\w+) resource "([^"]+)"/.exec(refusal) ?? [];
-  if (resource === undefined) return undefined;
-  const calls = ownedVerbs.has(verb) ? '.owns() or .uses()' : '.uses()';
-  return `to let the operator ${verb} ${resource}, declare it with ${calls} and apply its manifests again`;
 }

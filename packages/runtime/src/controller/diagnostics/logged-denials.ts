@@ -1,16 +1,24 @@
 /**
- * What the log has been told of refusals that last, and of what runs wait for: each costs one line, for one object, for a namespace
- * that is being deleted, or for a server that is away, however often a run meets it again.
+ * Lasting failures that have been logged. Each costs one line, however often a reconcile meets it again: per object, per terminating
+ * namespace, or for an API server that does not respond.
  */
 import { isDenied, isStatusError } from '../../client/status-error.ts';
+import { isUnavailable } from '../../client/unavailable.ts';
 import { isRuntimeError } from '../../errors.ts';
 import { parseKey } from '../../object/object-key.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import { isRefusedForGood } from '../loop/reconcile-outcome.ts';
+import { messageOf } from '../loop/thrown-value.ts';
+import { fingerprintOf } from './failure-message.ts';
 
 /** In place of a key, which is never empty. */
 const SERVER = '';
-const LASTING: ReadonlySet<string> = new Set(['API_UNREACHABLE', 'APPLY_CONFLICT', 'OWNER_TAKEN']);
+const LASTING: ReadonlySet<string> = new Set([
+  'API_UNREACHABLE',
+  'WRITE_OUTCOME_UNKNOWN',
+  'APPLY_CONFLICT',
+  'OWNER_TAKEN',
+]);
 
 export class LoggedDenials {
   /** Message by key, by `namespace/` for all of its objects, or by `SERVER` for all there are. */
@@ -19,9 +27,9 @@ export class LoggedDenials {
   /** Whether the log should have a line about it, one for all objects of the namespace where it is `ofNamespace`. */
   isNews(key: string, error: Error, { ofNamespace }: { readonly ofNamespace: boolean }): boolean {
     if (!this.#lasts(error)) return true;
-    const isAway = isRuntimeError(error, 'API_UNREACHABLE');
+    const isAway = isUnavailable(error) && isRuntimeError(error);
     const subject = isAway ? SERVER : ofNamespace ? namespaceSubject(key) : key;
-    const message = isAway ? 'away' : ofNamespace ? 'ending' : error.message;
+    const message = isAway ? 'away' : ofNamespace ? 'ending' : fingerprintOf(messageOf(error));
     if (this.#told.get(subject) === message) return false;
     this.#told.set(subject, message);
     return true;
@@ -32,7 +40,7 @@ export class LoggedDenials {
     return isStatusError(error, 403) || isDenied(error) || isRefusedForGood(error) || error instanceof RequeueError;
   }
 
-  /** A run of `key` has succeeded. */
+  /** A reconcile of `key` has succeeded. */
   forget(key: string): void {
     if (this.#told.size === 0) return;
     this.#told.delete(key);

@@ -6,6 +6,7 @@
 import type { Clock } from '../../clock.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isStatusError } from '../../client/status-error.ts';
+import { isUnavailable } from '../../client/unavailable.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { formatMicroTime } from '../../object/conditions.ts';
@@ -52,6 +53,8 @@ export interface EventInput {
   readonly message: string;
   /** What the controller did, as a CamelCase verb. @default 'Reconcile' */
   readonly action?: string;
+  /** Events of equal type, reason, action and fingerprint form one series. @default the message */
+  readonly fingerprint?: string;
 }
 
 export interface EventRecorderOptions {
@@ -63,6 +66,8 @@ export interface EventRecorderOptions {
   readonly controller: string;
   /** `reportingInstance`, such as the pod's name. */
   readonly instance: string;
+  /** Whether an outage is in progress, which the watches log. */
+  readonly isServerUnavailable?: () => boolean;
 }
 
 export interface RecordOptions {
@@ -97,7 +102,7 @@ export class EventRecorder {
     const { clock } = this.#options;
     const action = input.action ?? 'Reconcile';
     const message = fitText(input.message, MAX_NOTE_BYTES);
-    const identity = `${input.type}/${input.reason}/${action}/${message}`;
+    const identity = `${input.type}/${input.reason}/${action}/${input.fingerprint ?? message}`;
     const decision = this.#series.next(regarding.metadata.uid ?? '', identity, clock.nowMs());
     switch (decision.type) {
       case 'create':
@@ -135,7 +140,7 @@ export class EventRecorder {
 
   async #create(
     regarding: KubeObject,
-    input: Required<EventInput>,
+    input: EventInput & { readonly action: string },
     series: Series<Written>,
     options: RecordOptions,
   ): Promise<void> {
@@ -167,7 +172,7 @@ export class EventRecorder {
     }
   }
 
-  #eventObject(regarding: KubeObject, input: Required<EventInput>): EventObject {
+  #eventObject(regarding: KubeObject, input: EventInput & { readonly action: string }): EventObject {
     const { clock, controller, instance } = this.#options;
     const { name = '', namespace, uid, resourceVersion } = regarding.metadata;
     return {
@@ -210,12 +215,12 @@ export class EventRecorder {
     // The event has expired, or its namespace is gone or ending.
     const refusal =
       isStatusError(error) && error.code !== 404 && !isNamespaceTerminating(error) ? error.code : undefined;
-    if (refusal !== undefined && !this.#loggedCodes.has(refusal)) {
+    const isOutage = isUnavailable(error) && this.#options.isServerUnavailable?.() === true;
+    if (refusal !== undefined && !isOutage && !this.#loggedCodes.has(refusal)) {
       this.#loggedCodes.add(refusal);
-      logger.warn('event not recorded; check that the operator may create events', {
-        what,
-        err: error,
-      });
+      const isRbac = isStatusError(error, 403) && / cannot \w+ resource /.test(error.message);
+      const remedy = 'if this persists, grant the operator `create` and `patch` on events.events.k8s.io';
+      logger.warn('event not recorded', { what, ...(isRbac ? { remedy } : {}), err: error });
     } else {
       logger.debug('event not recorded', { what, err: error });
     }

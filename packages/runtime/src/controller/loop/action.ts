@@ -6,7 +6,13 @@ import { type Duration, parseDuration } from '../duration.ts';
 
 /** The result of a handler. A handler that returns nothing runs again after `requeueAfter`. */
 export type Action =
-  | { readonly type: 'requeue'; readonly afterMs: number; readonly exact: boolean }
+  | {
+      readonly type: 'requeue';
+      readonly afterMs: number;
+      readonly exact: boolean;
+      /** Set by `ctx.requeueAt()`: the wall time that `afterMs` stands for, in milliseconds since the epoch. */
+      readonly atMs?: number;
+    }
   | { readonly type: 'awaitChange' };
 
 export interface RequeueOptions {

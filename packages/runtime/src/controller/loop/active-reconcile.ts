@@ -13,7 +13,7 @@ export const STUCK_AFTER_MS = 10_000;
 export interface Restored {
   readonly kind: string;
   readonly object: string;
-  /** The other client's field manager; empty when it deleted the object. */
+  /** The other client's field manager; empty when it deleted the object, `unknown` when it left no trace. */
   readonly manager: string;
 }
 
@@ -47,7 +47,7 @@ export class ActiveReconcile {
       this.abort(
         new RuntimeError(
           'RECONCILE_TIMEOUT',
-          `run of ${options.key} exceeded its timeout of ${seconds} s; see .timeout()`,
+          `reconcile of ${options.key} exceeded its timeout of ${seconds} s; see .timeout()`,
         ),
       );
     });
@@ -69,7 +69,7 @@ export class ActiveReconcile {
 
   /** Aborts the signal; `onStuck` follows 10 s later unless `settle` comes first. The first reason stays. */
   abort(reason: RuntimeError): void {
-    if (this.#stuckTimer !== undefined) return;
+    if (this.#settled || this.#stuckTimer !== undefined) return;
     this.#timeout?.cancel();
     this.#stuckTimer = this.#clock.setTimer(STUCK_AFTER_MS, this.#onStuck);
     this.#abort.abort(reason);

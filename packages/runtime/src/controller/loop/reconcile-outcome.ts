@@ -66,8 +66,8 @@ export function outcomeOfAction(action: Action | void): Success {
 /** @throws RuntimeError `OPTION_INVALID` for what is neither an `Action` nor nothing. */
 export function checkAction(action: Action | void): void {
   if (action === undefined) return;
-  const { type, afterMs } = Object(action) as { readonly type?: unknown; readonly afterMs?: unknown };
-  const isDelay = typeof afterMs === 'number' && Number.isFinite(afterMs) && afterMs >= 0;
+  const { type, afterMs, atMs = 0 } = Object(action) as Readonly<Record<string, unknown>>;
+  const isDelay = typeof afterMs === 'number' && Number.isFinite(afterMs) && afterMs >= 0 && Number.isFinite(atMs);
   if (type === 'awaitChange' || (type === 'requeue' && isDelay)) return;
   const other =
     action === null ? 'null' : typeof action === 'object' ? 'an object that is not an Action' : `a ${typeof action}`;

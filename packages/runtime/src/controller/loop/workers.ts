@@ -13,7 +13,13 @@ import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
 import type { TriggerReason } from '../../queue/trigger.ts';
-import { BACKGROUND_PRIORITY, type QueueItem, type RequeueOptions, type WorkQueue } from '../../queue/work-queue.ts';
+import {
+  BACKGROUND_PRIORITY,
+  type QueueItem,
+  type QueueOutcome,
+  type RequeueOptions,
+  type WorkQueue,
+} from '../../queue/work-queue.ts';
 import { jitter, type Random } from '../../random.ts';
 import { TurnBudget } from '../../turn-budget.ts';
 import { ActiveReconcile, type Restored } from './active-reconcile.ts';
@@ -24,6 +30,7 @@ import type { Reconciler } from './reconciler.ts';
 import { runInScope } from '../context/reconcile-scope.ts';
 import { objectDeleted } from '../context/object-existence.ts';
 import { outcomeOfAction, outcomeOfError, type ReconcileOutcome, resultOf } from './reconcile-outcome.ts';
+import type { DegradedCondition } from '../status/degraded-condition.ts';
 import { asError } from './thrown-value.ts';
 
 export interface WorkersOptions {
@@ -31,6 +38,8 @@ export interface WorkersOptions {
   readonly queue: WorkQueue;
   readonly reconciler: Reconciler;
   readonly failures: FailureReport;
+  /** Undefined unless the operator has turned the condition on. */
+  readonly degraded: DegradedCondition | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -45,7 +54,7 @@ const JITTER = 0.1;
 /** Workers let timers and sockets have a turn after this much work without waiting. */
 const TURN_BUDGET_MS = 1;
 const SAME_NAME =
-  'another process writes under the same name; give each controller of the kind one of its own with .named()';
+  'another process writes under the same name; give each controller of the kind its own name with .named()';
 const reconcileChannel = tracingChannel('k8sop:reconcile');
 
 export class Workers {
@@ -123,48 +132,52 @@ export class Workers {
 
   /** One pass of the loop. Returns false when the queue is closed or `stop` has aborted. */
   async #processNextItem(leadership: Leadership, stop: AbortSignal, onStuck: () => void): Promise<boolean> {
-    const { queue, spec, random, failures } = this.#options;
+    const { queue, spec, random, failures, degraded } = this.#options;
     const item = await queue.take({ signal: stop }).catch(() => undefined);
     if (item === undefined) return false;
 
     const reconcile = this.#begin(item.key, onStuck);
-    const outcome = await this.#reconcile(item, reconcile, leadership);
+    let outcome = await this.#reconcile(item, reconcile, leadership);
+    reconcile.settle();
+    if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
 
-    const requeue = (reason: TriggerReason, afterMs: number, options?: RequeueOptions): void =>
-      queue.done(item.key, { type: 'again', trigger: { reason }, afterMs, ...options });
+    let next: QueueOutcome;
     switch (outcome.type) {
       case 'returned':
-        requeue('requeue', jitter(random, spec.requeueAfterMs, JITTER), { priority: BACKGROUND_PRIORITY });
+        next = requeue('requeue', jitter(random, spec.requeueAfterMs, JITTER), { priority: BACKGROUND_PRIORITY });
         break;
-      case 'requeue':
-        requeue('requeue', outcome.exact ? outcome.afterMs : jitter(random, outcome.afterMs, JITTER));
+      case 'requeue': {
+        const { afterMs, exact, atMs } = outcome;
+        next = requeue('requeue', exact ? afterMs : jitter(random, afterMs, JITTER), { atMs });
         break;
+      }
       case 'awaitChange':
-        requeue('resync', jitter(random, RESYNC_MS, JITTER), { priority: BACKGROUND_PRIORITY });
+        next = requeue('resync', jitter(random, RESYNC_MS, JITTER), { priority: BACKGROUND_PRIORITY });
         break;
       case 'gone':
       case 'terminal':
-        queue.done(item.key, { type: 'settled' }); // only the next event requeues the key
+        next = { type: 'settled' }; // only the next event requeues the key
         break;
       case 'failed':
-        queue.done(item.key, { type: 'failed' }); // retried with exponential backoff
+        next = { type: 'failed' }; // retried with exponential backoff
         break;
       case 'requeueError':
-        requeue('requeue', outcome.error.afterMs, { keepFailures: true });
+        next = requeue('requeue', outcome.error.afterMs, { keepFailures: true });
         break;
       case 'invalid':
-        requeue('retry', INVALID_RETRY_MS, { keepFailures: true });
+        next = requeue('retry', INVALID_RETRY_MS, { keepFailures: true });
         break;
       case 'namespaceTerminating':
-        requeue('retry', RESYNC_MS, { priority: BACKGROUND_PRIORITY, ignoresOthers: true });
+        next = requeue('retry', RESYNC_MS, { priority: BACKGROUND_PRIORITY, ignoresOthers: true });
         break;
       case 'interrupted':
-        requeue('retry', 0, { keepFailures: true });
+        next = requeue('retry', 0, { keepFailures: true });
         break;
     }
+    const retryInMs = queue.done(item.key, next);
 
-    if ('error' in outcome) failures.report({ item, reconcileId: reconcile.id, leadership }, outcome);
+    if ('error' in outcome) failures.report({ item, reconcileId: reconcile.id, leadership, retryInMs }, outcome);
     else failures.forget(item.key);
     this.#noteIdle();
     return true;
@@ -208,12 +221,10 @@ export class Workers {
 
   #end(reconcile: ActiveReconcile, outcome: ReconcileOutcome): void {
     const { metrics } = this.#options;
-    const tookMs = reconcile.ageMs;
-    reconcile.settle();
     this.#active.splice(this.#active.indexOf(reconcile), 1);
     metrics.activeWorkers(this.#active.length);
     this.#clearStuck(reconcile.key);
-    metrics.reconciled(resultOf(outcome), tookMs / 1000);
+    metrics.reconciled(resultOf(outcome), reconcile.ageMs / 1000);
     if (reconcile.restored !== undefined) this.#reportDispute(reconcile.key, reconcile.restored);
   }
 
@@ -238,19 +249,23 @@ export class Workers {
       delayMs: Math.round(delayMs),
       ...(manager === this.#options.spec.fieldManager ? { remedy: SAME_NAME } : {}),
     };
-    this.#options.logger.warn('another client undoes what this controller writes; the next run waits', fields);
+    this.#options.logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
   }
 
   #markStuck(key: string): void {
     this.#stuck.add(key);
     this.#options.metrics.stuck(this.#stuck.size);
-    this.#options.logger.error('run ignores its abort signal; its key stays blocked', { key });
+    this.#options.logger.error('reconcile ignores its abort signal; its key stays blocked', { key });
     this.#noteIdle();
   }
 
   #clearStuck(key: string): void {
     if (!this.#stuck.delete(key)) return;
     this.#options.metrics.stuck(this.#stuck.size);
-    this.#options.logger.warn('stuck run has settled', { key });
+    this.#options.logger.warn('stuck reconcile has ended', { key });
   }
+}
+
+function requeue(reason: TriggerReason, afterMs: number, options: RequeueOptions): QueueOutcome {
+  return { type: 'again', trigger: { reason }, afterMs, ...options };
 }

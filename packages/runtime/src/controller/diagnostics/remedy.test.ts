@@ -1,0 +1,49 @@
+import { ConfigMap, Deployment, Job, Secret } from '@k8sop/builders/kinds';
+import { describe, expect, it } from 'vitest';
+import { StatusError } from '../../client/status-error.ts';
+import { remedyOf } from './remedy.ts';
+
+const spec = {
+  kind: { apiVersion: 'example.com/v1', kind: 'Site', plural: 'sites', namespaced: true },
+  owns: [{ kind: Deployment }],
+  watches: [{ kind: ConfigMap, map: () => [] }],
+  extraRequests: [
+    { kind: Secret, verbs: ['get'] },
+    { kind: Job, verbs: ['delete'] },
+  ],
+};
+
+function remedyOf403(request: string): string | undefined {
+  const message = `x is forbidden: User "operator" cannot ${request}`;
+  return remedyOf(new StatusError(message, { code: 403, reason: 'Forbidden' }), spec);
+}
+
+describe('a forbidden request', () => {
+  it.each([
+    'patch resource "deployments" in API group "apps"',
+    'list resource "configmaps" in API group ""',
+    'get resource "secrets" in API group ""',
+    'delete resource "jobs" in API group "batch"',
+  ])('is not to be declared a second time: %s', (request) => {
+    expect(remedyOf403(request)).toMatch(/^the operator declares .*; if this persists/);
+  });
+
+  it.each([
+    ['patch resource "configmaps" in API group ""', '.owns() or .uses()'],
+    ['patch resource "deployments" in API group "other.example.com"', '.owns() or .uses()'],
+    ['delete resource "secrets" in API group ""', '.uses()'],
+    ['patch resource "deployments/scale" in API group "apps"', '.uses()'],
+  ])('is to be declared: %s', (request, calls) => {
+    expect(remedyOf403(request)).toContain(`declare it with ${calls} and`);
+  });
+
+  it('has no remedy while the API server lacks the role', () => {
+    const suffix = ': RBAC: clusterrole.rbac.authorization.k8s.io "operator" not found';
+    expect(remedyOf403(`get resource "pods" in API group ""${suffix}`)).toBeUndefined();
+  });
+});
+
+it.each([401, 404])('an admission denial with the code %i has no remedy', (code) => {
+  const denial = new StatusError('admission webhook "a.example.com" denied the request: no', { code, reason: '' });
+  expect(remedyOf(denial, spec)).toBeUndefined();
+});

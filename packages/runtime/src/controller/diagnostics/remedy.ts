@@ -1,0 +1,53 @@
+/** What the author or the installer of an operator can do about an error. A remedy is given only where the error proves it. Pure. */
+import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
+import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { lacksStatusFields } from '../status/status-writer.ts';
+
+/** What `.owns()` grants. */
+const OWNED_VERBS = ['get', 'list', 'watch', 'create', 'patch'];
+const WATCHED_VERBS = ['list', 'watch'];
+
+type Declarations = Pick<ControllerSpec, 'kind' | 'owns' | 'watches' | 'extraRequests'>;
+
+export function remedyOf(error: Error, spec: Declarations): string | undefined {
+  if (isDenied(error)) return undefined; // an admission webhook chooses any status code
+  if (lacksStatusFields(error)) {
+    return 'set them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the CRD';
+  }
+  if (isStatusError(error, 404) && !isObjectMissing(error)) {
+    return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists and is Established';
+  }
+  if (isStatusError(error, 401)) {
+    return 'the API server no longer accepts the credentials of this process; if its ServiceAccount was recreated, restart the pod';
+  }
+  return isStatusError(error, 403) ? rbacRemedy(error.message, spec) : undefined;
+}
+
+function rbacRemedy(message: string, spec: Declarations): string | undefined {
+  if (message.includes('attempting to grant RBAC permissions not currently held')) {
+    return "to let the operator grant permissions that it lacks, declare 'bind' for the role that it binds, or 'escalate' for the role that it writes, with .uses() and apply its manifests again";
+  }
+  const [, verb = '', resource, group = ''] =
+    / cannot (\w+) resource "([^"]+)"(?: in API group "([^"]*)")?/.exec(message) ?? [];
+  // The API server names a role that is missing, or that it has not loaded yet.
+  if (resource === undefined || /RBAC: .* not found/.test(message)) return undefined;
+  const [plural, subresource] = resource.split('/');
+  const isTarget = ({ kind }: { readonly kind: ResourceKind }): boolean =>
+    kind.plural === plural && groupOf(kind.apiVersion) === group;
+  const isDeclared =
+    spec.extraRequests?.some(
+      (used) => isTarget(used) && used.subresource === subresource && used.verbs.includes(verb),
+    ) === true ||
+    (subresource === 'status' && verb === 'patch' && isTarget(spec) && 'statusSubresource' in spec.kind) ||
+    (subresource === undefined &&
+      ((OWNED_VERBS.includes(verb) && spec.owns.some(isTarget)) ||
+        (WATCHED_VERBS.includes(verb) && [spec, ...spec.watches].some(isTarget))));
+  // A starting API server forbids everything until it has loaded its roles.
+  if (isDeclared) {
+    return `the operator declares ${verb} on ${resource}; if this persists, check that its RBAC manifests are applied and cover this object`;
+  }
+  if (isTarget(spec) && subresource === undefined && (verb === 'get' || verb === 'patch')) return undefined; // depends on finalizer and status
+  const calls = subresource === undefined && OWNED_VERBS.includes(verb) ? '.owns() or .uses()' : '.uses()';
+  return `to let the operator ${verb} ${resource}, declare it with ${calls} and apply its manifests again`;
+}

@@ -1,0 +1,109 @@
+/**
+ * The `Degraded` condition, which shows a failing reconcile on its object: `True` with the error while reconciles fail, `False` after
+ * the next success. An object that has never failed gets no condition and costs no request.
+ */
+import { isRuntimeError } from '../../errors.ts';
+import type { Leadership } from '../../leadership-gate.ts';
+import type { ConditionInput, StoredCondition } from '../../object/conditions.ts';
+import { fitText } from '../../object/fitted-text.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf, parseKey } from '../../object/object-key.ts';
+import type { QueueItem } from '../../queue/work-queue.ts';
+import type { ContextEnvironment } from '../context/reconcile-context.ts';
+import { fingerprintOf } from '../diagnostics/failure-message.ts';
+import type { FailureReport } from '../diagnostics/failure-report.ts';
+import { isRefusedForGood, outcomeOfError, type ReconcileOutcome } from '../loop/reconcile-outcome.ts';
+import { asError } from '../loop/thrown-value.ts';
+import type { Sources } from '../sources/sources.ts';
+import { lacksStatusFields, StatusWriter } from './status-writer.ts';
+
+const TYPE = 'Degraded';
+/** A condition with any other reason is the handler's own, and is left alone while it is `True`. */
+const FAILED = 'ReconcileFailed';
+const CLEARED: ConditionInput = { type: TYPE, status: 'False', reason: 'ReconcileSucceeded' };
+const MAX_MESSAGE_BYTES = 1_024;
+/** The write holds a worker, and the reconcile's own signal may have aborted already. */
+const WRITE_LIMIT_MS = 5_000;
+
+export interface DegradedConditionPorts
+  extends Pick<ContextEnvironment, 'spec' | 'client' | 'writer' | 'clock' | 'logger' | 'advice'> {
+  readonly sources: Pick<Sources, 'get'>;
+  readonly failures: Pick<FailureReport, 'messageForObject'>;
+}
+
+export class DegradedCondition {
+  readonly #ports: DegradedConditionPorts;
+
+  constructor(ports: DegradedConditionPorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Makes the condition match `outcome`; call it while the key is checked out. Never rejects.
+   * @returns `outcome`, or a failure when a success could not clear the condition, so that it is retried.
+   */
+  async update(item: QueueItem, outcome: ReconcileOutcome, leadership: Leadership): Promise<ReconcileOutcome> {
+    const key = parseKey(item.key);
+    const object = this.#ports.sources.get(key);
+    const wanted = object === undefined ? undefined : this.#change(object, item, outcome);
+    if (object === undefined || wanted === undefined) return outcome;
+    try {
+      await this.#write(object, wanted, leadership);
+    } catch (error) {
+      if (wanted === CLEARED) return outcomeOfError(asError(error), key.namespace);
+      this.#logUnwritten(item.key, error);
+    }
+    return outcome;
+  }
+
+  #change(object: KubeObject, item: QueueItem, outcome: ReconcileOutcome): ConditionInput | undefined {
+    const present = degradedOf(object);
+    if (present !== undefined && present.reason !== FAILED) return undefined;
+    if (!('error' in outcome)) return present === undefined || outcome.type === 'gone' ? undefined : CLEARED;
+    const line = this.#ports.failures.messageForObject(item, outcome);
+    if (line === undefined) return undefined;
+    const message = fitText(line, MAX_MESSAGE_BYTES);
+    const isShown =
+      present !== undefined &&
+      present.observedGeneration === object.metadata.generation &&
+      fingerprintOf(present.message) === fingerprintOf(message);
+    return isShown ? undefined : { type: TYPE, status: 'True', reason: FAILED, message };
+  }
+
+  async #write(object: KubeObject, condition: ConditionInput, fence: Leadership): Promise<void> {
+    const { spec, client, writer, clock } = this.#ports;
+    const { kind, name: controller, fieldManager } = spec;
+    const signal = AbortSignal.timeout(WRITE_LIMIT_MS);
+    const key = keyTextOf(object);
+    const status = new StatusWriter({
+      writer,
+      clock,
+      kind,
+      object,
+      exists: async () => (await client.get(kind, parseKey(key), { signal }))?.metadata.uid === object.metadata.uid,
+      fieldManager,
+      write: { controller, runOf: key, fieldManager, signal, fence },
+      onTaken: () => {},
+      onUndone: () => {},
+    });
+    await status.setConditions([condition]);
+    status.assertWritten();
+  }
+
+  #logUnwritten(key: string, error: unknown): void {
+    const { logger, advice } = this.#ports;
+    const isSchema = lacksStatusFields(error) || isRefusedForGood(error) || isRuntimeError(error, 'OPTION_INVALID');
+    if (isSchema && advice.begins('degraded')) {
+      const remedy = 'the status needs `conditions: Type.Optional(Conditions())`, and no required field that is unset';
+      logger.warn('cannot set the Degraded condition', { key, remedy, err: error });
+    } else logger.debug('cannot set the Degraded condition', { key, err: error });
+  }
+}
+
+/** The condition while it is `True`. */
+function degradedOf(object: KubeObject): StoredCondition | undefined {
+  const { conditions } = Object(asJson(object)['status']) as { readonly conditions?: unknown };
+  const list = Array.isArray(conditions) ? (conditions as readonly (StoredCondition | null)[]) : [];
+  const found = list.find((condition) => condition?.type === TYPE && condition.status === 'True');
+  return found ? { ...found, message: String(found.message) } : undefined;
+}
