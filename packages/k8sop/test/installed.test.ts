@@ -188,7 +188,7 @@ describe('the installed package k8sop', () => {
       const says = (what: RegExp): Promise<void> => expect.poll(() => said, { timeout: 30_000 }).toMatch(what);
       await says(/controller leads/);
       await writeFile(file, `${text}\nthrow new Error('half done');\n`);
-      await says(/operator\.ts:\d+: half done; it starts again when you save/);
+      await says(/operator\.ts:\d+: half done; the operator restarts when you save/);
       await writeFile(file, text);
       await says(/half done[^]*controller leads/);
       const ended = once(child, 'exit');

@@ -1,4 +1,5 @@
 /** Which samples `k8sop dev` applies when an operator starts again. */
+import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -54,10 +55,17 @@ describe('the samples', () => {
     expect(await applied()).toEqual(['c']);
   });
 
-  it('are tried again after one was refused', async () => {
-    const refuse = (): Promise<never> => Promise.reject(new Error('invalid'));
-    await expect(samples.apply([], refuse)).rejects.toThrow('invalid');
-    expect(await applied()).toEqual(['a', 'b']);
+  it('are applied although one is rejected, which is named and retried', async () => {
+    const rejectA = async ({ metadata }: KubeObject): Promise<void> => assert.notEqual(metadata.name, 'a', 'invalid');
+    expect(await samples.apply([], rejectA)).toEqual([expect.stringMatching(/\/a\.yaml: A a is skipped: invalid$/)]);
+    expect(await applied()).toEqual(['a']);
+  });
+
+  it('are applied although one file is not YAML, which is named', async () => {
+    await writeFile(join(folder, 'a.yaml'), 'kind: [');
+    const names: unknown[] = [];
+    const problems = await samples.apply([], async ({ metadata }) => void names.push(metadata.name));
+    expect({ names, problems }).toEqual({ names: ['b'], problems: [expect.stringMatching(/a\.yaml:1: .*skipped$/)] });
   });
 
   it('are applied after the definitions among them', async () => {

@@ -20,7 +20,7 @@ describe('tracing channels', () => {
     });
     const told: unknown[] = [];
     const note = (message: unknown, name: string | symbol): void => void told.push([name, message]);
-    const channels = ['list', 'watch', 'apply'].map((name) => `tracing:k8sop:${name}:start`);
+    const channels = ['list', 'watch', 'apply', 'delete'].map((name) => `tracing:k8sop:${name}:start`);
     for (const channel of channels) {
       subscribe(channel, note);
     }
@@ -29,6 +29,7 @@ describe('tracing channels', () => {
     await until(() => told.length === 2);
     const request = { kind: configMapKind, desired: configMap('a'), fieldManager: 'm', controller: 'c', signal };
     await writer.apply(request);
+    await writer.delete(configMapKind, { namespace: 'default', name: 'a' }, request);
     for (const channel of channels) {
       unsubscribe(channel, note);
     }
@@ -36,6 +37,7 @@ describe('tracing channels', () => {
       ['tracing:k8sop:list:start', { resource: 'configmaps', namespace: 'default' }],
       ['tracing:k8sop:watch:start', { resource: 'configmaps', namespace: 'default' }],
       ['tracing:k8sop:apply:start', { controller: 'c', resource: 'configmaps', namespace: 'default', name: 'a' }],
+      ['tracing:k8sop:delete:start', { controller: 'c', kind: 'ConfigMap', namespace: 'default', name: 'a' }],
     ]);
   });
 });

@@ -32,6 +32,10 @@ export function readArguments<const O extends NonNullable<ParseArgsConfig['optio
   }
 }
 
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** The only one of `files`. */
 export function onlyOne(files: readonly string[], what: string): string {
   const [file, ...more] = files;

@@ -1,13 +1,16 @@
-/** The cluster of `k8sop dev`: an API server in this process, in which the operator has the rights of its manifests and no other. */
+/** The cluster of `k8sop dev`: an API server in this process, where the operator has only the RBAC permissions of its manifests. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
-import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
-import { type AnyKind, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import * as builtIn from '@k8sop/builders/kinds';
+import { type AnyKind, controllerName, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
+import { titleOf } from './object-tree.ts';
 
+const { CustomResourceDefinition, kindOf } = builtIn;
 const callLimitMs = 10_000;
 const operatorUser = { kind: 'User', name: 'operator', apiGroup: 'rbac.authorization.k8s.io' };
 
@@ -16,18 +19,25 @@ interface Definition {
     readonly group: string;
     readonly scope: string;
     readonly names: { readonly kind: string; readonly plural: string };
-    readonly versions: readonly { readonly name: string }[];
+    readonly versions: readonly {
+      readonly name: string;
+      readonly storage: boolean;
+      readonly schema?: { readonly openAPIV3Schema?: StructuralSchema };
+    }[];
   };
 }
 
 export class DevCluster implements AsyncDisposable {
-  /** For the reader's own kubectl. */
+  /** For the user's own kubectl. */
   readonly kubeconfig: string;
   readonly operatorKubeconfig: string;
   readonly #api: ApiServer;
   readonly #client: HttpKubeClient;
   readonly #folder: string;
   readonly #kinds: Map<string, AnyKind> = new Map();
+  /** By the name of the CRD: the kind in its storage version, and that version's schema. */
+  readonly #stored: Map<string, { readonly kind: AnyKind; readonly schema: StructuralSchema | undefined }> = new Map();
+  readonly #applied: Set<string> = new Set();
 
   private constructor(api: ApiServer, client: HttpKubeClient, folder: string) {
     this.#api = api;
@@ -50,7 +60,7 @@ export class DevCluster implements AsyncDisposable {
     return new DevCluster(api, new HttpKubeClient({ auth }), folder);
   }
 
-  /** What of an operator's manifests matters to one that runs outside: definitions, rights, namespaces. */
+  /** Applies the manifests that an operator outside the cluster needs: CRDs, RBAC and namespaces. */
   async prepare(objects: readonly KubeObject[]): Promise<void> {
     for (const object of objects) {
       if (object.kind.endsWith('RoleBinding')) await this.apply({ ...object, subjects: [operatorUser] } as KubeObject);
@@ -58,13 +68,21 @@ export class DevCluster implements AsyncDisposable {
     }
   }
 
-  /** As a user does, by server-side apply. After a definition, objects of its kind can follow. */
+  /** Applies a sample, and notes its resource. */
+  async applySample(object: KubeObject): Promise<void> {
+    await this.apply(object);
+    this.#applied.add(controllerName(this.#kindOf(object)));
+  }
+
+  /** Such as `webapps.example.com`, for each kind of which a sample was applied. */
+  get appliedResources(): readonly string[] {
+    return [...this.#applied];
+  }
+
+  /** Server-side apply. For a CRD, resolves when its kind is served. */
   async apply(object: KubeObject): Promise<void> {
-    const { apiVersion, kind: name, metadata } = object;
-    const kind = this.#kinds.get(`${apiVersion} ${name}`) ?? kindOf(apiVersion, name);
-    if (kind === undefined) {
-      throw new Error(`${name} ${metadata.name} is of ${apiVersion}, which no operator here and no Kubernetes defines`);
-    }
+    const { kind: name, metadata } = object;
+    const kind = this.#kindOf(object);
     const { namespace = 'default' } = metadata;
     if (kind.namespaced && namespace !== 'default') {
       await this.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -75,15 +93,63 @@ export class DevCluster implements AsyncDisposable {
     if (name === CustomResourceDefinition.kind) await this.#learn(object);
   }
 
-  /** Such as `patch deployments.apps default/shop`, in order, but for events. */
+  /** All objects of the kinds that CRDs define. */
+  customResources(): Promise<readonly KubeObject[]> {
+    return this.#list([...this.#stored.values()].map(({ kind }) => kind));
+  }
+
+  /** All objects of built-in kinds, except events. */
+  async builtInObjects(): Promise<readonly KubeObject[]> {
+    const tokens = Object.entries(builtIn).filter(([name, value]) => 'plural' in value && value.kind === name);
+    return this.#list(tokens.map(([, token]) => token as AnyKind).filter(({ kind }) => kind !== 'Event'));
+  }
+
+  /** One message for each stored custom resource that its changed schema would reject. */
+  async schemaViolations(): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (const { kind, schema = {} } of this.#stored.values()) {
+      for (const object of await this.#list([kind])) {
+        const problem = valueProblem(object, schema);
+        if (problem !== undefined)
+          found.push(`${titleOf(object)} no longer matches its schema: ${problem.replace(/^\./, '')}`);
+      }
+    }
+    return found;
+  }
+
+  /** Skips the kinds that cannot be listed, such as TokenReview or a CRD that the user deleted. */
+  async #list(kinds: readonly AnyKind[]): Promise<readonly KubeObject[]> {
+    const objects: KubeObject[] = [];
+    for (const kind of kinds) {
+      const { items } = await this.#client
+        .listPage(kind, { signal: AbortSignal.timeout(callLimitMs) })
+        .catch((error: unknown) => {
+          if (isStatusError(error, 404) || isStatusError(error, 405)) return { items: [] };
+          throw error;
+        });
+      for (const item of items) objects.push(item as KubeObject);
+    }
+    return objects;
+  }
+
+  #kindOf({ apiVersion, kind }: KubeObject): AnyKind {
+    const found = this.#kinds.get(`${apiVersion} ${kind}`) ?? kindOf(apiVersion, kind);
+    if (found !== undefined) return found;
+    const defined = [...this.#kinds.keys()].join(', ');
+    throw new Error(
+      `no CRD defines ${apiVersion} ${kind}${defined === '' ? '' : ` (there are: ${defined})`}; edit or remove the sample`,
+    );
+  }
+
+  /** The operator's writes in order, except events. Such as `patch deployments.apps default/shop`. */
   written(): readonly string[] {
     return this.#requests((code) => code < 400)
       .filter(({ method, resource }) => method !== 'GET' && !/^events\b/.test(resource))
       .map(({ verb, what, namespace, name }) => `${verb} ${what} ${[namespace, name].filter(Boolean).join('/')}`);
   }
 
-  /** What the operator was refused, such as `get secrets`. */
-  missingRights(): readonly string[] {
+  /** The requests that RBAC denied to the operator, such as `get secrets`. */
+  missingPermissions(): readonly string[] {
     return [...new Set(this.#requests((code) => code === 403).map(({ verb, what }) => `${verb} ${what}`))];
   }
 
@@ -96,9 +162,11 @@ export class DevCluster implements AsyncDisposable {
 
   async #learn(definition: KubeObject): Promise<void> {
     const { group, scope, names, versions } = (definition as unknown as Definition).spec;
-    for (const { name: version } of versions) {
+    for (const { name: version, storage, schema } of versions) {
       const apiVersion = `${group}/${version}`;
-      this.#kinds.set(`${apiVersion} ${names.kind}`, { apiVersion, ...names, namespaced: scope === 'Namespaced' });
+      const kind = { apiVersion, ...names, namespaced: scope === 'Namespaced' };
+      this.#kinds.set(`${apiVersion} ${names.kind}`, kind);
+      if (storage) this.#stored.set(controllerName(kind), { kind, schema: schema?.openAPIV3Schema });
     }
     const signal = AbortSignal.timeout(callLimitMs);
     const key = { name: definition.metadata.name ?? '' };

@@ -1,6 +1,6 @@
 /**
- * The operator under `k8sop dev`, in a process of its own that is replaced on each save. `operate` is what runs in it; it tells the
- * command which files it has loaded and what the operator needs, and starts once that is there.
+ * The operator under `k8sop dev`, in a process of its own that is replaced on each save. `operate` is the command in that process: it
+ * sends the files that it has loaded and the operator's manifests to its parent, and starts when the cluster is prepared.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,11 +10,12 @@ import { fileURLToPath } from 'node:url';
 import type { KubeObject } from '@k8sop/builders';
 import { loadOperator, type RunnableOperator, stopInterceptingRuns } from '@k8sop/builders/command';
 import { openGate } from '@k8sop/runtime';
-import type { Command } from './command.ts';
-import { readableLine } from './readable-line.ts';
+import { type Command, messageOf } from './command.ts';
+import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
+import { traceReconciles } from './reconcile-trace.ts';
 
 const stopLimitMs = 10_000;
-/** What an operator says of its process, not of a controller: that one ends with each save is expected. */
+/** Log lines about the process, not about a controller. They are hidden during the shutdown that each save causes. */
 const ofProcess = /^{"level":"info",(?!.*"controller":)/;
 
 type Message =
@@ -28,7 +29,7 @@ interface DevOperator extends RunnableOperator {
 }
 
 export const operateCommand: Command = {
-  usage: 'A part of k8sop dev.\n',
+  usage: 'Internal: k8sop dev starts the operator with this command.\n',
   async run([file = '']) {
     const tell = (message: Message): void => void process.send?.(message);
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); // the command was killed
@@ -45,19 +46,20 @@ export const operateCommand: Command = {
       tell({ manifests: objects });
       await prepared;
       stopInterceptingRuns();
+      traceReconciles((report) => process.stdout.write(`${reportPrefix}${JSON.stringify(report)}\n`));
       await operator.withLeaderElection(openGate).probes({ host: '127.0.0.1' }).run();
     } catch (error) {
-      tell({ failed: error instanceof Error ? error.message : String(error) });
+      tell({ failed: messageOf(error) });
     }
   },
 };
 
 export interface OperatorHost {
-  /** Makes room for the operator, before it starts. */
+  /** Prepares the cluster before the operator starts. */
   readonly prepare: (manifests: readonly KubeObject[]) => Promise<void>;
   readonly onLoaded: (file: string) => void;
   readonly env: Readonly<Record<string, string>>;
-  /** Takes its log. */
+  /** Receives the operator's output. */
   readonly print: (text: string) => void;
 }
 
@@ -65,10 +67,9 @@ export class OperatorProcess implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
   #isStopping = false;
-  /** Resolves with the reason once it has ended, by itself or not. */
+  readonly log: ReconcileLog = new ReconcileLog();
+  /** Resolves with the reason when the operator has failed to start or has exited. */
   readonly ended: Promise<string>;
-  /** Resolves once it was told to start. */
-  readonly started: Promise<void>;
 
   constructor(file: string, { prepare, onLoaded, env, print }: OperatorHost) {
     // In a group of its own, so that a Ctrl-C in the terminal reaches the command alone, which then stops it once.
@@ -80,16 +81,15 @@ export class OperatorProcess implements AsyncDisposable {
     this.#child = child;
     if (child.stdout !== null) {
       createInterface(child.stdout).on('line', (line) => {
-        if (!(this.#isStopping && ofProcess.test(line))) print(`${readableLine(line)}\n`);
+        const text = this.#isStopping && ofProcess.test(line) ? undefined : this.log.read(line);
+        if (text !== undefined) print(`${text}\n`);
       });
     }
     this.#exited = once(child, 'exit');
-    const started = Promise.withResolvers<void>();
-    this.started = started.promise;
     const failed = Promise.withResolvers<string>();
     this.ended = Promise.race([
       failed.promise,
-      this.#exited.then(() => `the operator ended with code ${child.exitCode ?? child.signalCode}`),
+      this.#exited.then(() => `the operator exited with code ${child.exitCode ?? child.signalCode}`),
     ]);
     child.on('message', (message: Message) => {
       if ('loaded' in message) onLoaded(message.loaded);
@@ -98,9 +98,8 @@ export class OperatorProcess implements AsyncDisposable {
         prepare(message.manifests).then(
           () => {
             if (child.connected) child.send('prepared');
-            started.resolve();
           },
-          (error: unknown) => failed.resolve(error instanceof Error ? error.message : String(error)),
+          (error: unknown) => failed.resolve(messageOf(error)),
         );
       }
     });

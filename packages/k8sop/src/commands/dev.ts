@@ -3,34 +3,42 @@ import { stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { type Command, onlyOne, type Output, readArguments } from './command.ts';
+import { createInterface } from 'node:readline';
+import { type Command, messageOf, onlyOne, type Output, readArguments, UsageError } from './command.ts';
 import { DevCluster } from './dev-cluster.ts';
+import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
+import { objectTree } from './object-tree.ts';
 import { Samples } from './samples.ts';
 import { SourceWatch } from './source-watch.ts';
-
-const onceLimitMs = 60_000;
 
 export const devCommand: Command = {
   usage: `Usage: k8sop dev FILE [options]
 
-Starts a Kubernetes API server on this machine, installs the operator's definitions, applies the samples and runs the
-operator, which restarts after each save. A sample that you save is applied again; what you change with kubectl stays.
-It prints KUBECONFIG=… for your own kubectl. Ctrl-C stops everything and leaves nothing behind.
-Deployments and the like become ready there, on a simulated node; no container runs.
+Starts a Kubernetes API server on this machine, installs the operator's CRDs, applies the samples and runs the operator.
+It prints KUBECONFIG=… for your kubectl, and one line per reconcile. Each save restarts the operator. A sample is applied
+again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported and skipped.
+Workloads become ready on a simulated node; no container runs.
 
-FILE is a module that exports the operator, or that calls .run() on it. It leads from the start, without an election. It has
-the rights that k8sop manifests would grant, and no others.
+Press Enter to print the custom resources and their children. Ctrl-C stops everything and removes all files.
 
-  --samples PATH    a YAML file or a folder of them (default: the folder samples, if there is one)
-  --once            exit when the operator has handled the samples: with 0, or with 1 if a run failed
+FILE is a module that exports the operator, or that calls .run() on it. Leader election is off. The operator has only the
+RBAC permissions that k8sop manifests would grant.
+
+  --samples PATH    a YAML file or a folder of them (default: the folder samples, if it exists)
+  --once            exit with 0 when the samples have settled: the queue is empty, and no Ready condition is false.
+                    Exit with 1 if a sample is skipped, a reconcile fails or a request is denied
+  --timeout SECONDS with --once: how long the samples may take to settle (default: 60)
 `,
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
       samples: { type: 'string' },
       once: { type: 'boolean', default: false },
+      timeout: { type: 'string', default: '60' },
     });
+    if (!/^[1-9]\d{0,4}$/.test(values.timeout)) {
+      throw new UsageError(`--timeout ${values.timeout} must be a whole number of seconds, at least 1`);
+    }
     const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
     const found = await stat(file).catch(() => undefined);
     if (found === undefined) throw new Error(`${file} does not exist`);
@@ -44,6 +52,13 @@ the rights that k8sop manifests would grant, and no others.
     using sources = new SourceWatch((saved) => samples.has(saved));
     sources.add(resolve(file));
     output.out(`KUBECONFIG=${cluster.kubeconfig}\n`);
+    const warn = (message: string): void => output.err(`k8sop dev: ${message}\n`);
+    const printTree = async (): Promise<void> => {
+      const hasColor = process.stdout.isTTY && process.stdout.hasColors();
+      const tree = objectTree(await cluster.customResources(), await cluster.builtInObjects(), hasColor);
+      output.out(tree === '' ? 'the cluster has no custom resources\n' : tree);
+    };
+    let skipped: readonly string[] = [];
     const host = {
       env: { KUBECONFIG: cluster.operatorKubeconfig, K8SOP_PROBE_PORT: `${port}`, POD_NAME: 'operator-0' },
       onLoaded: (loaded: string) => sources.add(loaded),
@@ -51,34 +66,49 @@ the rights that k8sop manifests would grant, and no others.
       prepare: async (manifests: Parameters<DevCluster['prepare']>[0]) => {
         for (const sample of await samples.files()) sources.add(sample);
         await cluster.prepare(manifests);
-        const definitions = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
-        await samples.apply(definitions, (object) => cluster.apply(object));
+        const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
+        skipped = await samples.apply(crds, (object) => cluster.applySample(object));
+        for (const problem of [...skipped, ...(await cluster.schemaViolations())]) warn(problem);
       },
     };
+
+    if (values.once) {
+      await using operator = new OperatorProcess(file, host);
+      const over = new AbortController();
+      const limitMs = Number(values.timeout) * 1000;
+      const result = await Promise.race([
+        operator.ended.then((reason) => Promise.reject(new Error(reason))),
+        stopped.then(() => Promise.reject(new Error('interrupted'))),
+        untilSettled({ cluster, operator, probePort: port, limitMs, signal: over.signal }),
+      ]).finally(() => over.abort());
+      assertSucceeded(cluster, result, skipped.length);
+      for (const line of cluster.written()) output.out(`${line}\n`);
+      if (result === 'idle') output.out('the operator started, and has no sample to reconcile\n');
+      else await printTree();
+      return;
+    }
+
+    using _keys = onEnter(() => printTree().catch((error: unknown) => warn(messageOf(error))), output);
     while (!stop.aborted) {
       await using operator = new OperatorProcess(file, host);
-      const ended = operator.ended.then((reason) => ({ reason }));
-      if (values.once) {
-        const result = await Promise.race([
-          ended,
-          stopped,
-          settled(operator, port, (await samples.files()).length > 0),
-        ]);
-        if (result === 'stopped') throw new Error('interrupted');
-        if (typeof result === 'object') throw new Error(result.reason);
-        report(cluster, result, output);
-        return;
-      }
       const saved = sources.saved();
-      const first = await Promise.race([ended, stopped, saved]);
+      const first = await Promise.race([operator.ended.then((reason) => ({ reason })), stopped, saved]);
       if (typeof first !== 'object') continue;
-      output.err(`k8sop dev: ${first.reason}; it starts again when you save\n`);
+      warn(`${first.reason}; the operator restarts when you save`);
       await Promise.race([stopped, saved]);
     }
   },
 };
 
-/** Aborts on Ctrl-C, SIGTERM and a closed terminal, and when `npm run` is killed, which ends its shell and tells nothing to the command. */
+/** Listens only to a terminal: in a script, stdin belongs to the script. */
+function onEnter(listener: () => Promise<void>, { out }: Output): Disposable | undefined {
+  if (!process.stdin.isTTY) return undefined;
+  out('Press Enter to print the custom resources and their children.\n');
+  const lines = createInterface({ input: process.stdin, terminal: false }).on('line', () => void listener());
+  return { [Symbol.dispose]: () => lines.close() };
+}
+
+/** Aborts on Ctrl-C, SIGTERM and a closed terminal, and when `npm run` is killed, which sends no signal to this process. */
 function interruption(): AbortSignal {
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort());
@@ -99,43 +129,14 @@ async function freePort(): Promise<number> {
   return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
-/** Resolves with the number of failed runs once no object waits for a run. With samples, at least one run has to come first. */
-async function settled(operator: OperatorProcess, port: number, hasSamples: boolean): Promise<number> {
-  const signal = AbortSignal.timeout(onceLimitMs);
-  await Promise.race([operator.started, once(signal, 'abort')]);
-  const read = async (path: string): Promise<string | undefined> => {
-    const answer = await fetch(`http://127.0.0.1:${port}${path}`, { signal }).catch(() => undefined);
-    return answer?.ok === true ? answer.text() : undefined;
-  };
-  while (!signal.aborted) {
-    const isReady = (await read('/readyz')) !== undefined;
-    const metrics = isReady ? ((await read('/metrics')) ?? '') : '';
-    const sum = (name: string): number =>
-      [...metrics.matchAll(new RegExp(`^${name}(?:{.*})? (\\S+)$`, 'gm'))].reduce(
-        (all, [, value]) => all + Number(value),
-        0,
-      );
-    const failures = sum('controller_runtime_reconcile_errors_total');
-    if (failures > 0) return failures;
-    const hasRun = !hasSamples || sum('controller_runtime_reconcile_total') > 0;
-    if (metrics !== '' && hasRun && sum('workqueue_depth') + sum('controller_runtime_active_workers') === 0) return 0;
-    await delay(50);
-  }
-  throw new Error(
-    `after ${onceLimitMs / 1000} s the operator has not started, is still busy, or no sample is of its kind`,
-  );
-}
-
-function report(cluster: DevCluster, failures: number, { out }: Output): void {
-  const missing = cluster.missingRights();
+function assertSucceeded(cluster: DevCluster, result: Settled, skippedCount: number): void {
+  const missing = cluster.missingPermissions();
   if (missing.length > 0) {
-    throw new Error(`the operator may not ${missing.join(', ')}; declare it, as in .uses(Secret, ['get'])`);
+    throw new Error(
+      `the operator has no RBAC permission to ${missing.join(', ')}; declare it, as in .uses(Secret, ['get'])`,
+    );
   }
-  if (failures > 0) throw new Error('the operator failed at a sample; its log says why');
-  out(
-    cluster
-      .written()
-      .map((line) => `${line}\n`)
-      .join(''),
-  );
+  if (result === 'failed') throw new Error('a reconcile failed; see the error above');
+  if (skippedCount > 0)
+    throw new Error(`the operator started, but ${skippedCount} of the samples could not be applied`);
 }

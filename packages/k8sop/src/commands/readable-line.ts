@@ -1,4 +1,4 @@
-/** Log lines for people: one short line for each that the operator writes as JSON, and of a stack only the author's own files. */
+/** Formats the operator's JSON log lines for a terminal. A stack trace keeps only the frames in the author's own files. */
 import { pathToFileURL } from 'node:url';
 
 interface Entry {
@@ -8,19 +8,24 @@ interface Entry {
   readonly err?: unknown;
 }
 
-/** `line` as it is, unless it is of the default logger. */
+/** Returns `line` unchanged unless the default logger wrote it. */
 export function readableLine(line: string): string {
   const entry = entryOf(line);
   if (entry === undefined) return line;
   const { level, time, msg, err, reconcileId: _, ...fields } = entry;
-  const clock = new Date(time).toTimeString().slice(0, 8);
   const details = Object.entries(fields).map(
     ([name, value]) => `  ${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
-  return `${clock} ${level.padEnd(5)} ${msg}${details.join('')}${failureOf(err)}`;
+  return `${clockOf(time)} ${level.padEnd(5)} ${msg}${details.join('')}${failureOf(err)}`;
 }
 
-function entryOf(line: string): (Entry & { readonly [field: string]: unknown }) | undefined {
+/** The local time of day, such as `12:04:31`. */
+export function clockOf(time: string): string {
+  return new Date(time).toTimeString().slice(0, 8);
+}
+
+/** Undefined unless the default logger wrote `line`. */
+export function entryOf(line: string): (Entry & { readonly [field: string]: unknown }) | undefined {
   if (!line.startsWith('{"level":"')) return undefined;
   try {
     return JSON.parse(line) as Entry & { readonly [field: string]: unknown };
@@ -29,7 +34,8 @@ function entryOf(line: string): (Entry & { readonly [field: string]: unknown }) 
   }
 }
 
-function failureOf(err: unknown): string {
+/** Indented lines to append: the error, then its frames. */
+export function failureOf(err: unknown): string {
   if (err === undefined) return '';
   if (typeof err !== 'object' || err === null || !('message' in err)) return `  err=${JSON.stringify(err)}`;
   const { type, message, stack } = err as { readonly type?: string; readonly message: string; readonly stack?: string };

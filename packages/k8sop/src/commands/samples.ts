@@ -1,20 +1,20 @@
-/** The samples of `k8sop dev`. They are applied once for each change, so that what was edited or deleted in the cluster stays so. */
+/** The samples of `k8sop dev`. A sample is applied only when it has changed, so edits and deletions with kubectl persist. */
 import { readdir, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import type { KubeObject } from '@k8sop/builders';
 import { readDocuments } from '@k8sop/builders/command';
-import { UsageError } from './command.ts';
+import { messageOf, UsageError } from './command.ts';
 
 export class Samples {
   readonly #path: string;
-  /** By file: what it held, and the definitions that it was applied under, which may have dropped fields. */
+  /** By file: its objects, and the CRDs at the time of the apply, which may have pruned fields. */
   readonly #applied: Map<string, string> = new Map();
 
   private constructor(path: string) {
     this.#path = resolve(path);
   }
 
-  /** At `path`, a file or a folder, which has to exist; else in the folder `samples`, if there is one. */
+  /** `path` is a file or a folder, and must exist. The default is the folder `samples`, which may be absent. */
   static async find(path: string | undefined): Promise<Samples> {
     const samples = new Samples(path ?? 'samples');
     if (path !== undefined && !(await stat(path).catch(() => undefined))) {
@@ -23,7 +23,7 @@ export class Samples {
     return samples;
   }
 
-  /** Whether a file is one, or will be once it is there. */
+  /** Whether `file` is a sample, or would be one if it existed. */
   has(file: string): boolean {
     return file === this.#path || (file.startsWith(join(this.#path, '/')) && /\.(ya?ml|json)$/.test(file));
   }
@@ -38,19 +38,34 @@ export class Samples {
       .sort();
   }
 
-  /** Definitions among them come first, whatever their files are called. */
-  async apply(definitions: readonly KubeObject[], apply: (object: KubeObject) => Promise<void>): Promise<void> {
-    const changed = new Map<string, string>();
-    const objects: KubeObject[] = [];
+  /**
+   * Applies the changed samples, CRDs first. A sample that cannot be read or applied does not stop the others, and is retried by the
+   * next call. Returns one message for each such sample.
+   */
+  async apply(crds: readonly KubeObject[], apply: (object: KubeObject) => Promise<void>): Promise<readonly string[]> {
+    const problems: string[] = [];
+    const pending: { readonly file: string; readonly object: KubeObject }[] = [];
     for (const file of await this.files()) {
-      const held = await readDocuments(file);
-      const state = JSON.stringify([definitions, held]);
-      if (this.#applied.get(file) === state) continue;
-      changed.set(file, state);
-      objects.push(...held);
+      try {
+        const objects = await readDocuments(relative('.', file));
+        const state = JSON.stringify([crds, objects]);
+        if (this.#applied.get(file) !== state) pending.push(...objects.map((object) => ({ file, object })));
+        this.#applied.set(file, state);
+      } catch (error) {
+        problems.push(`${messageOf(error)}; the file is skipped`);
+      }
     }
     const rank = ({ kind }: KubeObject): number => (kind === 'CustomResourceDefinition' ? 0 : 1);
-    for (const object of objects.sort((a, b) => rank(a) - rank(b))) await apply(object);
-    for (const [file, state] of changed) this.#applied.set(file, state);
+    for (const { file, object } of pending.sort((a, b) => rank(a.object) - rank(b.object))) {
+      try {
+        await apply(object);
+      } catch (error) {
+        this.#applied.delete(file);
+        problems.push(
+          `${relative('.', file)}: ${object.kind} ${object.metadata?.name} is skipped: ${messageOf(error)}`,
+        );
+      }
+    }
+    return problems;
   }
 }

@@ -13,9 +13,11 @@ export interface ListTrace {
 /** One watch connection, from the request to its end. */
 export type WatchTrace = ListTrace & { readonly resourceVersion: string };
 
-/** One apply, whether anything is sent or not. */
-export interface ApplyTrace {
+/** One apply or delete, whether a request is sent or not. */
+export interface WriteTrace {
   readonly controller: string;
+  readonly kind: string;
+  readonly subresource?: string | undefined;
   readonly resource: string;
   readonly namespace: string | undefined;
   readonly name: string;
@@ -23,4 +25,5 @@ export interface ApplyTrace {
 
 export const listChannel: TracingChannel<ListTrace> = tracingChannel('k8sop:list');
 export const watchChannel: TracingChannel<WatchTrace> = tracingChannel('k8sop:watch');
-export const applyChannel: TracingChannel<ApplyTrace> = tracingChannel('k8sop:apply');
+export const applyChannel: TracingChannel<WriteTrace> = tracingChannel('k8sop:apply');
+export const deleteChannel: TracingChannel<WriteTrace> = tracingChannel('k8sop:delete');

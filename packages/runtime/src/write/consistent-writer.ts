@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
 import { isStatusError } from '../client/status-error.ts';
-import { applyChannel } from '../client/trace-channels.ts';
+import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
 import { isKept } from '../object/is-kept.ts';
@@ -84,9 +84,9 @@ export class ConsistentWriter implements ObjectWriter {
   }
 
   apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {
-    const { kind, controller, desired } = request;
+    const { kind, controller, desired, subresource } = request;
     const { namespace, name = '' } = desired.metadata;
-    const context = { controller, resource: resourceName(kind), namespace, name };
+    const context = { controller, kind: kind.kind, resource: resourceName(kind), subresource, namespace, name };
     return applyChannel.tracePromise(() => this.#apply(request), context);
   }
 
@@ -193,7 +193,17 @@ export class ConsistentWriter implements ObjectWriter {
     }
   }
 
-  async delete<T extends KubeObject>(
+  delete<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    options: WriteOptions & DeleteOptions,
+  ): Promise<DeleteResult<T>> {
+    const { namespace, name } = key;
+    const context = { controller: options.controller, kind: kind.kind, resource: resourceName(kind), namespace, name };
+    return deleteChannel.tracePromise(() => this.#delete(kind, key, options), context);
+  }
+
+  async #delete<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     options: WriteOptions & DeleteOptions,

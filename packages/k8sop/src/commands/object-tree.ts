@@ -1,0 +1,75 @@
+/** Custom resources with their children as a tree, and whether each object is ready. */
+import { styleText } from 'node:util';
+import type { KubeObject } from '@k8sop/builders';
+import { Condition } from '@k8sop/runtime';
+
+export interface Readiness {
+  readonly isReady: boolean;
+  /** Why it is not ready. */
+  readonly reason: string;
+}
+
+interface Status {
+  readonly conditions?: readonly { type?: string; status?: string; reason?: string; message?: string }[];
+}
+
+/** Undefined for an object that has no notion of readiness, such as a ConfigMap. */
+export function readinessOf(object: KubeObject): Readiness | undefined {
+  if (object.metadata.deletionTimestamp !== undefined) return { isReady: false, reason: 'terminating' };
+  const { conditions } = (object as { readonly status?: Status }).status ?? {};
+  const find = (type: string) => (Array.isArray(conditions) ? conditions : []).find((one) => one?.type === type);
+  if (object.apiVersion === 'batch/v1' && object.kind === 'Job') {
+    return { isReady: find('Complete')?.status === 'True', reason: find('Failed')?.message ?? 'running' };
+  }
+  const hasRollout = object.apiVersion === 'apps/v1' && /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind);
+  const ready = hasRollout ? Condition.readyAs(object) : find('Ready');
+  if (ready === undefined) return undefined;
+  return {
+    isReady: ready.status === 'True' || ready.reason === 'PodCompleted',
+    reason: ready.message || ready.reason || '',
+  };
+}
+
+/** Such as `WebApp default/shop`. */
+export function titleOf({ kind, metadata }: KubeObject, impliedNamespace?: string): string {
+  const { namespace, name } = metadata;
+  return `${kind} ${namespace === undefined || namespace === impliedNamespace ? '' : `${namespace}/`}${name}`;
+}
+
+/** One tree for each of `resources` that no other object owns. Children are found among `resources` and `others`. */
+export function objectTree(resources: readonly KubeObject[], others: readonly KubeObject[], hasColor: boolean): string {
+  const paint = (color: 'green' | 'red', text: string): string =>
+    hasColor ? styleText(color, text, { validateStream: false }) : text;
+  const childrenOf = Map.groupBy([...resources, ...others], ownerOf);
+  const shown = new Set<KubeObject>();
+
+  const lines = (object: KubeObject, owner: KubeObject | undefined, branch: string, indent: string): string[] => {
+    if (shown.has(object)) return []; // owners may form a cycle
+    shown.add(object);
+    const readiness = readinessOf(object);
+    const reason = readiness?.reason.replaceAll(/[\s\p{Cc}]+/gu, ' ');
+    const state = readiness?.isReady === true ? paint('green', 'ready') : paint('red', `not ready: ${reason}`);
+    const children = childrenOf.get(object.metadata.uid) ?? [];
+    return [
+      `${branch}${titleOf(object, owner?.metadata.namespace)}${readiness === undefined ? '' : `  ${state}`}\n`,
+      ...children.flatMap((child, index) =>
+        index === children.length - 1
+          ? lines(child, object, `${indent}└─ `, `${indent}   `)
+          : lines(child, object, `${indent}├─ `, `${indent}│  `),
+      ),
+    ];
+  };
+
+  const uids = new Set(resources.map(({ metadata }) => metadata.uid));
+  const roots = resources.filter((resource) => !uids.has(ownerOf(resource)));
+  return [...roots, ...resources].flatMap((root) => lines(root, undefined, '', '')).join('');
+}
+
+/** The owner's UID. A child outside its owner's namespace has a label instead of an owner reference. */
+function ownerOf({ metadata }: KubeObject): string | undefined {
+  const references = metadata.ownerReferences ?? [];
+  return (
+    (references.find(({ controller }) => controller === true) ?? references[0])?.uid ??
+    metadata.labels?.['k8sop.dev/owner-uid']
+  );
+}

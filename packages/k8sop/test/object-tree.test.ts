@@ -1,0 +1,46 @@
+import type { KubeObject } from '@k8sop/builders';
+import { describe, expect, it } from 'vitest';
+import { objectTree } from '../src/commands/object-tree.ts';
+
+function object(type: string, name: string, owner?: string, more: object = {}): KubeObject {
+  const [apiVersion = '', kind = ''] = type.split(' ');
+  const ownerReferences = owner === undefined ? [] : [{ apiVersion, kind, name: owner, uid: owner }];
+  return { apiVersion, kind, metadata: { namespace: 'shop', name, uid: name, ownerReferences }, ...more };
+}
+
+const condition = (type: string, status: string, message = '') => ({
+  status: { conditions: [{ type, status, message }] },
+});
+const orders = object('example.com/v1 Shop', 'orders', undefined, condition('Ready', 'False', 'no\n\u001b[2Jdatabase'));
+
+describe('the tree of custom resources', () => {
+  it('nests children by owner reference or owner label, and gives the reason why one is not ready', () => {
+    const resources = [object('example.com/v1 Database', 'db', 'orders', condition('Ready', 'True')), orders];
+    const elsewhere = { namespace: 'other', name: 'copy', uid: 'copy', labels: { 'k8sop.dev/owner-uid': 'orders' } };
+    const others = [
+      object('batch/v1 Job', 'migrate', 'db', condition('Complete', 'True')),
+      object('apps/v1 Deployment', 'web', 'orders', { spec: { replicas: 2 } }),
+      object('v1 Secret', 'copy', undefined, { metadata: elsewhere }),
+      object('v1 Secret', 'unrelated'),
+    ];
+    expect(objectTree(resources, others, false).split('\n')).toEqual([
+      'Shop shop/orders  not ready: no [2Jdatabase',
+      '├─ Database db  ready',
+      '│  └─ Job migrate  ready',
+      expect.stringMatching(/^├─ Deployment web {2}not ready: .*0 of 2/),
+      '└─ Secret other/copy',
+      '',
+    ]);
+  });
+
+  it('shows readiness in green and red on a terminal', () => {
+    const tree = objectTree([orders], [object('v1 Pod', 'a', 'orders', condition('Ready', 'True'))], true);
+    expect(tree).toContain('\u001b[31mnot ready');
+    expect(tree).toContain('\u001b[32mready');
+  });
+
+  it('shows objects that own each other once', () => {
+    const cycle = [object('example.com/v1 A', 'a', 'b'), object('example.com/v1 A', 'b', 'a')];
+    expect(objectTree(cycle, [], false)).toBe('A shop/a\n└─ A b\n');
+  });
+});
