@@ -67,6 +67,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   let slowestRecoveryMs = 0;
   let changes = 0;
   try {
+    await stage.scale(wanted.length);
     await within(recoveryLimitMs, stage.startAll(wanted), 'the replicas are not ready');
     await within(recoveryLimitMs, stage.awaitVoters(wanted.length), 'the replicas do not all vote');
     await createWebApps(stage.api, objects);

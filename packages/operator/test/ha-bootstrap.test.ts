@@ -110,7 +110,7 @@ describe('three nodes from nothing', () => {
     const starting: Promise<unknown>[] = [];
     await group.kube.api.restart(async () => {
       for (const ordinal of [0, 1, 2]) starting.push(group.start(ordinal));
-      await group.problem('waits for the cluster record');
+      await group.problem('waiting for the membership ConfigMap');
       expect([...group.nodes.values()].some((node) => node.election.isLeader)).toBe(false);
     });
     await Promise.all(starting);

@@ -88,24 +88,7 @@ export class HaCluster implements AsyncDisposable {
 
   /** Says in the StatefulSet how many replicas are wanted, and the ordinal of the first. */
   async scale(replicas: number, { from: start = 0 }: { readonly from?: number } = {}): Promise<void> {
-    const path = '/apis/apps/v1/namespaces/default/statefulsets';
-    if ((await this.kube.get(`${path}/ha`)) !== undefined) {
-      await this.kube.patch(`${path}/ha`, { spec: { replicas, ordinals: { start } } });
-      return;
-    }
-    const labels = { app: 'ha' };
-    await this.kube.create(path, {
-      apiVersion: 'apps/v1',
-      kind: 'StatefulSet',
-      metadata: { name: 'ha' },
-      spec: {
-        replicas,
-        ordinals: { start },
-        serviceName: 'ha-raft',
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: { containers: [{ name: 'operator', image: 'ha:1' }] } },
-      },
-    });
+    await scaleStatefulSet(this.kube, { name: 'ha', replicas, start });
   }
 
   /** Says there how many pods exist; by default that no others are left. */
@@ -214,6 +197,31 @@ export class HaCluster implements AsyncDisposable {
     await this.kube[Symbol.asyncDispose]();
     await rm(this.directory, { recursive: true, force: true });
   }
+}
+
+/** Creates the StatefulSet, or changes the ordinals that it wants. No pod follows from it. */
+export async function scaleStatefulSet(
+  kube: TestCluster,
+  { name, replicas, start }: { readonly name: string; readonly replicas: number; readonly start: number },
+): Promise<void> {
+  const path = '/apis/apps/v1/namespaces/default/statefulsets';
+  if ((await kube.get(`${path}/${name}`)) !== undefined) {
+    await kube.patch(`${path}/${name}`, { spec: { replicas, ordinals: { start } } });
+    return;
+  }
+  const labels = { app: name };
+  await kube.create(path, {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name },
+    spec: {
+      replicas,
+      ordinals: { start },
+      serviceName: `${name}-raft`,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name: 'operator', image: 'ha:1' }] } },
+    },
+  });
 }
 
 function recordIn(byName: ReadonlyMap<string, Thing>): MembershipRecord | undefined {

@@ -9,5 +9,5 @@ it('is ready without a leader while the others wait to be created', async () => 
   cluster.run(0);
   const url = `http://127.0.0.1:${await cluster.replica(0).probePort()}/readyz?verbose`;
   await vi.waitFor(async () => expect((await fetch(url)).status).toBe(200), { timeout: 30_000, interval: 100 });
-  expect(cluster.replica(0).lines.map(({ msg }) => msg)).not.toContain('raft: founds the cluster');
+  expect(cluster.replica(0).lines.map(({ msg }) => msg)).not.toContain('raft: bootstrapping the cluster');
 }, 60_000);

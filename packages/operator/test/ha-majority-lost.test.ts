@@ -53,7 +53,7 @@ describe('memory storage', () => {
     const restarted = cluster.kube.api.restart(async () => {
       cluster.run(0, 1, 2);
       const waits = [0, 1, 2].map((i) =>
-        cluster.replica(i).logged(({ msg }) => msg.includes('waits for the cluster record')),
+        cluster.replica(i).logged(({ msg }) => msg.includes('waiting for the membership ConfigMap')),
       );
       await Promise.all(waits);
     });
@@ -71,7 +71,7 @@ describe('storage on disk', () => {
     const { generation } = await cluster.voters(3);
     await cluster.kill(0, 1);
     const { why } = await cluster.replica(2).logged(({ msg }) => msg === 'raft: no leader');
-    expect(why).toBe('of the voters 0, 1, 2, no answer from 0, 1: start them, or let them be reached');
+    expect(why).toBe('of the voters 0, 1, 2, no response from 0, 1: start them, or make them reachable');
     await cluster.wipe(0);
     await cluster.wipe(1);
     cluster.run(0, 1);

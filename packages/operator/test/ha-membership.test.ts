@@ -36,7 +36,7 @@ describe('leaving a cluster', () => {
     ); // two members: one votes
     expect(ids((await group.record()).voters)).toEqual([leader]);
     await group.stop(gone);
-    const warning = /^2 members \(.*\): an even number .*; set spec\.replicas to 3, or take LeaseElection/m;
+    const warning = /^2 members \(.*\): an even number .*; set spec\.replicas to 3, or use LeaseElection/m;
     expect(group.problems.join('\n')).not.toMatch(warning); // nor was one given when the three founded the cluster
     await vi.waitFor(() => expect(group.problems.join('\n')).toMatch(warning), 20_000);
   }, 120_000);

@@ -36,7 +36,8 @@ const ours: MembershipRecord = {
   voters: [self],
   pendingVoters: null,
 };
-const intervalMs = 30_000;
+const intervalMs = 10_000;
+const signOfLife = async (): Promise<string> => 'its leader is 1';
 
 let cluster: TestCluster;
 let client: HttpKubeClient;
@@ -115,6 +116,11 @@ class Leader implements AsyncDisposable {
     return this.#asked.length - before;
   }
 
+  /** Whether the leader may act on a lease that it is granted now. */
+  get mayWrite(): boolean {
+    return this.#loop?.permitsLease(this.#clock.nowMs() + 120) ?? false;
+  }
+
   async stored(): Promise<MembershipRecord | undefined> {
     return (await this.#recordsOfAnother().read(signal))?.record;
   }
@@ -130,7 +136,7 @@ class Leader implements AsyncDisposable {
 
   #ask(records: MembershipConfigMap, change: VotersChange): Promise<RecordOutcome> {
     const confirm = (): Promise<void> => confirmVoters(this.#driver as RaftDriver, change.voters);
-    const asked = records.recordVoters(change, { signal: AbortSignal.timeout(30_000), confirm });
+    const asked = records.recordVoters(change, { signal: AbortSignal.timeout(30_000), confirm, signOfLife });
     this.#asked.push(asked);
     return asked;
   }
@@ -220,7 +226,7 @@ class Deposed implements AsyncDisposable {
   }
 }
 
-describe('the leader, every 30 s', () => {
+describe('the leader, every 10 s', () => {
   it('reads a record that is as it should be, and writes nothing', async () => {
     await using leader = await Leader.start();
     await leader.pass(5_000);
@@ -241,7 +247,7 @@ describe('the leader, every 30 s', () => {
     await cluster.delete(leader.path);
     await leader.pass(intervalMs);
     expect(await leader.stored()).toEqual({ ...ours, founder });
-    expect(leader.problems).toEqual(Array(2).fill(expect.stringContaining('record was missing')));
+    expect(leader.problems).toEqual(Array(2).fill(expect.stringContaining('ConfigMap was missing')));
   });
 
   it.each([
@@ -273,28 +279,59 @@ describe('the leader, every 30 s', () => {
   it.each([
     { why: 'a later generation', foreign: { ...ours, generation: 3, voters: [stranger] } },
     { why: 'another cluster', foreign: { ...ours, clusterId: 'other', generation: 1 } },
-  ])('leaves a record of $why alone, and says what to do, once a minute at most', async ({ foreign }) => {
-    await using leader = await Leader.start();
-    await leader.pass(5_000);
-    await leader.replace(foreign);
-    await leader.pass(intervalMs);
-    expect(await leader.stored()).toEqual(foreign);
-    expect(leader.problems).toEqual([expect.stringContaining('delete the ConfigMap: this leader writes it again')]);
-    await leader.pass(4 * intervalMs);
-    expect(await leader.stored()).toEqual(foreign);
-    expect(leader.problems.length).toBeLessThanOrEqual(3);
-  });
+  ])(
+    'stops writing when the ConfigMap names $why that may be alive, and logs what to do, once a minute at most',
+    async ({ foreign }) => {
+      await using leader = await Leader.start();
+      await leader.pass(5_000);
+      await leader.replace(foreign);
+      await leader.pass(intervalMs);
+      expect(await leader.stored()).toEqual(foreign);
+      expect(leader.problems).toEqual([expect.stringContaining('delete the ConfigMap: this leader recreates it')]);
+      expect(leader.mayWrite).toBe(false);
+      await leader.pass(4 * intervalMs);
+      expect(await leader.stored()).toEqual(foreign);
+      expect(leader.problems.length).toBeLessThanOrEqual(2);
+      await cluster.delete(leader.path);
+      await leader.pass(intervalMs);
+      expect([await leader.stored(), leader.mayWrite]).toMatchObject([{ clusterId: 'c', generation: 2 }, false]);
+      await leader.pass(4 * intervalMs); // the other cluster has noticed by now
+      expect(leader.mayWrite).toBe(true);
+    },
+  );
 
   it('only tries again next time while the API server is away', async () => {
     await using leader = await Leader.start();
     await leader.pass(5_000);
     await cluster.delete(leader.path);
     await cluster.api.restart(async () => {
-      expect(await leader.pass(intervalMs)).toBe(1);
+      expect(await leader.pass(intervalMs)).toBeGreaterThan(0);
     });
     await leader.pass(intervalMs);
     expect(await leader.stored()).toEqual(ours);
-    expect(leader.problems).toEqual([expect.stringContaining('record was missing')]);
+    expect(leader.problems).toEqual([expect.stringContaining('ConfigMap was missing')]);
+  });
+
+  it('as only voter writes after it has read the ConfigMap, and for less time than a bootstrap waits', async () => {
+    await using leader = await Leader.start();
+    expect(leader.mayWrite).toBe(false);
+    await leader.pass(5_000);
+    await cluster.api.restart(async () => {
+      await leader.pass(20_000);
+      expect(leader.mayWrite).toBe(true);
+      await leader.pass(10_000);
+      expect(leader.mayWrite).toBe(false);
+    });
+    await leader.pass(3_000);
+    expect(leader.mayWrite).toBe(true);
+  });
+
+  it('keeps writing when the ConfigMap is invalid: no replica can bootstrap then', async () => {
+    await using leader = await Leader.start();
+    await cluster.patch(leader.path, { data: { 'record.json': 'garbage' } });
+    await leader.pass(5_000);
+    expect(leader.mayWrite).toBe(true);
+    expect(leader.problems).toEqual([expect.stringContaining('it is not valid JSON')]);
   });
 
   it.each([429, 500, 503])('takes an API server that answers %i for one that is away', async (code) => {
@@ -302,7 +339,7 @@ describe('the leader, every 30 s', () => {
       get: () => Promise.reject(new StatusError('not now', { code, reason: '' })),
     } as unknown as KubeClient;
     const records = new MembershipConfigMap(busy, { namespace: 'default', clusterName: 'busy' });
-    const asked = records.recordVoters({ ...ours, leader: self }, { signal, confirm: async () => {} });
+    const asked = records.recordVoters({ ...ours, leader: self }, { signal, confirm: async () => {}, signOfLife });
     await expect(asked).rejects.toMatchObject({ code: 'API_UNREACHABLE', message: 'not now' });
   });
 
@@ -311,7 +348,7 @@ describe('the leader, every 30 s', () => {
     await cluster.delete(leader.path);
     const change: VotersChange = { ...ours, leader: self };
     const outcomes = await Promise.all(
-      [1, 2, 3].map(() => leader.records.recordVoters(change, { signal, confirm: async () => {} })),
+      [1, 2, 3].map(() => leader.records.recordVoters(change, { signal, confirm: async () => {}, signOfLife })),
     );
     expect(outcomes.sort()).toEqual(['created', 'kept', 'kept']);
   });
@@ -328,6 +365,7 @@ describe('a leader of the past', () => {
       { ...ours, leader: self, voters: [stranger] },
       {
         signal,
+        signOfLife,
         confirm: async () => {
           seen.push((await records.read(signal))?.record);
           throw new Error('another one leads');
@@ -345,12 +383,15 @@ describe('a leader of the past', () => {
     const successor = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'overtaken' });
     const answers = [
       async (): Promise<void> =>
-        void (await successor.recordVoters({ ...newer, leader: stranger }, { signal, confirm: async () => {} })),
+        void (await successor.recordVoters(
+          { ...newer, leader: stranger },
+          { signal, confirm: async () => {}, signOfLife },
+        )),
       async (): Promise<void> => Promise.reject(new Error('another one leads')),
     ];
     const asked = records.recordVoters(
       { ...ours, leader: self, voters: [stranger] },
-      { signal, confirm: async () => await answers.shift()?.() },
+      { signal, signOfLife, confirm: async () => await answers.shift()?.() },
     );
     await expect(asked).rejects.toThrow('another one leads');
     expect((await records.read(signal))?.record).toEqual(newer);
@@ -383,13 +424,13 @@ describe('a leader of the past', () => {
 });
 
 describe('a cluster whose record was deleted', () => {
-  it('has it back within 30 s, and an empty pod joins that very cluster', async () => {
+  it('has it back within 10 s, and an empty pod joins that very cluster', async () => {
     await using group = await groupOfThree(4);
     const before = await group.record();
     await group.kube.delete(`${paths.configmaps}/raft-group`);
     const [first] = await group.recordsUntil(() => true);
     expect(first).toEqual(before);
-    await group.problem('the cluster record was missing');
+    await group.problem('ConfigMap was missing');
     await group.start(3);
     await group.membership([0, 1, 2], [3]);
     const { uuid } = group.node(3).status();
@@ -428,6 +469,7 @@ describe('a cluster whose record was deleted', () => {
 
 async function groupOfThree(size: number, storage: 'level' | 'memory' = 'level'): Promise<NodeGroup> {
   const group = await NodeGroup.open(size);
+  await group.scale(3);
   await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal, storage)));
   await group.membership([0, 1, 2]);
   return group;

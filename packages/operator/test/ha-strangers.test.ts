@@ -6,6 +6,7 @@ import { NodeGroup } from './node-group.ts';
 
 async function groupOfThree(): Promise<NodeGroup> {
   const group = await NodeGroup.open(4);
+  await group.scale(3);
   await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal)));
   await group.membership([0, 1, 2]);
   return group;
@@ -23,8 +24,8 @@ describe('two clusters behind one Service', () => {
     });
     await node.start();
     await node.bootstrapOrJoin({ client: group.client });
-    const said = await group.problem('storage and record are of different clusters');
-    expect(said).toContain('give this node an empty directory');
+    const said = await group.problem('the storage belongs to another cluster');
+    expect(said).toContain('give this node an empty data directory');
     expect(group.node(await group.leader()).cluster.members()).toHaveLength(3);
     expect(await readdir(elsewhere.dataDir(0))).toContain('log');
   }, 120_000);

@@ -8,6 +8,7 @@ import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock, 
 import { vi } from 'vitest';
 import { MembershipConfigMap, type StoredRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
+import { scaleStatefulSet } from './ha-cluster.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 
 const waitMs = 40_000;
@@ -47,6 +48,11 @@ export class NodeGroup implements AsyncDisposable {
 
   config(ordinal: number, peers: Readonly<Record<number, string>> = this.#peers): RaftConfig {
     return new RaftConfig(this.#name).nodeId(ordinal).peers(peers).host('127.0.0.1').namespace('default');
+  }
+
+  /** Sets the replicas that bootstrap waits for. Without a StatefulSet these are all ordinals that may run. */
+  async scale(replicas: number, start = 0): Promise<void> {
+    await scaleStatefulSet(this.kube, { name: this.#name, replicas, start });
   }
 
   dataDir(ordinal: number): string {

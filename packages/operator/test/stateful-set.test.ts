@@ -33,7 +33,14 @@ const template = (await operator.manifests()).objects.find(
 const { replicas, podManagementPolicy: policy = 'OrderedReady' } = template.spec;
 const majority = Math.floor(replicas / 2) + 1;
 
-const view = { role: 'follower', term: 3, caughtUp: true, member: 'voter', promotionDue: false } as const;
+const view = {
+  role: 'follower',
+  term: 3,
+  caughtUp: true,
+  member: 'voter',
+  promotionDue: false,
+  displaced: false,
+} as const;
 
 /** The pods as their readiness probes say: `down` fail, all others follow a leader if there is a majority. */
 async function probed(pods: SetState['pods'], down: readonly number[]): Promise<SetState['pods']> {
@@ -65,7 +72,7 @@ const all = (revision: string): PodState[] => Array.from({ length: replicas }, (
 const none = Array.from({ length: replicas }, () => undefined);
 
 describe('the StatefulSet of the manifests', () => {
-  it('starts from nothing, though no leader is there before the second pod', async () => {
+  it('starts from nothing, though no leader is there before the last pod', async () => {
     expect((await play({ replicas, policy, revision: 'a', pods: none })).pods).toEqual(all('a'));
   });
 

@@ -108,6 +108,7 @@ export type { PeerAddressChange, PeerDiscovery } from './ports/peer-discovery.ts
 export type { Command, StateMachine } from './ports/state-machine.ts';
 export type { Tracer } from './ports/tracer.ts';
 export {
+  type Electorate,
   type IdentifyAnswer,
   type JoinAnswer,
   type JoinRequest,

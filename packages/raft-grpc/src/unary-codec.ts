@@ -1,12 +1,13 @@
 /** The answers and questions of Identify and Join ⇄ their protobuf messages. */
 import { create } from '@bufbuild/protobuf';
-import type { IdentifyAnswer, JoinAnswer, JoinRequest } from '@k8sop/raft-core';
+import type { Electorate, IdentifyAnswer, JoinAnswer, JoinRequest } from '@k8sop/raft-core';
 import * as wire from './gen/k8sop/raft/v1/raft_pb.js';
 import { malformed } from './grpc-error.ts';
 import { addressFrame, count, helloFrame, helloOf } from './wire-codec.ts';
 import { type NodeAddress, usableAddresses } from './peer-addresses.ts';
 
 export function identifyResponse(answer: IdentifyAnswer, addresses: readonly NodeAddress[]): wire.IdentifyResponse {
+  const { electorate } = answer;
   return create(wire.IdentifyResponseSchema, {
     hello: helloFrame(answer.hello, addresses),
     empty: answer.empty,
@@ -15,6 +16,9 @@ export function identifyResponse(answer: IdentifyAnswer, addresses: readonly Nod
     leaderSeenMsAgo: answer.leaderSeenMsAgo,
     lastIndex: BigInt(answer.lastIndex),
     commit: BigInt(answer.commit),
+    ...(electorate && {
+      electorate: { ...electorate, voters: electorate.voters.map(BigInt), outgoing: electorate.outgoing.map(BigInt) },
+    }),
   });
 }
 
@@ -27,7 +31,13 @@ export function identifyAnswer(response: wire.IdentifyResponse): IdentifyAnswer 
     leaderSeenMsAgo: response.leaderSeenMsAgo,
     lastIndex: count(response.lastIndex, 'last_index'),
     commit: count(response.commit, 'commit'),
+    ...(response.electorate && { electorate: electorateOf(response.electorate) }),
   };
+}
+
+function electorateOf({ voters, outgoing, settled }: wire.Electorate): Electorate {
+  const ids = (field: string, values: readonly bigint[]): number[] => values.map((id) => count(id, field));
+  return { voters: ids('voters', voters), outgoing: ids('outgoing', outgoing), settled };
 }
 
 export function joinRequestFrame(

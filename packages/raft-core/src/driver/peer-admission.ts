@@ -39,9 +39,14 @@ export class PeerAdmission {
 
   identify(): IdentifyAnswer {
     const { core, identity } = this.#parts;
-    const { term, leaderId, leaderSeenMsAgo, lastIndex, commit } = core.status();
+    const { term, leaderId, leaderSeenMsAgo, lastIndex, commit, applied, configuration } = core.status();
     const empty = identity().clusterId === '' && term === 0 && lastIndex === 0;
-    return { hello: this.hello(), empty, term, leaderId, leaderSeenMsAgo, lastIndex, commit };
+    const electorate = {
+      voters: configuration.voters.map(({ id }) => id),
+      outgoing: configuration.outgoing.map(({ id }) => id),
+      settled: applied >= commit,
+    };
+    return { hello: this.hello(), empty, term, leaderId, leaderSeenMsAgo, lastIndex, commit, electorate };
   }
 
   /** Why messages of this sender are refused. A node without a cluster takes part in nothing but Join and Identify. */

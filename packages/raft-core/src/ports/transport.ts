@@ -85,6 +85,17 @@ export interface IdentifyAnswer {
   readonly leaderSeenMsAgo: number;
   readonly lastIndex: LogIndex;
   readonly commit: LogIndex;
+  /** Absent where the node or the transport does not report it. */
+  readonly electorate?: Electorate;
+}
+
+/** Whose votes a node needs, by the configuration that it has applied. */
+export interface Electorate {
+  readonly voters: readonly NodeId[];
+  /** The previous voters while the configuration is joint; otherwise empty. */
+  readonly outgoing: readonly NodeId[];
+  /** The node has applied every entry that it knows to be committed. */
+  readonly settled: boolean;
 }
 
 export interface JoinRequest {

@@ -12,6 +12,7 @@ import { readRaftEnvironment } from '../../env.ts';
 import { MembershipConfigMap } from './bootstrap/membership-config-map.ts';
 import { LeaseGate } from '../lease-gate.ts';
 import { Participation } from './bootstrap/participation.ts';
+import type { RecordVoters } from './raft-thread/membership-loop.ts';
 import type { RaftNode } from './raft-thread/raft-node.ts';
 import type { RaftSettings } from './protocol/raft-settings.ts';
 import { readReplicas } from './main-thread/wanted-replicas.ts';
@@ -41,7 +42,8 @@ export class RaftNodeManager implements AsyncDisposable {
   readonly #gate: LeaseGate;
   /** Whether this node leads, and work that only the leader may do. */
   readonly election: LeaderElection;
-  #configMap: MembershipConfigMap | undefined;
+  /** Undefined without a client: no ConfigMap is kept. */
+  #recordVoters: RecordVoters | undefined;
   #node: RaftNode | undefined;
   #participating: Promise<void> = Promise.resolve();
   #lease = { term: 0, validUntilMs: 0 };
@@ -151,11 +153,7 @@ export class RaftNodeManager implements AsyncDisposable {
       },
       problem: (message) => this.#options.onProblem?.(message),
       failed: (error) => this.#failed(error),
-      record: async (change) =>
-        this.#configMap?.recordVoters(change, {
-          signal: this.#stop.signal,
-          confirm: () => this.#opened.confirmVoters(change.voters),
-        }),
+      record: async (change) => await this.#recordVoters?.(change),
     });
   }
 
@@ -184,7 +182,7 @@ export class RaftNodeManager implements AsyncDisposable {
     const node = this.#opened;
     const refused = new AbortController(); // the caller gave up before this node was a member
     const ended = AbortSignal.any([this.#stop.signal, this.#leaving.signal, refused.signal]);
-    this.#configMap = new MembershipConfigMap(client, this.#settings);
+    const configMap = new MembershipConfigMap(client, this.#settings);
     const participation = new Participation({
       node: {
         start: (bootstrap) => node.start(bootstrap),
@@ -195,7 +193,7 @@ export class RaftNodeManager implements AsyncDisposable {
         ask: (contact, cluster) => node.ask(contact, ended, cluster),
       },
       storage: node.storage,
-      configMap: this.#configMap,
+      configMap,
       settings: this.#settings,
       replicas: (until) => readReplicas(client, this.#settings, until),
       clock: systemClock,
@@ -205,6 +203,12 @@ export class RaftNodeManager implements AsyncDisposable {
         if (level !== 'info') this.#options.onProblem?.(`${message} ${JSON.stringify(fields)}`);
       },
     });
+    this.#recordVoters = (change) =>
+      configMap.recordVoters(change, {
+        signal: this.#stop.signal,
+        confirm: () => node.confirmVoters(change.voters),
+        signOfLife: (record) => participation.signOfLife(record),
+      });
     this.#participating = participation.run().catch((error: unknown) => {
       this.#options.onProblem?.(`the node can no longer take part: ${(error as Error).message}`);
     });

@@ -1,7 +1,7 @@
 /**
- * How a node begins: as the member it was, as the founder, or by joining. The cluster's record decides, so that an empty
- * storage beside a record never founds a second cluster, and an unreachable API server never leads to a guess. Where there is
- * no record, `founding-rule.ts` decides, once the others have been asked.
+ * How a node begins: as the member it was, as the initial member, or by joining. The membership ConfigMap decides, so an empty node
+ * that finds it never bootstraps a second cluster, and an unreachable API server never leads to a guess. Without a ConfigMap,
+ * `bootstrap-rule.ts` decides, once the other replicas have been asked.
  */
 import { randomUUID } from 'node:crypto';
 import { type BootstrapOptions, configurationOf, type NodeId } from '@k8sop/raft-core';
@@ -65,7 +65,7 @@ export async function decideBeginning({
   }
 }
 
-/** A new cluster, with this node as its founder. */
+/** A new cluster, with this node as its initial member. */
 export function bootstrapRecord({ id, identity }: OpenedStorage): MembershipRecord {
   const founder = { id, uuid: identity.uuid };
   return { clusterId: randomUUID(), generation: 1, founder, voters: [founder], pendingVoters: null };
@@ -75,7 +75,7 @@ function hasLog({ identity, lastIndex }: OpenedStorage): boolean {
   return lastIndex > 0 && identity.clusterId !== '';
 }
 
-/** Where there are other voters, the founding was completed: this storage is a copy from before it. */
+/** Where there are other voters, the bootstrap was completed: this storage is a copy from before it. */
 function isInitialMember(
   { identity, id }: OpenedStorage,
   { founder, voters, pendingVoters }: MembershipRecord,

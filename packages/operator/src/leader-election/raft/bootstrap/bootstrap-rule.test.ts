@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type BootstrapFacts, bootstrapVerdict, recordBackMs } from './bootstrap-rule.ts';
+import { type BootstrapFacts, bootstrapVerdict, recreateWaitMs } from './bootstrap-rule.ts';
 import type { SelfDescription } from './lost-majority.ts';
 
 const empty = (id: number): [number, SelfDescription] => [
@@ -26,11 +26,13 @@ const facts = (answers: readonly [number, SelfDescription][], more: Partial<Boot
   maxVoters: 5,
   heldMs: 0,
   volumesReturn: true,
+  isNewSet: false,
+  hasSurplusPods: false,
   agreed: false,
   ...more,
 });
 
-describe('an empty node without a record', () => {
+describe('an empty node without a membership ConfigMap', () => {
   it('joins a cluster that any replica knows of, in its latest generation, whatever else holds', () => {
     const answers = [empty(1), member(2, 'c', 4), member(3, 'c', 5)];
     expect(bootstrapVerdict(facts(answers))).toMatchObject({ type: 'join', clusterId: 'c', generation: 5 });
@@ -40,7 +42,7 @@ describe('an empty node without a record', () => {
     expect(bootstrapVerdict(facts(beyond))).toMatchObject({ type: 'join', clusterId: 'c' });
   });
 
-  it('founds nothing if it is not among the wanted replicas: it is about to be stopped', () => {
+  it('bootstraps nothing if it is not among the wanted replicas: it is about to be stopped', () => {
     const verdict = bootstrapVerdict(facts([empty(1), empty(2), empty(3)], { selfId: 4, agreed: true }));
     expect(verdict).toMatchObject({ type: 'wait', why: '3 is not among the wanted replicas' });
   });
@@ -53,33 +55,44 @@ describe('an empty node without a record', () => {
     });
   });
 
+  it('bootstraps immediately only if every replica is empty and no other pod exists', () => {
+    const all = [empty(1), empty(2), empty(3)];
+    const early = { heldMs: recreateWaitMs - 1, isNewSet: true, volumesReturn: false };
+    expect(bootstrapVerdict(facts(all)).type).toBe('bootstrap');
+    expect(bootstrapVerdict(facts([empty(1), empty(2)], early)).type).toBe('wait'); // the third may be the only voter
+    expect(bootstrapVerdict(facts(all, { ...early, hasSurplusPods: true }))).toEqual({
+      type: 'wait',
+      why: 'of the replicas 0, 1, 2, silent: none; pods from before a scale-down still exist',
+    });
+  });
+
   it.each([
-    { replicas: 1, answer: 1, maxVoters: 5, type: 'bootstrap' },
-    { replicas: 2, answer: 1, maxVoters: 5, type: 'wait' }, // the other may be the only voter
-    { replicas: 2, answer: 2, maxVoters: 5, type: 'bootstrap' },
-    { replicas: 3, answer: 1, maxVoters: 5, type: 'wait' },
-    { replicas: 3, answer: 2, maxVoters: 5, type: 'bootstrap' },
-    { replicas: 5, answer: 2, maxVoters: 5, type: 'wait' },
-    { replicas: 5, answer: 3, maxVoters: 5, type: 'bootstrap' },
-    { replicas: 5, answer: 3, maxVoters: 3, type: 'wait' }, // the two silent ones may elect among three voters
-    { replicas: 7, answer: 4, maxVoters: 5, type: 'wait' },
-    { replicas: 7, answer: 5, maxVoters: 5, type: 'bootstrap' },
+    { replicas: 3, silent: [0], isNewSet: false, maxVoters: 5, type: 'ask' }, // scaled up from one
+    { replicas: 3, silent: [1], isNewSet: false, maxVoters: 5, type: 'ask' },
+    { replicas: 3, silent: [2], isNewSet: false, maxVoters: 5, type: 'bootstrap' },
+    { replicas: 3, silent: [0], isNewSet: true, maxVoters: 5, type: 'bootstrap' },
+    { replicas: 3, silent: [1, 2], isNewSet: true, maxVoters: 5, type: 'ask' },
+    { replicas: 2, silent: [1], isNewSet: true, maxVoters: 5, type: 'ask' },
+    { replicas: 5, silent: [3, 4], isNewSet: false, maxVoters: 5, type: 'bootstrap' },
+    { replicas: 5, silent: [0, 1], isNewSet: true, maxVoters: 5, type: 'ask' }, // volumes of an earlier set of three
+    { replicas: 5, silent: [3, 4], isNewSet: true, maxVoters: 3, type: 'ask' }, // they may elect among three voters
   ])(
-    'of $replicas replicas, $answer empty, at most $maxVoters voters: $type',
-    ({ replicas, answer, maxVoters, type }) => {
+    'with volumes, after the wait: $replicas replicas, silent $silent, new set $isNewSet, $maxVoters voters: $type',
+    ({ replicas, silent, isNewSet, maxVoters, type }) => {
       const ids = Array.from({ length: replicas }, (_, index) => index + 1);
-      const answers = ids.slice(0, answer).map(empty);
-      expect(bootstrapVerdict(facts(answers, { replicas: ids, maxVoters }))).toMatchObject({ type });
+      const answers = ids.filter((id) => !silent.includes(id - 1));
+      const more = { selfId: answers[0] as number, replicas: ids, maxVoters, isNewSet, heldMs: recreateWaitMs };
+      expect(bootstrapVerdict(facts(answers.map(empty), more))).toMatchObject({ type });
     },
   );
 
   it.each([
     {
       why: 'a leader may still write the record again',
-      more: { heldMs: recordBackMs - 1, volumesReturn: false },
+      more: { heldMs: recreateWaitMs - 1, volumesReturn: false },
       type: 'wait',
     },
-    { why: 'what the silent held is gone', more: { heldMs: recordBackMs, volumesReturn: false }, type: 'bootstrap' },
+    { why: 'what the silent held is gone', more: { heldMs: recreateWaitMs, volumesReturn: false }, type: 'bootstrap' },
     { why: 'the silent may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
     { why: 'a person says that they do not', more: { agreed: true }, type: 'bootstrap' },
   ])('with a silent majority: $type, because $why', ({ more, type }) => {

@@ -1,61 +1,82 @@
 /**
- * May an empty node found the cluster when there is no record of one? Pure: it sees what nodes said about themselves.
+ * May an empty node bootstrap a cluster when there is no membership ConfigMap? Pure: it sees what nodes reported about themselves.
  *
- * A missing record means a new set of replicas, or that a user deleted it. A cluster that any node knows of is joined; its leader
- * writes the record again. If so many replicas say that they are empty that the silent ones are too few to elect, there is none,
- * and the node founds. Else it waits, longer than a living leader takes to write the record again; then it founds where nothing can
- * come back: in memory, or without a StatefulSet. A set's volumes outlive it, so that its age proves nothing: a person has to agree.
+ * A missing ConfigMap means a first install, or that a user deleted it. A single silent replica can be a whole cluster, because it
+ * may be the only voter. So an empty node:
+ *
+ * 1. joins a cluster that any replica belongs to. The leader of that cluster recreates the ConfigMap.
+ * 2. bootstraps immediately if every replica reports that it is empty.
+ * 3. otherwise waits for `recreateWaitMs`. By then a leader that reaches the API server has recreated the ConfigMap, and an only
+ *    voter that does not has stopped writing (`onlyVoterLimitMs`).
+ * 4. then bootstraps if no volume can bring a cluster back, or if this looks like a first install. Otherwise a person decides.
+ *
+ * If an earlier cluster comes back after all, its leader finds the new cluster in the ConfigMap and does not write:
+ * see `other-cluster.ts`.
  */
 import type { NodeId } from '@k8sop/raft-core';
-import type { SelfDescription } from './lost-majority.ts';
+import { ordinalsOf, type SelfDescription } from './lost-majority.ts';
 import { voterTarget } from '../raft-thread/membership-plan.ts';
 
 export interface BootstrapFacts {
   readonly selfId: NodeId;
-  /** By the id that was asked, with our own; a node that did not answer is absent. */
+  /** By the id that was asked, with our own; a node that did not respond is absent. */
   readonly answers: ReadonlyMap<NodeId, SelfDescription>;
-  /** Ids of the replicas that there should be. */
+  /** Ids of the wanted replicas, in ascending order. */
   readonly replicas: readonly NodeId[];
   readonly maxVoters: number;
-  /** For how long no round of answers has shown a cluster. */
+  /** For how long there has been no ConfigMap, and no response has shown a cluster. */
   readonly heldMs: number;
   /** A silent replica may come back with the volume that it had. */
   readonly volumesReturn: boolean;
-  /** A user says that no cluster is left. */
+  /** The StatefulSet was never scaled or updated. */
+  readonly isNewSet: boolean;
+  /** The StatefulSet still has pods that it no longer wants. */
+  readonly hasSurplusPods: boolean;
+  /** A user has confirmed that no cluster is left. */
   readonly agreed: boolean;
 }
 
 export type BootstrapVerdict =
-  /** It has members: ask them. */
+  /** The cluster has members: ask them. */
   | { readonly type: 'join'; readonly clusterId: string; readonly generation: number; readonly why: string }
   | { readonly type: 'bootstrap'; readonly why: string }
   | { readonly type: 'wait'; readonly why: string }
-  /** Nothing changes until the silent replicas answer, or a person agrees. */
+  /** Nothing changes until the silent replicas respond, or a person agrees. */
   | { readonly type: 'ask'; readonly why: string };
 
-/** Longer than a leader takes to write a deleted record again: it looks every 30 s. */
-export const recordBackMs = 40_000;
+/** How long an only voter may write after it last found its cluster in the ConfigMap. */
+export const onlyVoterLimitMs = 30_000;
+/** Longer than `onlyVoterLimitMs` on any clock within the allowed drift, and than any release takes to recreate the ConfigMap. */
+export const recreateWaitMs = 40_000;
 
 export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
-  const { selfId, answers, replicas, maxVoters, heldMs, volumesReturn, agreed } = facts;
+  const { selfId, answers, replicas, heldMs, volumesReturn, hasSurplusPods, agreed } = facts;
   const members = [...answers.values()].filter(({ clusterId }) => clusterId !== '');
   const clusters = [...new Set(members.map(({ clusterId }) => clusterId))].sort();
   const [clusterId] = clusters;
   if (clusters.length > 1) return { type: 'ask', why: `there are several clusters: ${clusters.join(', ')}` };
   if (clusterId !== undefined) {
     const generation = Math.max(...members.map((member) => member.generation));
-    const why = `${ordinals(members.map(({ id }) => id))} of cluster ${clusterId}, generation ${generation}`;
+    const why = `${ordinalsOf(members)} of cluster ${clusterId}, generation ${generation}`;
     return { type: 'join', clusterId, generation, why };
   }
   if (!replicas.includes(selfId)) return { type: 'wait', why: `${selfId - 1} is not among the wanted replicas` };
   const silent = replicas.filter((id) => answers.get(id)?.empty !== true);
-  const why = `of the replicas ${ordinals(replicas)}, silent: ${ordinals(silent)}`;
-  const needed = Math.floor(voterTarget(replicas.length, maxVoters) / 2) + 1;
-  if (agreed || silent.length < needed) return { type: 'bootstrap', why };
-  if (heldMs < recordBackMs) return { type: 'wait', why };
-  return { type: volumesReturn ? 'ask' : 'bootstrap', why };
+  const named = (ids: readonly NodeId[]): string => ordinalsOf(ids.map((id) => ({ id })));
+  const surplus = hasSurplusPods ? '; pods from before a scale-down still exist' : '';
+  const why = `of the replicas ${named(replicas)}, silent: ${named(silent)}${surplus}`;
+  if (agreed || (silent.length === 0 && !hasSurplusPods)) return { type: 'bootstrap', why };
+  if (heldMs < recreateWaitMs) return { type: 'wait', why };
+  return { type: !volumesReturn || isFirstInstall(silent, facts) ? 'bootstrap' : 'ask', why };
 }
 
-function ordinals(ids: readonly NodeId[]): string {
-  return ids.map((id) => id - 1).join(', ') || 'none';
+/**
+ * Whether the silent replicas are a minority that cannot have run before the empty ones. A StatefulSet grows at its end, so that
+ * holds for its last ordinals, and for any pod of a set that was never scaled. Volumes outlive a set, so the second case allows one
+ * pod only: if it does hold a cluster, it is the only voter, which reads the ConfigMap before it writes.
+ */
+function isFirstInstall(silent: readonly NodeId[], { replicas, maxVoters, isNewSet }: BootstrapFacts): boolean {
+  if (silent.length * 2 > voterTarget(replicas.length, maxVoters)) return false;
+  const last = replicas.slice(replicas.length - silent.length);
+  return silent.every((id) => last.includes(id)) || (isNewSet && silent.length === 1);
 }

@@ -87,10 +87,10 @@ describe('a lost majority', () => {
       is: 'alive',
     },
     {
-      why: 'a leader of another cluster counts for nothing',
+      why: 'another cluster has a leader: the ConfigMap is stale, and that leader overwrites it',
       voters: [1, 2, 3],
       answers: [fresh(1), fresh(2), { ...led(3), clusterId: 'other' }],
-      is: 'lost',
+      is: 'alive',
     },
     {
       why: 'empty under the same uuid: a founder that crashed before it began',
@@ -136,6 +136,33 @@ describe('a lost majority', () => {
     expect(verdictOn(recordOf([1, 2, 3], [1, 2]), answers).type).toBe('lost');
   });
 
+  const knows = (id: number, voters: number[], outgoing: number[] = [], settled = true): SelfDescription =>
+    member3(id, { electorate: { voters, outgoing, settled } });
+  const earlierRelease = (id: number, leaderId: number, leaderSeenMsAgo: number): SelfDescription =>
+    member3(id, { leaderId, leaderSeenMsAgo });
+
+  it.each([
+    { why: 'both are still learners', others: [knows(2, [1]), knows(3, [1])], is: 'lost' },
+    {
+      why: 'the joint configuration needs the lost voter',
+      others: [knows(2, [1, 2, 3], [1]), knows(3, [1])],
+      is: 'lost',
+    },
+    { why: 'one has completed the change', others: [knows(2, [1, 2, 3]), knows(3, [1])], is: 'alive' },
+    { why: 'one may be about to complete it', others: [knows(2, [1], [], false), knows(3, [1])], is: 'alive' },
+    { why: 'a silent one may have completed it, and lead', others: [knows(2, [1])], is: 'alive' },
+    { why: 'an earlier release never campaigns', others: [knows(2, [1]), earlierRelease(3, 1, 60_000)], is: 'lost' },
+    { why: 'an earlier release may still campaign', others: [knows(2, [1]), earlierRelease(3, 1, 500)], is: 'alive' },
+    { why: 'an earlier release campaigns', others: [knows(2, [1]), earlierRelease(3, 0, 60_000)], is: 'alive' },
+  ])('$is when the only voter is lost while two more are planned: $why', ({ others, is }) => {
+    expect(verdictOn(recordOf([1], [1, 2, 3]), [fresh(1), ...others], 1e9).type).toBe(is);
+  });
+
+  it('is proven when one of two voters is lost before its removal took effect', () => {
+    expect(verdictOn(recordOf([1, 2], [2]), [fresh(1), knows(2, [1, 2])]).type).toBe('lost');
+    expect(verdictOn(recordOf([1, 2], [2]), [fresh(1), knows(2, [2])]).type).toBe('alive');
+  });
+
   it('must hold for twice the longest promise', () => {
     const answers = [fresh(1), fresh(2), fresh(3)];
     const record = recordOf([1, 2, 3]);
@@ -160,7 +187,7 @@ describe('a lost majority', () => {
     );
     const strangers = [fresh(1), member3(2, { clusterId: 'other' })];
     expect(verdictOn(recordOf([1]), strangers).why).toBe(
-      'of the voters 0, lost: 0; silent: none; of a cluster that the record does not name: 1',
+      'of the voters 0, lost: 0; silent: none; of a cluster that the ConfigMap does not name: 1',
     );
   });
 

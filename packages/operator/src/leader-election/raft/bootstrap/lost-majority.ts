@@ -1,19 +1,22 @@
 /**
- * Has a cluster lost so many of its voters for good that it can never elect again? Pure: it sees the cluster's record and what
- * nodes said about themselves.
+ * Has a cluster permanently lost so many voters that it can never elect a leader again? Pure: it sees the membership ConfigMap and
+ * what nodes reported about themselves.
  *
- * A voter is lost when its ordinal answers as an empty storage of another uuid: one pod per ordinal means that the voter's
- * memory, or disk, is gone. So is the memory of one whose pod was scaled away and has ended. Silence proves nothing. The cluster
- * is lost when, of the recorded voters and of those that a pending change would leave, fewer than a majority can remain, and
- * no reachable node has lately heard from a leader. Both must hold for twice the vote promise.
+ * A voter is lost when its ordinal responds with an empty storage of another uuid: there is one pod per ordinal, so the voter's
+ * memory or disk is gone. A voter with memory storage is also lost once its pod was scaled away and has terminated. Silence proves
+ * nothing. The cluster is lost when no reachable node has recently heard from a leader, and
  *
- * A silent voter may be a leader that is cut off, under timing that none of those who answer knows. While there is one, both must
- * hold for as long as any timing lets a lease last.
+ * - fewer than a majority can remain, both of the recorded voters and of the planned ones, or
+ * - one of the two sets has lost its majority, every other voter of both responds, and none of them can be elected. The change
+ *   never took effect, and without the lost majority it never will.
+ *
+ * This must hold for twice the vote promise. A silent voter may be a partitioned leader, under timing that no responding node
+ * knows. While there is one, it must hold for as long as any timing lets a lease last.
  */
-import { maxElectionTimeoutMs, type Member, type NodeId } from '@k8sop/raft-core';
+import { type Electorate, maxElectionTimeoutMs, type Member, type NodeId } from '@k8sop/raft-core';
 import type { MembershipRecord } from './membership-config-map.ts';
 
-/** What one node said when asked who it is. */
+/** A node's response to Identify. */
 export interface SelfDescription {
   readonly id: NodeId;
   readonly uuid: string;
@@ -28,9 +31,11 @@ export interface SelfDescription {
   readonly leaderSeenMsAgo: number;
   /** Its vote promise. */
   readonly promiseMs: number;
+  /** Undefined from a release that does not report it. */
+  readonly electorate?: Electorate | undefined;
 }
 
-/** - `alive`: nothing is proven. - `suspected`: lost, not for long enough yet. - `lost`: found the next generation. */
+/** - `alive`: nothing is proven. - `suspected`: lost, not for long enough yet. - `lost`: bootstrap the next generation. */
 export interface LossVerdict {
   readonly type: 'alive' | 'suspected' | 'lost';
   /** One sentence, for readiness and logs. */
@@ -48,20 +53,21 @@ export interface LossFacts {
   readonly promiseMs: number;
 }
 
-/** @see `begin-node.ts` for who may found a cluster in the first place. */
+/** @see `begin-node.ts` for who may bootstrap a cluster in the first place. */
 export function lostMajority(record: MembershipRecord, facts: LossFacts): LossVerdict {
   const { answers, heldMs, promiseMs } = facts;
   const others = [...answers.values()];
   const newer = others.find((answer) => isOf(record, answer) && answer.generation > record.generation);
   if (newer !== undefined) return alive(`${newer.id - 1} is of generation ${newer.generation} already`);
   const longestPromiseMs = Math.max(promiseMs, ...others.map((answer) => answer.promiseMs));
-  const led = others.find((answer) => isOf(record, answer) && hearsLeader(answer, longestPromiseMs));
+  const led = others.find((answer) => hearsLeader(answer, longestPromiseMs)); // of any cluster: the record may be stale
   if (led !== undefined) return alive(`${led.id - 1} has a leader: ${led.leaderId - 1}`);
-  for (const voters of [record.voters, record.pendingVoters]) {
-    if (voters !== null && !isLost(voters, facts)) return alive(describe(record, voters, facts));
-  }
-  const why = describe(record, record.voters, facts);
-  const maySomeoneLead = [...record.voters, ...(record.pendingVoters ?? [])].some((voter) => isSilent(voter, facts));
+  const sets = record.pendingVoters === null ? [record.voters] : [record.voters, record.pendingVoters];
+  const [intact, ...alsoIntact] = sets.filter((voters) => !isLost(voters, facts));
+  const isStranded = sets.length === 2 && alsoIntact.length === 0 && noneCanBeElected(record, sets.flat(), facts);
+  if (intact !== undefined && !isStranded) return alive(describe(record, intact, facts));
+  const why = describe(record, sets.find((voters) => voters !== intact) ?? [], facts);
+  const maySomeoneLead = sets.flat().some((voter) => isSilent(voter, facts));
   const enoughMs = maySomeoneLead ? maxElectionTimeoutMs : 2 * longestPromiseMs;
   return { type: heldMs >= enoughMs ? 'lost' : 'suspected', why };
 }
@@ -75,29 +81,53 @@ function isSilent({ id }: Member, { answers, isGone }: LossFacts): boolean {
   return !answers.has(id) && !isGone(id);
 }
 
-/** Fewer remain than must agree. Without voters nothing is said. */
+/** Fewer remain than must agree. An empty list proves nothing. */
 function isLost(voters: readonly Member[], facts: LossFacts): boolean {
-  const lost = voters.filter((voter) => isVoterLost(voter, facts)).length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  return voters.length > 0 && voters.length - lost < needed;
+  return voters.length > 0 && !hasMajority(voters, (voter) => !isVoterLost(voter, facts));
+}
+
+export function hasMajority<T>(voters: readonly T[], remains: (voter: T) => boolean): boolean {
+  return voters.filter(remains).length * 2 > voters.length;
+}
+
+function noneCanBeElected(record: MembershipRecord, voters: readonly Member[], facts: LossFacts): boolean {
+  const lost = new Set(voters.filter((voter) => isVoterLost(voter, facts)).map(({ id }) => id));
+  return voters.every(({ id }) => {
+    const answer = facts.answers.get(id);
+    return lost.has(id) || (answer !== undefined && isOf(record, answer) && !mayBeElected(answer, lost));
+  });
+}
+
+/** A candidate needs a majority of the voters that it knows, and of both sets while the configuration is joint. */
+function mayBeElected(answer: SelfDescription, lost: ReadonlySet<NodeId>): boolean {
+  const { id, electorate, leaderId, leaderSeenMsAgo, promiseMs } = answer;
+  // A voter forgets its leader when it campaigns, so a node that still names a leader that is long gone is a learner.
+  if (electorate === undefined) return leaderId === 0 || leaderSeenMsAgo < maxElectionTimeoutMs + 8 * promiseMs;
+  const { voters, outgoing, settled } = electorate;
+  const canAgree = (ids: readonly NodeId[]): boolean => ids.length === 0 || hasMajority(ids, (one) => !lost.has(one));
+  return !settled || ([...voters, ...outgoing].includes(id) && canAgree(voters) && canAgree(outgoing));
 }
 
 function isOf({ clusterId }: MembershipRecord, answer: SelfDescription): boolean {
   return answer.clusterId === clusterId;
 }
 
-function hearsLeader({ leaderId, leaderSeenMsAgo }: SelfDescription, withinMs: number): boolean {
+export function hearsLeader({ leaderId, leaderSeenMsAgo }: SelfDescription, withinMs: number): boolean {
   return leaderId !== 0 && leaderSeenMsAgo >= 0 && leaderSeenMsAgo < withinMs;
 }
 
 function describe(record: MembershipRecord, voters: readonly Member[], facts: LossFacts): string {
-  const ordinals = (members: readonly Pick<Member, 'id'>[]): string =>
-    members.map(({ id }) => id - 1).join(', ') || 'none';
   const lost = voters.filter((voter) => isVoterLost(voter, facts));
   const silent = voters.filter((voter) => isSilent(voter, facts));
   const strangers = [...facts.answers.values()].filter((answer) => answer.clusterId !== '' && !isOf(record, answer));
-  const foreign = strangers.length === 0 ? '' : `; of a cluster that the record does not name: ${ordinals(strangers)}`;
-  return `of the voters ${ordinals(voters)}, lost: ${ordinals(lost)}; silent: ${ordinals(silent)}${foreign}`;
+  const foreign =
+    strangers.length === 0 ? '' : `; of a cluster that the ConfigMap does not name: ${ordinalsOf(strangers)}`;
+  return `of the voters ${ordinalsOf(voters)}, lost: ${ordinalsOf(lost)}; silent: ${ordinalsOf(silent)}${foreign}`;
+}
+
+/** `0, 2`, or `none`. */
+export function ordinalsOf(members: readonly Pick<Member, 'id'>[]): string {
+  return members.map(({ id }) => id - 1).join(', ') || 'none';
 }
 
 function alive(why: string): LossVerdict {

@@ -1,8 +1,8 @@
 /**
- * Who founded the cluster, and which voters it has: one ConfigMap `raft-<cluster>`, changed by compare-and-swap only.
+ * The membership ConfigMap `raft-<cluster>`: which cluster exists, and who its voters are. It changes by compare-and-swap only.
  *
- * It decides who may bootstrap: an empty storage beside a record joins, and never founds a second cluster. Failover never
- * needs it, so an unreachable API server stops no election.
+ * It decides who may bootstrap: an empty node that finds it joins, and never bootstraps a second cluster. Failover never needs it,
+ * so an unreachable API server stops no election.
  */
 import type { KubeClient, ResourceKind } from '@k8sop/runtime';
 import { isOvertaken, isStatusError, type KubeObject, RuntimeError } from '@k8sop/runtime';
@@ -11,12 +11,13 @@ import { isServerAway } from '../../within-limit.ts';
 
 export interface MembershipRecord {
   readonly clusterId: string;
-  /** Raised when the cluster is founded anew after it lost its majority. ≥ 1. */
+  /** Raised when the cluster is bootstrapped again after it lost its majority. ≥ 1. */
   readonly generation: number;
+  /** The initial member. The name is stored. */
   readonly founder: Member;
   /** Voters after the last committed change. */
   readonly voters: readonly Member[];
-  /** Voters that a change under way would leave; null when none is. */
+  /** The planned voters of a change in progress; null when there is none. */
   readonly pendingVoters: readonly Member[] | null;
   /**
    * A person agrees that this generation may be left, and its state lost, as soon as its majority is proven to be lost. Set by
@@ -29,16 +30,27 @@ export interface MembershipRecord {
 export interface VotersChange {
   readonly clusterId: string;
   readonly generation: number;
-  /** The leader that asks. It is named as founder where the record is gone and this process has never read it. */
+  /** The leader that asks. It is named as initial member where the ConfigMap is missing and this process has never read it. */
   readonly leader: Member;
   readonly voters: readonly Member[];
   readonly pendingVoters: readonly Member[] | null;
 }
 
-/** - `kept`: the record said so already. - `changed`: it does now. - `created`: it was gone. */
-export type RecordOutcome = 'kept' | 'changed' | 'created';
+export interface RecordOptions {
+  readonly signal: AbortSignal;
+  /**
+   * Confirms leadership with a quorum. It is called after each read and before the write that follows from it: a later leader
+   * either wrote before, and then this rejects, or changes the ConfigMap afterwards, and then the swap fails.
+   */
+  readonly confirm: () => Promise<void>;
+  /** Why the other cluster that the ConfigMap names may be alive; undefined when it cannot be. */
+  readonly signOfLife: (record: MembershipRecord) => Promise<string | undefined>;
+}
 
-/** The record of the next generation, with its one founder. */
+/** - `kept`: it was up to date. - `changed`: it is now. - `created`: it was missing. - `replaced`: it named a cluster that is gone. */
+export type RecordOutcome = 'kept' | 'changed' | 'created' | 'replaced';
+
+/** The record of the next generation, with its initial member. */
 export function nextGeneration({ clusterId, generation }: MembershipRecord, founder: Member): MembershipRecord {
   return { clusterId, generation: generation + 1, founder, voters: [founder], pendingVoters: null };
 }
@@ -60,7 +72,7 @@ const configMaps: ResourceKind<ConfigMap> = {
   namespaced: true,
 } as ResourceKind<ConfigMap>;
 const dataKey = 'record.json';
-/** In place of a record: a person agrees that an empty node founds the cluster anew. */
+/** In place of a record: a person agrees that an empty node bootstraps a new cluster. */
 const vacant = '{"vacant":true}';
 
 function isVacant({ data }: ConfigMap): boolean {
@@ -89,7 +101,7 @@ export class MembershipConfigMap {
     return found === undefined || isVacant(found) ? undefined : this.#parse(found);
   }
 
-  /** Founds the cluster. Undefined: another node was first; read again. */
+  /** Records a new cluster. Undefined: another node was first; read again. */
   async create(record: MembershipRecord, signal: AbortSignal): Promise<StoredRecord | undefined> {
     const created = await this.#create(JSON.stringify(record), signal);
     if (created !== undefined) return this.#parse(created);
@@ -136,61 +148,53 @@ export class MembershipConfigMap {
   }
 
   /**
-   * Makes the record say which voters there are, and which are to come; writes it again if a user deleted it, or put back one
-   * of an earlier generation.
-   *
-   * `confirm` is asked after each reading and before what follows from it is written: a later leader either wrote before, then
-   * it rejects, or will have changed what the swap must find unchanged.
-   * @throws what `confirm` rejects with; RuntimeError `API_UNREACHABLE` when it cannot be done now; `RAFT_WRONG_CLUSTER` for a
-   * record of another cluster or a later generation, which is left alone: a leader of the past has no say.
+   * Records the current and the planned voters. Recreates the ConfigMap if a user deleted it, and overwrites a stale one.
+   * @throws what `confirm` rejects with; RuntimeError `API_UNREACHABLE` when it cannot be done now; `RAFT_WRONG_CLUSTER` when the
+   * ConfigMap names another cluster or a later generation that may be alive. The caller must then stop writing.
    */
-  async recordVoters(
-    change: VotersChange,
-    options: { readonly signal: AbortSignal; readonly confirm: () => Promise<void> },
-  ): Promise<RecordOutcome> {
+  async recordVoters(change: VotersChange, options: RecordOptions): Promise<RecordOutcome> {
     try {
-      return await this.#putRight(change, options);
+      return await this.#record(change, options);
     } catch (error) {
       if (!isServerAway(error)) throw error;
       throw new RuntimeError('API_UNREACHABLE', (error as Error).message, { cause: error });
     }
   }
 
-  async #putRight(
-    change: VotersChange,
-    { signal, confirm }: { readonly signal: AbortSignal; readonly confirm: () => Promise<void> },
-  ): Promise<RecordOutcome> {
+  async #record(change: VotersChange, { signal, confirm, signOfLife }: RecordOptions): Promise<RecordOutcome> {
+    const { clusterId, generation, voters, pendingVoters } = change;
     for (let attempt = 0; attempt < 5; attempt++) {
       const stored = await this.read(signal);
       if (stored === undefined) {
         await confirm();
-        if ((await this.create(this.#anew(change), signal)) !== undefined) return 'created';
+        if ((await this.create(this.#recreated(change), signal)) !== undefined) return 'created';
         continue; // another node was first: read it
       }
-      const next = this.#corrected(stored.record, change);
-      if (JSON.stringify(next) === JSON.stringify(stored.record)) return 'kept';
+      const { record } = stored;
+      const isForeign = record.clusterId !== clusterId || record.generation > generation;
+      const sign = isForeign ? await signOfLife(record) : undefined;
+      if (sign !== undefined) throw this.#displaced(record, change, sign);
+      const isStale = isForeign || record.generation < generation;
+      const next = isStale ? this.#recreated(change) : { ...record, voters, pendingVoters };
+      if (JSON.stringify(next) === JSON.stringify(record)) return 'kept';
       await confirm();
-      if ((await this.swap(stored, next, signal)) !== undefined) return 'changed';
+      if ((await this.swap(stored, next, signal)) !== undefined) return isStale ? 'replaced' : 'changed';
     }
-    throw new RuntimeError('API_UNREACHABLE', 'the cluster record keeps changing');
+    throw new RuntimeError('API_UNREACHABLE', `ConfigMap ${this.name} keeps changing`);
   }
 
-  #corrected(record: MembershipRecord, change: VotersChange): MembershipRecord {
-    const { clusterId, generation, voters, pendingVoters } = change;
-    if (record.clusterId !== clusterId || record.generation > generation) {
-      throw new RaftError(
-        'RAFT_WRONG_CLUSTER',
-        `ConfigMap ${this.name} belongs to cluster ${record.clusterId}, generation ${record.generation}, and this leader to ` +
-          `${clusterId}, generation ${generation}. The ConfigMap is left unchanged, and until this is settled no node joins or leaves. ` +
-          `To keep the other cluster, stop these nodes and give them empty directories. To keep this one, stop the others and ` +
-          `delete the ConfigMap: this leader writes it again`,
-      );
-    }
-    return record.generation < generation ? this.#anew(change) : { ...record, voters, pendingVoters };
+  #displaced(record: MembershipRecord, { clusterId, generation }: VotersChange, sign: string): RaftError {
+    return new RaftError(
+      'RAFT_WRONG_CLUSTER',
+      `ConfigMap ${this.name} names cluster ${record.clusterId}, generation ${record.generation}, which may be alive: ${sign}. ` +
+        `This leader belongs to cluster ${clusterId}, generation ${generation}, and has stopped writing. To keep the other ` +
+        `cluster, restart the replicas of this one with empty data directories. To keep this one, stop the other's replicas, ` +
+        `then delete the ConfigMap: this leader recreates it, and writes again 40 s later`,
+    );
   }
 
-  /** The node named as founder holds the cluster's state already, so no node founds it a second time. */
-  #anew({ clusterId, generation, leader, voters, pendingVoters }: VotersChange): MembershipRecord {
+  /** The node named as initial member holds the cluster's state already, so no node bootstraps it a second time. */
+  #recreated({ clusterId, generation, leader, voters, pendingVoters }: VotersChange): MembershipRecord {
     const known = this.#lastRead;
     const isKnown = known?.clusterId === clusterId && known.generation === generation;
     return { clusterId, generation, founder: isKnown ? known.founder : leader, voters, pendingVoters };
@@ -231,7 +235,7 @@ export class MembershipConfigMap {
       const why = isRaftError(error) ? error.message : 'it is not valid JSON';
       throw new RaftError(
         'RAFT_INVALID_INPUT',
-        `ConfigMap ${this.#namespace}/${this.#name}, key ${dataKey}: ${why}; restore it, or, if its cluster has a leader, delete it: the leader writes it again`,
+        `ConfigMap ${this.#namespace}/${this.#name}, key ${dataKey}: ${why}; restore it, or, if its cluster has a leader, delete it: the leader recreates it`,
         { cause: error },
       );
     }
@@ -240,7 +244,7 @@ export class MembershipConfigMap {
 
 function parseRecord(value: unknown): MembershipRecord {
   const record = value as MembershipRecord | null;
-  const sound =
+  const isValid =
     typeof record?.clusterId === 'string' &&
     record.clusterId !== '' &&
     Number.isSafeInteger(record.generation) &&
@@ -249,7 +253,7 @@ function parseRecord(value: unknown): MembershipRecord {
     Array.isArray(record.voters) &&
     record.voters.every(isMember) &&
     (record.pendingVoters === null || (Array.isArray(record.pendingVoters) && record.pendingVoters.every(isMember)));
-  if (!sound) throw new RaftError('RAFT_INVALID_INPUT', 'it lacks clusterId, generation, founder or voters');
+  if (!isValid) throw new RaftError('RAFT_INVALID_INPUT', 'it lacks clusterId, generation, founder or voters');
   return record;
 }
 

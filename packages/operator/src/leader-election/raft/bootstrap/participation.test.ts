@@ -41,7 +41,7 @@ class Newcomer implements AsyncDisposable {
   readonly clusters = new Set<string>();
   /** What a member says to a replica that wants to join. */
   admission: JoinAnswer | undefined;
-  founded: BootstrapOptions | undefined;
+  bootstrapped: BootstrapOptions | undefined;
   answers: ReadonlyMap<number, IdentifyAnswer> = new Map();
   /** Called before a peer answers. */
   whenAsked: () => Promise<unknown> = async () => {};
@@ -59,13 +59,13 @@ class Newcomer implements AsyncDisposable {
     const participation = new Participation({
       node: {
         start: async () => {},
-        restart: async (bootstrap) => void (this.founded = bootstrap),
+        restart: async (bootstrap) => void (this.bootstrapped = bootstrap),
         discard: async () => storage,
         standing: async () => ({
-          clusterId: this.founded?.clusterId ?? '',
-          generation: this.founded?.generation ?? 0,
-          member: this.founded !== undefined,
-          leaderId: this.founded === undefined ? 0 : 1,
+          clusterId: this.bootstrapped?.clusterId ?? '',
+          generation: this.bootstrapped?.generation ?? 0,
+          member: this.bootstrapped !== undefined,
+          leaderId: this.bootstrapped === undefined ? 0 : 1,
           leaderSeenMsAgo: 0,
         }),
         identify: async (id) => {
@@ -115,46 +115,85 @@ function answer(id: number, clusterId: string): IdentifyAnswer {
   return { hello, empty: clusterId === '', term: 0, leaderId: 0, leaderSeenMsAgo: -1, lastIndex: 0, commit: 0 };
 }
 
-describe('an empty replica that finds no record', () => {
-  it('keeps its log in memory, and whose peers are silent, founds after a leader would have written the record', async () => {
+describe('an empty replica that finds no membership ConfigMap', () => {
+  it('keeps its log in memory, and whose peers are silent, bootstraps after a leader would have written the record', async () => {
     await using newcomer = new Newcomer();
     newcomer.start(undefined);
     await newcomer.clock.advanceAsync(39_000);
-    expect(newcomer.founded).toBeUndefined();
+    expect(newcomer.bootstrapped).toBeUndefined();
     expect(newcomer.doing).toContain(
-      'there is no record ConfigMap default/raft-c yet; of the replicas 0, 1, 2, silent: 1, 2',
+      'there is no membership ConfigMap default/raft-c yet; of the replicas 0, 1, 2, silent: 1, 2',
     );
     await newcomer.clock.advanceAsync(5_000);
-    expect(newcomer.founded).toMatchObject({ generation: 1, configuration: { voters: [{ id: 1, uuid: 'u1' }] } });
+    expect(newcomer.bootstrapped).toMatchObject({ generation: 1, configuration: { voters: [{ id: 1, uuid: 'u1' }] } });
     expect((await newcomer.configMap.read(new AbortController().signal))?.record.founder).toEqual({
       id: 1,
       uuid: 'u1',
     });
   });
 
-  it('keeps its log on a disk, and whose peers are silent, founds nothing until a person agrees', async () => {
+  it('keeps its log on a disk, and whose peers are silent, bootstraps nothing until a person agrees', async () => {
     await using newcomer = new Newcomer();
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(600_000);
-    expect(newcomer.founded).toBeUndefined();
+    expect(newcomer.bootstrapped).toBeUndefined();
     expect(newcomer.warnings).toContain(
-      'raft: no cluster record, and no replica to ask; start the silent replicas, or run the command',
+      'raft: cannot rule out an earlier cluster; start the silent replicas, or run the command',
     );
     await newcomer.configMap.vacate(new AbortController().signal);
     await newcomer.clock.advanceAsync(5_000);
-    expect(newcomer.founded).toMatchObject({ generation: 1 });
+    expect(newcomer.bootstrapped).toMatchObject({ generation: 1 });
   });
 
-  it('founds as soon as a majority says that it is empty, too', async () => {
+  it('bootstraps as soon as every replica reports that it is empty', async () => {
     await using newcomer = new Newcomer();
+    newcomer.answers = new Map([[3, answer(3, '')]]);
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(20_000);
-    newcomer.answers = new Map([[3, answer(3, '')]]);
+    expect(newcomer.bootstrapped).toBeUndefined();
+    newcomer.answers = new Map([2, 3].map((id) => [id, answer(id, '')]));
     await newcomer.clock.advanceAsync(5_000);
-    expect(newcomer.founded).toMatchObject({ generation: 1 });
+    expect(newcomer.bootstrapped).toMatchObject({ generation: 1 });
   });
 
-  it('asks a cluster that it hears of to let it in, for ever, and founds nothing', async () => {
+  it.each([
+    { why: 'bootstraps a first install with one Pending pod', generation: 1, bootstraps: true },
+    { why: 'leaves it to a person once the StatefulSet was scaled', generation: 2, bootstraps: false },
+  ])('$why', async ({ generation, bootstraps }) => {
+    await using newcomer = new Newcomer();
+    newcomer.api.set = { metadata: { creationTimestamp: '2026-01-01T00:00:00Z', generation }, spec: { replicas: 3 } };
+    newcomer.answers = new Map([[3, answer(3, '')]]);
+    newcomer.start('/data');
+    await newcomer.clock.advanceAsync(39_000);
+    expect(newcomer.bootstrapped).toBeUndefined();
+    await newcomer.clock.advanceAsync(5_000);
+    expect(newcomer.bootstrapped !== undefined).toBe(bootstraps);
+    expect(newcomer.doing.endsWith('silent: 1: start them, or run k8sop-raft recover c --namespace default')).toBe(
+      !bootstraps,
+    );
+  });
+
+  it('joins no other cluster than the one that is recorded meanwhile', async () => {
+    await using newcomer = new Newcomer();
+    newcomer.answers = new Map([
+      [2, answer(2, 'earlier')],
+      [3, answer(3, '')],
+    ]);
+    const founder = { id: 3, uuid: 'u3' };
+    const record = { clusterId: 'recorded', generation: 1, founder, voters: [founder], pendingVoters: null };
+    newcomer.whenAsked = () => newcomer.configMap.create(record, new AbortController().signal);
+    newcomer.start('/data');
+    await newcomer.clock.advanceAsync(5_000);
+    expect(newcomer.clusters).toEqual(new Set());
+    newcomer.answers = new Map([
+      [2, answer(2, 'earlier')],
+      [3, answer(3, 'recorded')],
+    ]);
+    await newcomer.clock.advanceAsync(5_000);
+    expect(newcomer.clusters).toEqual(new Set(['recorded']));
+  });
+
+  it('asks a cluster that it hears of to let it in, for ever, and bootstraps nothing', async () => {
     await using newcomer = new Newcomer();
     newcomer.answers = new Map([
       [2, answer(2, '')],
@@ -162,11 +201,11 @@ describe('an empty replica that finds no record', () => {
     ]);
     newcomer.start(undefined);
     await newcomer.clock.advanceAsync(120_000);
-    expect(newcomer.founded).toBeUndefined();
+    expect(newcomer.bootstrapped).toBeUndefined();
     expect(newcomer.asked.length).toBeGreaterThan(10);
     expect(new Set(newcomer.asked)).toEqual(new Set([3]));
     expect(newcomer.clusters).toEqual(new Set(['living']));
-    expect(newcomer.warnings).toContain('raft: the cluster record is gone');
+    expect(newcomer.warnings).toContain('raft: the membership ConfigMap is missing');
   });
 
   it('warns once a minute that it is refused, and at once when the reason is another one', async () => {
@@ -184,7 +223,7 @@ describe('an empty replica that finds no record', () => {
     expect(newcomer.refusals).toHaveLength(3);
   });
 
-  it('joins a cluster that another replica founds meanwhile, and warns of nothing', async () => {
+  it('joins a cluster that another replica bootstraps meanwhile, and warns of nothing', async () => {
     await using newcomer = new Newcomer();
     newcomer.answers = new Map([[3, answer(3, 'founded')]]);
     const founder = { id: 3, uuid: 'u3' };
@@ -204,8 +243,20 @@ describe('an empty replica that finds no record', () => {
     await newcomer.clock.advanceAsync(60_000);
     newcomer.api.down = false;
     await newcomer.clock.advanceAsync(39_000);
-    expect(newcomer.founded).toBeUndefined();
+    expect(newcomer.bootstrapped).toBeUndefined();
     await newcomer.clock.advanceAsync(5_000);
-    expect(newcomer.founded).toBeDefined();
+    expect(newcomer.bootstrapped).toBeDefined();
   });
+});
+
+it('an empty replica that a stale ConfigMap names as only voter finds the current leader, and bootstraps nothing', async () => {
+  await using newcomer = new Newcomer();
+  const founder = { id: 1, uuid: 'before' };
+  const stale = { clusterId: 'living', generation: 1, founder, voters: [founder], pendingVoters: null };
+  await newcomer.configMap.create(stale, new AbortController().signal);
+  newcomer.answers = new Map([[2, { ...answer(2, 'living'), leaderId: 2, leaderSeenMsAgo: 0 }]]);
+  newcomer.start(undefined);
+  await newcomer.clock.advanceAsync(60_000);
+  expect(newcomer.bootstrapped).toBeUndefined();
+  expect(new Set(newcomer.asked)).toEqual(new Set([2]));
 });

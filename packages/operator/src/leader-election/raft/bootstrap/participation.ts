@@ -1,9 +1,9 @@
 /**
- * A node's place in its cluster, from its start to its end: it begins as the record says, joins, founds the next generation
- * when the majority is lost, and leaves a generation that others have given up.
+ * A node's place in its cluster, from start to stop. The node begins as the membership ConfigMap says, joins, bootstraps the next
+ * generation when the majority is lost, and leaves a generation that others have abandoned.
  *
- * While a leader is known, neither the API server nor peers are asked. All waits are bounded, and an
- * unreachable API server only postpones: nothing is ever founded or given up on a guess.
+ * While a leader is known, this asks neither the API server nor peers. All waits are bounded, and an unreachable API server only
+ * postpones: nothing is ever bootstrapped or abandoned on a guess.
  */
 import {
   type BootstrapOptions,
@@ -17,11 +17,17 @@ import {
 import { type Clock, sleep } from '@k8sop/runtime';
 import { beginningOf, decideBeginning, bootstrapRecord } from './begin-node.ts';
 import { bootstrapVerdict } from './bootstrap-rule.ts';
-import { type MembershipConfigMap, nextGeneration, type StoredRecord } from './membership-config-map.ts';
-import { lostMajority, type SelfDescription } from './lost-majority.ts';
+import { signOfLife } from './other-cluster.ts';
+import {
+  type MembershipConfigMap,
+  type MembershipRecord,
+  nextGeneration,
+  type StoredRecord,
+} from './membership-config-map.ts';
+import { lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
-import { type ReplicaReading, type ReplicaSet, wants } from '../main-thread/wanted-replicas.ts';
+import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 
 export interface ParticipationOptions {
   readonly node: ParticipatingNode;
@@ -60,7 +66,7 @@ const promptMs = 10_000;
 
 export class Participation {
   readonly #options: ParticipationOptions;
-  readonly #warnedAtMs = new Map<string, number>();
+  readonly #reportedAtMs = new Map<string, number>();
   readonly #joined = Promise.withResolvers<void>();
   #storage: OpenedStorage;
   /** Since when each round of answers has said that the majority is lost. */
@@ -96,6 +102,15 @@ export class Participation {
     }
   }
 
+  /** For a leader that finds another cluster in the ConfigMap: why that cluster may be alive; undefined when it cannot be. */
+  async signOfLife(record: MembershipRecord): Promise<string | undefined> {
+    const { node, settings, replicas, signal } = this.#options;
+    const reading = await replicas(signal).catch(() => 'denied' as const); // then no pod is known to be gone
+    const answers = await this.#askAll(idsToAsk(record, settings, reading), await node.standing());
+    const isUnlisted = (id: NodeId): boolean => reading === 'none' && listedIds(settings)?.includes(id) === false;
+    return signOfLife(record, { answers, isGone: (id) => isUnlisted(id) || isScaledAway(reading, id) });
+  }
+
   async #begin(): Promise<void> {
     const { node, configMap, clock, signal, doing, log, settings } = this.#options;
     const beginning = await decideBeginning({
@@ -104,8 +119,8 @@ export class Participation {
       signal,
       sleep: (delayMs) => sleep(clock, delayMs, { signal }),
       onRetry: (error, delayMs) => {
-        doing(`waits for the cluster's record: ${messageOf(error)}`);
-        log('warn', 'raft: waits for the cluster record', { error: messageOf(error), retryMs: delayMs });
+        doing(`waiting for the membership ConfigMap: ${messageOf(error)}`);
+        log('warn', 'raft: waiting for the membership ConfigMap', { error: messageOf(error), retryMs: delayMs });
       },
     });
     await node.start(beginning.type === 'bootstrap' ? beginning.bootstrap : undefined);
@@ -113,9 +128,9 @@ export class Participation {
     if (beginning.type === 'resume' || beginning.type === 'bootstrap') this.#joined.resolve();
   }
 
-  /** Resolves when this node's generation was given up by others. */
+  /** Resolves when this node's generation was abandoned by others. */
   async #stay(): Promise<void> {
-    const { clock, signal, doing, log } = this.#options;
+    const { clock, signal, doing } = this.#options;
     for (let waitMs = firstWaitMs; ; ) {
       signal.throwIfAborted();
       let look: Look;
@@ -126,8 +141,8 @@ export class Participation {
         if (isFatal(error)) throw error;
         this.#suspectedAtMs = undefined;
         this.#unrecordedAtMs = undefined; // the leader cannot write it either
-        doing(`waits for the cluster's record: ${messageOf(error)}`);
-        this.#warn(log, 'raft: cannot look for the cluster', { error: messageOf(error) });
+        doing(`waiting for the membership ConfigMap: ${messageOf(error)}`);
+        this.#report('warn', 'raft: cannot find the cluster; retrying', { error: messageOf(error) });
         look = 'waits';
       }
       if (look === 'superseded') return;
@@ -137,26 +152,28 @@ export class Participation {
   }
 
   async #look(): Promise<Look> {
-    const { node, configMap, signal, doing, log } = this.#options;
+    const { node, configMap, signal, doing } = this.#options;
     const standing = await node.standing();
     if (this.#isLed(standing)) {
-      doing('one is being elected'); // of interest only while none is known
+      doing('an election is in progress'); // of interest only while none is known
       return 'settled';
     }
     const stored = await configMap.read(signal);
-    if (stored === undefined && standing.clusterId === '') return await this.#seekUnrecorded();
+    if (stored === undefined && standing.clusterId === '') return await this.#seekUnrecorded(standing);
     this.#unrecordedAtMs = undefined;
     if (stored === undefined) {
-      doing(`the cluster's record ConfigMap ${configMap.name} is gone`);
-      this.#warn(log, 'raft: the cluster record is gone', { configMap: configMap.name });
+      doing(`the membership ConfigMap ${configMap.name} is missing`);
+      this.#report('warn', 'raft: the membership ConfigMap is missing', { configMap: configMap.name });
       return 'waits';
     }
     const { record } = stored;
     if (standing.clusterId !== '' && standing.clusterId !== record.clusterId) {
-      doing(`the record belongs to cluster ${record.clusterId}, this storage to ${standing.clusterId}`);
-      this.#warn(log, 'raft: storage and record are of different clusters; give this node an empty directory', {
+      doing(
+        `the membership ConfigMap names cluster ${record.clusterId}, and this storage belongs to ${standing.clusterId}`,
+      );
+      this.#report('warn', 'raft: the storage belongs to another cluster; give this node an empty data directory', {
         storage: standing.clusterId,
-        record: record.clusterId,
+        configMap: record.clusterId,
       });
       return 'waits';
     }
@@ -169,7 +186,7 @@ export class Participation {
     const { clock, settings } = this.#options;
     const nowMs = clock.nowMs();
     const graceMs = Math.max(2_000, 8 * settings.electionTimeoutMs);
-    // A learner that was removed, or is cut off, names its last leader for ever: it never stands for election.
+    // A learner that was removed, or is partitioned, names its last leader forever: it never campaigns.
     if (member && leaderId !== 0 && leaderSeenMsAgo < graceMs) {
       this.#leaderlessAtMs = undefined;
       this.#suspectedAtMs = undefined;
@@ -179,15 +196,15 @@ export class Participation {
     return clusterId !== '' && nowMs - this.#leaderlessAtMs < graceMs;
   }
 
-  /** A replica whose cluster has lost its record, or the proof that there is none. */
-  async #seekUnrecorded(): Promise<Look> {
-    const { configMap, settings, clock, replicas, signal, doing, log } = this.#options;
-    const { id, maxVoters, dataDir, clusterName, namespace } = settings;
+  /** Finds a replica whose cluster has lost its ConfigMap, or evidence that there is no cluster. */
+  async #seekUnrecorded(standing: Standing): Promise<Look> {
+    const { configMap, settings, clock, replicas, signal, doing } = this.#options;
+    const { id, maxVoters, dataDir } = settings;
     const nowMs = clock.nowMs();
     const reading = await replicas(signal);
     const set = typeof reading === 'object' ? reading : undefined;
-    const { wanted, asked } = replicaIds(settings, set);
-    const answers = await this.#askAll(asked);
+    const wanted = wantedIds(settings, reading);
+    const answers = await this.#askAll([...wanted, ...(listedIds(settings) ?? firstIds(mostVoters))], standing);
     const verdict = bootstrapVerdict({
       selfId: id,
       answers,
@@ -195,26 +212,32 @@ export class Participation {
       maxVoters,
       heldMs: nowMs - (this.#unrecordedAtMs ?? nowMs),
       volumesReturn: dataDir !== undefined && reading !== 'none',
+      isNewSet: set?.isNew ?? false,
+      hasSurplusPods: set?.hasSurplus ?? false,
       agreed: await configMap.isVacant(signal),
     });
-    const why = reading === 'denied' ? `${verdict.why}; the StatefulSet may not be read` : verdict.why;
+    const why = reading === 'denied' ? `${verdict.why}; cannot get the StatefulSet (forbidden)` : verdict.why;
     if (verdict.type === 'join') {
       this.#unrecordedAtMs = undefined;
-      doing(`asks ${why}, to let it in`);
-      // A cluster that was founded since the first look has its record.
-      if ((await configMap.read(signal)) === undefined)
-        this.#warn(log, 'raft: the cluster record is gone', { configMap: configMap.name, members: why });
+      const stored = await configMap.read(signal); // created meanwhile: it decides, and may name another cluster
+      if (stored !== undefined) return await this.#seek(stored, standing);
+      doing(`asking ${why} to admit this node`);
+      this.#report('warn', 'raft: the membership ConfigMap is missing', { configMap: configMap.name, members: why });
       return (await this.#join(verdict, answers)) ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
     if (verdict.type === 'bootstrap') return await this.#bootstrapFirst(why);
-    doing(`there is no record ConfigMap ${configMap.name} yet; ${why}`);
+    const missing = `there is no membership ConfigMap ${configMap.name} yet; ${why}`;
     if (verdict.type === 'ask') {
-      const command = `k8sop-raft recover ${clusterName} --namespace ${namespace}`;
-      this.#warn(log, 'raft: no cluster record, and no replica to ask; start the silent replicas, or run the command', {
+      const command = recoverCommand(settings);
+      doing(`${missing}: start them, or run ${command}`);
+      this.#report('warn', 'raft: cannot rule out an earlier cluster; start the silent replicas, or run the command', {
         why,
         command,
       });
+    } else {
+      doing(missing);
+      this.#report('info', 'raft: waiting for the other replicas before bootstrap', { why });
     }
     return nowMs - this.#unrecordedAtMs < promptMs ? 'suspects' : 'waits';
   }
@@ -224,64 +247,58 @@ export class Participation {
     const created = await configMap.create(bootstrapRecord(this.#storage), signal);
     const beginning = created === undefined ? undefined : beginningOf(this.#storage, created.record);
     if (beginning?.type !== 'bootstrap') return 'suspects'; // another replica was first: read again
-    log('info', 'raft: founds the cluster', { why });
+    log('info', 'raft: bootstrapping the cluster', { why });
     await this.#bootstrap(beginning.bootstrap);
     return 'settled';
   }
 
-  /** A replica that leads, or the proof that none can. */
-  async #seek(stored: StoredRecord, { clusterId, generation }: Standing): Promise<Look> {
-    const { settings, clock, doing, log } = this.#options;
+  /** Finds a replica that leads, or proof that none can. */
+  async #seek(stored: StoredRecord, standing: Standing): Promise<Look> {
+    const { settings, replicas, clock, signal, doing } = this.#options;
     const { record } = stored;
+    const { clusterId, generation } = standing;
     const beginning = clusterId === '' ? beginningOf(this.#storage, record) : undefined;
     if (beginning?.type === 'bootstrap') {
-      await this.#bootstrap(beginning.bootstrap); // our record was written, and its answer was lost
+      await this.#bootstrap(beginning.bootstrap); // our write succeeded, and its response was lost
       return 'settled';
     }
     const startedMs = clock.nowMs();
-    const recorded = [...record.voters, ...(record.pendingVoters ?? []), record.founder].map((member) => member.id);
-    const answers = await this.#askAll([...recorded, ...(listedIds(settings) ?? [])]);
+    const reading = clusterId === '' ? await replicas(signal) : 'none';
+    const answers = await this.#askAll(idsToAsk(record, settings, reading), standing);
     if (await this.#join(record, answers)) return 'settled';
     if (clusterId !== '') {
-      const silent = record.voters.filter(({ id }) => !answers.has(id)).map(({ id }) => id - 1);
+      const silent = record.voters.filter(({ id }) => !answers.has(id));
       const why =
         silent.length === 0
-          ? `no leader of generation ${generation} answers`
-          : `of the voters ${record.voters.map(({ id }) => id - 1).join(', ')}, no answer from ${silent.join(', ')}: start them, or let them be reached`;
+          ? `no leader of generation ${generation} responds`
+          : `of the voters ${ordinalsOf(record.voters)}, no response from ${ordinalsOf(silent)}: start them, or make them reachable`;
       doing(why);
-      this.#warn(log, 'raft: no leader', { why });
+      this.#report('warn', 'raft: no leader', { why });
       return 'waits';
     }
     const heldMs = this.#suspectedAtMs === undefined ? 0 : startedMs - this.#suspectedAtMs;
-    const isGone = await this.#scaledAway();
+    const isGone = (id: NodeId): boolean => settings.dataDir === undefined && isScaledAway(reading, id); // a disk comes back
     const verdict = lostMajority(record, { answers, isGone, heldMs, promiseMs: settings.electionTimeoutMs });
-    doing(`asks to join; ${verdict.why}`);
+    doing(`asking to join; ${verdict.why}`);
     if (verdict.type === 'alive') this.#suspectedAtMs = undefined;
     else this.#suspectedAtMs ??= clock.nowMs();
     if (verdict.type === 'lost') return await this.#bootstrapNext(stored, verdict.why);
     return verdict.type === 'suspected' ? 'suspects' : 'waits';
   }
 
-  /** Whose memory is gone with its pod. A disk comes back when its pod does. */
-  async #scaledAway(): Promise<(id: NodeId) => boolean> {
-    const { settings, replicas, signal } = this.#options;
-    const set = settings.dataDir === undefined ? await replicas(signal) : undefined;
-    return (id) => typeof set === 'object' && set.trimmed && !wants(set, ordinalOf(id));
-  }
-
-  /** Founds the next generation, if that may be done without asking a person, or a person was asked. */
+  /** Bootstraps the next generation, if that needs no person's agreement, or a person has agreed. */
   async #bootstrapNext(stored: StoredRecord, why: string): Promise<Look> {
     const { configMap, settings, signal, doing, log } = this.#options;
     const { record } = stored;
-    const command = `k8sop-raft recover ${settings.clusterName} --namespace ${settings.namespace}`;
+    const command = recoverCommand(settings);
     if (settings.dataDir !== undefined && record.abandon !== record.generation) {
       doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
-      this.#warn(log, 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
+      this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
       return 'suspects';
     }
     const next = nextGeneration(record, { id: settings.id, uuid: this.#storage.identity.uuid });
     if ((await configMap.swap(stored, next, signal)) === undefined) return 'suspects'; // another replica was first: read again
-    log('warn', 'raft: the majority is lost; this node founds the next generation', {
+    log('warn', 'raft: the majority is lost; bootstrapping the next generation', {
       why,
       generation: next.generation,
     });
@@ -297,18 +314,21 @@ export class Participation {
 
   async #giveUp(): Promise<OpenedStorage> {
     const { node, log, doing } = this.#options;
-    doing('joins the next generation');
+    doing('joining the next generation');
     const storage = await node.discard();
     this.#suspectedAtMs = undefined;
     this.#leaderlessAtMs = undefined;
-    log('warn', 'raft: this generation was given up; joining the next one as a new member', {
+    log('warn', 'raft: this generation was abandoned; joining the next one as a new member', {
       kept: storage.setAside ?? 'nothing (memory)',
     });
     return storage;
   }
 
-  /** What they say of themselves, and what we would. */
-  async #askAll(ids: readonly NodeId[]): Promise<ReadonlyMap<NodeId, SelfDescription>> {
+  /** What these nodes report about themselves, and what this one would. */
+  async #askAll(
+    ids: readonly NodeId[],
+    { clusterId, generation }: Standing,
+  ): Promise<ReadonlyMap<NodeId, SelfDescription>> {
     const { node, settings } = this.#options;
     const { id, electionTimeoutMs } = settings;
     const others = [...new Set(ids)].filter((other) => other !== id);
@@ -318,14 +338,13 @@ export class Participation {
       if (answer !== undefined) answers.set(other, describe(answer));
     }
     const { identity, empty } = this.#storage;
-    const { uuid, clusterId, generation } = identity;
-    const ours = { id, uuid, clusterId, generation, empty, leaderId: 0, leaderSeenMsAgo: -1 };
-    return answers.set(id, { ...ours, promiseMs: electionTimeoutMs });
+    const ours = { id, uuid: identity.uuid, clusterId, generation, empty: empty && clusterId === '' };
+    return answers.set(id, { ...ours, leaderId: 0, leaderSeenMsAgo: -1, promiseMs: electionTimeoutMs });
   }
 
   /** Asks the replicas that may lead, as the answers say; then those that follow a leader. */
   async #join({ clusterId, generation }: ClusterName, answers: ReadonlyMap<NodeId, SelfDescription>): Promise<boolean> {
-    const { node, settings, log } = this.#options;
+    const { node, settings } = this.#options;
     const members = [...answers.values()].filter(
       (answer) => answer.clusterId === clusterId && answer.generation === generation,
     );
@@ -340,35 +359,48 @@ export class Participation {
       }
       if (answer?.type === 'notLeader' && answer.leaderId !== 0) candidates.add(answer.leaderId); // still to be visited
       if (answer?.type === 'refused') {
-        this.#options.doing(`${contact - 1} does not admit us: ${answer.reason}`);
-        this.#warn(log, 'raft: not admitted', { by: contact - 1, reason: answer.reason });
+        this.#options.doing(`${contact - 1} rejected the join request: ${answer.reason}`);
+        this.#report('warn', 'raft: not admitted', { by: contact - 1, reason: answer.reason });
         return false;
       }
     }
     return false;
   }
 
-  /** The same sentence at most once a minute, whatever numbers it names; another reason is another sentence. */
-  #warn(log: ParticipationOptions['log'], message: string, fields: Readonly<Record<string, string | number>>): void {
+  /** Logs the same line at most once a minute, whatever numbers it names; another reason is another line. */
+  #report(level: 'info' | 'warn', message: string, fields: Readonly<Record<string, string | number>>): void {
     const nowMs = this.#options.clock.nowMs();
-    const sentence = `${message} ${JSON.stringify(fields)}`.replaceAll(/\d+/g, '#');
-    const last = this.#warnedAtMs.get(sentence);
+    const line = `${message} ${JSON.stringify(fields)}`.replaceAll(/\d+/g, '#');
+    const last = this.#reportedAtMs.get(line);
     if (last !== undefined && nowMs - last < repeatWarningMs) return;
-    this.#warnedAtMs.set(sentence, nowMs);
-    log('warn', message, fields);
+    this.#reportedAtMs.set(line, nowMs);
+    this.#options.log(level, message, fields);
   }
 }
 
-/** Replicas that there should be, and others that may know of a cluster. */
-function replicaIds(
+/** The replicas that there should be, in ascending order. */
+function wantedIds(settings: Pick<RaftSettings, 'id' | 'peers'>, reading: ReplicaReading): readonly NodeId[] {
+  if (typeof reading === 'object') return firstIds(reading.replicas).map((id) => id + reading.start);
+  return listedIds(settings) ?? firstIds(Math.max(fewestReplicas, settings.id));
+}
+
+/** Not only the recorded voters: a stale ConfigMap does not name the current leader. */
+function idsToAsk(
+  { voters, pendingVoters, founder }: MembershipRecord,
   settings: Pick<RaftSettings, 'id' | 'peers'>,
-  set: ReplicaSet | undefined,
-): { readonly wanted: readonly NodeId[]; readonly asked: readonly NodeId[] } {
-  const listed = listedIds(settings);
-  const likely = listed ?? firstIds(Math.max(fewestReplicas, settings.id));
-  const wanted =
-    set === undefined ? [...new Set([...likely, settings.id])] : firstIds(set.replicas).map((id) => id + set.start);
-  return { wanted, asked: [...wanted, ...(listed ?? firstIds(mostVoters))] };
+  reading: ReplicaReading,
+): readonly NodeId[] {
+  const recorded = [...voters, ...(pendingVoters ?? []), founder].map(({ id }) => id);
+  return [...recorded, ...wantedIds(settings, reading), ...(listedIds(settings) ?? [])];
+}
+
+/** The StatefulSet does not want this pod, and has no pods that it does not want. */
+function isScaledAway(reading: ReplicaReading, id: NodeId): boolean {
+  return typeof reading === 'object' && reading.trimmed && !wants(reading, ordinalOf(id));
+}
+
+function recoverCommand({ clusterName, namespace }: Pick<RaftSettings, 'clusterName' | 'namespace'>): string {
+  return `k8sop-raft recover ${clusterName} --namespace ${namespace}`;
 }
 
 function listedIds({ peers }: Pick<RaftSettings, 'peers'>): readonly NodeId[] | undefined {
@@ -379,9 +411,9 @@ function firstIds(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, index) => index + 1);
 }
 
-function describe({ hello, empty, leaderId, leaderSeenMsAgo }: IdentifyAnswer): SelfDescription {
+function describe({ hello, empty, leaderId, leaderSeenMsAgo, electorate }: IdentifyAnswer): SelfDescription {
   const { id, uuid, clusterId, generation, promiseMs } = hello;
-  return { id, uuid, clusterId, generation, empty, leaderId, leaderSeenMsAgo, promiseMs };
+  return { id, uuid, clusterId, generation, empty, leaderId, leaderSeenMsAgo, promiseMs, electorate };
 }
 
 /** The node's own end, as opposed to an API server or a peer that is away. */

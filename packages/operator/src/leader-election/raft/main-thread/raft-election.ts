@@ -130,6 +130,7 @@ class RaftElection implements OpenElection {
         this.#configMap.recordVoters(change, {
           signal: this.#stop.signal,
           confirm: () => this.#started.confirmVoters(change.voters),
+          signOfLife: (record) => participation.signOfLife(record),
         }),
     });
     this.#thread = thread;
@@ -139,7 +140,9 @@ class RaftElection implements OpenElection {
       });
     }
     void thread.ended.then((error) => this.#ended(error));
-    this.#background = this.#participate(thread, storage).catch((error: unknown) => this.#ended(error as Error));
+    const participation: Participation = this.#participation(thread, storage);
+    this.#watchReplicas(thread);
+    this.#background = participation.run().catch((error: unknown) => this.#ended(error as Error));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -194,7 +197,7 @@ class RaftElection implements OpenElection {
     throw new RuntimeError('REPLICATION_UNAVAILABLE', this.#failure?.message ?? 'the node has not started');
   }
 
-  async #participate(thread: RaftThread, storage: OpenedStorage): Promise<void> {
+  #watchReplicas(thread: RaftThread): void {
     const { clock, client } = this.#ports;
     const { signal } = this.#stop;
     const { namespace, set } = this.#settings;
@@ -208,7 +211,12 @@ class RaftElection implements OpenElection {
           `StatefulSet ${namespace}/${set} may not be read: who is scaled away stays a member; grant get on it`,
         ),
     });
-    await new Participation({
+  }
+
+  #participation(thread: RaftThread, storage: OpenedStorage): Participation {
+    const { clock, client } = this.#ports;
+    const { signal } = this.#stop;
+    return new Participation({
       node: thread,
       storage,
       configMap: this.#configMap,
@@ -220,7 +228,7 @@ class RaftElection implements OpenElection {
         this.#problem = text;
       },
       log: (level, message, fields) => this.#logger[level](message, fields),
-    }).run();
+    });
   }
 
   /** The API server was asked for the StatefulSet, as it is every few seconds. */

@@ -33,6 +33,10 @@ export interface ReplicaSet {
   readonly replicas: number;
   /** No other pods exist: those that were scaled away have ended. */
   readonly trimmed: boolean;
+  /** Its status counts more pods than it wants. */
+  readonly hasSurplus: boolean;
+  /** Its spec has not changed since it was created. */
+  readonly isNew: boolean;
   /** Some pods do not exist, and are created only once those before them are ready. */
   readonly waits: boolean;
 }
@@ -62,6 +66,8 @@ export async function readReplicas(
       start: ordinals?.start ?? 0,
       replicas,
       trimmed: isObserved && pods <= replicas,
+      hasSurplus: Number.isFinite(pods) && pods > replicas,
+      isNew: generation === 1,
       waits: isObserved && pods < replicas && podManagementPolicy === 'OrderedReady',
     };
   } catch (error) {

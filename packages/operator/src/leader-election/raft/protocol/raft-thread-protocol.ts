@@ -32,6 +32,8 @@ export interface NodeView {
   readonly member: 'voter' | 'learner' | 'none';
   /** It learns, and is meant to vote. */
   readonly promotionDue: boolean;
+  /** It leads, and does not write, because the membership ConfigMap names another cluster that may be alive. */
+  readonly displaced: boolean;
 }
 
 /** One step of an election, as this node took it. */

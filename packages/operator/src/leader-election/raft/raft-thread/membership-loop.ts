@@ -1,7 +1,7 @@
 /**
- * The leader's care for the membership: looks every half second, makes one change at a time, and keeps the cluster's record in
- * step: the voters to come before a change, the voters there are after it, and every 30 s whatever a person deleted or edited.
- * Without the record (API server away) membership stands still; elections never need it.
+ * The leader's membership loop. It looks every half second, makes one change at a time, and keeps the membership ConfigMap up to
+ * date: it records the planned voters before a change and the current voters after it, and every 10 s it repairs what a person
+ * deleted or edited. While the API server is unreachable the membership stands still; elections never need it.
  */
 import { monotonicClock } from '@k8sop/discovery-dns';
 import {
@@ -14,6 +14,7 @@ import {
   RaftError,
   type RaftStatus,
 } from '@k8sop/raft-core';
+import { onlyVoterLimitMs, recreateWaitMs } from '../bootstrap/bootstrap-rule.ts';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import {
   successorOfUnwanted,
@@ -42,8 +43,9 @@ export interface MembershipLoopOptions {
 const intervalMs = 500;
 /** A number of members that lasts no longer is one on the way to another. */
 const evenForMs = 5_000;
-/** How long a record that a person deleted or edited may stay so. */
-const recordIntervalMs = 30_000;
+/** How often the leader reads the ConfigMap, and how soon after a failure. */
+const recordIntervalMs = 10_000;
+const recordRetryMs = 2_000;
 const liveWithinMs = 2_000;
 const repeatProblemMs = 60_000;
 
@@ -78,6 +80,10 @@ export class MembershipLoop {
   #settled = '';
   #checking = false;
   #checkAtMs = 0;
+  /** Until when no other cluster can have been bootstrapped without a person's agreement. */
+  #unrivalledUntilMs = Number.NEGATIVE_INFINITY;
+  /** Infinity while the ConfigMap names another cluster. */
+  #displacedUntilMs = Number.NEGATIVE_INFINITY;
   /** The members seen last, and since when; infinity once told that they are even. */
   #members = { ordinals: '', sinceMs: 0 };
   #told = { problem: '', atMs: 0 };
@@ -97,6 +103,23 @@ export class MembershipLoop {
   stop(): void {
     this.#stopped = true;
     this.#cancelTimer?.();
+  }
+
+  /** As leader, this node found another cluster in the ConfigMap, and that cluster may still be writing. */
+  get displaced(): boolean {
+    return this.#clock.nowMs() < this.#displacedUntilMs;
+  }
+
+  /**
+   * Whether the leader may act on a lease that lasts until then. A displaced leader may not. No peer confirms the lease of an only
+   * voter, and replicas that cannot reach it may bootstrap another cluster, so its lease also needs a recent read of the ConfigMap.
+   */
+  permitsLease(validUntilMs: number): boolean {
+    if (!this.displaced && validUntilMs <= this.#unrivalledUntilMs) return true;
+    const { voters, outgoing } = this.#options.driver.status().configuration;
+    if (!this.displaced && voters.length + outgoing.length > 1) return true;
+    void this.#checkRecord();
+    return false;
   }
 
   /**
@@ -169,8 +192,8 @@ export class MembershipLoop {
     const nowMs = this.#clock.nowMs();
     if (this.#checking || nowMs < this.#checkAtMs) return;
     this.#checking = true;
-    this.#checkAtMs = nowMs + recordIntervalMs;
-    const check = this.#turn.then(() => this.#putRight());
+    this.#checkAtMs = nowMs + recordRetryMs;
+    const check = this.#turn.then(() => this.#repair());
     this.#turn = check.catch(() => {}); // told below
     try {
       await check;
@@ -181,7 +204,7 @@ export class MembershipLoop {
     }
   }
 
-  async #putRight(): Promise<void> {
+  async #repair(): Promise<void> {
     const status = this.#options.driver.status();
     const { voters, outgoing } = status.configuration;
     if (!leads(status) || outgoing.length > 0) return;
@@ -190,15 +213,12 @@ export class MembershipLoop {
     this.#settled = JSON.stringify(voters);
     if (outcome === 'changed' && before === this.#settled)
       this.#options.problem(
-        'the cluster record did not match the members and has been corrected: who edited its ConfigMap?',
+        'the membership ConfigMap did not match the members and has been corrected: who edited it?',
       );
   }
 
   #tellUnlessExpected(error: unknown): void {
-    const expected =
-      (error as { code?: unknown }).code === 'API_UNREACHABLE' ||
-      (isRaftError(error) && /NOT_LEADER|CHANGE_REFUSED|TRANSFER_REFUSED|DROPPED|STOPPED|UNKNOWN/.test(error.code));
-    if (!expected && !this.#stopped) this.#tell(`membership: ${(error as Error).message}`);
+    if (!isTransient(error) && !this.#stopped) this.#tell(`membership: ${(error as Error).message}`);
   }
 
   /** The same sentence once a minute: a record that cannot be written is tried twice a second. */
@@ -209,8 +229,7 @@ export class MembershipLoop {
     this.#options.problem(problem);
   }
 
-  /** Once per membership: two pods are one that votes and one that stands by. */
-  /** Not while replicas come or go. */
+  /** Warns once per membership, and not while replicas come or go. Of two pods, one votes and one stands by. */
   #warnOfEvenNumbers({ voters, learners }: Configuration, wanted: number | undefined): void {
     const { problem, maxVoters } = this.#options;
     const nowMs = this.#clock.nowMs();
@@ -221,8 +240,8 @@ export class MembershipLoop {
     if (nowMs - this.#members.sinceMs < evenForMs) return;
     this.#members.sinceMs = Number.POSITIVE_INFINITY;
     problem(
-      `${count} members (${ordinals}): an even number survives no more failures than ${count - 1}, so ${voterTarget(count, maxVoters)} ` +
-        `vote and the others stand by; set spec.replicas to ${count + 1}${count === 2 ? ', or take LeaseElection for two replicas' : ''}`,
+      `${count} members (${ordinals}): an even number tolerates no more failures than ${count - 1}, so ${voterTarget(count, maxVoters)} ` +
+        `vote and the others stand by; set spec.replicas to ${count + 1}${count === 2 ? ', or use LeaseElection for two replicas' : ''}`,
     );
   }
 
@@ -241,11 +260,31 @@ export class MembershipLoop {
     const { driver, record, problem } = this.#options;
     const { clusterId, generation } = driver.identity;
     const { id, uuid } = driver.status();
-    const outcome = await record({ clusterId, generation, leader: { id, uuid }, voters, pendingVoters });
-    if (outcome === 'created')
-      problem('the cluster record was missing, and has been written again: who deleted its ConfigMap?');
+    const startedMs = this.#clock.nowMs();
+    const change = { clusterId, generation, leader: { id, uuid }, voters, pendingVoters };
+    const outcome = await record(change).catch((error: unknown) => {
+      if (isRaftError(error, 'RAFT_WRONG_CLUSTER')) this.#displacedUntilMs = Number.POSITIVE_INFINITY;
+      // A ConfigMap that is invalid or forbidden keeps every other replica from bootstrapping, too.
+      else if (!isTransient(error)) this.#unrivalledUntilMs = startedMs + onlyVoterLimitMs;
+      throw error;
+    });
+    // Deleting the ConfigMap does not stop the other cluster: its leader needs time to find ours there.
+    if (this.#displacedUntilMs === Number.POSITIVE_INFINITY)
+      this.#displacedUntilMs = this.#clock.nowMs() + (outcome === 'created' ? recreateWaitMs : 0);
+    this.#unrivalledUntilMs = startedMs + onlyVoterLimitMs;
+    this.#checkAtMs = startedMs + recordIntervalMs;
+    if (outcome === 'created') problem('the membership ConfigMap was missing and has been recreated: who deleted it?');
+    if (outcome === 'replaced')
+      problem('the membership ConfigMap was stale and has been overwritten: was it restored from a backup?');
     return outcome;
   }
+}
+
+function isTransient(error: unknown): boolean {
+  return (
+    (error as { code?: unknown }).code === 'API_UNREACHABLE' ||
+    (isRaftError(error) && /NOT_LEADER|CHANGE_REFUSED|TRANSFER_REFUSED|DROPPED|STOPPED|UNKNOWN/.test(error.code))
+  );
 }
 
 /** A leader that knows its membership. */

@@ -132,7 +132,12 @@ export class RaftNode implements AsyncDisposable {
       bootId: this.#bootId,
       electionTimeoutMs,
       heartbeatMs,
-      leadership,
+      leadership: {
+        ...leadership,
+        lease: (lease) => {
+          if (this.#membership?.permitsLease(lease.validUntilMs)) leadership.lease(lease); // else the last one expires
+        },
+      },
       joinProblem: (request) => this.#joinProblem(request),
       onStorageFull: (error) => this.#reportFullDisk(error),
       changeMembership,
@@ -173,6 +178,11 @@ export class RaftNode implements AsyncDisposable {
 
   get port(): number {
     return this.#transport?.port ?? 0;
+  }
+
+  /** As `MembershipLoop.displaced`. */
+  get displaced(): boolean {
+    return this.#membership?.displaced ?? false;
   }
 
   /** Undefined before `start`. */

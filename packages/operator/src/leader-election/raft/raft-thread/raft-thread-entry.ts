@@ -225,7 +225,8 @@ function viewOf(status: RaftStatus): NodeView {
   const member = voter ? 'voter' : among(configuration.learners) ? 'learner' : 'none';
   const members = configuration.voters.length + configuration.learners.length;
   const promotionDue = member === 'learner' && configuration.voters.length < voterTarget(members, settings.maxVoters);
-  return { role, term, leaderId, caughtUp: commit > 0 && commit - applied < 64, member, promotionDue };
+  const displaced = role === 'leader' && node.displaced;
+  return { role, term, leaderId, caughtUp: commit > 0 && commit - applied < 64, member, promotionDue, displaced };
 }
 
 async function shutDown(): Promise<void> {

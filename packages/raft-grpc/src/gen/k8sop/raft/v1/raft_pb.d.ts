@@ -830,6 +830,13 @@ export declare type IdentifyResponse = Message<"k8sop.raft.v1.IdentifyResponse">
    * @generated from field: uint64 commit = 7;
    */
   commit: bigint;
+
+  /**
+   * Absent from versions that don't know the field.
+   *
+   * @generated from field: k8sop.raft.v1.Electorate electorate = 8;
+   */
+  electorate?: Electorate | undefined;
 };
 
 /**
@@ -837,6 +844,38 @@ export declare type IdentifyResponse = Message<"k8sop.raft.v1.IdentifyResponse">
  * Use `create(IdentifyResponseSchema)` to create a new message.
  */
 export declare const IdentifyResponseSchema: GenMessage<IdentifyResponse>;
+
+/**
+ * Whose votes a node needs, by the configuration that it has applied.
+ *
+ * @generated from message k8sop.raft.v1.Electorate
+ */
+export declare type Electorate = Message<"k8sop.raft.v1.Electorate"> & {
+  /**
+   * @generated from field: repeated uint64 voters = 1;
+   */
+  voters: bigint[];
+
+  /**
+   * The voters of before, while the configuration is joint.
+   *
+   * @generated from field: repeated uint64 outgoing = 2;
+   */
+  outgoing: bigint[];
+
+  /**
+   * The node has applied every entry that it knows to be committed.
+   *
+   * @generated from field: bool settled = 3;
+   */
+  settled: boolean;
+};
+
+/**
+ * Describes the message k8sop.raft.v1.Electorate.
+ * Use `create(ElectorateSchema)` to create a new message.
+ */
+export declare const ElectorateSchema: GenMessage<Electorate>;
 
 /**
  * @generated from message k8sop.raft.v1.JoinRequest
