@@ -3,7 +3,7 @@
  */
 import { BuilderError, isBuilderError, type Problem } from './builder-error.ts';
 import { installOrder } from './install-order.ts';
-import type { KubeObject } from './kinds/kind.ts';
+import type { Kind, KubeObject } from './kinds/kind.ts';
 import { type Finding, type LintOptions, lintObjects } from './lint/lint-objects.ts';
 import { objectName } from './object-name.ts';
 import { canonical } from './render/canonical.ts';
@@ -39,6 +39,38 @@ export class Manifests {
   constructor(objects: readonly KubeObject[]) {
     this.objects = Object.freeze(installOrder(objects));
     Object.freeze(this);
+  }
+
+  /**
+   * A new bundle in which `change` has edited a copy of each object of `kind`, or only of the one called `name`:
+   * `bundle.edit(Deployment, ({ spec }) => { spec!.minReadySeconds = 5; })`.
+   *
+   * @throws BuilderError `REFERENCE` if the bundle has no such object
+   */
+  edit<T extends KubeObject>(
+    kind: Kind<T>,
+    change: (draft: T) => void,
+    { name }: { readonly name?: string } = {},
+  ): Manifests {
+    const selected = this.objects.filter(
+      (object) =>
+        object.apiVersion === kind.apiVersion &&
+        object.kind === kind.kind &&
+        (name === undefined || object.metadata.name === name),
+    );
+    if (selected.length === 0) {
+      const wanted = name === undefined ? kind.kind : `${kind.kind} ${JSON.stringify(name)}`;
+      const present = this.objects.map((object) => `${object.kind}/${object.metadata.name}`).join(', ');
+      const message = `has no ${wanted} to edit; it has ${present || 'no objects'}`;
+      throw new BuilderError('manifests', [{ code: 'REFERENCE', path: '', message }]);
+    }
+    const edited = this.objects.map((object) => {
+      if (!selected.includes(object)) return object;
+      const draft = structuredClone(object) as T;
+      change(draft);
+      return draft;
+    });
+    return manifests(edited);
   }
 
   /** The bundle as a fresh `v1` List. */

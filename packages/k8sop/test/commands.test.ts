@@ -49,6 +49,25 @@ describe('k8sop manifests', () => {
     expect(out).not.toContain('kind: Namespace');
   });
 
+  it('passes variables, the cluster domain and monitoring labels to the manifests', async () => {
+    const pod = [
+      '--env',
+      'URL=https://a/?b=c',
+      '--env',
+      'EMPTY=',
+      '--env-from',
+      'secret/keys',
+      '--env-from',
+      'configmap/tuning',
+    ];
+    const cluster = ['--cert-manager', '--cluster-domain', 'corp.example', '--monitoring-label', 'release=prometheus'];
+    const out = (await run('manifests', exported, ...pod, ...cluster)).out.replaceAll(/\s+/g, ' ').replaceAll('"', '');
+    expect(out).toContain('- name: URL value: https://a/?b=c - name: EMPTY value: ');
+    expect(out).toContain('envFrom: - secretRef: name: keys - configMapRef: name: tuning');
+    expect(out).toContain('*.webapp-operator-raft.webapp-operator.svc.corp.example');
+    expect(out.match(/release: prometheus/g)).toHaveLength(2);
+  });
+
   it('names what the pods wait for', async () => {
     const { err } = await run('manifests', exported);
     expect(err).toContain('the pods run webapp-operator:latest; --image names yours');
@@ -74,10 +93,8 @@ describe('k8sop manifests', () => {
     expect(await run('manifests', exported, '--image', 'shop:2', '--helm', directory)).toMatchObject({ code: 0 });
     expect(await readFile(values, 'utf8')).toBe('replicas: 5\n');
     const template = await readFile(join(directory, 'templates/operator.yaml'), 'utf8');
-    expect(template).toContain(
-      'image: {{ if kindIs "invalid" .Values.image }}"shop:2"{{ else }}{{ toJson .Values.image }}',
-    );
-    expect(template).toContain('namespace: {{ .Release.Namespace }}');
+    expect(template).toContain('default "2" $tag');
+    expect(template).toContain('namespace: {{ quote .Release.Namespace }}');
     expect(template).not.toContain('k8sop-');
   });
 
@@ -86,10 +103,12 @@ describe('k8sop manifests', () => {
     [['a.ts', 'b.ts'], 2, 'b.ts: one is enough'],
     [['a.ts', '--wrong'], 2, "Unknown option '--wrong'; see"],
     [['a.ts', '--replicas', 'two'], 2, '--replicas two must be a number of at least 1'],
+    [['a.ts', '--env', 'hunter2'], 2, '--env number 1 must be NAME=VALUE, as in --env LOG_FORMAT=json'],
+    [['a.ts', '--env-from', 'keys'], 2, '--env-from keys must be secret/NAME or configmap/NAME'],
     [['a.ts', '--out', 'a', '--helm', 'b'], 2, '--out and --helm exclude each other'],
     [['a.ts', '--out', exported], 2, 'is a file; name a directory'],
     [['a.ts', '--image', ''], 2, '--image needs a value; leave it out for the default'],
-    [[exported, '--image', 'a b'], 1, 'image "a b" must have no blanks'],
+    [[exported, '--image', 'a b'], 1, 'image "a b" must not contain whitespace'],
     [[exported, '--namespace', 'My Team'], 1, 'k8sop manifests: namespace "My Team" must have at most 63 of a-z, 0-9'],
     [['FOLDER/gone.ts'], 1, 'gone.ts does not exist'],
     [['FOLDER/throws.mjs'], 1, 'no DATABASE_URL'],

@@ -1,10 +1,15 @@
 /** The chart of `k8sop manifests --helm`, in the hands of Helm itself. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startApiServer } from '@k8sop/apiserver';
+import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import type { KubeObject } from '@k8sop/builders';
+import { customResource, LeaseElection, Operator, RaftConfig } from '@k8sop/operator';
+import { parseAllDocuments } from 'yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
+import { releaseNamespace } from '../src/commands/helm/chart-template.ts';
+import { writeChart } from '../src/commands/helm/write-chart.ts';
 import { runCommand } from '../src/commands/run-command.ts';
 import { checkout } from './empty-project.ts';
 
@@ -47,5 +52,153 @@ describe.skipIf(reason !== undefined)(`a chart${note}`, () => {
     expect(await helm.run(['uninstall', 'operator', '--namespace', 'ops'])).toMatchObject({ code: 0 });
     const definitions = await kubectl.run(['get', 'crd', '-o', 'name']);
     expect(definitions.stdout).toBe('customresourcedefinition.apiextensions.k8s.io/webapps.example.com\n');
+  }, 120_000);
+});
+
+describe.skipIf(reason !== undefined)(`the values of a chart${note}`, () => {
+  const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: { type: 'object' } });
+  const single = new Operator(Site).reconcile(async () => {});
+  const leased = single.withLeaderElection(new LeaseElection('sites'));
+  const replicated = single.withLeaderElection(new RaftConfig('sites').serviceName('peers'));
+  const base = { name: 'sites', image: 'host:5000/shop:1' };
+  let folder = '';
+  let api: ApiServer;
+  let helm: Kubectl;
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'k8sop-values-'));
+    api = await startApiServer();
+    helm = await Kubectl.open(api.kubeconfig(), {}, 'helm');
+  });
+  afterAll(async () => {
+    await helm[Symbol.asyncDispose]();
+    await api.stop();
+    await rm(folder, { recursive: true });
+  });
+
+  async function chartOf(operator: typeof single, options = {}): Promise<string> {
+    const chart = await mkdtemp(join(folder, 'chart-'));
+    await writeChart(chart, await operator.manifests({ ...base, namespace: releaseNamespace, ...options }));
+    return chart;
+  }
+
+  async function render(chart: string, args: string[], input = '') {
+    const { stdout, stderr } = await helm.run(['template', 'sites', chart, ...args], input);
+    const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+    const workload = objects.find(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
+    return { objects, stderr, workload, container: workload?.spec.template.spec.containers[0] };
+  }
+
+  const settings = {
+    image: 'shop:2',
+    env: { NODE_ENV: 'staging', TEXT: '{{ .Chart.Name }} $& "quoted"' },
+    envFrom: [{ secretRef: { name: 'keys' } }],
+    resources: { limits: { memory: '1Gi' } },
+    nodeSelector: { disk: 'fast' },
+    tolerations: [{ key: 'dedicated', operator: 'Exists' }],
+    affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } },
+    imagePullSecrets: [{ name: 'registry' }],
+    podAnnotations: { 'example.com/team': 'storage' },
+    extraVolumes: [{ name: 'scratch', emptyDir: {} }],
+    extraVolumeMounts: [{ name: 'scratch', mountPath: '/tmp' }],
+    monitoringLabels: { release: 'prometheus' },
+  };
+
+  it.each([
+    ['no values', replicated, {}, {}],
+    ['every value', replicated, {}, settings],
+    ['the same settings as its defaults', leased, settings, {}],
+  ])('renders what manifests() returns for %s, also in a numeric namespace', async (_, operator, defaults, values) => {
+    const options = { monitoring: true, certificates: 'cert-manager' as const, ...defaults };
+    const { objects, stderr } = await render(
+      await chartOf(operator, options),
+      ['-n', '123', '-f', '-'],
+      JSON.stringify(values),
+    );
+    const expected = await operator.manifests({ ...base, ...options, ...values, namespace: '123' });
+    const byName = (all: KubeObject[]) =>
+      Object.fromEntries(all.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+    const withHelm = byName(
+      JSON.parse(JSON.stringify(expected.objects).replaceAll('managed-by":"k8sop"', 'managed-by":"Helm"')),
+    );
+    withHelm['CustomResourceDefinition/sites.example.com']!.metadata.annotations = {
+      'helm.sh/resource-policy': 'keep',
+    };
+    expect(stderr).toBe('');
+    expect(byName(objects)).toEqual(withHelm);
+  });
+
+  it.each([
+    ['image.tag=2.0', 'host:5000/shop:2.0', '2.0'],
+    ['image.tag=20261225', 'host:5000/shop:20261225', '20261225'],
+    ['image.repository=mirror/shop', 'mirror/shop:1', '1'],
+    ['image.digest=sha256:ab', 'host:5000/shop:1@sha256:ab', '1'],
+    ['image=host:5000/other', 'host:5000/other', undefined],
+  ])('--set %s runs %s', async (value, image, version) => {
+    const { container, workload } = await render(await chartOf(single), ['--set', value]);
+    expect([container.image, workload.metadata.labels['app.kubernetes.io/version']]).toEqual([image, version]);
+  });
+
+  it('keeps numbers and booleans of --set as strings, and scales to zero', async () => {
+    const { container, workload } = await render(await chartOf(single), [
+      '--set',
+      'env.PORT=5432,podAnnotations.scrape=true,replicas=0',
+    ]);
+    expect(container.env).toContainEqual({ name: 'PORT', value: '5432' });
+    expect(workload.spec).toMatchObject({ replicas: 0, template: { metadata: { annotations: { scrape: 'true' } } } });
+  });
+
+  it('names the cluster domain in the certificate and in the pods', async () => {
+    const chart = await chartOf(replicated, { certificates: 'cert-manager' });
+    const { objects, container } = await render(chart, ['-n', 'ops', '--set', 'clusterDomain=corp.example']);
+    expect(objects.find(({ metadata }) => metadata.name === 'sites-tls').spec.dnsNames).toEqual([
+      '*.peers.ops.svc.corp.example',
+    ]);
+    expect(container.env).toContainEqual({ name: 'K8SOP_CLUSTER_DOMAIN', value: 'corp.example' });
+  });
+
+  it.each([
+    ['replicaCount=3', 'replicaCount'],
+    ['image.name=shop', 'name'],
+    ['replicas=2', 'replicas 2 need leader election, or all of them reconcile'],
+    ['env.K8SOP_PROBE_PORT=1', 'env K8SOP_PROBE_PORT cannot be set'],
+  ])('rejects --set %s', async (value, message) => {
+    const { objects, stderr } = await render(await chartOf(single), ['--set', value]);
+    expect({ objects, stderr }).toEqual({ objects: [], stderr: expect.stringContaining(message) });
+  });
+
+  it("accepts the values of a parent chart and of the user's own templates", async () => {
+    const chart = await chartOf(single);
+    const own = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: {{ .Values.tuning }} }\n';
+    await writeFile(join(chart, 'templates/own.yaml'), own);
+    await writeChart(chart, await single.manifests({ ...base, namespace: releaseNamespace }));
+    const { objects } = await render(chart, ['--set', 'tuning=fast,global.region=eu,enabled=true']);
+    expect(objects).toContainEqual({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'fast' } });
+  });
+
+  it('changes the leader election only once the old workload is deleted', async () => {
+    await using kubectl = await Kubectl.open(api.kubeconfig());
+    const upgrade = async (operator: typeof single, options = {}): Promise<string> => {
+      const args = [
+        'upgrade',
+        '--install',
+        'sites',
+        await chartOf(operator, options),
+        '-n',
+        'ops',
+        '--create-namespace',
+      ];
+      return (await helm.run(args)).stderr;
+    };
+    const advice = 'kubectl delete deployment sites --namespace ops --cascade=foreground';
+    expect(await upgrade(single)).toBe('');
+    expect(await upgrade(leased)).toContain(advice);
+    expect(await upgrade(replicated, { name: 'renamed' })).toContain(advice);
+    expect(await kubectl.run(advice.split(' ').slice(1))).toMatchObject({ code: 0 });
+    expect(await upgrade(leased)).toBe('');
+    expect(await upgrade(leased, { image: 'shop:2' })).toBe('');
+    expect(await upgrade(single.withLeaderElection(new LeaseElection('other')))).toContain(advice);
+    expect(await upgrade(replicated)).toContain(advice);
+    expect(await upgrade(single)).toBe(''); // `Recreate` stops the old pods first
   }, 120_000);
 });

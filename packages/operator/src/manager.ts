@@ -14,7 +14,7 @@ import {
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
 import type { DeployOptions } from './deploy/deploy-options.ts';
-import { type Election, needsOf } from './leader-election/election.ts';
+import type { Election } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
 import {
   completeSpec,
@@ -99,8 +99,7 @@ export class Manager {
   async manifests(options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
     const specs = this.#controllers.map(({ spec }) => spec);
-    const { name, election, drainTimeoutMs } = this.#settings;
-    return operatorManifests(specs, needsOf(election), { name, ...options }, drainTimeoutMs);
+    return operatorManifests(specs, this.#settings, { name: this.#settings.name, ...options });
   }
 
   /**

@@ -19,6 +19,8 @@ import {
 } from '@k8sop/runtime';
 import type { Election } from './leader-election/election.ts';
 
+export const DEFAULT_PROBE_PORT = 8081;
+
 export interface ProbeOptions {
   /** 0 takes any free port, which the log names. @default 8081 */
   readonly port?: number;

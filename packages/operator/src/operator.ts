@@ -32,7 +32,7 @@ import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
 import type { DeployOptions } from './deploy/deploy-options.ts';
-import { type Election, needsOf } from './leader-election/election.ts';
+import type { Election } from './leader-election/election.ts';
 import {
   completeSpec,
   defaultSettings,
@@ -295,8 +295,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   async manifests(this: Operator<K, never>, options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
-    const { election, drainTimeoutMs } = this.#settings.process;
-    return operatorManifests([completeSpec(this.#settings)], needsOf(election), options, drainTimeoutMs);
+    return operatorManifests([completeSpec(this.#settings)], this.#settings.process, options);
   }
 
   /**

@@ -25,11 +25,9 @@ import { asElection, type OpenElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
 import { StoredObjectCheck } from './stored-object-check.ts';
-import type { ManagerSettings, ProbeOptions, RunOptions } from './operator-settings.ts';
+import { DEFAULT_PROBE_PORT, type ManagerSettings, type ProbeOptions, type RunOptions } from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
-
-const DEFAULT_PROBE_PORT = 8081;
 
 exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
@@ -127,6 +125,7 @@ async function runElected(
     {
       controllers,
       instance: environment.instance,
+      election: settings.election && asElection(settings.election).name,
       liveChecks,
       readyChecks: [models.check, ...readyChecks],
       pages,

@@ -162,7 +162,15 @@ it.each([
     const monitored = objects.filter(({ apiVersion }) => apiVersion === 'monitoring.coreos.com/v1');
     expect(monitored.map(({ kind }) => kind)).toEqual(['PodMonitor', 'PrometheusRule']);
     const alerts = [...JSON.stringify(monitored).matchAll(/"alert":"(\w+)"/g)].map(([, name]) => name);
-    expect(alerts).toEqual(['ReconcileStuck', 'MainThreadIsBusy', ...more]);
+    expect(alerts).toEqual([
+      'ReconcileFailing',
+      'ReconcileStuck',
+      'WatchDenied',
+      'WatchStalled',
+      'PodNotReady',
+      'MainThreadIsBusy',
+      ...more,
+    ]);
     const manual = await readFile(new URL('../../../docs/how-to/alerts.md', import.meta.url), 'utf8');
     expect(alerts.filter((alert) => !manual.includes(`| \`${alert}\` |`))).toEqual([]);
   },
@@ -209,13 +217,18 @@ it('refuses a manager that has nothing to run', async () => {
 });
 
 it.each([
-  [sites, { replicas: 2 }, 'replicas 2 need an election, or all of them write; call .withLeaderElection(…)'],
+  [sites, { replicas: 2 }, 'replicas 2 need leader election, or all of them reconcile; call .withLeaderElection(…)'],
+  [sites, { env: { K8SOP_PROBE_PORT: '1' } }, 'env K8SOP_PROBE_PORT cannot be set; call .probes({ port }) instead'],
+  [sites, { clusterDomain: 'My Domain' }, 'clusterDomain "My Domain" must be a DNS name'],
+  [sites, { monitoringLabels: { release: 'a b' } }, 'monitoring label "release=a b" is invalid'],
+  [sites.probes(false), { monitoring: true }, 'monitoring needs a probe port that Prometheus can reach'],
+  [sites, { extraVolumeMounts: [{ name: 'absent', mountPath: '/tmp' }] }, 'volumeMounts[0].name  REFERENCE'],
   [sites, { replicas: 0 }, 'replicas 0 must be an integer of at least 1'],
   [sites, { name: 'My Operator' }, 'name "My Operator" must have at most 52 of a-z, 0-9 and "-"'],
   [
     sites.withLeaderElection(new LeaseElection('a').namespace('b')),
     { namespace: 'c' },
-    'namespace "c" differs from the election\'s, "b"; leave one out',
+    'namespace "c" differs from the leader election\'s, "b"; omit one of them',
   ],
   [sites.withLeaderElection(new RaftConfig('a')), {}, 'call .serviceName(…) with a name for the headless Service'],
 ])('refuses what cannot run: %#', async (operator, options, message) => {

@@ -14,9 +14,9 @@ interface Series {
 
 const head = `# Metrics
 
-\`/metrics\` of the [probe port](environment.md#probe-port) shows these series, and those of a registry that is passed to \`.metrics()\`. Where
-controller-runtime and client-go have a series of the same meaning, it has the same name, so that their dashboards fit. Labels never
-hold names of objects. \`k8sop_raft_*\` is there with \`RaftConfig\`. [Alerts](../how-to/alerts.md) tells which of them to watch.
+The [probe port](environment.md#probe-port) serves these series on \`/metrics\`, together with those of a registry passed to \`.metrics()\`.
+Series that controller-runtime or client-go also have use the same names, so their dashboards work. Labels never hold object names.
+\`k8sop_raft_*\` exists only with \`RaftConfig\`. See also [alerts and the dashboard](../how-to/alerts.md).
 
 | Series | Type | Labels | Meaning |
 | --- | --- | --- | --- |

@@ -1,31 +1,37 @@
 /** `k8sop manifests`: prints what deploys an operator, or writes it to files or as a Helm chart. */
 import { stat } from 'node:fs/promises';
-import type { KubeObject, Manifests } from '@k8sop/builders';
+import type { Manifests } from '@k8sop/builders';
 import { loadOperator, printManifests } from '@k8sop/builders/command';
 import type { DeployOptions } from '@k8sop/operator';
 import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
-import { releaseNamespace, writeChart } from './helm-chart.ts';
+import { isWorkload, releaseNamespace } from './helm/chart-template.ts';
+import { writeChart } from './helm/write-chart.ts';
 
 export const manifestsCommand: Command = {
   usage: `Usage: k8sop manifests FILE [options]
 
-Prints everything that deploys an operator: the definitions of its kinds, a namespace, a service account with no more
-rights than the operator needs, and its pods. In use:
+Prints everything that deploys an operator: its CRDs, a namespace, a service account with least-privilege RBAC, and its
+workload. For example:
 
   k8sop manifests src/operator.ts --image registry.example.com/my-operator:1.0.0 | kubectl apply --server-side -f -
 
-FILE is a module that exports the operator, or that calls .run() on it. The operator is not started. What its handlers do
-beyond .owns() and .watches() has to be declared: .uses(Secret, ['get']).
+FILE is a module that exports the operator or calls .run() on it. The operator is not started. Declare the permissions that
+its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
 
-  --image IMAGE       what the pods run (default: the operator's name, with the tag latest)
-  --namespace NAME    a namespace that exists (default: one of the operator's own, which is printed, too)
-  --name NAME         of the pods, their account and roles (default: that of the election, or such as webapp-operator)
-  --replicas N        default: 3 with RaftConfig, 2 with LeaseElection, 1 without an election
-  --cert-manager      with RaftConfig: let cert-manager make the certificates (default: you create the Secret NAME-tls)
-  --openshift         with RaftConfig: let OpenShift choose the user and group ids
-  --monitoring        also a PodMonitor and alerts, for the Prometheus operator in the namespace monitoring
-  --out DIR           write one file per object into DIR instead of printing
-  --helm DIR          write a Helm chart into DIR instead; DIR/values.yaml is yours, and kept
+  --image IMAGE            the pods' image (default: the operator's name, with the tag latest)
+  --namespace NAME         an existing namespace (default: a new one with the operator's name)
+  --name NAME              name of the workload, service account and roles (default: that of the leader election, or
+                           such as webapp-operator)
+  --replicas N             default: 3 with RaftConfig, 2 with LeaseElection, otherwise 1
+  --env NAME=VALUE         set an environment variable; repeatable
+  --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable
+  --cert-manager           let cert-manager issue the certificates (default with RaftConfig: you create the Secret NAME-tls)
+  --cluster-domain DOMAIN  with RaftConfig: the cluster's DNS domain, for the certificates (default: cluster.local)
+  --openshift              with RaftConfig: let OpenShift assign user and group ids
+  --monitoring             add a PodMonitor, alerts and a Grafana dashboard, for Prometheus in the namespace monitoring
+  --monitoring-label K=V   a label by which Prometheus selects the PodMonitor and alerts; repeatable, implies --monitoring
+  --out DIR                write one file per object into DIR instead of printing
+  --helm DIR               write a Helm chart into DIR instead; an existing DIR/values.yaml is kept
 `,
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
@@ -33,6 +39,10 @@ beyond .owns() and .watches() has to be declared: .uses(Secret, ['get']).
       namespace: { type: 'string' },
       name: { type: 'string' },
       replicas: { type: 'string' },
+      env: { type: 'string', multiple: true, default: [] },
+      'env-from': { type: 'string', multiple: true },
+      'cluster-domain': { type: 'string' },
+      'monitoring-label': { type: 'string', multiple: true },
       'cert-manager': { type: 'boolean', default: false },
       openshift: { type: 'boolean', default: false },
       monitoring: { type: 'boolean', default: false },
@@ -41,6 +51,7 @@ beyond .owns() and .watches() has to be declared: .uses(Secret, ['get']).
     });
     const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
     const { out, helm, image, name, namespace, replicas } = values;
+    const { 'env-from': envFrom, 'cluster-domain': clusterDomain, 'monitoring-label': labels } = values;
     if (out !== undefined && helm !== undefined) throw new UsageError('--out and --helm exclude each other');
     if (helm !== undefined && namespace !== undefined) {
       throw new UsageError('--namespace and --helm exclude each other; helm install chooses the namespace');
@@ -48,12 +59,18 @@ beyond .owns() and .watches() has to be declared: .uses(Secret, ['get']).
     if (replicas !== undefined && !/^[1-9]\d{0,3}$/.test(replicas)) {
       throw new UsageError(`--replicas ${replicas} must be a number of at least 1`);
     }
-    for (const directory of [out, helm]) await refuseFile(directory);
+    for (const directory of [out, helm]) await assertNoFile(directory);
     const chosen = helm === undefined ? namespace : releaseNamespace;
     const options: DeployOptions = {
-      monitoring: values.monitoring,
+      monitoring: values.monitoring || labels !== undefined,
+      env: pairsOf(values.env, '--env', 'LOG_FORMAT=json'),
       certificates: values['cert-manager'] ? 'cert-manager' : 'secret',
       openshift: values.openshift,
+      ...(labels === undefined
+        ? {}
+        : { monitoringLabels: pairsOf(labels, '--monitoring-label', 'release=prometheus') }),
+      ...(envFrom === undefined ? {} : { envFrom: envFrom.map(sourceOf) }),
+      ...(clusterDomain === undefined ? {} : { clusterDomain }),
       ...(image === undefined ? {} : { image }),
       ...(name === undefined ? {} : { name }),
       ...(chosen === undefined ? {} : { namespace: chosen }),
@@ -71,34 +88,45 @@ beyond .owns() and .watches() has to be declared: .uses(Secret, ['get']).
   },
 };
 
-async function refuseFile(directory: string | undefined): Promise<void> {
+/** The message does not quote the argument, which may be a secret value. */
+function pairsOf(args: readonly string[], flag: string, example: string): Record<string, string> {
+  const pairs = args.map((arg, index) => {
+    const at = arg.indexOf('=');
+    if (at < 1) throw new UsageError(`${flag} number ${index + 1} must be NAME=VALUE, as in ${flag} ${example}`);
+    return [arg.slice(0, at), arg.slice(at + 1)] as const;
+  });
+  return Object.fromEntries(pairs);
+}
+
+function sourceOf(arg: string): NonNullable<DeployOptions['envFrom']>[number] {
+  const [, kind, name] = /^(secret|configmap)\/(.+)$/i.exec(arg) ?? [];
+  if (name === undefined) throw new UsageError(`--env-from ${arg} must be secret/NAME or configmap/NAME`);
+  return kind?.toLowerCase() === 'secret' ? { secretRef: { name } } : { configMapRef: { name } };
+}
+
+async function assertNoFile(directory: string | undefined): Promise<void> {
   if (directory === undefined) return;
   const found = await stat(directory).catch(() => undefined);
   if (found?.isDirectory() === false) throw new UsageError(`${directory} is a file; name a directory`);
 }
 
-interface Workload extends KubeObject {
-  readonly spec: {
-    readonly template: {
-      readonly spec: {
-        readonly containers: readonly { readonly image: string }[];
-        readonly volumes?: readonly { readonly secret?: { readonly secretName: string } }[];
-      };
-    };
-  };
-}
-
-/** What the pods still wait for. */
+/** Reports what the user still has to provide. */
 function remind({ objects }: Manifests, image: string | undefined, { err }: Output): void {
-  const pods = objects.find(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet') as Workload | undefined;
-  if (pods === undefined) return;
-  const { containers, volumes = [] } = pods.spec.template.spec;
-  if (image === undefined) err(`k8sop manifests: the pods run ${containers[0]?.image}; --image names yours\n`);
+  const workload = objects.find(isWorkload);
+  if (workload === undefined) return;
+  const {
+    containers: [container],
+    volumes = [],
+  } = workload.spec.template.spec;
+  if (image === undefined) err(`k8sop manifests: the pods run ${container.image}; --image names yours\n`);
+  if (workload.kind === 'StatefulSet' && container.readinessProbe === undefined) {
+    err('k8sop manifests: without probes, a rolling update can take down the Raft majority; remove .probes(false)\n');
+  }
   if (objects.some(({ kind }) => kind === 'Certificate')) return;
   for (const { secret } of volumes) {
     if (secret === undefined) continue;
     err(
-      `k8sop manifests: the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; --cert-manager has it made\n`,
+      `k8sop manifests: the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; create it, or pass --cert-manager\n`,
     );
   }
 }

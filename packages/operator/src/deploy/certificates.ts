@@ -1,4 +1,4 @@
-/** Certificates for the peers by cert-manager: an authority of their own, and one certificate for all of them. */
+/** The Raft peers' certificates, issued by cert-manager: a dedicated CA, and one certificate for all peers. */
 import type { KubeObject } from '@k8sop/builders';
 
 /** `names` are DNS names that the certificate is for. */

@@ -1,13 +1,23 @@
-/** What a deployment of an operator leaves open, and how that is filled in. */
+/** The options of `operator.manifests()`, and how they combine with the operator's own settings. */
+import type {
+  V1Affinity,
+  V1EnvFromSource,
+  V1EnvVar,
+  V1LocalObjectReference,
+  V1ResourceRequirements,
+  V1Toleration,
+  V1Volume,
+  V1VolumeMount,
+} from '@k8sop/builders/k8s/core/v1';
+import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
-import { isDns1035Label, isDnsLabel } from '@k8sop/builders/syntax';
 import type { ElectionNeeds } from '../leader-election/election.ts';
-import type { DeployedSpec } from '../operator-settings.ts';
+import { DEFAULT_PROBE_PORT, type DeployedSpec, type ProcessSettings } from '../operator-settings.ts';
 
 export interface DeployOptions {
   /**
-   * Name of the workload, its account and its roles.
-   * @default that of its election, else such as 'webapp-operator', or 'webapp-dns-operator' with `.named('dns')`
+   * Name of the workload, its service account and its roles.
+   * @default the name of the leader election, otherwise such as 'webapp-operator', or 'webapp-dns-operator' with `.named('dns')`
    */
   readonly name?: string;
   /** Image of the pods. @default the name, with the tag `latest` */
@@ -15,37 +25,74 @@ export interface DeployOptions {
   /** An existing namespace for the pods. @default a new one with the operator's name, which the manifests create */
   readonly namespace?: string;
   /**
-   * How many pods there are.
-   * @default 3 with `RaftConfig`, 2 with `LeaseElection`, 1 without an election, where more would work against each other
+   * Number of pods. More than one needs leader election.
+   * @default 3 with `RaftConfig`, 2 with `LeaseElection`, otherwise 1
    */
   readonly replicas?: number;
   /**
-   * Where replicas with `RaftConfig` get their certificates: from the Secret `<name>-tls`, which you create, or from cert-manager.
+   * Source of the Raft peers' certificates: the Secret `<name>-tls`, which you create, or cert-manager.
    * @default 'secret'
    */
   readonly certificates?: 'secret' | 'cert-manager';
-  /** Leaves user and group ids to OpenShift, which takes them from the namespace's range and refuses others. @default false */
+  /** The cluster's DNS domain, for the names in generated certificates. @default that of `RaftConfig`, otherwise 'cluster.local' */
+  readonly clusterDomain?: string;
+  /** Omits user and group ids, because OpenShift assigns them from the namespace's range. @default false */
   readonly openshift?: boolean;
-  /** Also a PodMonitor and alerts, for a cluster with the Prometheus operator. @default false */
+  /** Adds a PodMonitor and alerts for the Prometheus operator, and a Grafana dashboard. @default false */
   readonly monitoring?: boolean;
+  /** Labels by which Prometheus selects the PodMonitor and the alerts, such as `{ release: 'prometheus' }`. Implies `monitoring`. */
+  readonly monitoringLabels?: Readonly<Record<string, string>>;
+  /** Environment variables, as a record or as in a container. One with the name of a generated variable replaces it. */
+  readonly env?: Readonly<Record<string, string>> | readonly V1EnvVar[];
+  /** Secrets and ConfigMaps whose keys become environment variables, such as `[{ secretRef: { name: 'registry' } }]`. */
+  readonly envFrom?: readonly V1EnvFromSource[];
+  /** Replaces the container's resources. @default requests of 100m CPU and 128Mi (250m and 256Mi with `RaftConfig`), and a limit of 512Mi */
+  readonly resources?: V1ResourceRequirements;
+  /** Labels that a node must have to run the pods. */
+  readonly nodeSelector?: Readonly<Record<string, string>>;
+  /** Node taints that the pods tolerate. */
+  readonly tolerations?: readonly V1Toleration[];
+  /** Node and pod affinity of the pods. */
+  readonly affinity?: V1Affinity;
+  /** Secrets with registry credentials, such as `[{ name: 'registry' }]`. */
+  readonly imagePullSecrets?: readonly V1LocalObjectReference[];
+  /** Annotations of the pods. */
+  readonly podAnnotations?: Readonly<Record<string, string>>;
+  /** Volumes in addition to the generated ones. */
+  readonly extraVolumes?: readonly V1Volume[];
+  /** Mounts in addition to the generated ones. The root file system is read-only. */
+  readonly extraVolumeMounts?: readonly V1VolumeMount[];
 }
 
-export interface Deployment {
+/** The options with their defaults, and the operator's settings that affect its pods. */
+export interface Deployment extends DeployOptions {
   readonly name: string;
   readonly image: string;
   readonly namespace: string;
-  /** The manifests make the namespace. */
+  /** The manifests create the namespace. */
   readonly ownNamespace: boolean;
   readonly replicas: number;
   readonly certificates: 'secret' | 'cert-manager';
   readonly openshift: boolean;
+  readonly monitoring: boolean;
+  readonly env: readonly V1EnvVar[];
+  /** Undefined if the kubelet cannot reach a probe server. */
+  readonly probePort: number | undefined;
+  readonly drainTimeoutMs: number | undefined;
 }
+
+/** Container ports, probes and the NetworkPolicy are generated from the calls, so these variables would contradict them. */
+const portVariables: Readonly<Record<string, string>> = {
+  K8SOP_PROBE_PORT: '.probes({ port })',
+  K8SOP_RAFT_PORT: '.port() of RaftConfig',
+};
 
 /** @throws RuntimeError `OPTION_INVALID` naming the option and its fix. */
 export function resolveDeployment(
   options: DeployOptions,
   { kind, label }: Pick<DeployedSpec, 'kind' | 'label'>,
   election: ElectionNeeds | undefined,
+  { probes = {}, drainTimeoutMs }: ProcessSettings,
 ): Deployment {
   const subject = label === undefined ? kind.kind : `${kind.kind}-${label}`;
   const name = options.name ?? election?.name ?? `${subject.toLowerCase()}-operator`;
@@ -54,6 +101,7 @@ export function resolveDeployment(
     replicas = { raft: 3, lease: 2, none: 1 }[election?.by ?? 'none'],
     certificates = 'secret',
     openshift = false,
+    monitoring = options.monitoringLabels !== undefined,
   } = options;
   if (name.length > 52 || !isDns1035Label(name)) {
     throw invalid(`name ${JSON.stringify(name)} must have at most 52 of a-z, 0-9 and "-", and begin with a letter`);
@@ -62,19 +110,44 @@ export function resolveDeployment(
     throw invalid(`namespace ${JSON.stringify(namespace)} must have at most 63 of a-z, 0-9 and inner "-"`);
   }
   if (options.image !== undefined && !/^\S+$/.test(options.image)) {
-    throw invalid(`image ${JSON.stringify(options.image)} must have no blanks, as in "registry.example.com/shop:1"`);
+    throw invalid(
+      `image ${JSON.stringify(options.image)} must not contain whitespace, as in "registry.example.com/shop:1"`,
+    );
   }
   if (election?.namespace !== undefined && election.namespace !== namespace) {
     throw invalid(
-      `namespace ${JSON.stringify(namespace)} differs from the election's, ${JSON.stringify(election.namespace)}; leave one out`,
+      `namespace ${JSON.stringify(namespace)} differs from the leader election's, ${JSON.stringify(election.namespace)}; omit one of them`,
     );
   }
   if (!Number.isInteger(replicas) || replicas < 1)
     throw invalid(`replicas ${replicas} must be an integer of at least 1`);
   if (replicas > 1 && election === undefined) {
-    throw invalid(`replicas ${replicas} need an election, or all of them write; call .withLeaderElection(…)`);
+    throw invalid(`replicas ${replicas} need leader election, or all of them reconcile; call .withLeaderElection(…)`);
   }
+  if (options.clusterDomain !== undefined && !isDnsSubdomain(options.clusterDomain)) {
+    throw invalid(`clusterDomain ${JSON.stringify(options.clusterDomain)} must be a DNS name, as in "cluster.local"`);
+  }
+  for (const [key, value] of Object.entries(options.monitoringLabels ?? {})) {
+    if (isQualifiedName(key) && (value === '' || (isQualifiedName(value) && !value.includes('/')))) continue;
+    throw invalid(
+      `monitoring label ${JSON.stringify(`${key}=${value}`)} is invalid; write it as in "release=prometheus"`,
+    );
+  }
+  const isReachable = probes !== false && !/^(localhost|127\.[\d.]+|::1)$/.test(probes.host ?? '');
+  if (monitoring && !isReachable) {
+    throw invalid(
+      'monitoring needs a probe port that Prometheus can reach; remove .probes(false) or its loopback host',
+    );
+  }
+  // A free port cannot be declared in a pod, so the variable, which overrides the call, fixes it.
+  const isAnyPort = isReachable && probes.port === 0;
+  const fixedPort = isAnyPort ? [{ name: 'K8SOP_PROBE_PORT', value: String(DEFAULT_PROBE_PORT) }] : [];
   return {
+    ...options,
+    monitoring,
+    env: [...fixedPort, ...variablesOf(options.env)],
+    probePort: isReachable ? probes.port || DEFAULT_PROBE_PORT : undefined,
+    drainTimeoutMs,
     name,
     namespace,
     replicas,
@@ -83,6 +156,17 @@ export function resolveDeployment(
     image: options.image ?? `${name}:latest`,
     ownNamespace: options.namespace === undefined && election?.namespace === undefined,
   };
+}
+
+function variablesOf(env: DeployOptions['env'] = []): readonly V1EnvVar[] {
+  const variables: readonly V1EnvVar[] = Array.isArray(env)
+    ? env
+    : Object.entries(env).map(([name, value]) => ({ name, value }));
+  for (const { name } of variables) {
+    if (Object.hasOwn(portVariables, name))
+      throw invalid(`env ${name} cannot be set; call ${portVariables[name]} instead`);
+  }
+  return variables;
 }
 
 function invalid(message: string): RuntimeError {

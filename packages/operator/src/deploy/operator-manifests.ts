@@ -1,6 +1,6 @@
 /**
- * Everything that `kubectl apply` needs to run an operator, written from the operator itself: definitions, the rights that it
- * uses, its account and its pods. Loaded when it is asked for, never by an operator that runs.
+ * Everything that `kubectl apply` needs to run an operator, derived from the operator itself: CRDs, RBAC, the service account and
+ * the workload. A running operator never loads this module.
  */
 import {
   ClusterRoleBinding,
@@ -14,28 +14,29 @@ import {
   ServiceAccount,
 } from '@k8sop/builders';
 import { RuntimeError } from '@k8sop/runtime';
-import type { ElectionNeeds } from '../leader-election/election.ts';
-import type { DeployedSpec } from '../operator-settings.ts';
+import { type ElectionNeeds, needsOf } from '../leader-election/election.ts';
+import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
 import { type DeployOptions, resolveDeployment } from './deploy-options.ts';
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
+import { withRecommendedLabels } from './recommended-labels.ts';
 import { deploymentOf, statefulSetOf } from './workload.ts';
 
 export function operatorManifests(
   specs: readonly DeployedSpec[],
-  election: ElectionNeeds | undefined,
+  settings: ProcessSettings,
   options: DeployOptions,
-  drainTimeoutMs?: number,
 ): Manifests {
   const [first] = specs;
   if (first === undefined) {
     throw new RuntimeError('OPTION_INVALID', `manager ${options.name} has nothing to deploy; call .add(operator)`);
   }
-  const deployment = resolveDeployment(options, first, election);
+  const election = needsOf(settings.election);
+  const deployment = resolveDeployment(options, first, election, settings);
   const { name, namespace } = deployment;
   const account = new ServiceAccount(name).namespace(namespace);
   const roles = rolesOf(specs, name);
-  return manifests(
+  const bundle = manifests(
     ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity('restricted')] : []),
     ...definitionsOf(specs),
     account,
@@ -45,15 +46,14 @@ export function operatorManifests(
         ? new RoleBinding(name, role).namespace(role.toJSON().metadata.namespace).serviceAccount(account, namespace)
         : new ClusterRoleBinding(name, role).serviceAccount(account, namespace),
     ),
-    ...(election === undefined ? [] : electorate(election, name, account, namespace)),
-    ...(options.monitoring === true ? monitoringOf(name, namespace, election?.by) : []),
-    ...(election?.by === 'raft'
-      ? statefulSetOf(deployment, election, account, drainTimeoutMs)
-      : deploymentOf(deployment, account, drainTimeoutMs)),
+    ...(election === undefined ? [] : electionRbac(election, name, account, namespace)),
+    ...(deployment.monitoring ? monitoringOf(deployment, election?.by) : []),
+    ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
+  return withRecommendedLabels(bundle, deployment);
 }
 
-/** Those of the kinds that `customResource` made. */
+/** The CRDs of the kinds that `customResource` defined. */
 function definitionsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
   const kinds = specs.flatMap(({ kind, owns, watches }) => [kind, ...[...owns, ...watches].map((other) => other.kind)]);
   const definitions = new Map<string, ManifestsInput>();
@@ -64,8 +64,8 @@ function definitionsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[
   return [...definitions.values()];
 }
 
-/** What the election needs, in the operator's own namespace. */
-function electorate(
+/** The permissions of the leader election, in the operator's own namespace. */
+function electionRbac(
   election: ElectionNeeds,
   name: string,
   account: ServiceAccount,
@@ -81,7 +81,7 @@ function electorate(
           .rule(
             only([election.name], ['get', 'watch', 'patch']).apiGroups(['coordination.k8s.io']).resources(['leases']),
           )
-      : role // the cluster's record, and how many replicas are wanted
+      : role // the membership ConfigMap, and the StatefulSet's replicas
           .rule(new PolicyRule().coreApi().resources(['configmaps']).verbs(['create']))
           .rule(
             only([`raft-${election.name}`], ['get', 'patch'])

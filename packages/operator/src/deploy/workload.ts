@@ -1,4 +1,4 @@
-/** The pods of an operator, and what stands around them: Service, budget, network. */
+/** An operator's workload, with its Service, PodDisruptionBudget and NetworkPolicy. */
 import {
   Container,
   Deployment as DeploymentBuilder,
@@ -15,30 +15,34 @@ import {
   StatefulSet,
   Volume,
 } from '@k8sop/builders';
+import type { TlsFiles } from '@k8sop/raft-grpc/tls-config';
 import { stopLimitFor } from '@k8sop/runtime';
 import type { ElectionNeeds } from '../leader-election/election.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
+import { applyPodSettings } from './pod-settings.ts';
 
 /** The namespace of Prometheus. */
 const monitoring = 'monitoring';
 const dataPath = '/var/lib/k8sop';
-const tlsPath = '/etc/k8sop/tls';
+const defaultTlsPath = '/etc/k8sop/tls';
 const sameNode = 'kubernetes.io/hostname';
 
-/** Probes speak plain HTTP on a port of their own: the kubelet has no certificate. */
-function containerOf(image: string): Container<never> {
-  return new Container('operator', image)
-    .namedPort('probes', 8081)
+/** Probes use plain HTTP on their own port, because the kubelet has no client certificate. */
+function containerOf({ image, probePort }: Deployment): Container<never> {
+  const container = new Container('operator', image)
     .envFromField('POD_NAME', 'metadata.name')
     .envFromField('POD_NAMESPACE', 'metadata.namespace')
-    .env('NODE_ENV', 'production')
+    .env('NODE_ENV', 'production');
+  if (probePort === undefined) return container;
+  return container
+    .namedPort('probes', probePort)
     .startupProbe(Probe.http('/healthz', 'probes').period('1s').failureThreshold(60))
     .livenessProbe(Probe.http('/healthz', 'probes').period('10s').timeout('5s').failureThreshold(6))
     .readinessProbe(Probe.http('/readyz', 'probes').period('2s').timeout('2s'));
 }
 
-/** One pod may leave at a time, and any that is not ready: it would keep its node from being drained. */
+/** One pod may be evicted at a time. Unready pods always may, or they would block a node drain. */
 function budgetOf(pods: DeploymentBuilder | StatefulSet): PodDisruptionBudget {
   return PodDisruptionBudget.for(pods).maxUnavailable(1).unhealthyPodEvictionPolicy('AlwaysAllow');
 }
@@ -48,26 +52,34 @@ function graceOf(drainTimeoutMs: number | undefined, spareSeconds: number): `${n
   return `${Math.ceil(stopLimitFor(drainTimeoutMs) / 1_000) + spareSeconds}s`;
 }
 
-const fromMonitoring = new NetworkPolicyIngress()
-  .fromNamespaceSelector({ 'kubernetes.io/metadata.name': monitoring })
-  .tcpPort(8081);
+/** Denies all ingress except Prometheus. The kubelet of a pod's own node is always admitted. */
+function isolationOf(
+  pods: DeploymentBuilder | StatefulSet,
+  { probePort }: Deployment,
+  peers?: NetworkPolicyIngress,
+): NetworkPolicy {
+  const prometheus = new NetworkPolicyIngress().fromNamespaceSelector({ 'kubernetes.io/metadata.name': monitoring });
+  const rules = [peers, probePort === undefined ? undefined : prometheus.tcpPort(probePort)].filter(
+    (rule) => rule !== undefined,
+  );
+  const policy = NetworkPolicy.selecting(pods);
+  return rules.length === 0 ? policy.denyAllIngress() : rules.reduce((all, rule) => all.allowIngress(rule), policy);
+}
 
-/** One pod, or a few that take turns by a Lease. */
-export function deploymentOf(
-  { name, namespace, replicas, image }: Deployment,
-  account: ServiceAccount,
-  drainTimeoutMs: number | undefined,
-): readonly ManifestsInput[] {
+/** One pod, or several that elect a leader through a Lease. */
+export function deploymentOf(deployment: Deployment, account: ServiceAccount): readonly ManifestsInput[] {
+  const { name, namespace, replicas, drainTimeoutMs } = deployment;
   const pods = new DeploymentBuilder(name)
     .namespace(namespace)
     .replicas(replicas)
-    .container(containerOf(image).resources(new Resources().cpuRequest('100m').memory('128Mi', '512Mi')))
+    .container(containerOf(deployment).resources(new Resources().cpuRequest('100m').memory('128Mi', '512Mi')))
     .serviceAccount(account)
     .terminationGracePeriod(drainTimeoutMs === undefined ? undefined : graceOf(drainTimeoutMs, 5)) // Kubernetes' default fits ours
-    .restricted({ readOnlyRoot: true });
-  const isolation = NetworkPolicy.selecting(pods).allowIngress(fromMonitoring);
-  if (replicas === 1) return [pods.strategy('Recreate'), isolation]; // two at once would both write
-  // The server's defaults, stated: what nobody owns would forbid a later change to one pod that is recreated.
+    .restricted({ readOnlyRoot: true })
+    .edit(({ spec }) => applyPodSettings(deployment, spec?.template));
+  const isolation = isolationOf(pods, deployment);
+  if (replicas === 1) return [pods.strategy('Recreate'), isolation]; // two pods would both reconcile
+  // The API server's defaults, set explicitly: as unowned fields they would block a later change to `Recreate`.
   const spread = pods
     .rollingUpdate({ maxSurge: '25%', maxUnavailable: '25%' })
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' });
@@ -76,27 +88,32 @@ export function deploymentOf(
 
 /** Replicas that elect their leader among themselves. */
 export function statefulSetOf(
-  { name, namespace, replicas, image, certificates, openshift }: Deployment,
-  { service, port, clusterDomain }: Extract<ElectionNeeds, { by: 'raft' }>,
+  deployment: Deployment,
+  election: Extract<ElectionNeeds, { by: 'raft' }>,
   account: ServiceAccount,
-  drainTimeoutMs: number | undefined,
 ): readonly ManifestsInput[] {
-  /** Peers meet before they are ready, so the Service names pods that are not. */
+  const { name, namespace, replicas, certificates, openshift, drainTimeoutMs } = deployment;
+  const { service, port, tls } = election;
+  const { clusterDomain = election.clusterDomain } = deployment;
+  const hasTls = tls?.mode !== 'disabled';
+  const tlsPath = (tls?.mode === 'disabled' ? undefined : directoryOf(tls?.files)) ?? defaultTlsPath;
+  /** Peers connect before they are ready, so the Service publishes unready pods. */
   const peers = new Service(service)
     .namespace(namespace)
     .namedPort('raft', port, 'raft')
     .selector({ app: name })
     .headless()
     .publishNotReadyAddresses();
-  const container = containerOf(image)
+  const container = containerOf(deployment)
     .namedPort('raft', port)
     .env('UV_THREADPOOL_SIZE', '16') // synced writes and DNS look-ups share the pool
     .env('K8SOP_RAFT_DATA_DIR', `${dataPath}/raft`)
-    .env('K8SOP_RAFT_TLS_DIR', tlsPath)
+    .env('K8SOP_RAFT_TLS_DIR', hasTls ? tlsPath : undefined)
+    .env('K8SOP_CLUSTER_DOMAIN', deployment.clusterDomain)
     // No limit on CPU: a throttled leader misses its heartbeats.
     .resources(new Resources().cpuRequest('250m').memory('256Mi', '512Mi'))
     .volumeMount('data', dataPath)
-    .volumeMountReadonly('tls', tlsPath);
+    .when(hasTls, (plain) => plain.volumeMountReadonly('tls', tlsPath));
   const pods = new StatefulSet(name, peers)
     .namespace(namespace)
     .replicas(replicas)
@@ -104,26 +121,32 @@ export function statefulSetOf(
     // five seconds, hence the wait.
     .minReady('10s')
     .container(container)
-    .volume(Volume.secret('tls', `${name}-tls`, { defaultMode: 0o440 }))
+    .volume(hasTls ? Volume.secret('tls', `${name}-tls`, { defaultMode: 0o440 }) : undefined)
     .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'))
     .serviceAccount(account)
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' }) // else a drained node keeps its pod Pending
     .podSecurityContext(openshift ? undefined : new PodSecurityContext().runAsUser(1000).runAsGroup(1000).fsGroup(1000))
     .terminationGracePeriod(graceOf(drainTimeoutMs, 15))
-    .restricted({ readOnlyRoot: true });
-  /**
-   * Only peers reach the Raft port, and only Prometheus the probes; the kubelet of a pod's own node is always let in.
-   * Where nothing enforces network policies, mutual TLS alone keeps strangers out.
-   */
-  const isolation = NetworkPolicy.selecting(pods)
-    .allowIngress(new NetworkPolicyIngress().fromPodSelector({ app: name }).tcpPort(port))
-    .allowIngress(fromMonitoring);
+    .restricted({ readOnlyRoot: true })
+    .edit(({ spec }) => applyPodSettings(deployment, spec?.template));
+  // Where nothing enforces NetworkPolicies, mTLS alone protects the Raft port.
+  const isolation = isolationOf(
+    pods,
+    deployment,
+    new NetworkPolicyIngress().fromPodSelector({ app: name }).tcpPort(port),
+  );
   const wildcard = `*.${service}.${namespace}.svc.${clusterDomain}`;
   return [
     peers,
     pods,
     budgetOf(pods),
     isolation,
-    ...(certificates === 'cert-manager' ? [certificatesOf(name, namespace, [wildcard])] : []),
+    ...(hasTls && certificates === 'cert-manager' ? [certificatesOf(name, namespace, [wildcard])] : []),
   ];
+}
+
+/** The directory in which `.tls()` expects the three files of a `kubernetes.io/tls` Secret, if it does. */
+function directoryOf(files: TlsFiles | undefined): string | undefined {
+  const [, directory] = /^(\/.+)\/tls\.crt$/.exec(files?.certFile ?? '') ?? [];
+  return files?.keyFile === `${directory}/tls.key` && files.caFile === `${directory}/ca.crt` ? directory : undefined;
 }

@@ -2,6 +2,7 @@
  * How a manager obtains its leadership gate: given ready-made, or opened when the manager starts.
  */
 
+import type { TlsConfig } from '@k8sop/raft-grpc/tls-config';
 import type { Clock, HealthCheck, KubeClient, LeadershipGate, Logger, Metrics, ReplicatedState } from '@k8sop/runtime';
 
 /** What an election may use while it is open. */
@@ -34,10 +35,14 @@ export type ElectionNeeds =
       readonly service: string;
       readonly port: number;
       readonly clusterDomain: string;
+      /** Set if the operator's code chooses it; otherwise the manifests mount a Secret for mTLS. */
+      readonly tls?: TlsConfig | undefined;
     };
 
 /** A way to elect a leader. Nothing starts before `open`. */
 export interface Election {
+  /** Distinguishes this election from others in metrics. */
+  readonly name?: string;
   /** For `manifests()` of the operator; an election that lacks it gets nothing. */
   readonly needs?: () => ElectionNeeds;
   open(ports: ElectionPorts): Promise<OpenElection>;

@@ -75,6 +75,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       help: 'Changes found by listing that the watch should have delivered.',
       labels: ['kind', 'type'],
     });
+    for (const type of ['added', 'updated']) missedEvents.inc({ kind: options.kind.kind, type }, 0);
     this.#parts = (options.namespaces ?? [undefined]).map((namespace) => this.#createPart(namespace, missedEvents));
   }
 

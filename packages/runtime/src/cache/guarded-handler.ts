@@ -22,6 +22,7 @@ export function guardedHandler<T extends KubeObject, Rest extends readonly unkno
     help: 'Change handlers, map functions and predicates that threw.',
     labels: ['kind'],
   });
+  errors.inc({ kind: kind.kind }, 0);
   return (change, ...rest) => {
     try {
       handler(change, ...rest);

@@ -10,7 +10,7 @@ export interface ClientMetrics {
 }
 
 export function clientMetrics(metrics: Metrics): ClientMetrics {
-  return {
+  const series: ClientMetrics = {
     requests: metrics.counter({
       name: 'rest_client_requests_total',
       help: 'Attempts of HTTP requests, by status code (or error) and method.',
@@ -39,4 +39,9 @@ export function clientMetrics(metrics: Metrics): ClientMetrics {
       labels: ['method'],
     }),
   };
+  for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']) {
+    series.retries.inc({ method }, 0);
+    if (method !== 'GET') series.lateWrites.inc({ method }, 0);
+  }
+  return series;
 }

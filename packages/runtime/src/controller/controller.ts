@@ -73,7 +73,7 @@ export class Controller {
   constructor(spec: ControllerSpec, ports: ControllerPorts) {
     const { clock, random, instance } = ports;
     const logger = ports.logger.child({ controller: spec.name });
-    const metrics = controllerMetrics(ports.metrics, spec.name, spec.concurrency);
+    const metrics = controllerMetrics(ports.metrics, spec);
     this.spec = spec;
     this.#kinds = ports.kinds;
     this.#informers = ports.informers;

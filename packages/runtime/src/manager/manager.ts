@@ -59,6 +59,8 @@ export interface ManagerOptions {
   readonly stopLimitMs?: number;
   /** Names this process in events. */
   readonly instance: string;
+  /** Name of the leader election, for metrics. */
+  readonly election?: string | undefined;
   /** Further checks, such as those of an election. */
   readonly liveChecks?: readonly HealthCheck[];
   readonly readyChecks?: readonly HealthCheck[];
@@ -102,6 +104,9 @@ export class Manager {
       queues: () =>
         this.#controllers.map(({ controller }) => ({ name: controller.spec.name, stats: controller.queueStats() })),
       leading: () => ports.gate.current !== undefined && !this.#isBlocked(),
+      election: options.election,
+      ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),
+      informers: () => ports.informers.statuses(),
     });
     this.#lag = new EventLoopLag({ clock: ports.clock, onLag });
   }

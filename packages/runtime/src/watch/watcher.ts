@@ -113,6 +113,9 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       help: 'Watch connections ended, by reason.',
       labels: ['kind', 'reason'],
     });
+    for (const reason of ['timeout', 'silence', 'expired', 'denied', 'absent']) {
+      this.#restarts.inc({ kind: options.kind.kind, reason }, 0);
+    }
   }
 
   start(): void {

@@ -34,6 +34,7 @@ import { readLive, type SeenObject, sendApply } from './send-apply.ts';
 import { type Statement, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
 import { StoredForms } from './stored-forms.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
+import { APPLIES, FENCED_WRITES } from './write-metrics.ts';
 
 export interface ConsistentWriterOptions {
   readonly client: KubeClient;
@@ -71,16 +72,8 @@ export class ConsistentWriter implements ObjectWriter {
     this.#client = options.client;
     this.#informers = options.informers;
     this.#ownWrites = options.ownWrites;
-    this.#applies = (options.metrics ?? noMetrics).counter({
-      name: 'k8sop_apply_total',
-      help: 'Applies by outcome; skipped sent nothing, noop changed nothing.',
-      labels: ['controller', 'kind', 'result'],
-    });
-    this.#fenced = (options.metrics ?? noMetrics).counter({
-      name: 'k8sop_fenced_writes_total',
-      help: 'Writes refused or cut because the leadership had ended.',
-      labels: ['controller'],
-    });
+    this.#applies = (options.metrics ?? noMetrics).counter(APPLIES);
+    this.#fenced = (options.metrics ?? noMetrics).counter(FENCED_WRITES);
   }
 
   apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {

@@ -16,6 +16,7 @@ import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { guardedHandler, type GuardPorts } from '../cache/guarded-handler.ts';
 import type { Change, ChangeHandler } from '../cache/informer.ts';
 import type { WriteOptions } from './object-writer.ts';
+import { SUPPRESSED_EVENTS } from './write-metrics.ts';
 
 /** Events are held no longer than this: an answer that takes longer costs at most one extra run. */
 const HOLD_LIMIT_MS = 2_000;
@@ -80,11 +81,7 @@ export class OwnWrites {
     this.#sweptMs = options.clock.nowMs();
     const { logger = silentLogger, metrics = noMetrics } = options;
     this.#guard = { logger, metrics };
-    this.#suppressed = metrics.counter({
-      name: 'k8sop_own_events_suppressed_total',
-      help: 'Events of own writes that did not trigger the run that wrote.',
-      labels: ['controller'],
-    });
+    this.#suppressed = metrics.counter(SUPPRESSED_EVENTS);
   }
 
   /** Opens the window; call before the first byte of the request can leave. */

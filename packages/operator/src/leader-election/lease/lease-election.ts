@@ -69,6 +69,10 @@ export class LeaseElection implements Election {
     return new LeaseElection(this.#choices.name, { ...this.#choices, leaseSeconds });
   }
 
+  get name(): string {
+    return this.#choices.name;
+  }
+
   /** What the operator's manifests must provide for this election. */
   needs(): ElectionNeeds {
     const { name, namespace } = this.#choices;

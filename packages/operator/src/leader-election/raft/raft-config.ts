@@ -138,12 +138,16 @@ export class RaftConfig implements Election {
     return this.#with({ bootstrap: by });
   }
 
+  get name(): string {
+    return this.#choices.clusterName;
+  }
+
   /** What the operator's manifests provide. @throws `RAFT_INVALID_OPTION` without a service */
   needs(): ElectionNeeds {
-    const { clusterName: name, namespace, serviceName: service, port = 8080, clusterDomain } = this.#choices;
+    const { clusterName: name, namespace, serviceName: service, port = 8080, clusterDomain, tls } = this.#choices;
     if (service === undefined)
       throw invalid('call .serviceName(…) with a name for the headless Service of the replicas');
-    return { by: 'raft', name, namespace, service, port, clusterDomain: clusterDomain ?? 'cluster.local' };
+    return { by: 'raft', name, namespace, service, port, clusterDomain: clusterDomain ?? 'cluster.local', tls };
   }
 
   /** Called by the operator. @throws `RAFT_INVALID_OPTION`, `POD_NAME_INVALID`, `DNS_NAME_INVALID`, `STORAGE_*`. */

@@ -5,6 +5,8 @@
 import type { Metrics } from '../../metrics.ts';
 import type { QueueObserver } from '../../queue/work-queue.ts';
 import type { ReconcileResult } from '../loop/reconcile-outcome.ts';
+import { APPLIES, FENCED_WRITES, SUPPRESSED_EVENTS } from '../../write/write-metrics.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
 
 /** What a controller counts about its runs. */
 export interface ControllerMetrics {
@@ -20,7 +22,11 @@ export interface ControllerMetrics {
 }
 
 /** Declares the series in `metrics` and binds them to `controller`. */
-export function controllerMetrics(metrics: Metrics, controller: string, concurrency: number): ControllerMetrics {
+export function controllerMetrics(
+  metrics: Metrics,
+  spec: Pick<ControllerSpec, 'name' | 'concurrency' | 'owns'>,
+): ControllerMetrics {
+  const { name: controller, concurrency } = spec;
   const own = { controller };
   const queueLabels = { name: controller, controller };
   const counter = (name: string, help: string, labels: readonly string[] = ['controller']) =>
@@ -55,6 +61,16 @@ export function controllerMetrics(metrics: Metrics, controller: string, concurre
     .set(concurrency, own);
   for (const result of ['success', 'error', 'requeue', 'requeue_after']) total.inc({ controller, result }, 0);
   for (const series of [errors, terminal, panics, timeouts]) series.inc(own, 0);
+  for (const declaration of [FENCED_WRITES, SUPPRESSED_EVENTS]) metrics.counter(declaration).inc(own, 0);
+  for (const {
+    kind: { kind },
+  } of spec.owns) {
+    liveReads.inc({ controller, kind }, 0);
+    for (const result of ['skipped', 'noop', 'created', 'updated', 'conflict', 'error']) {
+      metrics.counter(APPLIES).inc({ controller, kind, result }, 0);
+    }
+  }
+  workers.set(0, own);
   stuck.set(0, own);
   return {
     queue: queueObserver(metrics, queueLabels),

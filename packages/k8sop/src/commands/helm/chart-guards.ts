@@ -1,0 +1,49 @@
+/** The part of a chart's template that makes Helm fail, before it changes anything, if two pods would reconcile concurrently. */
+import type { KubeObject } from '@k8sop/builders';
+
+interface Role extends KubeObject {
+  readonly rules: readonly { readonly resourceNames?: readonly string[] }[];
+}
+
+export function chartGuards(objects: readonly KubeObject[], workload: KubeObject): string {
+  const { name } = workload.metadata;
+  const election = objects.find(
+    ({ kind, metadata }) => kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(metadata.name ?? ''),
+  ) as Role | undefined;
+  return (election === undefined ? singleReplica : '') + fixedPorts + sameElection(workload, election);
+}
+
+const singleReplica = `{{- if gt (int .Values.replicas) 1 }}
+{{- fail (printf "replicas %v need leader election, or all of them reconcile; call .withLeaderElection(…)" .Values.replicas) }}
+{{- end }}
+`;
+
+const fixedPorts = `{{- range list "K8SOP_PROBE_PORT" "K8SOP_RAFT_PORT" }}
+{{- if has . $ownNames }}{{ fail (printf "env %s cannot be set; set the port in the operator's code instead" .) }}{{ end }}
+{{- end }}
+`;
+
+/**
+ * Helm creates the new workload before it deletes the old one, and a rolling update mixes old and new pods. Either is safe only
+ * within one leader election. The installed election is known by its Role, which names the Lease or the membership ConfigMap. In a
+ * parent chart the release has other operators too, so only a workload of the same name counts there.
+ */
+function sameElection({ kind, metadata: { name } }: KubeObject, election: Role | undefined): string {
+  const [lock] = election?.rules.flatMap(({ resourceNames = [] }) => resourceNames) ?? [];
+  const installedRules = `(lookup "rbac.authorization.k8s.io/v1" "Role" $.Release.Namespace "${election?.metadata.name}").rules`;
+  // Without leader election the strategy is `Recreate`, which stops the old pods first.
+  const isSafe = election === undefined ? 'true' : `(contains (quote "${lock}") (toJson ${installedRules}))`;
+  return `{{- range $kind := list "Deployment" "StatefulSet" }}
+{{- range (lookup "apps/v1" $kind $.Release.Namespace "").items }}
+{{- $hasName := eq .metadata.name "${name}" }}
+{{- $isOperator := and (eq (first .spec.template.spec.containers).name "operator") (eq (default "" .spec.template.spec.serviceAccountName) .metadata.name) }}
+{{- $inRelease := eq (get (default dict .metadata.annotations) "meta.helm.sh/release-name") $.Release.Name }}
+{{- if and $inRelease $isOperator (or $hasName (not (contains "/charts/" $.Template.BasePath))) }}
+{{- if not (and $hasName (eq $kind "${kind}") ${isSafe}) }}
+{{- fail (printf "%s %s uses another leader election or name, and would reconcile beside the new pods; delete it first: kubectl delete %s %s --namespace %s --cascade=foreground" $kind .metadata.name (lower $kind) .metadata.name $.Release.Namespace) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+`;
+}

@@ -1,0 +1,135 @@
+/**
+ * Manifests as one Helm template. Each field that a value controls is replaced with a marker, the manifests are rendered as YAML,
+ * and each marker then becomes a template expression. Values combine with the generated fields as in `operator.manifests()`.
+ */
+import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
+import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
+import { chartGuards } from './chart-guards.ts';
+
+/** Stands for the release's namespace in the manifests that `chartTemplate` receives. */
+export const releaseNamespace = 'k8sop-release-namespace';
+
+/** The operator's Deployment or StatefulSet. */
+export interface Workload extends KubeObject {
+  readonly spec: {
+    readonly replicas: number;
+    readonly template: KubeObject & { readonly spec: V1PodSpec & { readonly containers: readonly [V1Container] } };
+  };
+}
+
+export function isWorkload(object: KubeObject): object is Workload {
+  return object.kind === 'Deployment' || object.kind === 'StatefulSet';
+}
+
+/** Absent parts are empty. */
+export function imageParts(workload: Workload): Record<'repository' | 'tag' | 'digest', string> {
+  const { image = '' } = workload.spec.template.spec.containers[0];
+  const [, repository = '', tag = '', digest = ''] = /^(.*?)(?::([^/:@]+))?(?:@(.+))?$/.exec(image) ?? [];
+  return { repository, tag, digest };
+}
+
+export function chartTemplate({ objects }: Manifests, workload: Workload): string {
+  const expressions: string[] = [];
+  const mark = (expression: string): string => `k8sop-value-${expressions.push(expression) - 1}`;
+  const yaml = manifests(objects.map((object) => marked(object, mark))).toYAML();
+  const body = yaml
+    .replaceAll('{{', '{{ "{{" }}')
+    .replaceAll(/^( *)(\S+): k8sop-value-(\d+)$/gm, (_, indent: string, key: string, index: string) => {
+      const expression = expressions[Number(index)];
+      if (key === 'replicas') return `${indent}${key}: {{ toJson ${expression} }}`; // 0 is a value
+      return `${indent}{{- with ${expression} }}\n${indent}${key}: {{ toJson . }}\n${indent}{{- end }}`;
+    })
+    .replaceAll(new RegExp(`(?<=[:-] )${releaseNamespace}$`, 'gm'), '{{ quote .Release.Namespace }}') // "123" stays a string
+    .replaceAll(releaseNamespace, '{{ .Release.Namespace }}');
+  return `${variables(workload)}${chartGuards(objects, workload)}${body}`;
+}
+
+/** A JSON value as an expression. */
+function literal(value: unknown): string {
+  const parts = JSON.stringify(value ?? null).split(releaseNamespace);
+  return `(mustFromJson (print ${parts.map((part) => JSON.stringify(part)).join(' $.Release.Namespace ')}))`;
+}
+
+const replaced = (name: string, generated: unknown): string =>
+  `(ternary ${literal(generated)} .Values.${name} (kindIs "invalid" .Values.${name}))`;
+const appended = (name: string, generated: unknown): string =>
+  `(concat ${literal(generated ?? [])} (default list .Values.${name}))`;
+
+/** Defines `$parts` (of the image), `$image`, `$labels`, `$strings` (maps of values, with strings only) and `$env`. */
+function variables(workload: Workload): string {
+  const { repository, tag, digest } = imageParts(workload);
+  return `{{- $parts := ternary .Values.image dict (kindIs "map" .Values.image) }}
+{{- $tag := ternary (toJson $parts.tag) $parts.tag (has (kindOf $parts.tag) (list "int64" "float64")) }}
+{{- $digest := default (ternary ${JSON.stringify(digest)} "" (empty $tag)) $parts.digest }}
+{{- $image := default ${JSON.stringify(repository)} $parts.repository }}
+{{- with default ${JSON.stringify(tag)} $tag }}{{ $image = print $image ":" . }}{{ end }}
+{{- with $digest }}{{ $image = print $image "@" . }}{{ end }}
+{{- if and .Values.image (kindIs "string" .Values.image) }}{{ $image = .Values.image }}{{ end }}
+{{- $labels := dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service }}
+{{- with splitList "@" $image | first | regexFind ":[\\\\w.-]+$" | trimPrefix ":" | trunc 63 | trimAll "-_." }}
+{{- $_ := set $labels "app.kubernetes.io/version" . }}
+{{- end }}
+{{- $strings := dict "env" dict "podAnnotations" dict "monitoringLabels" dict }}
+{{- range $name, $map := $strings }}
+{{- if kindIs "map" (index $.Values $name) }}
+{{- range $key, $value := index $.Values $name }}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $map $key (ternary $value (toJson $value) (kindIs "string" $value)) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $ownEnv := ternary .Values.env list (kindIs "slice" .Values.env) }}
+{{- range $name, $value := $strings.env }}{{ $ownEnv = append $ownEnv (dict "name" $name "value" $value) }}{{ end }}
+{{- with .Values.clusterDomain }}{{ $ownEnv = append $ownEnv (dict "name" "K8SOP_CLUSTER_DOMAIN" "value" .) }}{{ end }}
+{{- $ownNames := list }}
+{{- range $ownEnv }}{{ $ownNames = append $ownNames .name }}{{ end }}
+{{- $env := list }}
+{{- range ${literal(workload.spec.template.spec.containers[0].env)} }}
+{{- if not (has .name $ownNames) }}{{ $env = append $env . }}{{ end }}
+{{- end }}
+{{- $env = concat $env $ownEnv }}
+`;
+}
+
+type Fields = Record<string, unknown>;
+
+function marked(object: KubeObject, mark: (expression: string) => string): KubeObject {
+  const draft = structuredClone(object) as unknown as { metadata: Fields; spec: Fields };
+  const markLabels = ({ metadata }: { metadata: Fields }, own = ''): void => {
+    const { 'app.kubernetes.io/version': _, ...labels } = (metadata['labels'] ?? {}) as Fields;
+    metadata['labels'] = mark(`(mergeOverwrite ${literal(labels)} $labels${own})`);
+  };
+  markLabels(draft, object.apiVersion.startsWith('monitoring.coreos.com/') ? ' $strings.monitoringLabels' : '');
+  if (object.kind === 'CustomResourceDefinition') {
+    // Uninstalling the operator must not delete all objects of its kinds.
+    draft.metadata['annotations'] = { ...object.metadata.annotations, 'helm.sh/resource-policy': 'keep' };
+  }
+  const [, service, domain] =
+    /^\*\.([^.]+)\.[^.]+\.svc\.(.+)$/.exec(String((draft.spec?.['dnsNames'] as unknown[] | undefined)?.[0])) ?? [];
+  if (service !== undefined) {
+    const name = `printf "*.${service}.%s.svc.%s" .Release.Namespace (default "${domain}" .Values.clusterDomain)`;
+    draft.spec['dnsNames'] = mark(`(list (${name}))`);
+  }
+  if (isWorkload(object)) {
+    const template = draft.spec['template'] as { metadata: Fields; spec: Fields & { containers: [Fields] } };
+    const { metadata, spec: pod } = template;
+    const [container] = pod.containers;
+    markLabels(template);
+    metadata['annotations'] = mark(
+      `(mergeOverwrite ${literal(metadata['annotations'] ?? {})} $strings.podAnnotations)`,
+    );
+    draft.spec['replicas'] = mark(replaced('replicas', object.spec.replicas));
+    Object.assign(container, {
+      image: mark('$image'),
+      imagePullPolicy: mark('$parts.pullPolicy'),
+      env: mark('$env'),
+      envFrom: mark(appended('envFrom', container['envFrom'])),
+      resources: mark(replaced('resources', container['resources'])),
+      volumeMounts: mark(appended('extraVolumeMounts', container['volumeMounts'])),
+    });
+    pod['volumes'] = mark(appended('extraVolumes', pod['volumes']));
+    for (const name of ['nodeSelector', 'tolerations', 'affinity', 'imagePullSecrets']) {
+      pod[name] = mark(replaced(name, pod[name]));
+    }
+  }
+  return draft as unknown as KubeObject;
+}
