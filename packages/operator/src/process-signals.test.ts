@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { silentLogger } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exitOnUnhandledSignals, type SignalledProcess, stopOnSignals } from './process-signals.ts';
 
 function processWith(pid: number): SignalledProcess & EventEmitter & { readonly exits: unknown[] } {
@@ -27,6 +27,23 @@ describe('the exit deadline', () => {
       expect(process.exits).toEqual([1]);
     },
   );
+});
+
+describe('a process that a forgotten socket keeps alive', () => {
+  it('exits 0, 20 s after the last of its operators has shut down', () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const [process, clock] = [processWith(7), new ManualClock()];
+    const quick = stopOnSignals({ ...ports, process, clock, drainTimeoutMs: undefined });
+    const slow = stopOnSignals({ ...ports, process, clock, drainTimeoutMs: 120_000 });
+    process.emit('SIGTERM', 'SIGTERM');
+    quick[Symbol.dispose]();
+    vi.advanceTimersByTime(100_000);
+    expect(process.exits).toEqual([]);
+    slow[Symbol.dispose]();
+    vi.advanceTimersByTime(20_000);
+    expect(process.exits).toEqual([0]);
+  });
 });
 
 describe('SIGTERM to PID 1', () => {

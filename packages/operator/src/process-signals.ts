@@ -16,6 +16,9 @@ export interface StopOnSignalsOptions {
   readonly stop: (reason: Error) => void;
 }
 
+/** Shutdowns in progress: a process may run several operators, each with its own drain timeout. */
+let shutdowns = 0;
+
 /**
  * The kernel drops a signal to PID 1 that has no handler, so a container would ignore SIGTERM until `run()` listens. This restores
  * the default: the process exits unless another listener handles the signal. The Containerfile preloads the same listener, which
@@ -43,6 +46,7 @@ export function stopOnSignals({ process, clock, logger, drainTimeoutMs, stop }: 
     clock,
     onFirst: (name) => {
       logger.info('signal received: stopping', { signal: name });
+      shutdowns += 1;
       deadline = clock.setTimer(limitMs, () => {
         logger.error('shutdown did not finish within its deadline: exiting', { limitMs });
         process.exit(1);
@@ -59,6 +63,8 @@ export function stopOnSignals({ process, clock, logger, drainTimeoutMs, stop }: 
       listening[Symbol.dispose]();
       if (deadline === undefined) return;
       deadline.cancel();
+      shutdowns -= 1;
+      if (shutdowns > 0) return;
       // The program's own cleanup gets some time. A socket or timer that it forgot must not keep the process alive.
       setTimeout(() => process.exit(process.exitCode ?? 0), stopLimitFor(0)).unref();
     },
