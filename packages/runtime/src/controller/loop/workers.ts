@@ -8,7 +8,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../clock.ts';
-import type { RuntimeError } from '../../errors.ts';
+import { isRuntimeError, type RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
@@ -53,6 +53,7 @@ const INVALID_RETRY_MS = 300_000;
 const JITTER = 0.1;
 /** Workers let timers and sockets have a turn after this much work without waiting. */
 const TURN_BUDGET_MS = 1;
+const PAUSED_RETRY_MS = 200;
 const SAME_NAME =
   'another process writes under the same name; give each controller of the kind its own name with .named()';
 const reconcileChannel = tracingChannel('k8sop:reconcile');
@@ -171,9 +172,12 @@ export class Workers {
       case 'namespaceTerminating':
         next = requeue('retry', RESYNC_MS, { priority: BACKGROUND_PRIORITY, ignoresOthers: true });
         break;
-      case 'interrupted':
-        next = requeue('retry', 0, { keepFailures: true });
+      case 'interrupted': {
+        // While a higher fencing token is being checked, the workers continue but every write fails.
+        const isPaused = !stop.aborted && isRuntimeError(outcome.error, 'LEADERSHIP_LOST');
+        next = requeue('retry', isPaused ? PAUSED_RETRY_MS : 0, { keepFailures: true });
         break;
+      }
     }
     const retryInMs = queue.done(item.key, next);
 
