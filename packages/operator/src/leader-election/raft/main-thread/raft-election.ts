@@ -26,6 +26,7 @@ import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 import { readReplicas, type ReplicaReading, wants, watchReplicas } from './wanted-replicas.ts';
+import { retryWhileForbidden } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 
 /** How long a process that stops waits for the others to remove it. */
@@ -127,11 +128,13 @@ class RaftElection implements OpenElection {
         this.#expiry.set(caExpiresAtMs / 1000, { file: 'ca' });
       },
       record: (change) =>
-        this.#configMap.recordVoters(change, {
-          signal: this.#stop.signal,
-          confirm: () => this.#started.confirmVoters(change.voters),
-          signOfLife: (record) => participation.signOfLife(record),
-        }),
+        retryWhileForbidden({ clock: this.#ports.clock, signal: this.#stop.signal }, () =>
+          this.#configMap.recordVoters(change, {
+            signal: this.#stop.signal,
+            confirm: () => this.#started.confirmVoters(change.voters),
+            signOfLife: (record) => participation.signOfLife(record),
+          }),
+        ),
     });
     this.#thread = thread;
     if (storage.setAside !== undefined) {

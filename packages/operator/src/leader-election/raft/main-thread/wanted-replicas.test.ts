@@ -91,12 +91,12 @@ describe('a StatefulSet that may not be read', () => {
 
   it.each([
     {
-      why: 'an API server that has just started refuses once',
-      answers: [found, denied, found, denied, found],
+      why: 'an API server that has just started forbids reads for less than 10 s',
+      answers: [found, denied, denied, found, denied, found],
       times: 0,
     },
     { why: 'a right is missing', answers: [denied, denied, denied, denied], times: 1 },
-    { why: 'a right was taken away again', answers: [denied, denied, found, denied, denied], times: 2 },
+    { why: 'a right was taken away again', answers: [denied, denied, denied, found, denied, denied, denied], times: 2 },
   ])('is told $times times: $why', async ({ answers, times }) => {
     const clock = new ManualClock();
     const stop = new AbortController();

@@ -4,6 +4,7 @@
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind, sleep } from '@k8sop/runtime';
 import type { OrdinalRange, WantedReplicas } from '../raft-thread/membership-plan.ts';
+import { denialGraceMs } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
@@ -116,7 +117,7 @@ export interface ReplicaWatch {
   readonly found: (replicas: WantedReplicas) => void;
   /** Told of each reading, or why there was none. */
   readonly read: (reading: ReplicaReading | Error) => void;
-  /** Refused twice in a row: for a moment after its start the API server refuses all clients. */
+  /** Called when reads have been forbidden for 10 s: a restarting API server forbids all of them for a moment. */
   readonly denied: () => void;
 }
 
@@ -134,9 +135,8 @@ export async function watchReplicas(
     ).catch((error: unknown) => error as Error);
     if (signal.aborted) return;
     read(reading);
-    if (reading === 'denied') refusals += 1;
-    else if (!(reading instanceof Error)) refusals = 0;
-    if (reading === 'denied' && refusals === 2) denied();
+    refusals = reading === 'denied' ? refusals + 1 : 0;
+    if (refusals === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
     if (typeof reading === 'object' && !(reading instanceof Error))
       found(judge.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
     await sleep(clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
