@@ -10,7 +10,7 @@ const versionOptions = 'spec status description columns scale selectableFields v
 );
 const resourceOptions = [
   ...versionOptions,
-  ...'group version kind plural singular shortNames categories scope labels annotations conversion versions'.split(' '),
+  ...'group version kind plural singular shortNames categories scope labels annotations conversion versions stored'.split(' '),
 ];
 
 /** Types in the grammar of `definitions.ts`, of options that go into the definition as they are. */
@@ -54,9 +54,14 @@ export function checkOptions(options: unknown): Problem[] {
     const prefix = `versions.${name}.`;
     if (typeof other === 'object' && other !== null) {
       reportMissingSpec(other, prefix, report);
-      reportUnknown(other, versionOptions, prefix, report);
+      reportUnknown(other, [...versionOptions, 'up', 'down'], prefix, report);
+      reportConversion(other, given['conversion'] !== undefined, prefix, report);
       reportTypes(other, prefix, problems);
     } else report('CRD_VERSION', `versions.${name}`, `${showValue(other)} is not a version; write { spec }`);
+  }
+  const names = [given['version'], ...Object.keys(versions ?? {})];
+  if (given['stored'] !== undefined && !names.includes(given['stored'])) {
+    report('CRD_VERSION', 'stored', `${showValue(given['stored'])} must be one of ${names.map(String).join(', ')}`);
   }
   return problems;
 }
@@ -66,6 +71,21 @@ type CrdReport = (code: CrdProblemCode, path: string, message: string) => void;
 function reportMissingSpec({ spec }: { readonly spec?: unknown }, prefix: string, report: CrdReport): void {
   const fix = 'write Type.Object({ … }), or Raw() for objects of any shape';
   if (spec === undefined) report('CRD_KEYWORD', `${prefix}spec`, `is missing; ${fix}`);
+}
+
+function reportConversion(
+  version: { readonly up?: unknown; readonly down?: unknown },
+  hasWebhook: boolean,
+  prefix: string,
+  report: CrdReport,
+): void {
+  if (version.up === undefined && version.down === undefined) return;
+  for (const name of ['up', 'down'] as const) {
+    if (typeof version[name] === 'function') continue;
+    const fix = 'a converted version needs both up and down, as in ({ spec }) => ({ spec })';
+    report('CRD_CONVERSION', `${prefix}${name}`, `${showValue(version[name])} is not a function; ${fix}`);
+  }
+  if (hasWebhook) report('CRD_CONVERSION', `${prefix}up`, 'cannot be combined with the option conversion; remove one');
 }
 
 function reportUnknown(options: object, known: readonly string[], prefix: string, report: CrdReport): void {

@@ -39,8 +39,13 @@ export interface CustomResourceOptions<
 > extends VersionOptions<Spec, Status> {
   /** A domain you own, such as `example.com`. Part of every URL; it cannot change later. */
   readonly group: Group;
-  /** The version in which objects are stored, such as `v1`. */
+  /** The version that the operator reads and writes, such as `v1`. */
   readonly version: Version;
+  /**
+   * The storage version. The release that adds a version keeps the previous one here, so that it can be rolled back.
+   * @default `version`
+   */
+  readonly stored?: string;
   /** PascalCase, singular. */
   readonly kind: KindName;
   /** The name in URLs and roles, such as `webapps`. @default lower-case kind with -s, -es or -ies; required for kinds that end in s, f, fe or o */
@@ -57,8 +62,8 @@ export interface CustomResourceOptions<
   readonly labels?: Readonly<Record<string, string>>;
   /** Annotations of the definition itself. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** How objects move between versions. @default only apiVersion changes */
+  /** A conversion webhook that you run yourself. @default `up` and `down` of `versions`; without them only apiVersion changes */
   readonly conversion?: ConversionOptions;
-  /** Versions besides `version`, by name. */
+  /** Versions besides `version`, by name. A version with other fields also has `up` and `down`, which convert to and from `version`. */
   readonly versions?: Others;
 }

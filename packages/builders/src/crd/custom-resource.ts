@@ -19,6 +19,7 @@ import type { CustomResourceDefinition } from './custom-resource-definition.ts';
 import type { CustomResourceOptions, VersionOptions } from './custom-resource-options.ts';
 import { defineCustomResource } from './define-custom-resource.ts';
 import { definitionManifest } from './definition-manifest.ts';
+import { type ConvertedVersions, conversionsOf, type VersionConversion } from './version-conversion.ts';
 
 /** A version besides the storage version, by name. */
 export type OtherVersions = Readonly<Record<string, VersionOptions>>;
@@ -34,6 +35,8 @@ export interface CustomResource<T extends KubeObject, Others = Record<never, nev
   readonly statusSubresource: boolean;
   /** What the API server would accept but probably not as meant; also reported by the lint of a bundle. */
   readonly warnings: readonly Problem[];
+  /** The `up` and `down` functions of other versions, by version. An operator of this kind serves them as a conversion webhook. */
+  readonly conversions?: Readonly<Record<string, VersionConversion>>;
   /** The token of another version; the same object read and written in that version. */
   version<V extends keyof Others & string>(version: V): KindToken<Others[V]>;
   /** A fluent builder of one object; incomplete without `.spec()`. */
@@ -66,11 +69,15 @@ export function customResource<
   Status extends TSchema | undefined = undefined,
   const Others extends OtherVersions = Record<never, never>,
   const Scope extends 'Namespaced' | 'Cluster' = 'Namespaced',
+  Shapes = unknown,
 >(
-  options: CustomResourceOptions<Group, Version, KindName, Spec, Status, Others> & { readonly scope?: Scope },
+  options: CustomResourceOptions<Group, Version, KindName, Spec, Status, Others> & {
+    readonly scope?: Scope;
+    readonly versions?: ConvertedVersions<Shapes, Spec, Status>;
+  },
 ): CustomResource<
   CustomObject<`${Group}/${Version}`, KindName, Spec, Status>,
-  { readonly [V in keyof Others & string]: ObjectOfVersion<Group, V, KindName, Others[V]> }
+  { readonly [V in keyof (Others & Shapes) & string]: ObjectOfVersion<Group, V, KindName, (Others & Shapes)[V]> }
 > & { readonly namespaced: Scope extends 'Cluster' ? false : true } {
   const unfit = checkOptions(options);
   if (unfit.length > 0) throw new BuilderError(subjectOf(options), unfit);
@@ -97,7 +104,7 @@ type ObjectOfVersion<Group extends string, V extends string, KindName extends st
 
 function tokenOf(
   crd: CustomResourceDefinition,
-  options: { readonly group: string; readonly version: string },
+  options: { readonly group: string; readonly version: string; readonly versions?: object },
 ): CustomResource<KubeObject, Record<string, KubeObject>> {
   const { names, scope, versions } = crd.spec;
   const tokenOfVersion = (version: string): KindToken<KubeObject> =>
@@ -105,11 +112,13 @@ function tokenOf(
   const others = new Map(versions.map(({ name }) => [name, tokenOfVersion(name)]));
   const storage = versions.find(({ name }) => name === options.version);
   const own = tokenOfVersion(options.version);
+  const conversions = conversionsOf(options.versions);
   return {
     ...own,
+    ...(conversions === undefined ? {} : { conversions }),
     group: options.group,
     statusSubresource: storage?.subresources?.status !== undefined,
-    warnings: Object.freeze(crdWarnings(crd)),
+    warnings: Object.freeze(crdWarnings(crd).filter(({ code }) => conversions === undefined || code !== 'CRD_VERSION')),
     version: (version) => requireVersion(others, version, names.kind),
     builder: (name) => customResourceBuilder(own, name),
     crd: () => definitionManifest(crd),

@@ -8,6 +8,7 @@ import type { CustomResourceOptions, VersionOptions } from './custom-resource-op
 import { pluralName } from './plural-name.ts';
 import { isOptional } from './schema-marks.ts';
 import type { StructuralSchema } from './structural-schema.ts';
+import { conversionsOf, withStatusRemainder } from './version-conversion.ts';
 
 type AnyOptions = CustomResourceOptions<
   string,
@@ -21,12 +22,15 @@ type AnyOptions = CustomResourceOptions<
 /** The definition, and what could not be converted. Where a problem was found the schema accepts anything. */
 export function defineCustomResource(options: AnyOptions): { crd: CustomResourceDefinition; problems: Problem[] } {
   const problems: ConversionProblem[] = [];
-  const { group, kind, version } = options;
+  const { group, kind, version, stored = version } = options;
   const plural = options.plural ?? pluralName(kind) ?? ambiguousPlural(kind, problems);
   const others = Object.entries(options.versions ?? {});
+  const keepsStatus = options.status !== undefined && conversionsOf(options.versions) !== undefined;
   const versions = [
-    versionOf(version, options, true, '', problems),
-    ...others.map(([name, other]) => versionOf(name, other, false, `versions.${name}.`, problems)),
+    versionOf(version, options, stored === version, '', problems),
+    ...others
+      .map(([name, other]) => versionOf(name, other, stored === name, `versions.${name}.`, problems))
+      .map((other) => (keepsStatus ? keepingStatus(other) : other)),
   ];
   const crd: CustomResourceDefinition = {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -84,6 +88,16 @@ function versionOf(
       selectableFields: selectableFields?.map((jsonPath) => ({ jsonPath })),
     },
   );
+}
+
+function keepingStatus(version: CrdVersion): CrdVersion {
+  const root = version.schema.openAPIV3Schema;
+  const properties = { ...root.properties, status: withStatusRemainder(root.properties?.['status']) };
+  return {
+    ...version,
+    schema: { openAPIV3Schema: { ...root, properties } },
+    subresources: { ...version.subresources, status: {} },
+  };
 }
 
 function subresourcesOf(hasStatus: boolean, scale: VersionOptions['scale']): CrdVersion['subresources'] {

@@ -26,6 +26,7 @@ export {
   type SchemaOptions,
 } from './schema-functions.ts';
 export { Conditions, EmbeddedResource, LabelSelector, PodTemplate } from './well-known-schemas.ts';
+export type { VersionContent, VersionConversion } from './version-conversion.ts';
 
 // For tools that work on definitions from anywhere
 export { checkCrd } from './check-crd.ts';
@@ -45,4 +46,5 @@ export type {
   ValidationRule,
   ValueValidation,
 } from './structural-schema.ts';
+export { statusRemainderField } from './version-conversion.ts';
 export { defaultValue, pruneValue, valueProblem } from './structural-value.ts';

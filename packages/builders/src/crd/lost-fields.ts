@@ -11,7 +11,7 @@ export function lostFields({ spec }: CustomResourceDefinition): Problem[] {
     const missing = new Map(served.flatMap((other) => missingIn(version, other)));
     const path = `spec.versions[${index}].schema.openAPIV3Schema`;
     return [...missing].map(([field, other]): Problem => {
-      const message = `${version.name} lacks ${field}, which ${other} has: each write in ${version.name} removes it; give all versions the same fields, or convert with a webhook`;
+      const message = `${version.name} lacks ${field}, which ${other} has: each write in ${version.name} removes it; give all versions the same fields, or convert them with up and down`;
       return { code: 'CRD_VERSION', path, message };
     });
   });

@@ -1,0 +1,62 @@
+/** The functions that authors pass to `.validate()` and `.defaults()`. */
+import type {
+  AnyKind,
+  CachedListQuery,
+  KubeObject,
+  ObjectKey,
+  ObjectOf,
+  ReadonlyObject,
+  ResourceKind,
+} from '@k8sop/runtime';
+
+/** A request to create an object or to change its spec. Both objects are in the operator's version, whichever version was written. */
+export interface AdmissionRequest<K extends AnyKind> {
+  /** The object as it would be stored. A new object may have no `uid` and, with `generateName`, no `name`. */
+  readonly object: ReadonlyObject<ObjectOf<K>>;
+  /** The object before the change; undefined on create, and if the stored object cannot be converted. */
+  readonly previous: ReadonlyObject<ObjectOf<K>> | undefined;
+  /** The user who sent the request. */
+  readonly user: { readonly username: string; readonly groups: readonly string[] };
+  readonly cache: AdmissionCache;
+  /** Aborts when the request times out, after 8 seconds. */
+  readonly signal: AbortSignal;
+}
+
+/** The cached objects of the kinds that the operator reconciles, owns or watches. A read waits until that kind has synced. */
+export interface AdmissionCache {
+  /** Undefined if the cache does not hold the object. @throws RuntimeError `CACHE_NOT_DECLARED` */
+  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): Promise<T | undefined>;
+  /** Lists all namespaces unless the query names one. @throws RuntimeError `CACHE_NOT_DECLARED` */
+  list<T extends KubeObject>(kind: ResourceKind<T>, query?: CachedListQuery): Promise<readonly T[]>;
+}
+
+/** A field error, which rejects the request, or a warning, which kubectl prints. */
+export type Finding = { readonly field: string; readonly message: string } | { readonly warning: string };
+
+type Findings = Finding | undefined | false | readonly (Finding | undefined | false)[];
+
+/** Returns nothing to accept the object. Must have no side effects: dry runs call it, too. */
+export type Validator<K extends AnyKind> = (request: AdmissionRequest<K>) => Findings | Promise<Findings>;
+
+type DeepPartial<T> = T extends readonly unknown[]
+  ? T
+  : T extends object
+    ? { readonly [P in keyof T]?: DeepPartial<T[P]> | undefined }
+    : T;
+
+/** Values for fields that the object lacks. A field that is set keeps its value, and a list is never merged. */
+export interface Defaults<K extends AnyKind> {
+  readonly metadata?: Pick<KubeObject['metadata'], 'labels' | 'annotations'>;
+  readonly spec?: ObjectOf<K> extends { readonly spec?: infer Spec } ? DeepPartial<Spec> : never;
+}
+
+/** Runs before schema validation, so required fields may be missing. Must have no side effects: dry runs call it, too. */
+export type Defaulter<K extends AnyKind> = (
+  request: AdmissionRequest<K>,
+) => Defaults<K> | undefined | Promise<Defaults<K> | undefined>;
+
+/** The admission handlers of one controller, in the order of the calls. */
+export interface AdmissionHandlers {
+  readonly validators?: readonly Validator<AnyKind>[];
+  readonly defaulters?: readonly Defaulter<AnyKind>[];
+}

@@ -1,0 +1,65 @@
+/** Issues the webhooks' CA and serving certificates. The library loads on first use: most starts find a valid Secret. */
+import { createPrivateKey, KeyObject, randomUUID, type webcrypto, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import type * as X509 from '@peculiar/x509';
+
+/** Both in PEM. */
+export interface KeyPair {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export const dayMs: number = 24 * 60 * 60 * 1000;
+const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+
+/** A CA that is valid for ten years, and from yesterday on, since the API server's clock may be behind. */
+export async function issueCa(nowMs: number): Promise<KeyPair> {
+  const { x509, keys } = await prepare();
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    name: `CN=k8sop webhook CA ${randomUUID()}`,
+    keys,
+    signingAlgorithm: algorithm,
+    notBefore: new Date(nowMs - dayMs),
+    notAfter: new Date(nowMs + 3650 * dayMs),
+    extensions: [
+      new x509.BasicConstraintsExtension(true, 0, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+    ],
+  });
+  return pairOf(certificate, keys);
+}
+
+/** A serving certificate for `hosts` that expires in 90 days. */
+export async function issueLeaf(ca: KeyPair, hosts: readonly string[], nowMs: number): Promise<KeyPair> {
+  const { x509, keys } = await prepare();
+  const issuer = new X509Certificate(ca.certificate);
+  const caKey = createPrivateKey(ca.key).export({ type: 'pkcs8', format: 'der' });
+  const certificate = await x509.X509CertificateGenerator.create({
+    subject: 'CN=k8sop webhooks',
+    issuer: issuer.subject,
+    publicKey: keys.publicKey,
+    signingKey: await crypto.subtle.importKey('pkcs8', caKey, algorithm, false, ['sign']),
+    signingAlgorithm: algorithm,
+    notBefore: new Date(issuer.validFrom), // independent of this replica's clock
+    notAfter: new Date(nowMs + 90 * dayMs),
+    extensions: [
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
+      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isIP(value) ? 'ip' : 'dns', value }))),
+    ],
+  });
+  return pairOf(certificate, keys);
+}
+
+async function prepare(): Promise<{ x509: typeof X509; keys: webcrypto.CryptoKeyPair }> {
+  await import('reflect-metadata'); // the library needs it first
+  const keys = (await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as webcrypto.CryptoKeyPair;
+  return { x509: await import('@peculiar/x509'), keys };
+}
+
+function pairOf(certificate: X509.X509Certificate, { privateKey }: webcrypto.CryptoKeyPair): KeyPair {
+  return {
+    certificate: `${certificate.toString('pem')}\n`,
+    key: KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
+  };
+}

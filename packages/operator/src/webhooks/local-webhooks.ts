@@ -1,0 +1,33 @@
+/** Serves an operator's webhooks on loopback for an API server on this machine, with a throwaway CA and without a Secret. */
+import { type KubeObject, type Logger, type Metrics, noMetrics, silentLogger } from '@k8sop/runtime';
+import { issueCa, issueLeaf } from './certificates/issue-certificate.ts';
+import { type OperatorAccess, reviewHandler } from './reviews.ts';
+import { webhookConfigurations } from './webhook-configurations.ts';
+import { WebhookListener } from './webhook-listener.ts';
+import type { WebhookSpec } from './webhook-needs.ts';
+
+export interface LocalWebhooks extends AsyncDisposable {
+  /** The converted CRDs, which replace those of `kind.crd()`, then the admission configurations. Apply them in this order. */
+  readonly manifests: readonly KubeObject[];
+  /** Gives handlers the operator's client and caches. Handlers that read neither do not wait for this. */
+  attach(operator: OperatorAccess): void;
+}
+
+export async function serveWebhooksLocally(
+  specs: readonly WebhookSpec[],
+  { logger = silentLogger, metrics = noMetrics }: { readonly logger?: Logger; readonly metrics?: Metrics } = {},
+): Promise<LocalWebhooks> {
+  const host = '127.0.0.1';
+  const ca = await issueCa(Date.now());
+  const leaf = await issueLeaf(ca, [host], Date.now());
+  const operator = Promise.withResolvers<OperatorAccess>();
+  const listener = new WebhookListener(reviewHandler(specs, { logger, metrics, operator: operator.promise }));
+  listener.present(leaf.certificate, leaf.key);
+  const port = await listener.listen({ host, port: 0 });
+  const caBundle = Buffer.from(ca.certificate).toString('base64');
+  return {
+    manifests: webhookConfigurations(specs, 'k8sop-local', (path) => ({ url: `https://${host}:${port}${path}`, caBundle })),
+    attach: operator.resolve,
+    [Symbol.asyncDispose]: () => listener[Symbol.asyncDispose](),
+  };
+}

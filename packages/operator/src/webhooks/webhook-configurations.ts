@@ -1,0 +1,102 @@
+/**
+ * The objects that make the API server call the webhooks: CRDs with their conversion, and the admission configurations. The same in a
+ * cluster and on this machine, except for the address.
+ */
+import type { CrdVersion, CustomResourceDefinition } from '@k8sop/builders/crd';
+import type { KubeObject } from '@k8sop/runtime';
+import { failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion/conversion-marks.ts';
+import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
+import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';
+
+export interface ClientConfig {
+  readonly url?: string;
+  readonly service?: { readonly namespace: string; readonly name: string; readonly path?: string };
+  readonly caBundle?: string;
+}
+
+const annotation = (object: string, key: string): string =>
+  `(has(${object}.metadata.annotations) && '${key}' in ${object}.metadata.annotations ? ${object}.metadata.annotations['${key}'] : '')`;
+const changed = (key: string): string => `${annotation('object', key)} != ${annotation('oldObject', key)}`;
+const has = (key: string): string => `has(object.metadata.annotations) && '${key}' in object.metadata.annotations`;
+
+/** The annotations hold the part of the spec that the written version cannot express. */
+const specChanged = [
+  'oldObject == null',
+  'has(object.spec) != has(oldObject.spec)',
+  'has(object.spec) && object.spec != oldObject.spec',
+  changed(remainderAnnotation),
+  changed(failedAnnotation),
+].join(' || ');
+
+/** A stand-in that stays the same passes, so that its finalizers can be removed. */
+const losesData = `${has(incompleteAnnotation)} || ${has(failedAnnotation)} && (oldObject == null || ${changed(failedAnnotation)})`;
+
+/** `name` names the admission configurations. A configuration without webhooks is left out. */
+export function webhookConfigurations(
+  specs: readonly WebhookSpec[],
+  name: string,
+  clientConfig: (path: string) => ClientConfig,
+): readonly KubeObject[] {
+  const webhook = (hook: string, path: string, condition: string, rest: object): object => ({
+    name: hook,
+    clientConfig: clientConfig(path),
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
+    failurePolicy: 'Fail',
+    timeoutSeconds: 10,
+    matchConditions: [{ name: 'k8sop', expression: condition }],
+    ...rest,
+  });
+  /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
+  const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
+    const crd = crdOf(spec.kind as DefinedKind);
+    const isScoped = spec.kind.namespaced && spec.namespaces.length > 0;
+    const within = { key: 'kubernetes.io/metadata.name', operator: 'In', values: spec.namespaces };
+    return webhook(`${verb}.${spec.name}`, path + spec.name, specChanged, {
+      matchPolicy: 'Exact',
+      rules: [ruleOf(crd, crd.spec.versions, subresources)],
+      ...(isScoped ? { namespaceSelector: { matchExpressions: [within] } } : {}),
+    });
+  };
+  /** `Equivalent`: the condition sees the object as it would be stored. */
+  const guard = (crd: CustomResourceDefinition): object => {
+    const stored = crd.spec.versions.filter(({ storage }) => storage);
+    const rest = { matchPolicy: 'Equivalent', rules: [ruleOf(crd, stored, ['status'])] };
+    return webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
+  };
+  const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] =>
+    webhooks.length === 0
+      ? []
+      : [{ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name }, webhooks } as KubeObject];
+
+  const crds = convertedKinds(specs).map(crdOf);
+  const conversion = {
+    strategy: 'Webhook',
+    webhook: { conversionReviewVersions: ['v1'], clientConfig: clientConfig(conversionPath) },
+  };
+  return [
+    ...crds.map((crd) => ({ ...crd, spec: { ...crd.spec, conversion } }) as KubeObject),
+    ...configuration(
+      'MutatingWebhookConfiguration',
+      specs.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
+    ),
+    ...configuration('ValidatingWebhookConfiguration', [
+      ...specs.filter(({ validators }) => validators).map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
+      ...crds.map(guard),
+    ]),
+  ];
+}
+
+function crdOf(kind: DefinedKind): CustomResourceDefinition {
+  return kind.crd().toJSON() as CustomResourceDefinition;
+}
+
+function ruleOf({ spec }: CustomResourceDefinition, versions: readonly CrdVersion[], subresources: readonly string[]): object {
+  const { plural } = spec.names;
+  return {
+    operations: ['CREATE', 'UPDATE'],
+    apiGroups: [spec.group],
+    apiVersions: versions.map(({ name }) => name),
+    resources: [plural, ...subresources.map((subresource) => `${plural}/${subresource}`)],
+  };
+}

@@ -1,0 +1,109 @@
+/** The HTTPS server that the API server calls. Requests are bounded in size and time; any client in the cluster can reach the port. */
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { RuntimeError } from '@k8sop/runtime';
+import { parseJson } from './conversion/json-object.ts';
+import type { Reply, ReviewHandler } from './reviews.ts';
+
+export interface ListenerAddress {
+  /** 0 uses any free port. */
+  readonly port: number;
+  /** @default every interface */
+  readonly host?: string;
+}
+
+/** A review holds two objects of at most 3 MiB each, or a page of a list. */
+const maxBodyBytes = 16 * 1024 * 1024;
+/** Of all requests in flight, so that many large ones cannot exhaust the pod's memory. */
+const maxBufferedBytes = 64 * 1024 * 1024;
+const receiveTimeoutMs = 10_000;
+/** Longer than the 90 s of Go's client, so that the API server never reuses a connection just as we close it. */
+const keepAliveTimeoutMs = 120_000;
+
+export class WebhookListener implements AsyncDisposable {
+  readonly #server: Server;
+  readonly #handle: ReviewHandler;
+  #bufferedBytes = 0;
+  #isDraining = false;
+
+  constructor(handle: ReviewHandler) {
+    this.#handle = handle;
+    const limits = {
+      handshakeTimeout: receiveTimeoutMs,
+      headersTimeout: receiveTimeoutMs,
+      requestTimeout: receiveTimeoutMs,
+      connectionsCheckingInterval: receiveTimeoutMs / 2,
+      keepAliveTimeout: keepAliveTimeoutMs,
+    };
+    this.#server = createServer(limits, (request, response) => this.#receive(request, response));
+    this.#server.maxConnections = 2_000;
+  }
+
+  /** Resolves with the port. Handshakes fail until `present` is called. @throws RuntimeError `OPTION_INVALID` */
+  async listen(address: ListenerAddress): Promise<number> {
+    await once(this.#server.listen(address), 'listening').catch((error: unknown) => {
+      const message = `cannot listen for webhooks on port ${address.port}; free it, or set K8SOP_WEBHOOK_ADDRESS`;
+      throw new RuntimeError('OPTION_INVALID', message, { cause: error });
+    });
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** New connections get this certificate; open ones continue. */
+  present(cert: string, key: string): void {
+    this.#server.setSecureContext({ cert, key });
+  }
+
+  /** Keeps serving, but closes each connection after its next response, so that the API server moves to another replica. */
+  drain(): void {
+    this.#isDraining = true;
+  }
+
+  /** Waits for the requests in flight. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.drain();
+    const timer = setTimeout(() => this.#server.closeAllConnections(), receiveTimeoutMs);
+    await new Promise((resolve) => this.#server.close(resolve));
+    clearTimeout(timer);
+  }
+
+  #receive(request: IncomingMessage, response: ServerResponse): void {
+    if (request.method !== 'POST') return this.#send(response, { code: 405, body: 'webhooks accept only POST' });
+    const chunks: Buffer[] = [];
+    let size = 0;
+    response.once('close', () => (this.#bufferedBytes -= size));
+    request.on('data', (chunk: Buffer) => {
+      if (response.headersSent || response.closed) return;
+      size += chunk.length;
+      this.#bufferedBytes += chunk.length;
+      if (size > maxBodyBytes) this.#send(response, { code: 413, body: `the body exceeds ${maxBodyBytes} bytes` });
+      else if (this.#bufferedBytes > maxBufferedBytes) this.#send(response, { code: 429, body: 'too many large requests' });
+      else chunks.push(chunk);
+      if (response.headersSent) chunks.length = 0;
+    });
+    request.once('end', () => {
+      if (!response.headersSent) void this.#respond(request.url ?? '', Buffer.concat(chunks), response);
+    });
+  }
+
+  async #respond(url: string, body: Buffer, response: ServerResponse): Promise<void> {
+    const review = parseJson(body.toString());
+    if (review === undefined) return this.#send(response, { code: 400, body: 'the body is not JSON' });
+    try {
+      this.#send(response, await this.#handle(url.split('?', 1)[0] ?? '', review));
+    } catch {
+      this.#send(response, { code: 400, body: 'the review cannot be processed; it may be nested too deeply' });
+    }
+  }
+
+  #send(response: ServerResponse, { code, body }: Reply): void {
+    const text = typeof body === 'string' ? `${body}\n` : JSON.stringify(body);
+    if (this.#isDraining) response.setHeader('connection', 'close');
+    response.writeHead(code, {
+      'content-type': typeof body === 'string' ? 'text/plain' : 'application/json',
+      'content-length': Buffer.byteLength(text),
+    });
+    response.end(text);
+  }
+}
