@@ -22,7 +22,9 @@ const runtime = ['node:*', 'undici', 'prom-client', '@k8sop/builders'];
 const raft = ['raft-core', 'raft-grpc', 'raft-level', 'discovery-dns'].map((name) => `@k8sop/${name}`);
 const operator = [
   'node:*',
+  '@peculiar/x509',
   'pino-std-serializers',
+  'reflect-metadata',
   'safe-stable-stringify',
   '@k8sop/builders',
   '@k8sop/runtime',

@@ -319,9 +319,15 @@ importers:
       '@k8sop/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@peculiar/x509':
+        specifier: 2.2.0
+        version: 2.2.0
       pino-std-serializers:
         specifier: 7.1.0
         version: 7.1.0
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
       safe-stable-stringify:
         specifier: 2.5.0
         version: 2.5.0
@@ -332,15 +338,9 @@ importers:
       '@k8sop/apiserver':
         specifier: workspace:*
         version: link:../apiserver
-      '@peculiar/x509':
-        specifier: 2.2.0
-        version: 2.2.0
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
       typebox:
         specifier: 1.4.3
         version: 1.4.3

@@ -69,6 +69,14 @@ export {
   type Trigger,
 } from '@k8sop/runtime';
 export type { DeployOptions } from './deploy/deploy-options.ts';
+export type {
+  AdmissionCache,
+  AdmissionRequest,
+  Defaulter,
+  Defaults,
+  Finding,
+  Validator,
+} from './webhooks/admission-handlers.ts';
 export { type PinoLogger, pinoLogger } from './pino-logger.ts';
 
 export { LeaseElection } from './leader-election/lease/lease-election.ts';

@@ -18,6 +18,8 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import type { Election } from './leader-election/election.ts';
+import type { AdmissionHandlers } from './webhooks/admission-handlers.ts';
+import { conversionFailureOf } from './webhooks/conversion/conversion-marks.ts';
 
 export const DEFAULT_PROBE_PORT = 8081;
 
@@ -82,7 +84,7 @@ export interface Use extends UseOptions {
 }
 
 /** A controller, with what only its manifests have to know. */
-export interface DeployedSpec extends ControllerSpec {
+export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
   /** What `.named()` was given. */
   readonly label?: string;
   readonly uses?: readonly Use[];
@@ -154,6 +156,7 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
     ...spec,
     readsLive: (spec.uses ?? []).map((used) => used.kind),
     extraRequests: spec.uses ?? [],
+    ...('conversions' in kind ? { conversionFailureOf } : {}),
     reconcile,
     name,
     fieldManager,

@@ -48,6 +48,8 @@ import {
   type Verb,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
+import type { Defaulter, Validator } from './webhooks/admission-handlers.ts';
+import { assertAdmissible } from './webhooks/webhook-needs.ts';
 
 /** A kind of children, with what to watch of them. */
 export type Owned = OwnedKind;
@@ -93,6 +95,26 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   onDelete(fn: Handler<K>): this {
     const { finalizer = true } = this.#settings.identity;
     return this.#with({ onDelete: fn as unknown as Handler<AnyKind> }).#withIdentity({ finalizer });
+  }
+
+  /**
+   * Checks an object when it is created or its spec changes, also through `/scale`. `fn` returns field errors, which reject the
+   * request, or warnings. The operator serves it as a validating webhook. Each call adds a validator.
+   */
+  validate(fn: Validator<K>): this {
+    const { kind, validators = [] } = this.#settings.spec;
+    assertAdmissible(kind, fn, '.validate()');
+    return this.#with({ validators: [...validators, fn as unknown as Validator<ResourceKind>] });
+  }
+
+  /**
+   * Supplies defaults that a schema cannot express. `fn` returns values, and those that the object lacks are set when it is created or
+   * its spec changes. The operator serves it as a mutating webhook. Each call adds a function; they run in order.
+   */
+  defaults(fn: Defaulter<K>): this {
+    const { kind, defaulters = [] } = this.#settings.spec;
+    assertAdmissible(kind, fn, '.defaults()');
+    return this.#with({ defaulters: [...defaulters, fn as unknown as Defaulter<ResourceKind>] });
   }
 
   /**

@@ -22,12 +22,13 @@ import {
   unfailingLogger,
 } from '@k8sop/runtime';
 import { asElection, type OpenElection } from './leader-election/election.ts';
-import { type OperatorEnvironment, readEnvironment } from './env.ts';
+import { type OperatorEnvironment, readEnvironment, readWebhookEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
 import { StoredObjectCheck } from './stored-object-check.ts';
 import { DEFAULT_PROBE_PORT, type ManagerSettings, type ProbeOptions, type RunOptions } from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
+import { hasWebhooks, type RunningWebhooks } from './webhooks/webhook-needs.ts';
 
 exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
@@ -37,13 +38,18 @@ export interface Connection {
   readonly Client: typeof HttpKubeClient;
 }
 
+interface RunSettings extends ManagerSettings {
+  /** Webhooks that the caller serves already, such as those of a test. */
+  readonly webhooks?: RunningWebhooks | undefined;
+}
+
 /**
  * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers go by `clock`, requests by the machine's.
  * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
  */
 export async function runControllers(
   controllers: readonly ManagedController[],
-  settings: ManagerSettings,
+  settings: RunSettings,
   { signal, kubeconfig }: RunOptions = {},
   clock: Clock = systemClock,
   connection?: Connection,
@@ -74,12 +80,17 @@ export async function runControllers(
     const client = new (connection?.Client ?? HttpKubeClient)({ ...shared, ...limits, userAgent });
     // Its own connections and request slots: a renewal must never queue behind the writes of reconciles.
     await using electionClient = new HttpKubeClient({ ...shared, userAgent });
-    await using election = await asElection(settings.election ?? openGate).open({
+    await using served =
+      settings.webhooks === undefined
+        ? await serveWebhooks(controllers, { ...shared, client, clock }, stop.signal)
+        : undefined;
+    await using election = await asElection(settings.election ?? served?.election ?? openGate).open({
       ...shared,
       client: electionClient,
       clock,
     });
-    await runElected(controllers, settings, environment, { ...shared, client, clock }, election, stop.signal);
+    const all = { ...settings, webhooks: settings.webhooks ?? served };
+    await runElected(controllers, all, environment, { ...shared, client, clock }, election, stop.signal);
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }
@@ -93,9 +104,26 @@ interface SharedPorts {
   readonly metrics: PrometheusMetrics;
 }
 
+/** Starts before the election and the caches, which may need conversions. */
+async function serveWebhooks(
+  controllers: readonly ManagedController[],
+  ports: SharedPorts,
+  signal: AbortSignal,
+): Promise<RunningWebhooks | undefined> {
+  const specs = controllers.map(({ spec }) => spec);
+  if (!hasWebhooks(specs)) return undefined;
+  const environment = readWebhookEnvironment();
+  if (environment === undefined) {
+    ports.logger.warn('webhooks are not served: K8SOP_WEBHOOK_NAME is not set; deploy with k8sop manifests');
+    return undefined;
+  }
+  const { serveWebhooksInCluster } = await import('./webhooks/cluster-webhooks.ts');
+  return serveWebhooksInCluster(specs, environment, ports, signal);
+}
+
 async function runElected(
   controllers: readonly ManagedController[],
-  settings: ManagerSettings,
+  settings: RunSettings,
   environment: OperatorEnvironment,
   ports: SharedPorts,
   election: OpenElection,
@@ -112,6 +140,7 @@ async function runElected(
     freeze: !environment.production,
     onInformer: (informer) => storedObjects.watch(informer),
   });
+  const serving = settings.webhooks?.serving;
   const writer = new ConsistentWriter({ ...ports, informers, ownWrites });
   const { gate, replicated = noReplication, liveChecks = [], readyChecks = [], pages = {} } = election;
   const { drainTimeoutMs } = settings;
@@ -127,7 +156,9 @@ async function runElected(
       instance: environment.instance,
       election: settings.election && asElection(settings.election).name,
       liveChecks,
-      readyChecks: [models.check, ...readyChecks],
+      readyChecks: serving === undefined ? [models.check, ...readyChecks] : readyChecks,
+      serving,
+      onStarted: () => settings.webhooks?.attach({ client: ports.client, informers }),
       pages,
       ...(drainTimeoutMs === undefined ? {} : { drainTimeoutMs }),
       ...(probes === undefined ? {} : { probes }),

@@ -20,6 +20,8 @@ export type RuntimeErrorCode =
   | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry
   | 'API_UNREACHABLE' // no usable answer from the API server after all attempts: check the address; retried
   | 'KIND_UNKNOWN' // neither built in nor registered: pass the kind's token
+  | 'CONVERSION_FAILED' // an object cannot be converted to another version, or checkConversions found data loss: fix up or down
+  | 'WEBHOOK_FAILED' // an admission handler timed out or returned something invalid: its request is denied
   | 'OPTION_INVALID' // the named option or manifest field cannot be used: the message says how to write it
   | 'SHUTTING_DOWN'; // the process is stopping: the next one goes on
 

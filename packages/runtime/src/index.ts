@@ -24,7 +24,7 @@ export type {
   StatusOf,
 } from './controller/context/context.ts';
 export { type Duration, parseDuration } from './controller/duration.ts';
-export type { CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
+export { type CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
 export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';
 export { currentReconcile, type ReconcileScope } from './controller/context/reconcile-scope.ts';
 export { isStatusError, StatusError, type StatusCause, type StatusDetails } from './client/status-error.ts';

@@ -10,7 +10,9 @@ const versionOptions = 'spec status description columns scale selectableFields v
 );
 const resourceOptions = [
   ...versionOptions,
-  ...'group version kind plural singular shortNames categories scope labels annotations conversion versions stored'.split(' '),
+  ...'group version kind plural singular shortNames categories scope labels annotations conversion versions stored'.split(
+    ' ',
+  ),
 ];
 
 /** Types in the grammar of `definitions.ts`, of options that go into the definition as they are. */

@@ -16,7 +16,9 @@ export function pruneValue(value: unknown, schema: StructuralSchema): unknown {
   }
   if (!isRecord(value)) return value;
   const entries = Object.entries(value).flatMap(([name, field]) => {
-    const inner = schema.properties?.[name] ?? schema.additionalProperties;
+    const inner = Object.hasOwn(schema.properties ?? {}, name)
+      ? schema.properties?.[name]
+      : schema.additionalProperties;
     if (inner !== undefined) return [[name, pruneValue(field, inner)]];
     return keepsField(schema, name) ? [[name, field]] : [];
   });

@@ -36,7 +36,7 @@ describe('versions with up and down', () => {
   it('keep the types of their objects', () => {
     const old = Database.version('v1');
     expectTypeOf<ObjectOf<typeof old>['spec']>().toEqualTypeOf<{ size: string }>();
-    expect(Object.keys(Database.conversions ?? {})).toEqual(['v1', 'v1beta1']);
+    expect(Object.keys({ ...Database.conversions })).toEqual(['v1', 'v1beta1']);
   });
 
   it('are stored in the version that `stored` names', () => {
@@ -44,7 +44,7 @@ describe('versions with up and down', () => {
   });
 
   it('get a protected status field for the status that they cannot express', () => {
-    const fields = versions.map(({ schema }) => schema?.openAPIV3Schema?.properties?.['status']?.properties ?? {});
+    const fields = versions.map(({ schema }) => ({ ...schema?.openAPIV3Schema?.properties?.['status']?.properties }));
     expect(fields.map(Object.keys)).toEqual([['ready'], ['k8sopConversion', 'phase'], ['k8sopConversion']]);
     expect(versions.map(({ subresources }) => subresources?.status)).toEqual([{}, {}, {}]);
   });

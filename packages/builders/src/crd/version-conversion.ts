@@ -28,15 +28,16 @@ type ContentOf<Spec, Status> = (Spec extends { readonly '~optional': true }
  * the functions, which it cannot do for a plain type parameter.
  */
 export type ConvertedVersions<Shapes, Spec, Status> = {
-  readonly [V in keyof Shapes]: { readonly [P in keyof Shapes[V]]: Shapes[V][P] } & VersionOptions & Partial<
-    VersionConversion<
-      ContentOf<
-        Shapes[V] extends { readonly spec: infer S } ? S : never,
-        Shapes[V] extends { readonly status: infer S } ? S : undefined
-      >,
-      ContentOf<NoInfer<Spec>, NoInfer<Status>>
-    >
-  >;
+  readonly [V in keyof Shapes]: { readonly [P in keyof Shapes[V]]: Shapes[V][P] } & VersionOptions &
+    Partial<
+      VersionConversion<
+        ContentOf<
+          Shapes[V] extends { readonly spec: infer S } ? S : never,
+          Shapes[V] extends { readonly status: infer S } ? S : undefined
+        >,
+        ContentOf<NoInfer<Spec>, NoInfer<Status>>
+      >
+    >;
 };
 
 /**

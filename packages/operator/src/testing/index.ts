@@ -1,4 +1,5 @@
 /** Entry `@k8sop/operator/testing`: an operator and an API server for it, inside a test. Needs `@k8sop/apiserver`. */
+export { checkConversions, type ConversionCheckOptions } from './check-conversions.ts';
 export type { RightsReport } from './rbac-report.ts';
 export type { ObjectOptions, WaitOptions } from './test-objects.ts';
 export { type OperatorTest, testOperator, type TestOptions } from './test-operator.ts';

@@ -10,6 +10,7 @@ import {
   parseDuration,
   type ResourceKind,
 } from '@k8sop/runtime';
+import { groupOf } from '../deploy/rbac.ts';
 import type { Complaints } from './complaints.ts';
 
 export interface ObjectOptions {
@@ -45,14 +46,15 @@ export class TestObjects {
     this.#complaints = complaints;
   }
 
-  /** Installs the definitions of all kinds that have one, and further ones. */
-  async install(definitions: readonly Manifestable<KubeObject>[]): Promise<void> {
+  /** Installs the CRDs of all kinds that have one, further CRDs, and the objects that configure webhooks. */
+  async install(definitions: readonly Manifestable<KubeObject>[], webhooks: readonly KubeObject[] = []): Promise<void> {
     for (const definition of definitions) await this.apply(definition);
     for (const kind of this.#kinds) {
       if ('crd' in kind && typeof kind.crd === 'function') {
         await this.apply((kind.crd as () => Manifestable<KubeObject>)());
       }
     }
+    for (const object of webhooks) await this.apply(object);
   }
 
   /** Lets a user do what the roles among `manifests` allow. */
@@ -70,7 +72,10 @@ export class TestObjects {
 
   async apply<T extends KubeObject>(manifest: Manifestable<T>): Promise<T> {
     const object = JSON.parse(JSON.stringify(manifest)) as T;
-    const kind = this.#kinds.find((known) => same(known, object)) ?? kindOf(object.apiVersion, object.kind);
+    const kind =
+      this.#kinds.find((known) => same(known, object)) ??
+      this.#kindOf(object) ??
+      kindOf(object.apiVersion, object.kind);
     if (kind === undefined) {
       throw new Error(
         `no kind ${object.kind} in ${object.apiVersion} is built in; add it to \`kinds\` of testOperator`,
@@ -89,6 +94,12 @@ export class TestObjects {
       });
     if (same(CustomResourceDefinition, object)) await this.#served(object.metadata.name ?? '');
     return applied;
+  }
+
+  /** A known kind, in whichever of its versions `object` has. */
+  #kindOf({ apiVersion, kind }: KubeObject): AnyKind | undefined {
+    const known = this.#kinds.find((other) => other.kind === kind && apiVersion.startsWith(`${groupOf(other)}/`));
+    return known === undefined ? undefined : { apiVersion, kind, plural: known.plural, namespaced: known.namespaced };
   }
 
   /** Waits until the objects of a definition can follow. */

@@ -22,6 +22,7 @@ import type { Manager } from '../manager.ts';
 import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
 import { runControllers } from '../run-controllers.ts';
+import { hasWebhooks } from '../webhooks/webhook-needs.ts';
 import { Complaints } from './complaints.ts';
 import { MovableClock } from './movable-clock.ts';
 import { kindsOf, reportRights, type RightsReport } from './rbac-report.ts';
@@ -135,13 +136,17 @@ export async function testOperator<K extends AnyKind>(
   const known = [...new Set([...specs.flatMap(kindsOf), ...kinds])];
   const complaints = new Complaints(process.logger);
   const objects = new TestObjects(client, known, complaints);
+  const webhooks = hasWebhooks(specs)
+    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, complaints)
+    : undefined;
   const close = async (): Promise<void> => {
     await client[Symbol.asyncDispose]();
     await api.stop();
+    await webhooks?.[Symbol.asyncDispose]();
     await rm(folder, { recursive: true, force: true });
   };
   try {
-    await objects.install(definitions);
+    await objects.install(definitions, webhooks?.manifests);
     if (rights === 'manifests') await objects.grant('operator', (await manifestsOf(operator)).objects);
   } catch (error) {
     await close(); // the server would keep the process of the test alive
@@ -152,7 +157,7 @@ export async function testOperator<K extends AnyKind>(
   const stop = new AbortController();
   const run = runControllers(
     controllers,
-    { ...process, probes: false, logger: complaints.logger, metrics: workload.registry },
+    { ...process, probes: false, logger: complaints.logger, metrics: workload.registry, webhooks },
     { kubeconfig: await kubeconfig('operator'), signal: stop.signal },
     clock,
   );

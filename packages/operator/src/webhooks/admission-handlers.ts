@@ -12,9 +12,9 @@ import type {
 /** A request to create an object or to change its spec. Both objects are in the operator's version, whichever version was written. */
 export interface AdmissionRequest<K extends AnyKind> {
   /** The object as it would be stored. A new object may have no `uid` and, with `generateName`, no `name`. */
-  readonly object: ReadonlyObject<ObjectOf<K>>;
+  readonly object: ReadonlyObject<K>;
   /** The object before the change; undefined on create, and if the stored object cannot be converted. */
-  readonly previous: ReadonlyObject<ObjectOf<K>> | undefined;
+  readonly previous: ReadonlyObject<K> | undefined;
   /** The user who sent the request. */
   readonly user: { readonly username: string; readonly groups: readonly string[] };
   readonly cache: AdmissionCache;
@@ -57,6 +57,6 @@ export type Defaulter<K extends AnyKind> = (
 
 /** The admission handlers of one controller, in the order of the calls. */
 export interface AdmissionHandlers {
-  readonly validators?: readonly Validator<AnyKind>[];
-  readonly defaulters?: readonly Defaulter<AnyKind>[];
+  readonly validators?: readonly Validator<ResourceKind>[];
+  readonly defaulters?: readonly Defaulter<ResourceKind>[];
 }

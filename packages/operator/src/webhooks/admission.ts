@@ -1,7 +1,7 @@
 /** Decides AdmissionReview requests: converts the objects to the operator's version and calls the author's handlers. */
 import { defaultValue, valueProblem } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { type AnyKind, type KubeClient, type KubeObject, RuntimeError } from '@k8sop/runtime';
+import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
 import type { AdmissionCache, AdmissionRequest, Finding } from './admission-handlers.ts';
 import { conversionFailureOf, failedAnnotation, incompleteAnnotation } from './conversion/conversion-marks.ts';
 import type { Converter, VersionedObject } from './conversion/converter.ts';
@@ -46,7 +46,10 @@ export function guardConversion({ object }: ReviewRequest): Verdict {
   const complete = object.metadata.annotations?.[incompleteAnnotation];
   if (complete !== undefined) {
     const problem = `this write would lose fields that only ${complete} has, because they exceed the 256 KiB of annotations`;
-    return denied(422, `${problem}; write the object in ${complete} without ${incompleteAnnotation}, or make it smaller`);
+    return denied(
+      422,
+      `${problem}; write the object in ${complete} without ${incompleteAnnotation}, or make it smaller`,
+    );
   }
   const failure = conversionFailureOf(object);
   return denied(422, failure ?? `the annotation ${failedAnnotation} is managed by k8sop; remove it`);
@@ -94,7 +97,10 @@ export async function applyDefaults(review: ReviewRequest, context: AdmissionCon
   return { ...allowed, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
 }
 
-function requestOf(review: ReviewRequest, { converter, cache, signalOf }: AdmissionContext): AdmissionRequest<AnyKind> {
+function requestOf(
+  review: ReviewRequest,
+  { converter, cache, signalOf }: AdmissionContext,
+): AdmissionRequest<ResourceKind> {
   const { own } = converter;
   const inOwnVersion = (object: VersionedObject): KubeObject => {
     const converted = converter.convert(object, own.apiVersion);
@@ -114,7 +120,10 @@ function requestOf(review: ReviewRequest, { converter, cache, signalOf }: Admiss
 }
 
 /** A request to `/scale` holds a Scale. Returns the request that changes the replicas of the object itself. */
-async function scaled(review: ReviewRequest, { spec, converter, client, signalOf }: AdmissionContext): Promise<ReviewRequest> {
+async function scaled(
+  review: ReviewRequest,
+  { spec, converter, client, signalOf }: AdmissionContext,
+): Promise<ReviewRequest> {
   const { name = '', namespace } = review.object.metadata;
   const version = converter.crd.spec.versions.find((known) => known.name === review.resource?.version);
   const path = version?.subresources?.scale?.specReplicasPath;

@@ -1,16 +1,14 @@
 /** Serves an operator's webhooks on loopback for an API server on this machine, with a throwaway CA and without a Secret. */
 import { type KubeObject, type Logger, type Metrics, noMetrics, silentLogger } from '@k8sop/runtime';
 import { issueCa, issueLeaf } from './certificates/issue-certificate.ts';
-import { type OperatorAccess, reviewHandler } from './reviews.ts';
+import { reviewHandler } from './reviews.ts';
 import { webhookConfigurations } from './webhook-configurations.ts';
 import { WebhookListener } from './webhook-listener.ts';
-import type { WebhookSpec } from './webhook-needs.ts';
+import type { OperatorAccess, RunningWebhooks, WebhookSpec } from './webhook-needs.ts';
 
-export interface LocalWebhooks extends AsyncDisposable {
+export interface LocalWebhooks extends RunningWebhooks {
   /** The converted CRDs, which replace those of `kind.crd()`, then the admission configurations. Apply them in this order. */
   readonly manifests: readonly KubeObject[];
-  /** Gives handlers the operator's client and caches. Handlers that read neither do not wait for this. */
-  attach(operator: OperatorAccess): void;
 }
 
 export async function serveWebhooksLocally(
@@ -26,7 +24,10 @@ export async function serveWebhooksLocally(
   const port = await listener.listen({ host, port: 0 });
   const caBundle = Buffer.from(ca.certificate).toString('base64');
   return {
-    manifests: webhookConfigurations(specs, 'k8sop-local', (path) => ({ url: `https://${host}:${port}${path}`, caBundle })),
+    manifests: webhookConfigurations(specs, 'k8sop-local', (path) => ({
+      url: `https://${host}:${port}${path}`,
+      caBundle,
+    })),
     attach: operator.resolve,
     [Symbol.asyncDispose]: () => listener[Symbol.asyncDispose](),
   };

@@ -1,13 +1,5 @@
 /** Turns the body of a ConversionReview or AdmissionReview into its response. Not here: HTTP and TLS. */
-import {
-  type AnyKind,
-  CachedObjects,
-  type InformerRegistry,
-  type KubeClient,
-  type Logger,
-  type Metrics,
-  RuntimeError,
-} from '@k8sop/runtime';
+import { type AnyKind, CachedObjects, type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
 import {
   type AdmissionContext,
   allowed,
@@ -21,14 +13,14 @@ import {
 import type { AdmissionCache } from './admission-handlers.ts';
 import { Converter, type VersionedObject } from './conversion/converter.ts';
 import { isJsonObject, memberOf } from './conversion/json-object.ts';
-import { convertedKinds, type DefinedKind, hasAdmission, type WebhookSpec } from './webhook-needs.ts';
+import {
+  convertedKinds,
+  type DefinedKind,
+  hasAdmission,
+  type OperatorAccess,
+  type WebhookSpec,
+} from './webhook-needs.ts';
 import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';
-
-/** The parts of the running operator that handlers read. They start after the listener. */
-export interface OperatorAccess {
-  readonly client: KubeClient;
-  readonly informers: InformerRegistry;
-}
 
 export interface ReviewPorts {
   readonly logger: Logger;
@@ -62,7 +54,13 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
     const converter = new Converter(spec.kind as DefinedKind);
     const limited = (decide: typeof validate) => (request: ReviewRequest) =>
       withTimeout(timeoutMs, (signalOf) => {
-        const context: AdmissionContext = { spec, converter, client, cache: cacheOf(spec, operator, signalOf), signalOf };
+        const context: AdmissionContext = {
+          spec,
+          converter,
+          client,
+          cache: cacheOf(spec, operator, signalOf),
+          signalOf,
+        };
         return decide(request, context);
       });
     admissions.set(validationPath + spec.name, limited(validate));
@@ -107,7 +105,12 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
     });
     if (path === conversionPath) {
       const [objects, desired] = [memberOf(request, 'objects'), memberOf(request, 'desiredAPIVersion')];
-      if (typeof uid !== 'string' || typeof desired !== 'string' || !Array.isArray(objects) || !objects.every(isObject)) {
+      if (
+        typeof uid !== 'string' ||
+        typeof desired !== 'string' ||
+        !Array.isArray(objects) ||
+        !objects.every(isObject)
+      ) {
         return { code: 400, body: 'expected a ConversionReview with request.uid, desiredAPIVersion and objects' };
       }
       return reply('apiextensions.k8s.io/v1', 'ConversionReview', convert(objects, desired));
@@ -119,7 +122,9 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
     if (typeof uid !== 'string' || !isObject(memberOf(request, 'object')) || (old !== undefined && !isObject(old))) {
       return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
     }
-    return admit(path, request as ReviewRequest).then((verdict) => reply('admission.k8s.io/v1', 'AdmissionReview', verdict));
+    return admit(path, request as ReviewRequest).then((verdict) =>
+      reply('admission.k8s.io/v1', 'AdmissionReview', verdict),
+    );
   };
 }
 
@@ -128,7 +133,9 @@ function isObject(value: unknown): value is VersionedObject {
 }
 
 function converterOf(converters: readonly Converter[], { apiVersion, kind }: VersionedObject): Converter {
-  const found = converters.find(({ crd: { spec } }) => spec.names.kind === kind && apiVersion.startsWith(`${spec.group}/`));
+  const found = converters.find(
+    ({ crd: { spec } }) => spec.names.kind === kind && apiVersion.startsWith(`${spec.group}/`),
+  );
   if (found !== undefined) return found;
   throw new RuntimeError('CONVERSION_FAILED', `this release has no conversion for ${kind} of ${apiVersion}`);
 }

@@ -3,7 +3,12 @@
  * cluster and on this machine, except for the address.
  */
 import type { CrdVersion, CustomResourceDefinition } from '@k8sop/builders/crd';
-import type { KubeObject } from '@k8sop/runtime';
+import {
+  CustomResourceDefinition as CrdKind,
+  MutatingWebhookConfiguration,
+  ValidatingWebhookConfiguration,
+} from '@k8sop/builders/kinds';
+import type { AnyKind, KubeObject } from '@k8sop/runtime';
 import { failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion/conversion-marks.ts';
 import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
 import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';
@@ -81,9 +86,28 @@ export function webhookConfigurations(
       specs.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
     ),
     ...configuration('ValidatingWebhookConfiguration', [
-      ...specs.filter(({ validators }) => validators).map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
+      ...specs
+        .filter(({ validators }) => validators)
+        .map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
       ...crds.map(guard),
     ]),
+  ];
+}
+
+export interface BundleTarget {
+  readonly kind: AnyKind;
+  readonly name: string;
+}
+
+/**
+ * The objects whose `caBundle` the operator sets. Both configurations are among them even if this release has only one, so that
+ * running pods set the `caBundle` of a configuration that the next release adds.
+ */
+export function bundleTargets(specs: readonly WebhookSpec[], name: string): readonly BundleTarget[] {
+  return [
+    ...convertedKinds(specs).map((kind) => ({ kind: CrdKind, name: crdOf(kind).metadata.name ?? '' })),
+    { kind: MutatingWebhookConfiguration, name },
+    { kind: ValidatingWebhookConfiguration, name },
   ];
 }
 
@@ -91,7 +115,11 @@ function crdOf(kind: DefinedKind): CustomResourceDefinition {
   return kind.crd().toJSON() as CustomResourceDefinition;
 }
 
-function ruleOf({ spec }: CustomResourceDefinition, versions: readonly CrdVersion[], subresources: readonly string[]): object {
+function ruleOf(
+  { spec }: CustomResourceDefinition,
+  versions: readonly CrdVersion[],
+  subresources: readonly string[],
+): object {
   const { plural } = spec.names;
   return {
     operations: ['CREATE', 'UPDATE'],

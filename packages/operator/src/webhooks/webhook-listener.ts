@@ -78,7 +78,8 @@ export class WebhookListener implements AsyncDisposable {
       size += chunk.length;
       this.#bufferedBytes += chunk.length;
       if (size > maxBodyBytes) this.#send(response, { code: 413, body: `the body exceeds ${maxBodyBytes} bytes` });
-      else if (this.#bufferedBytes > maxBufferedBytes) this.#send(response, { code: 429, body: 'too many large requests' });
+      else if (this.#bufferedBytes > maxBufferedBytes)
+        this.#send(response, { code: 429, body: 'too many large requests' });
       else chunks.push(chunk);
       if (response.headersSent) chunks.length = 0;
     });

@@ -1,6 +1,14 @@
 /** Which webhooks an operator has. Every operator loads this file; the rest of the folder loads only if it finds any. */
 import type { VersionConversion } from '@k8sop/builders/crd';
-import { type AnyKind, type ControllerSpec, RuntimeError } from '@k8sop/runtime';
+import {
+  type AnyKind,
+  type ControllerSpec,
+  type InformerRegistry,
+  type KubeClient,
+  type ManagerOptions,
+  RuntimeError,
+} from '@k8sop/runtime';
+import type { Election } from '../leader-election/election.ts';
 import type { AdmissionHandlers } from './admission-handlers.ts';
 
 /** A kind that `customResource()` made. */
@@ -11,7 +19,22 @@ export interface DefinedKind extends AnyKind {
 
 export type WebhookSpec = ControllerSpec & AdmissionHandlers;
 
-export function isDefinedKind(kind: AnyKind): kind is DefinedKind {
+/** The parts of the running operator that handlers read. They start after the listener. */
+export interface OperatorAccess {
+  readonly client: KubeClient;
+  readonly informers: InformerRegistry;
+}
+
+/** Webhooks that are being served, as the running operator sees them. */
+export interface RunningWebhooks extends AsyncDisposable {
+  /** Gives handlers the operator's client and caches. Handlers that read neither do not wait for this. */
+  attach(operator: OperatorAccess): void;
+  /** For an operator that has no election: webhooks need two replicas. */
+  readonly election?: Election;
+  readonly serving?: ManagerOptions['serving'];
+}
+
+function isDefinedKind(kind: AnyKind): kind is DefinedKind {
   return typeof (kind as Partial<DefinedKind>).crd === 'function';
 }
 

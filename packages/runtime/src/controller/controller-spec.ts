@@ -113,6 +113,8 @@ export interface ControllerSpec {
   readonly fieldManager: string;
   /** @default nothing is taken over */
   readonly earlier?: EarlierVersions;
+  /** Why an object is only a stand-in for one that failed to convert. It is not reconciled. @default all objects are real */
+  readonly conversionFailureOf?: (object: KubeObject) => string | undefined;
   /** The value of `ctx.planning`. @default false */
   readonly planning?: boolean;
 }

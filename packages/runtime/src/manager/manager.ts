@@ -64,6 +64,13 @@ export interface ManagerOptions {
   /** Further checks, such as those of an election. */
   readonly liveChecks?: readonly HealthCheck[];
   readonly readyChecks?: readonly HealthCheck[];
+  /**
+   * A server that the caches depend on, such as a conversion webhook. Its check replaces those of the caches and controllers in
+   * readiness. It is closed after the controllers have stopped, while the client and the caches still work.
+   */
+  readonly serving?: { readonly check: HealthCheck; close(): Promise<void> } | undefined;
+  /** Called once the controllers have acquired their informers. */
+  readonly onStarted?: () => void;
   /** Further pages of the probe server, by path; shown as JSON. */
   readonly pages?: Readonly<Record<string, () => Promise<unknown>>>;
 }
@@ -133,6 +140,7 @@ export class Manager {
       this.#controllers.flatMap(({ controller }) => controller.informers),
       this.#ports.gate,
     );
+    this.#options.onStarted?.();
     const gateStop = new AbortController();
     const work = Promise.all([
       this.#leadAll(signal, gateStop.signal),
@@ -143,6 +151,7 @@ export class Manager {
       await Promise.race([work, aborted(signal)]);
     } finally {
       await this.#stop(work, gateStop);
+      await this.#options.serving?.close();
     }
     await Promise.race([work, Promise.resolve()]); // rejects when the work failed
   }
@@ -232,7 +241,8 @@ export class Manager {
       name: 'shutdown',
       check: () => (this.#stopping ? { ok: false, detail: 'the process is stopping' } : { ok: true }),
     };
-    return [stopping, ...informers, ...controllers];
+    const { serving } = this.#options;
+    return serving === undefined ? [stopping, ...informers, ...controllers] : [stopping, serving.check];
   }
 
   async #stop(work: Promise<unknown>, gateStop: AbortController): Promise<void> {

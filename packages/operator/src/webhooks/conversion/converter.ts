@@ -15,7 +15,12 @@ import {
 } from '@k8sop/builders/crd';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import type { DefinedKind } from '../webhook-needs.ts';
-import { conversionFailureOf, failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion-marks.ts';
+import {
+  conversionFailureOf,
+  failedAnnotation,
+  incompleteAnnotation,
+  remainderAnnotation,
+} from './conversion-marks.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
 import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
 import { type Remainder, remainderOf, restore } from './remainder.ts';
@@ -141,7 +146,13 @@ export class Converter {
     if (version === undefined) return object;
     const { spec } = pruneValue({ spec: memberOf(carried, 'spec') }, version.schema) as VersionContent;
     if (valueProblem(copyOf({ spec }), version.partial) !== undefined) {
-      return assemble(object, this.version(object.apiVersion), object, { [incompleteAnnotation]: version.name }, version);
+      return assemble(
+        object,
+        this.version(object.apiVersion),
+        object,
+        { [incompleteAnnotation]: version.name },
+        version,
+      );
     }
     const content = { spec, status: fittingStatus(object, version) };
     return assemble(object, version, content, { [failedAnnotation]: undefined }, version);
@@ -198,11 +209,13 @@ function assemble(
 ): VersionedObject {
   const { annotations: present, ...metadata } = object.metadata;
   const dropped = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
-  const candidates = [changes, { ...dropped, [incompleteAnnotation]: complete.name }, dropped].values().map((change) => {
+  const fitting = (change: JsonObject): Record<string, string> | undefined => {
     const all: JsonObject = { ...present, ...change };
-    return objectFrom(Object.keys(all), (key) => all[key]) as Record<string, string>;
-  });
-  const annotations = candidates.find((candidate) => sizeOf(candidate) <= maxAnnotationBytes) ?? present ?? {};
+    const changed = objectFrom(Object.keys(all), (key) => all[key]) as Record<string, string>;
+    return sizeOf(changed) <= maxAnnotationBytes ? changed : undefined;
+  };
+  const annotations =
+    fitting(changes) ?? fitting({ ...dropped, [incompleteAnnotation]: complete.name }) ?? present ?? {};
   return {
     apiVersion: to.apiVersion,
     kind: object.kind,

@@ -19,7 +19,11 @@ export function isComplete(value: unknown, schema: StructuralSchema | undefined)
 }
 
 /** The part of the result of `convert` that does not depend on the fields that `value` lacks. */
-export function convertPartial(value: unknown, schema: StructuralSchema, convert: (value: unknown) => unknown): unknown {
+export function convertPartial(
+  value: unknown,
+  schema: StructuralSchema,
+  convert: (value: unknown) => unknown,
+): unknown {
   return commonPart(convert(completed(value, schema, 0)), convert(completed(value, schema, 1)));
 }
 

@@ -74,7 +74,7 @@ export function fieldSchema(schema: Schema, name: string): Schema {
   return (memberOf(schema?.properties, name) as Schema) ?? schema?.additionalProperties;
 }
 
-/** Finds each item again: by content, then by key. An edited item without a key is found by position, if the length is the same. */
+/** Finds each item again: unchanged in place, moved, or by its key. An edited item without a key is found by position, if the length is the same. */
 function matchItems(
   current: readonly unknown[],
   known: readonly ItemRemainder[],
@@ -95,7 +95,15 @@ function matchItems(
       unmatched.delete(found);
     });
   };
-  match(({ base }) => base, digest);
+  const digests = current.map(digest);
+  match(
+    (item) => item,
+    (_, index) => (known[index]?.base === digests[index] ? known[index] : undefined),
+  );
+  match(
+    ({ base }) => base,
+    (_, index) => digests[index],
+  );
   match(
     ({ key }) => key,
     (item) => keyOf(item, schema),

@@ -35,6 +35,8 @@ export class Reconciler {
     const object = cached ?? (await this.#deselected(key, request.active.signal));
     if (object === undefined) return 'gone';
     const facts: ReconcileFacts = { ...request, object };
+    const unconverted = spec.conversionFailureOf?.(object);
+    if (unconverted !== undefined) return this.#skip(facts, unconverted);
     const finalizers = ownFinalizers(spec, object, cached !== undefined);
     if (object.metadata.deletionTimestamp !== undefined) {
       const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
@@ -48,6 +50,16 @@ export class Reconciler {
     }
     const held = await this.#hold(object, finalizers, write);
     return held === undefined ? 'gone' : this.#handle({ ...facts, object: held });
+  }
+
+  /** Reports a stand-in, which has no spec to reconcile or finalize. */
+  async #skip({ object, active, leadership }: ReconcileFacts, message: string): Promise<'gone'> {
+    const { logger, recorder } = this.#environment;
+    const { name, namespace } = object.metadata;
+    logger.error('object is not reconciled, because its conversion failed', { name, namespace, reason: message });
+    const event = { type: 'Warning', reason: 'ConversionFailed', message } as const;
+    await recorder.record(object, event, { signal: active.signal, fence: leadership });
+    return 'gone';
   }
 
   /** The object with our finalizer, and with nothing that an earlier version left; undefined when it vanished. */

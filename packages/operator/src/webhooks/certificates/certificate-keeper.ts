@@ -1,0 +1,169 @@
+/**
+ * Keeps the webhooks' Secret valid, the listener's certificate current, and each `caBundle` in step with the Secret. Every replica
+ * runs this, without an election: each write has a `resourceVersion` precondition, and the loser of a race reads again.
+ */
+import { Secret } from '@k8sop/builders/kinds';
+import {
+  type Clock,
+  isStatusError,
+  type KubeClient,
+  type Logger,
+  type Metrics,
+  SharedInformers,
+  sleep,
+} from '@k8sop/runtime';
+import type { BundleTarget } from '../webhook-configurations.ts';
+import { type Injection, injectCaBundle, webhookFieldManager } from './ca-bundle.ts';
+import type { KeyPair } from './issue-certificate.ts';
+import { type Certificates, expiryOf, parseCertificates, parseKeyPair, renew, secretDataOf } from './renewal.ts';
+
+export interface KeeperOptions extends Pick<Injection, 'isOurs'> {
+  readonly secret: { readonly namespace: string; readonly name: string };
+  readonly hosts: readonly string[];
+  readonly targets: readonly BundleTarget[];
+  /** Another program, such as cert-manager, writes the Secret and each `caBundle`. */
+  readonly isExternal: boolean;
+  readonly present: (leaf: KeyPair) => void;
+}
+
+export interface KeeperPorts {
+  readonly client: KubeClient;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+const checkEveryMs = 60_000;
+const retryMs = 2_000;
+/** The time between two steps of a CA rotation. */
+const settleMs = 5 * 60_000;
+
+export class CertificateKeeper implements AsyncDisposable {
+  readonly #options: KeeperOptions;
+  readonly #ports: KeeperPorts;
+  readonly #informers: SharedInformers;
+  readonly #stop = new AbortController();
+  #changed = new AbortController();
+  #running: Promise<void> = Promise.resolve();
+  #certificates: Certificates | undefined;
+  #leaf: KeyPair | undefined;
+  /** Since when this replica has seen no change of the Secret, and every `caBundle` current. */
+  #settledSinceMs: number | undefined;
+  #problem = 'the Secret was not read yet';
+
+  constructor(options: KeeperOptions, ports: KeeperPorts) {
+    this.#options = options;
+    this.#ports = ports;
+    this.#informers = new SharedInformers({ client: ports.client, logger: ports.logger });
+  }
+
+  /** Why the listener has no certificate; undefined once it has one. */
+  get waitsFor(): string | undefined {
+    return this.#leaf === undefined ? this.#problem : undefined;
+  }
+
+  start(): void {
+    const { secret, targets, isExternal } = this.#options;
+    const watched = [
+      { kind: Secret, name: secret.name, namespaces: [secret.namespace] },
+      ...(isExternal ? [] : targets),
+    ];
+    for (const { name, ...scope } of watched as readonly BundleTarget[]) {
+      const { informer } = this.#informers.acquire({
+        ...scope,
+        fieldSelector: `metadata.name=${name}`,
+        metadataOnly: true,
+      });
+      informer.addHandler(() => this.#changed.abort());
+    }
+    this.#running = this.#loop();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort(new Error('the webhooks have stopped'));
+    this.#changed.abort();
+    await this.#running;
+    await this.#informers[Symbol.asyncDispose]();
+  }
+
+  async #loop(): Promise<void> {
+    while (!this.#stop.signal.aborted) {
+      this.#changed = new AbortController();
+      const { signal } = this.#changed;
+      const waitMs = await this.#sync().then(
+        () => {
+          this.#problem = '';
+          return checkEveryMs;
+        },
+        (error: unknown) => {
+          this.#report(error);
+          return retryMs;
+        },
+      );
+      await sleep(this.#ports.clock, waitMs, { signal }).catch(() => {}); // woken by a change
+    }
+  }
+
+  #report(error: unknown): void {
+    this.#settledSinceMs = undefined;
+    if (this.#stop.signal.aborted || isStatusError(error, 409)) return; // another replica was faster
+    const problem = error instanceof Error ? error.message : String(error);
+    if (problem !== this.#problem) this.#ports.logger.error('cannot update the webhook certificates', { problem });
+    this.#problem = problem;
+  }
+
+  async #sync(): Promise<void> {
+    const { client, clock, logger } = this.#ports;
+    const { secret, hosts, targets, isOurs, isExternal } = this.#options;
+    const { signal } = this.#stop;
+    const found = await client.get(Secret, secret, { signal });
+    if (isExternal) {
+      const leaf = parseKeyPair(found?.data, 'tls');
+      if (leaf !== undefined) return this.#present(leaf);
+      throw new Error(
+        `Secret ${secret.namespace}/${secret.name} has no valid tls.crt and tls.key; check its Certificate`,
+      );
+    }
+
+    const stored = parseCertificates(found?.data);
+    const isSame = stored !== undefined && JSON.stringify(stored) === JSON.stringify(this.#certificates);
+    if (!isSame) this.#settledSinceMs = undefined;
+    const isSettled = clock.nowMs() - (this.#settledSinceMs ?? Infinity) >= settleMs;
+    const next = await renew(stored, this.#certificates, { hosts, nowMs: clock.wallMs(), isSettled });
+    const data = secretDataOf(next);
+    if (next !== stored) {
+      // No object has version 1, so this apply only creates. Unlike a POST, RBAC can limit it to one name.
+      const metadata = { ...secret, resourceVersion: found?.metadata.resourceVersion ?? '1' };
+      const manifest = {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata,
+        type: found?.type ?? 'kubernetes.io/tls',
+        data,
+      } as const;
+      await client.apply(Secret, manifest, { fieldManager: webhookFieldManager, force: true, signal });
+      logger.info('wrote the webhook certificates', { secret: secret.name, trustedCas: next.retiring.length + 1 });
+    }
+    this.#certificates = next;
+
+    const injection = { client, caBundle: data['ca.crt'], isOurs, signal };
+    const results = await Promise.allSettled(targets.map((target) => injectCaBundle(target, injection)));
+    this.#present(next.leaf);
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    const hasChanged = next !== stored || results.some((result) => result.status === 'fulfilled' && result.value);
+    if (hasChanged || this.#settledSinceMs === undefined) this.#settledSinceMs = clock.nowMs();
+  }
+
+  #present(leaf: KeyPair): void {
+    if (leaf.certificate === this.#leaf?.certificate) return;
+    this.#options.present(leaf);
+    this.#leaf = leaf;
+    this.#ports.metrics
+      .gauge({
+        name: 'k8sop_webhook_certificate_expiry_timestamp_seconds',
+        help: 'When the serving certificate of the webhooks expires, in Unix time.',
+        labels: [],
+      })
+      .set(expiryOf(leaf.certificate) / 1000);
+  }
+}

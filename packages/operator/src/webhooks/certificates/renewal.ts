@@ -1,0 +1,90 @@
+/**
+ * Decides the next content of the webhooks' Secret. A CA rotates in three steps, each after the previous one has settled: trust the new
+ * CA, serve a certificate from it, stop trusting the old CA. The API server therefore trusts every certificate that a replica serves.
+ */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { dayMs, issueCa, issueLeaf, type KeyPair } from './issue-certificate.ts';
+
+export interface Certificates {
+  /** The newest CA, which issues the next leaf. */
+  readonly ca: KeyPair;
+  /** Earlier CAs that are still trusted, in PEM. */
+  readonly retiring: readonly string[];
+  readonly leaf: KeyPair;
+}
+
+export interface RenewalFacts {
+  readonly hosts: readonly string[];
+  readonly nowMs: number;
+  /** The API server and all replicas have had time to load the present content. */
+  readonly isSettled: boolean;
+}
+
+/** Returns `stored` itself if nothing is due. `served`: what this replica serves, for the case that the Secret is gone or corrupt. */
+export async function renew(
+  stored: Certificates | undefined,
+  served: Certificates | undefined,
+  { hosts, nowMs, isSettled }: RenewalFacts,
+): Promise<Certificates> {
+  const present = stored ?? served;
+  const daysLeft = ({ certificate }: KeyPair): number => (expiryOf(certificate) - nowMs) / dayMs;
+  if (present === undefined || daysLeft(present.ca) <= 0) {
+    const ca = await issueCa(nowMs);
+    return { ca, retiring: [], leaf: await issueLeaf(ca, hosts, nowMs) };
+  }
+  const { ca, retiring, leaf } = present;
+  if (stored === undefined || daysLeft(ca) < 365) {
+    return { ca: await issueCa(nowMs), retiring: [ca.certificate, ...retiring], leaf };
+  }
+  const certificate = new X509Certificate(leaf.certificate);
+  const isFrom = (issuer: string): boolean => certificate.verify(new X509Certificate(issuer).publicKey);
+  const isUsable =
+    daysLeft(leaf) > 0 &&
+    [ca.certificate, ...retiring].some(isFrom) &&
+    hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)));
+  const isDue = isFrom(ca.certificate) ? daysLeft(leaf) < 30 : isSettled;
+  if (!isUsable || isDue) return { ca, retiring, leaf: await issueLeaf(ca, hosts, nowMs) };
+  return isSettled && retiring.length > 0 ? { ca, retiring: [], leaf } : stored;
+}
+
+export function expiryOf(certificate: string): number {
+  return Date.parse(new X509Certificate(certificate).validTo);
+}
+
+type SecretData = Readonly<Record<string, string>>;
+
+/** `ca.crt` is the `caBundle`. */
+export function secretDataOf({ ca, retiring, leaf }: Certificates): SecretData & { readonly 'ca.crt': string } {
+  const encode = (text: string): string => Buffer.from(text).toString('base64');
+  return {
+    'ca.crt': encode([ca.certificate, ...retiring].join('')),
+    'ca.key': encode(ca.key),
+    'tls.crt': encode(leaf.certificate),
+    'tls.key': encode(leaf.key),
+  };
+}
+
+/** Undefined unless `data` is complete and the keys fit the certificates. */
+export function parseCertificates(data: SecretData = {}): Certificates | undefined {
+  const [ca, leaf] = [parseKeyPair(data, 'ca'), parseKeyPair(data, 'tls')];
+  if (ca === undefined || leaf === undefined) return undefined;
+  try {
+    const [certificate = '', ...retiring] = ca.certificate
+      .split(/(?=-----BEGIN)/)
+      .map((text) => new X509Certificate(text).toString());
+    return { ca: { ...ca, certificate }, retiring, leaf };
+  } catch {
+    return undefined;
+  }
+}
+
+export function parseKeyPair(data: SecretData = {}, name: 'ca' | 'tls'): KeyPair | undefined {
+  const decode = (suffix: string): string => Buffer.from(data[`${name}.${suffix}`] ?? '', 'base64').toString();
+  const pair = { certificate: decode('crt'), key: decode('key') };
+  try {
+    return new X509Certificate(pair.certificate).checkPrivateKey(createPrivateKey(pair.key)) ? pair : undefined;
+  } catch {
+    return undefined;
+  }
+}

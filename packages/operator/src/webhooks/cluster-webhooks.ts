@@ -1,0 +1,65 @@
+/** Serves the webhooks of one replica in a cluster: the listener, its certificates, readiness and shutdown. */
+import { sleep } from '@k8sop/runtime';
+import type { WebhookEnvironment } from '../env.ts';
+import { LeaseElection } from '../leader-election/lease/lease-election.ts';
+import { CertificateKeeper, type KeeperPorts } from './certificates/certificate-keeper.ts';
+import { reviewHandler } from './reviews.ts';
+import { bundleTargets } from './webhook-configurations.ts';
+import { WebhookListener } from './webhook-listener.ts';
+import { webhookHost, webhookPort, webhookSecretName, webhookServiceName } from './webhook-names.ts';
+import type { OperatorAccess, RunningWebhooks, WebhookSpec } from './webhook-needs.ts';
+
+/** How long a stopping pod keeps serving: its endpoint must be removed everywhere first. */
+const lingerMs = 5_000;
+
+/** Resolves once the port is open. `stopping` aborts on SIGTERM. @throws RuntimeError `OPTION_INVALID` */
+export async function serveWebhooksInCluster(
+  specs: readonly WebhookSpec[],
+  { name, namespace, address, hasExternalCertificates, lingers }: WebhookEnvironment,
+  ports: KeeperPorts,
+  stopping: AbortSignal,
+): Promise<RunningWebhooks> {
+  const operator = Promise.withResolvers<OperatorAccess>();
+  const listener = new WebhookListener(reviewHandler(specs, { ...ports, operator: operator.promise }));
+  const port = await listener.listen(address ?? { port: webhookPort });
+  ports.logger.info('serving webhooks', { port });
+  const keeper = new CertificateKeeper(
+    {
+      secret: { namespace, name: webhookSecretName(name) },
+      hosts: [webhookHost(name, namespace), ...(address?.host === undefined ? [] : [address.host])],
+      targets: bundleTargets(specs, name),
+      isExternal: hasExternalCertificates,
+      isOurs: ({ service, url = '' }) =>
+        service === undefined
+          ? address?.host !== undefined && URL.parse(url)?.hostname === address.host
+          : service.name === webhookServiceName(name) && service.namespace === namespace,
+      present: ({ certificate, key }) => listener.present(certificate, key),
+    },
+    ports,
+  );
+  keeper.start();
+
+  const closed = new AbortController();
+  let lingered: Promise<void> = Promise.resolve();
+  const drain = (): void => {
+    listener.drain();
+    if (lingers) lingered = sleep(ports.clock, lingerMs, { signal: closed.signal }).catch(() => {});
+  };
+  if (!stopping.aborted) stopping.addEventListener('abort', drain, { once: true, signal: closed.signal });
+  const close = async (): Promise<void> => {
+    closed.abort();
+    await Promise.all([listener[Symbol.asyncDispose](), keeper[Symbol.asyncDispose]()]);
+  };
+  return {
+    attach: operator.resolve,
+    election: new LeaseElection(name).namespace(namespace),
+    serving: {
+      check: {
+        name: 'webhooks',
+        check: () => (keeper.waitsFor === undefined ? { ok: true } : { ok: false, detail: keeper.waitsFor }),
+      },
+      close: () => lingered.then(close),
+    },
+    [Symbol.asyncDispose]: close,
+  };
+}

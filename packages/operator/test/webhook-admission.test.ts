@@ -1,0 +1,127 @@
+/** Webhooks under `testOperator`, and the listener's limits. */
+import { ConfigMap } from '@k8sop/builders';
+import { Event } from '@k8sop/builders/kinds';
+import { Operator } from '@k8sop/operator';
+import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { noMetrics, silentLogger } from '@k8sop/runtime';
+import { Agent, request } from 'undici';
+import { describe, expect, it } from 'vitest';
+import { partsOf } from '../src/operator-settings.ts';
+import { serveWebhooksLocally } from '../src/webhooks/local-webhooks.ts';
+import { reviewHandler } from '../src/webhooks/reviews.ts';
+import { ApiClient } from './api-client.ts';
+import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from './fixtures/databases.ts';
+
+const within = '30s';
+const Database = convertedDatabase();
+const v1 = (spec: object, labels = {}) => ({
+  apiVersion: 'example.com/v1',
+  kind: 'Database',
+  metadata: { name: 'db', labels },
+  spec,
+});
+const sized = (size: string, name = 'db') => DatabaseV2.builder(name).spec({ storage: { size }, replicas: 1 });
+const clientOf = ({ api }: OperatorTest): ApiClient => new ApiClient({ url: api.url, ca: api.ca, token: 'tester' });
+const specsOf = (operator: object) => partsOf(operator).controllers.map(({ spec }) => spec);
+
+describe('testOperator', () => {
+  it('converts, defaults and validates an object of the old version, with the RBAC of the manifests', async () => {
+    await using t = await testOperator(guardedOperator(Database), { within, rights: 'manifests' });
+    await t.apply(v1({ size: '2Gi' }, { tier: 'gold' }));
+    await t.until(Database, 'db', ({ status }) => status?.volume === 'fast/2Gi');
+    await expect(t.apply(v1({ size: '1Gi' }))).rejects.toThrow(/spec\.storage\.size: cannot shrink/);
+    expect((await t.get(Database.version('v1'), 'db'))?.spec).toEqual({ size: '2Gi', replicas: 1 });
+
+    await using client = clientOf(t);
+    const scale = (replicas: number) =>
+      client.send('PATCH', '/apis/example.com/v1/namespaces/default/databases/db/scale', { spec: { replicas } });
+    expect((await scale(6)).body.message).toMatch(/spec\.replicas: at most 5/);
+    expect((await scale(3)).status).toBe(200);
+    expect(t.rights().missing).toEqual([]);
+  });
+
+  it('gives validators the user and the synced cache', async () => {
+    const operator = databaseOperator(DatabaseV2).validate(async ({ object, user, cache }) => {
+      const others = (await cache.list(DatabaseV2)).filter(({ metadata }) => metadata.name !== object.metadata.name);
+      return others.map(({ metadata }) => ({
+        field: 'metadata.name',
+        message: `${user.username} has ${metadata.name}`,
+      }));
+    });
+    await using t = await testOperator(operator, { within });
+    await t.apply(sized('1Gi'));
+    await t.until(ConfigMap, 'db');
+    await expect(t.apply(sized('1Gi', 'second'))).rejects.toThrow('metadata.name: tester has db');
+  });
+
+  it('denies only the request whose handler throws, and leaves a missing field to schema validation', async () => {
+    const operator = databaseOperator(DatabaseV2)
+      .defaults(({ object }) => ({ spec: { script: String(object.spec.storage.size) } }))
+      .validate(({ object }) => JSON.parse(String(object.metadata.annotations?.['finding'])) as undefined);
+    await using t = await testOperator(operator, { within });
+    const finding = (text: string) => sized('1Gi').annotations({ finding: text });
+    await expect(t.apply(finding('{'))).rejects.toThrow(/the webhook failed: .*JSON/);
+    await expect(t.apply(finding('"no"'))).rejects.toThrow(/returned "no"; return { field, message }/);
+    await expect(t.apply({ ...sized('1Gi').toJSON(), spec: {} })).rejects.toThrow(/spec\.storage: Required value/);
+    expect((await t.apply(finding('false'))).spec.script).toBe('1Gi');
+  });
+
+  it('rejects a write that would be stored as a stand-in', async () => {
+    await using t = await testOperator(databaseOperator(Database), { within });
+    await expect(t.apply(v1({ size: '13Gi' }))).rejects.toThrow(/cannot convert Database from v1.*unlucky size/);
+  });
+
+  it('reports a stored object whose conversion throws in an event, and reconciles the others', async () => {
+    const Stored = convertedDatabase({ stored: 'v1' });
+    await using t = await testOperator(databaseOperator(Stored).withFinalizer(), { within });
+    await t.apply(v1({ size: '13Gi' }));
+    await t.apply(sized('1Gi', 'other'));
+    await t.until(ConfigMap, 'other');
+    await t.idle();
+    expect(await t.list(Event)).toMatchObject([
+      { reason: 'ConversionFailed', message: expect.stringContaining('unlucky size'), involvedObject: { name: 'db' } },
+    ]);
+    expect(await t.get(ConfigMap, 'db')).toBeUndefined();
+    await t.apply(v1({ size: '14Gi' }));
+    await t.until(ConfigMap, 'db');
+  });
+});
+
+it('rejects admission for a kind that the operator does not define', () => {
+  expect(() => new Operator(ConfigMap).validate(() => undefined)).toThrow(/only the operator's own kinds/);
+});
+
+it('times out a handler that hangs, and aborts its signal', async () => {
+  const signals: AbortSignal[] = [];
+  const operator = databaseOperator(DatabaseV2).validate(({ signal }) => new Promise(() => signals.push(signal)));
+  const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}), timeoutMs: 1 };
+  const review = { request: { uid: '1', object: sized('1Gi').toJSON() } };
+  const { body } = await reviewHandler(specsOf(operator), ports)('/validate/databases.example.com', review);
+  expect(body).toMatchObject({
+    response: { allowed: false, status: { message: expect.stringContaining('timed out') } },
+  });
+  expect(signals[0]?.aborted).toBe(true);
+});
+
+it('responds to garbage with a 4xx and a reason, and keeps serving', async () => {
+  await using webhooks = await serveWebhooksLocally(specsOf(guardedOperator(Database)));
+  const [, url, ca = ''] = /"url":"([^"]+)\/convert","caBundle":"([^"]+)"/.exec(
+    JSON.stringify(webhooks.manifests),
+  ) as string[];
+  const dispatcher = new Agent({ connect: { ca: Buffer.from(ca, 'base64') } });
+  const send = async (path: string, body: string, method = 'POST'): Promise<string> => {
+    const response = await request(url + path, { method, body, dispatcher });
+    return `${response.statusCode} ${await response.body.text()}`;
+  };
+  const review = (replicas: number): string =>
+    JSON.stringify({ request: { uid: '1', object: v1({ size: 1, replicas }) } });
+  expect(await send('/convert', '', 'GET')).toMatch(/^405 .*POST/);
+  expect(await send('/convert', '{')).toMatch(/^400 .*not JSON/);
+  expect(await send('/convert', '{"request":{"uid":"1","objects":[7]}}')).toMatch(/^400 expected a ConversionReview/);
+  expect(await send('/validate/databases.example.com', 'null')).toMatch(/^400 expected an AdmissionReview/);
+  expect(await send('/elsewhere', '{}')).toMatch(/^404/);
+  expect(await send('/convert', ' '.repeat(17 * 1024 * 1024))).toMatch(/^413/);
+  expect(await send('/validate/of-the-next-release', review(9))).toMatch(/^200 .*"allowed":true/);
+  expect(await send('/validate/databases.example.com', review(2))).toMatch(/^200 .*"warnings":\["two replicas/);
+  await dispatcher.destroy();
+});
