@@ -112,10 +112,11 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
     ];
     const configuration = {
       global: { scrape_interval: '1s', evaluation_interval: '1s' },
-      rule_files: ['rules.json'],
+      rule_files: ['*.rules'],
       scrape_configs: [{ job_name: 'pods', static_configs: targets }],
     };
-    await writeFile(join(folder, 'rules.json'), JSON.stringify({ groups }));
+    for (const group of groups)
+      await writeFile(join(folder, `${group.name}.rules`), JSON.stringify({ groups: [group] }));
     await writeFile(join(folder, 'prometheus.yml'), JSON.stringify(configuration));
     const server = spawn(prometheus, [`--web.listen-address=127.0.0.1:${port}`], { cwd: folder, stdio: 'ignore' });
     const exited = once(server, 'exit');
@@ -173,7 +174,7 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
   });
 
   it.skipIf(promtool === '')(`promtool accepts the rules${unless(promtool, 'promtool')}`, () => {
-    expect(spawnSync(promtool, ['check', 'rules', join(folder, 'rules.json')], { encoding: 'utf8' })).toMatchObject({
+    expect(spawnSync(promtool, ['check', 'rules', join(folder, 'healthy.rules')], { encoding: 'utf8' })).toMatchObject({
       status: 0,
       stdout: expect.stringContaining('SUCCESS'),
     });
