@@ -358,3 +358,17 @@ describe('/scale of a custom resource without replicas', () => {
     expect((await client.merge(`${boats}/b/scale`, { spec: { replicas: 2 } }, { headers })).status).toBe(415);
   });
 });
+
+it('ignores a foreign uid in a patch of the status of a custom resource, and only there', async () => {
+  await using server = await startApiServer();
+  await using own = new ApiClient(server);
+  await own.create(definitions, definition);
+  await expect.poll(async () => (await own.get(widgets)).status).toBe(200);
+  const { metadata } = (await own.create(widgets, widget('w', { size: 1 }))).body;
+  const foreign = { ...widget('w', { size: 1 }), metadata: { name: 'w', uid: 'another' }, status: { ready: true } };
+  const written = { status: 200, body: { metadata: { uid: metadata.uid }, status: { ready: true } } };
+  const apply = { body: foreign, headers: { 'content-type': 'application/apply-patch+yaml' } };
+  expect(await own.send('PATCH', `${widgets}/w/status?fieldManager=test`, apply)).toMatchObject(written);
+  expect(await own.merge(`${widgets}/w/status`, foreign)).toMatchObject(written);
+  expect((await own.merge(`${widgets}/w`, foreign)).status).toBe(422);
+});

@@ -26,7 +26,7 @@ import { shapeObject } from './decode-object.ts';
 import { createsOnUpdate } from './kind-rules.ts';
 import { inRequestNamespace } from './object-metadata.ts';
 import { changeConverter } from './track-fields.ts';
-import { commitUpdate } from './update-object.ts';
+import { commitUpdate, ignoresPatchedUid } from './update-object.ts';
 import { contextOf } from './write-context.ts';
 import { invalidOptions, readWriteOptions, type WriteOptions } from './write-options.ts';
 
@@ -68,7 +68,7 @@ export function applyRequest(
   }
   const live = current === undefined ? undefined : inServedVersion(served, current.object);
   const object = applyTo(core, served, request, applied, live, options);
-  checkMetadata(served, name, applied, live);
+  checkMetadata(served, info, applied, live);
   const shape: ShapeOptions = { fieldValidation: 'Ignore', isApplied: true };
   const shaped = shapeObject(served, object, undefined, shape);
   const { emptied } = shape;
@@ -142,12 +142,17 @@ function refusal(result: Exclude<ApplyResult, { outcome: 'applied' }>): StatusEr
 }
 
 /** What a configuration says about identity and version of the object are preconditions. */
-function checkMetadata(served: ServedResource, name: string, applied: JsonObject, live: KubeObject | undefined): void {
+function checkMetadata(
+  served: ServedResource,
+  { name = '', subresource }: ApiRequest['info'],
+  applied: JsonObject,
+  live: KubeObject | undefined,
+): void {
   const metadata = isJsonObject(applied['metadata']) ? applied['metadata'] : {};
   const given = textOf(metadata['name']);
   if (given !== '' && given !== name) throw differentName(given, name);
   const uid = textOf(metadata['uid']);
-  if (uid !== '' && uid !== live?.metadata.uid) {
+  if (uid !== '' && uid !== live?.metadata.uid && !ignoresPatchedUid(served, subresource)) {
     if (live !== undefined) throw otherUid(served.info, name, uid, live.metadata.uid);
     const detail = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
     throw conflict(served.info, name, detail);

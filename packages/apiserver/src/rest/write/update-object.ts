@@ -46,7 +46,8 @@ export function replaceObject(
 ): StoreEntry {
   const old = inServedVersion(served, current.object);
   const placed = inRequestNamespace(next, old.metadata.namespace);
-  checkIdentity(served, placed, old, uidCheck);
+  const isIgnored = uidCheck === 'immutable' && ignoresPatchedUid(served, context.subresource);
+  checkIdentity(served, placed, old, isIgnored ? 'ignored' : uidCheck);
   const tracked = trackFields(core, served, old, withDistinctOwners(placed, context.warnings), context);
   return commitUpdate(core, served, current, old, tracked, context);
 }
@@ -117,16 +118,21 @@ function isStoredAs(served: ServedResource, current: StoreEntry, stored: KubeObj
   return served.custom === undefined || sameJson(stored, current.object);
 }
 
+/** Only a PUT has the uid as a precondition, and the `/status` of a custom resource resets the metadata before it is validated. */
+export function ignoresPatchedUid(served: ServedResource, subresource: string | undefined): boolean {
+  return served.custom !== undefined && subresource === 'status';
+}
+
 function checkIdentity(
   served: ServedResource,
   next: KubeObject,
   old: KubeObject,
-  uidCheck: 'precondition' | 'immutable',
+  uidCheck: 'precondition' | 'immutable' | 'ignored',
 ): void {
   const { info } = served;
   const name = old.metadata.name ?? '';
   const { uid, resourceVersion, deletionTimestamp } = next.metadata;
-  if (uid !== undefined && uid !== '' && uid !== old.metadata.uid) {
+  if (uid !== undefined && uid !== '' && uid !== old.metadata.uid && uidCheck !== 'ignored') {
     if (uidCheck === 'precondition') throw otherUid(info, name, uid, old.metadata.uid);
     const error = {
       path: 'metadata.uid',
