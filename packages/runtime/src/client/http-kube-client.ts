@@ -30,7 +30,7 @@ import type {
   WriteResult,
 } from './kube-client.ts';
 import { RequestSender } from './request-sender.ts';
-import { isObjectMissing, isStatusError } from './status-error.ts';
+import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
 
 export interface HttpKubeClientOptions {
@@ -216,7 +216,7 @@ export class HttpKubeClient implements KubeClient {
       });
       return deleteResultOf(kind, answer);
     } catch (error) {
-      const otherIncarnation = isStatusError(error, 409) && uid !== undefined && resourceVersion === undefined;
+      const otherIncarnation = isServerStatus(error, 409) && uid !== undefined && resourceVersion === undefined;
       if (isObjectMissing(error) || otherIncarnation) {
         return { outcome: 'absent' };
       }

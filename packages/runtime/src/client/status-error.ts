@@ -60,9 +60,17 @@ export function isDenied(error: unknown): error is StatusError {
   return isStatusError(error) && /denied (the )?request\b/.test(error.message);
 }
 
+/**
+ * Whether the API server itself responded with `code`, so that the code has its usual meaning. An admission webhook can deny a request
+ * with any code: its 409 is no conflict and its 404 no missing object.
+ */
+export function isServerStatus(error: unknown, code: number): error is StatusError {
+  return isStatusError(error, code) && !isDenied(error);
+}
+
 /** Whether a write that demands a state of its object met another one: 409, or 422 for a failed `test` of a JSON patch. */
 export function isOvertaken(error: unknown): error is StatusError {
-  return (isStatusError(error, 409) || isStatusError(error, 422)) && !isDenied(error);
+  return isServerStatus(error, 409) || isServerStatus(error, 422);
 }
 
 /**
@@ -70,5 +78,5 @@ export function isOvertaken(error: unknown): error is StatusError {
  * object name.
  */
 export function isObjectMissing(error: unknown): error is StatusError {
-  return isStatusError(error, 404) && error.reason === 'NotFound' && (error.details.name ?? '') !== '';
+  return isServerStatus(error, 404) && error.reason === 'NotFound' && (error.details.name ?? '') !== '';
 }

@@ -4,7 +4,7 @@
  * nobody owns a default. So they become ours first, and the next apply, which omits them, removes them.
  */
 import type { KubeClient } from '../client/kube-client.ts';
-import { isStatusError } from '../client/status-error.ts';
+import { isServerStatus, isStatusError } from '../client/status-error.ts';
 import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { applyEntry, type FieldSet, unionOf } from './field-set.ts';
@@ -22,7 +22,7 @@ export async function claimConflictingDefaults<T extends KubeObject>(
   { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
   { refusal, uid }: { readonly refusal: unknown; readonly uid: string | undefined },
 ): Promise<T | undefined> {
-  if (!isStatusError(refusal, 422) || subresource !== undefined || dryRun === true) return undefined;
+  if (!isServerStatus(refusal, 422) || subresource !== undefined || dryRun === true) return undefined;
   const { causes = [] } = refusal.details;
   const refused = causes.flatMap(({ field = '' }) => (plainPath.test(field) ? [field.split('.')] : []));
   if (refused.every((path) => valueAt(asJson(desired), path) !== undefined)) return undefined;

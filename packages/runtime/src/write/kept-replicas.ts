@@ -3,7 +3,7 @@
  * stated under a name of their own first, until another client scales.
  */
 import type { KubeClient } from '../client/kube-client.ts';
-import { isStatusError } from '../client/status-error.ts';
+import { isServerStatus } from '../client/status-error.ts';
 import { asJson, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { appliedFields } from './field-set.ts';
@@ -37,7 +37,7 @@ export async function keepReplicas<T extends KubeObject>(
     const options = { fieldManager: KEEPER, signal, ...(fence === undefined ? {} : { fence }) };
     return (await client.apply(kind as ResourceKind, kept as KubeObject, options)).object as T;
   } catch (error) {
-    if (isStatusError(error, 409)) return undefined; // another client has scaled meanwhile, or it is another object
+    if (isServerStatus(error, 409)) return undefined; // another client has scaled meanwhile, or it is another object
     throw error;
   }
 }

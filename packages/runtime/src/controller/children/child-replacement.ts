@@ -6,7 +6,7 @@
  * again. A child that differs again right after it was replaced, while its owner stays the same, is replaced more and more rarely.
  */
 import type { KubeClient } from '../../client/kube-client.ts';
-import { isDenied, isStatusError } from '../../client/status-error.ts';
+import { isServerStatus } from '../../client/status-error.ts';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, objectId } from '../../object/object-key.ts';
@@ -29,7 +29,7 @@ const immutability = /immutable|may not change|updates to .* are forbidden|canno
 
 /** Whether the server says so in so many words, which decides about advice only. */
 export function isImmutable(refusal: unknown): boolean {
-  return isStatusError(refusal, 422) && immutability.test(refusal.message);
+  return isServerStatus(refusal, 422) && immutability.test(refusal.message);
 }
 
 export interface ChildReplacementPorts {
@@ -95,13 +95,7 @@ export class ChildReplacement {
   async replace(change: RefusedChange, write: WriteOptions): Promise<never> {
     const { kind, desired, present, owner, onImmutable, refusal } = change;
     const isOurs = present !== undefined && holdersOf(present, kind).some(({ uid }) => uid === owner.metadata.uid);
-    if (
-      !isStatusError(refusal, 422) ||
-      isDenied(refusal) ||
-      !isOurs ||
-      !(await this.#isAcceptedAsNew(kind, desired, write))
-    )
-      throw refusal;
+    if (!isServerStatus(refusal, 422) || !isOurs || !(await this.#isAcceptedAsNew(kind, desired, write))) throw refusal;
     const key = keyOf(desired);
     const child = `${kind.kind} ${formatKey(key)}`;
     const pauseMs = this.#pauseMs(objectId(desired), owner.metadata.generation);
@@ -122,8 +116,8 @@ export class ChildReplacement {
       await this.#ports.client.create(kind, desired, { ...write, dryRun: true });
       return true;
     } catch (error) {
-      if (isStatusError(error, 409)) return true;
-      if (isStatusError(error, 422)) return false;
+      if (isServerStatus(error, 409)) return true;
+      if (isServerStatus(error, 422)) return false;
       throw error;
     }
   }

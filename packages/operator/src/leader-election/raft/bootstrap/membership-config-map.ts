@@ -5,7 +5,7 @@
  * so an unreachable API server stops no election.
  */
 import type { KubeClient, ResourceKind } from '@k8sop/runtime';
-import { isOvertaken, isStatusError, type KubeObject, RuntimeError } from '@k8sop/runtime';
+import { isOvertaken, type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { isRaftError, type Member, RaftError } from '@k8sop/raft-core';
 import { isServerAway } from '../../within-limit.ts';
 
@@ -220,7 +220,7 @@ export class MembershipConfigMap {
     try {
       return (await this.#client.create(configMaps, configMap, { signal })).object;
     } catch (error) {
-      if (isStatusError(error) && error.code === 409) return undefined;
+      if (isOvertaken(error) && error.code === 409) return undefined;
       throw error;
     }
   }
