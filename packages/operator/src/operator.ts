@@ -141,6 +141,16 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
+   * Whether `ctx.apply` adopts an existing object that has no owner. An adopted object is deleted with its owner, a Namespace with all
+   * its contents. With `false` the apply throws `ADOPTION_REJECTED`. Objects that this controller created are always its own.
+   * @default true, with an `Adopted` event and a warning in the log
+   */
+  adoptExisting(allowed: boolean): this {
+    if (typeof allowed === 'boolean') return this.#with({ adoptExisting: allowed });
+    throw new RuntimeError('OPTION_INVALID', `.adoptExisting(): ${JSON.stringify(allowed)} must be true or false`);
+  }
+
+  /**
    * Holds a finalizer on every object, so that none disappears unseen.
    * @param name domain and path; the default is such as `webapp.example.com/finalizer`, or ends in the name given to `.named()`
    */

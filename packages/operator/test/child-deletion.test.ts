@@ -1,53 +1,18 @@
 /** `ctx.delete` with `{ owned: true }` and `ctx.prune` delete children and nothing else. */
 import { ConfigMap, Service } from '@k8sop/builders';
-import { type Context, customResource, type KubeObject, Manager, Operator } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
-import { Type } from 'typebox';
+import { type KubeObject, Manager } from '@k8sop/operator';
+import { testOperator } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
+import { after, applyPages, type Ctx, freezeWatch, map, options, site, sites } from './child-fixtures.ts';
 import { CapturedLog } from './running-operator.ts';
 
-const Site = customResource({
-  group: 'example.com',
-  version: 'v1',
-  kind: 'Site',
-  spec: Type.Object({ pages: Type.Array(Type.String()) }),
-});
-type Ctx = Context<typeof Site>;
-
-const options = { within: '30s', rights: 'manifests' } as const;
-const site = (...pages: string[]) => Site.manifest('shop', { spec: { pages } });
-const map = (name: string, metadata: object = {}): KubeObject => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name, ...metadata },
-});
-const sites = (handler: (ctx: Ctx) => Promise<void>) =>
-  new Operator(Site).reconcile(handler).owns({ kind: ConfigMap, deletable: true });
-const applyPages = async (ctx: Ctx): Promise<void> => {
-  for (const page of ctx.resource.spec.pages) await ctx.apply(new ConfigMap(page));
-};
 const pruning = sites(async (ctx) => {
   await applyPages(ctx);
   await ctx.prune(ConfigMap);
 });
-
 /** Applies the pages of a Site, and calls `whenEmpty` for a Site without pages. */
 const emptying = (whenEmpty: (ctx: Ctx) => Promise<void>) =>
   sites((ctx) => (ctx.resource.spec.pages.length > 0 ? applyPages(ctx) : whenEmpty(ctx)));
-
-/** The ConfigMaps that are left once the operator has reconciled `change`. */
-async function after(t: OperatorTest, change: KubeObject, namespace = 'default'): Promise<readonly string[]> {
-  await t.apply(change);
-  await t.idle();
-  const names = (await t.list(ConfigMap, { namespace })).map(({ metadata }) => metadata.name ?? '');
-  return names.filter((name) => name !== 'kube-root-ca.crt');
-}
-
-async function freezeWatch(t: OperatorTest, resource: string): Promise<void> {
-  const armed = t.api.inject({ verb: 'watch', resource }, { delayMs: 600_000 });
-  t.api.closeWatches({ resource });
-  await expect.poll(() => armed.hits, { timeout: 30_000 }).toBeGreaterThan(0);
-}
 
 describe('ctx.delete', { timeout: 60_000 }, () => {
   it('with owned: true deletes a child, and leaves objects of users and of other owners alone', async () => {
@@ -116,13 +81,9 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
   });
 
   it('deletes a child in another namespace, but not its copy', async () => {
-    const operator = sites(async (ctx) => {
-      for (const page of ctx.resource.spec.pages) await ctx.apply(new ConfigMap(page).namespace('other'));
-      await ctx.prune(ConfigMap);
-    }).withFinalizer();
-    await using t = await testOperator(operator, options);
+    await using t = await testOperator(pruning.withFinalizer(), options);
     await t.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
-    await t.apply(site('a'));
+    await t.apply(site('other/a'));
     const { labels, annotations } = (await t.until(ConfigMap, 'a', undefined, { namespace: 'other' })).metadata;
     await after(t, map('copy', { namespace: 'other', labels, annotations }));
     expect(await after(t, site(), 'other')).toEqual(['copy']);

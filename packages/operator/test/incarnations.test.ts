@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap } from '@k8sop/builders';
 import { Action, LeaseElection, type Context, type Operator, Predicate } from '@k8sop/operator';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freezeWatch } from './child-fixtures.ts';
 import { webApp, WebApp } from './fixtures/web-app.ts';
 import { RunningOperator } from './running-operator.ts';
 import { Tally } from './tally.ts';
@@ -54,6 +55,44 @@ describe('an object that is deleted and created anew while its run goes on', () 
       expect(noteOf(after.get('a'))).toBe(`of ${second.metadata.uid}`);
     },
     30_000,
+  );
+
+  it.each([
+    { what: 'status', write: (ctx: Ctx) => ctx.setStatus({ note: 'of the old one' }) },
+    {
+      what: 'labels',
+      write: (ctx: Ctx) =>
+        ctx.apply({
+          ...WebApp.manifest('a', { spec: ctx.resource.spec }),
+          metadata: { name: 'a', labels: { of: 'old' } },
+        }),
+    },
+    { what: 'deletion', write: (ctx: Ctx) => ctx.delete(WebApp, 'a') },
+  ])(
+    'does not receive the $what of the old one while the watch lags',
+    async ({ write }) => {
+      const steps = new Tally<string>();
+      const replaced = Promise.withResolvers<void>();
+      const { uid } = (await cluster.create(paths.webapps, webApp('a'))).metadata;
+      const ofOld = async (ctx: Ctx): Promise<void> => {
+        steps.add('began');
+        await replaced.promise;
+        await Promise.allSettled([write(ctx)]);
+        steps.add('wrote');
+      };
+      await using _running = await RunningOperator.start(
+        cluster,
+        webApps(async (ctx) => ({ [uid]: ofOld })[uidOf(ctx)]?.(ctx)),
+      );
+      await steps.atLeast(1);
+      await freezeWatch(cluster, 'webapps.example.com');
+      await cluster.delete(`${paths.webapps}/a`);
+      const second = await cluster.create(paths.webapps, webApp('a'));
+      replaced.resolve();
+      await steps.atLeast(2);
+      expect(await cluster.get(`${paths.webapps}/a`)).toEqual(second);
+    },
+    60_000,
   );
 
   it('keeps its finalizer when the old one is let go', async () => {

@@ -84,6 +84,8 @@ describe('the beginning', () => {
     expect(await child.logged(strayOf('default/a'))).toMatchObject({ level: 'error' });
     await cluster.create(paths.webapps, webApp('b'));
     expect(await child.logged(strayOf('default/b'))).toBeDefined();
+    await cluster.create(paths.webapps, webApp('c'));
+    expect(await child.logged(strayOf('default/c'))).toBeDefined();
   }, 20_000);
 
   it('keeps only the controller waiting whose kind the server cannot list', async () => {

@@ -10,6 +10,7 @@ export type RuntimeErrorCode =
   | 'APPLY_CONFLICT' // other managers own the fields in `details`: choose onConflict, or stop setting them
   | 'OWNER_SCOPE' // the child is outside its owner's namespace, and nothing would delete it: the message says what to add
   | 'OWNER_TAKEN' // the child belongs to another object: give each one of its own
+  | 'ADOPTION_REJECTED' // an object of the child's name already exists, and adoption is off: use another name, or allow adoption; retried
   | 'OBJECT_DELETED' // the object of the run was deleted meanwhile: nothing more is written for it
   | 'CHILDREN_UNREACHABLE' // a deleted object is kept, because children outside its namespace cannot be looked for: the message says why
   | 'FINALIZER_CONTENDED' // other writers changed the list five times in a row: retried

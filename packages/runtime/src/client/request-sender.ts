@@ -70,7 +70,6 @@ export class RequestSender {
       const outcome = await this.#attempt(call);
       if (outcome.type === 'answer') return outcome.answer;
       const { failure, error, credentials } = outcome;
-      if (isDenied(error)) throw error; // whatever its code, the write did not happen and a retry would be denied again
       if (failure.type === 'status' && failure.code === 401 && !refreshed) {
         refreshed = true;
         if (await auth.refresh(credentials, call)) {

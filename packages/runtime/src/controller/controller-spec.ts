@@ -111,6 +111,8 @@ export interface ControllerSpec {
   readonly errorRequeueMs: number;
   /** Owner recorded in `managedFields`. @default `<plural>.<group>` */
   readonly fieldManager: string;
+  /** Whether `ctx.apply` makes an existing object without an owner a child. @default true */
+  readonly adoptExisting?: boolean;
   /** @default nothing is taken over */
   readonly earlier?: EarlierVersions;
   /** Why an object is only a stand-in for one that failed to convert. It is not reconciled. @default all objects are real */

@@ -11,6 +11,13 @@ export const OWNER_NAME_ANNOTATION = 'k8sop.dev/owner';
 /** Identifies the object that the owner label was put on. A label, so that whatever copies the owner label copies this one, too. */
 export const CHILD_LABEL = 'k8sop.dev/child';
 
+/** The labels and the annotation, as the API server names them in an apply conflict. */
+export const OWNERSHIP_FIELDS: readonly string[] = [
+  `.metadata.labels.${OWNER_UID_LABEL}`,
+  `.metadata.labels.${CHILD_LABEL}`,
+  `.metadata.annotations.${OWNER_NAME_ANNOTATION}`,
+];
+
 /** `WebApp.example.com/default/a`, whatever the version. */
 export function qualifiedName(object: KubeObject): string {
   return `${object.kind}.${groupOf(object.apiVersion)}/${keyTextOf(object)}`;

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
-import { isStatusError } from '../client/status-error.ts';
+import { isServerStatus } from '../client/status-error.ts';
 import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
@@ -14,6 +14,7 @@ import { keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isComparableVersion } from '../object/resource-version.ts';
 import { learnForms, matchesDesired } from './desired-match.ts';
+import { setExplicitNulls } from './explicit-nulls.ts';
 import { applyEntry } from './field-set.ts';
 import { isHandedOut } from '../cache/handed-out.ts';
 import type { Informer } from '../cache/informer.ts';
@@ -51,8 +52,6 @@ type StatedRequest<T extends KubeObject> = ApplyRequest<T> & { readonly statemen
 /** What is known about the object before a write. */
 interface Known<T extends KubeObject> extends SeenObject<T> {
   readonly informer: Informer<T> | undefined;
-  /** Whether an absent `live` means that the object does not exist. */
-  readonly isCovered: boolean;
   /** Whether `live` is up to date, as far as a watch can tell. */
   readonly isCurrent: boolean;
 }
@@ -95,7 +94,8 @@ export class ConsistentWriter implements ObjectWriter {
       // Looks again when its turn has come: a write before it may have created the object for another owner.
       return await this.#turns.take(objectId(desired), () => this.#applyNow(request, cached, this.#cached(request)));
     } catch (error) {
-      const refused = isStatusError(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
+      if (isRuntimeError(error, 'OBJECT_DELETED')) this.#hide(kind, keyOf(desired), desired.metadata.uid);
+      const refused = isServerStatus(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
       this.#count(controller, kind, refused ? 'conflict' : 'error');
       throw this.#noted(error, controller);
     }
@@ -214,20 +214,25 @@ export class ConsistentWriter implements ObjectWriter {
     if (outcome !== 'terminating') this.#absences.note(kind, key);
     if (outcome === 'terminating' && object !== undefined) {
       this.#show(kind, object);
-    } else if (uid !== undefined) {
-      for (const informer of this.#informers.all(kind)) {
-        informer.observeDelete(key, uid);
-      }
+    } else {
+      this.#hide(kind, key, uid);
     }
     return result;
   }
 
+  /** The object with this UID is gone: no cache shows it any more, even before its watch reports that. */
+  #hide<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, uid: string | undefined): void {
+    if (uid === undefined) return;
+    for (const informer of this.#informers.all(kind)) informer.observeDelete(key, uid);
+  }
+
   async #send<T extends KubeObject>(
     request: StatedRequest<T>,
-    { informer, live: seen, metadataOnly }: Known<T>,
+    { informer, live: seen, metadataOnly, isCovered }: Known<T>,
   ): Promise<ApplyResult<T>> {
     const { kind, controller, desired, statement } = request;
     const live = (await keepReplicas(this.#client, request, seen)) ?? seen;
+    if (live !== seen) await request.admit?.(live);
     const write = this.#ownWrites.begin(request, kind as ResourceKind, keyOf(desired));
     let proof = NOT_OWN;
     const undoer = this.#statements.isUndone(statement, live)
@@ -241,8 +246,12 @@ export class ConsistentWriter implements ObjectWriter {
     };
     if (isStoredObject(request)) this.#statements.forget(statement.subject);
     try {
-      const { result, guarded } = await sendApply(this.#client, { ...request, onConflicts }, { live, metadataOnly });
-      const { object } = result;
+      const { result, guarded } = await sendApply(
+        this.#client,
+        { ...request, onConflicts },
+        { live, metadataOnly, isCovered },
+      );
+      const object = (await setExplicitNulls(this.#client, request, result.object)) ?? result.object;
       const conflicting = told[0]?.manager;
       const moved = live === undefined || live.metadata.resourceVersion !== object.metadata.resourceVersion;
       if (isStoredObject(request)) {

@@ -51,8 +51,8 @@ export function matchesDesired<T extends KubeObject>(
 
 /** After an apply that changed nothing: `live` says the same as `desired`, in whatever words. */
 export function learnForms<T extends KubeObject>(desired: T, live: T, by: MatchRequest, forms: StoredForms): void {
-  compare(desired, live, by, (...value) => {
-    forms.learn(...value);
+  compare(desired, live, by, (field, stated, stored) => {
+    if (stated !== null || typeof stored !== 'object') forms.learn(field, stated, stored); // see `explicit-nulls.ts`
     return true;
   });
 }
@@ -130,11 +130,16 @@ function valueMatches(
 
 /** Whether an apply would leave out all of a value that this manager does not own: it differs from what `rivals` have set there. */
 function isYielded(desired: JsonValue, live: JsonValue | undefined, rivals: readonly FieldSet[]): boolean {
-  if (rivals.some(isEmpty)) return !sameJson(desired, live);
+  if (rivals.some(isEmpty)) return isAtomic(live, rivals) && !sameJson(desired, live);
   if (rivals.length === 0 || !isObject(desired)) return false;
   return Object.entries(desired).every(([name, value]) =>
     isYielded(value as JsonValue, isObject(live) ? live[name] : undefined, nodesAt(rivals, `f:${name}`)),
   );
+}
+
+/** A manager that set an empty list or map owns a leaf, too, and other managers can add to that without a conflict. */
+function isAtomic(live: JsonValue | undefined, rivals: readonly FieldSet[]): boolean {
+  return rivals.every(isEmpty) && (typeof live !== 'object' || live === null || !isEmpty(live));
 }
 
 /** A map of which an apply has left out all fields is owned without any. */

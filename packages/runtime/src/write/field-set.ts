@@ -109,11 +109,15 @@ export function setItems(node: FieldSet): JsonValue[] {
 
 /**
  * The items of a list-map that these key fields name. The server fills in a key field that an item leaves out (`protocol: TCP`), so
- * such an item is meant only where no other one states all of the keys.
+ * such an item is meant only where no other matching item sets more of the keys.
  */
 export function itemsNamed(list: JsonArray, keys: JsonObject): JsonValue[] {
-  const stated = list.filter((item) => hasKeys(item, keys));
-  return stated.length > 0 ? stated : list.filter((item) => hasKeys(item, keys, { defaulted: true }));
+  const matching = list.filter((item) => hasKeys(item, keys, { defaulted: true }));
+  if (matching.length < 2) return matching;
+  const setKeys = (item: JsonValue): number =>
+    Object.keys(keys).filter((name) => (item as JsonObject)[name] !== undefined).length;
+  const most = Math.max(...matching.map(setKeys));
+  return matching.filter((item) => setKeys(item) === most);
 }
 
 /** Whether `item` is the one with these key fields. `defaulted`: key fields that it leaves out count as equal. */

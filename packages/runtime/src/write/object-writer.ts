@@ -39,6 +39,8 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   readonly fieldManager: string;
   /** UID of the reconciled object, for `onConflict: 'owner'`. */
   readonly ownerUid?: string;
+  /** Whether an object that is not marked with `ownerUid` counts as owned nevertheless, as after a restore from backup. */
+  readonly isOwn?: (present: T) => boolean;
   /** @default 'owner' */
   readonly onConflict?: OnConflict;
   /**
@@ -46,6 +48,8 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
    * sent, and again when the object has changed meanwhile. With it, the server is asked about an object that no cache covers.
    */
   readonly admit?: (present: T | undefined) => Promise<void>;
+  /** Fail when RBAC forbids reading the object for `admit`, instead of writing without it. @default false */
+  readonly mustRead?: boolean;
   /** Called before contested fields are taken or dropped, or the apply fails. */
   readonly onConflicts?: (conflicts: readonly FieldConflict[], action: 'taken' | 'failed' | 'yielded') => void;
 }

@@ -1,13 +1,14 @@
 /**
- * Sends one apply: first under the version that the cache knows, then without it, and decides conflicts with other managers as its
- * author asked. Not here: whether the apply is needed, see `consistent-writer.ts`.
+ * Sends one apply with the preconditions that it needs, and resolves conflicts with other field managers as its author asked.
+ * `consistent-writer.ts` decides whether the apply is needed at all.
  */
 import type { KubeClient, WriteResult } from '../client/kube-client.ts';
-import { isStatusError, type StatusError } from '../client/status-error.ts';
+import { readListed } from '../client/live-list.ts';
+import { isServerStatus, isStatusError, type StatusError } from '../client/status-error.ts';
 import { RuntimeError } from '../errors.ts';
 import type { KubeObject } from '../object/kube-object.ts';
-import { keyOf } from '../object/object-key.ts';
-import { isOwnedBy } from '../object/owner-ref.ts';
+import { keyOf, keyTextOf } from '../object/object-key.ts';
+import { isOwnedBy, OWNERSHIP_FIELDS } from '../object/owner-ref.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
 import { describeConflicts, fieldConflicts, withoutField } from './field-conflicts.ts';
 import { KEEPER } from './kept-replicas.ts';
@@ -19,54 +20,107 @@ export interface SeenObject<T extends KubeObject> {
   readonly live: T | undefined;
   /** Whether `live` lacks all but its metadata. */
   readonly metadataOnly: boolean;
+  /** Whether an absent `live` means that the object does not exist. */
+  readonly isCovered: boolean;
 }
 
 /** What the server compares with the object before it writes. */
 type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;
 
-/** Once more where a default stood in the way. */
+interface Sent<T> {
+  readonly result: WriteResult<T>;
+  /** Whether the write met exactly the version that the cache showed. */
+  readonly guarded: boolean;
+}
+
+/**
+ * Makes an apply create-only. The API server ignores the resourceVersion of an apply that creates, and compares it otherwise. No etcd
+ * revision is this high.
+ */
+const MUST_NOT_EXIST: Lock = { resourceVersion: '9007199254740991' };
+/** Attempts of an apply with `admit`. The last one demands only the UID, so that an object that keeps changing is still written. */
+const ADMITTED_ATTEMPTS = 3;
+/** Attempts to write the status of an object that keeps changing. */
+const STATUS_ATTEMPTS = 10;
+
+/** Retries once where a server-side default conflicts with the manifest. */
 export async function sendApply<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
   seen: SeenObject<T>,
-): Promise<{ readonly result: WriteResult<T>; readonly guarded: boolean }> {
+): Promise<Sent<T>> {
+  if (request.subresource === 'status' && request.desired.metadata.uid !== undefined)
+    return sendStatus(client, request, seen);
   try {
     return await sendLocked(client, request, seen);
   } catch (error) {
     const live = await claimConflictingDefaults(client, request, { refusal: error, uid: seen.live?.metadata.uid });
     if (live === undefined) throw error;
-    const { uid, resourceVersion } = live.metadata;
-    const metadata = { uid, resourceVersion, ...request.desired.metadata };
-    const desired = { ...request.desired, metadata };
-    return { result: await applyResolving(client, { ...request, desired }, live), guarded: false };
+    await request.admit?.(live);
+    return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded: false };
   }
 }
 
-/** First under the known version, where one is given; without it when that version is outdated. */
+/**
+ * The API server ignores the UID in a write to the status of a custom resource. So every attempt demands a resourceVersion that was
+ * seen together with the right UID.
+ * @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated.
+ */
+async function sendStatus<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  seen: SeenObject<T>,
+): Promise<Sent<T>> {
+  const { kind, desired, signal } = request;
+  const { uid } = desired.metadata;
+  for (let attempt = 1; ; attempt++) {
+    const guarded = attempt === 1 && seen.live?.metadata.uid === uid;
+    const live = guarded ? seen.live : await readListed(client, kind, keyOf(desired), signal);
+    if (live === undefined || live.metadata.uid !== uid) {
+      throw new RuntimeError(
+        'OBJECT_DELETED',
+        `${kind.kind} ${keyTextOf(desired)} was deleted during its reconcile, so its status is not written`,
+      );
+    }
+    try {
+      return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded };
+    } catch (error) {
+      if (!isServerStatus(error, 409) || attempt === STATUS_ATTEMPTS) throw error;
+    }
+  }
+}
+
+/** Demands the state that was seen. If that state is outdated, an apply with `admit` reads and admits the object again. */
 async function sendLocked<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
-  { live, metadataOnly }: SeenObject<T>,
-): Promise<{ readonly result: WriteResult<T>; readonly guarded: boolean }> {
-  const lock = lockOf(request, live, metadataOnly);
-  if (lock !== undefined) {
-    const { desired } = request;
-    // A uid that the caller states stands: its object may have been replaced by another of the same name.
-    const metadata = { ...lock, ...desired.metadata };
+  seen: SeenObject<T>,
+): Promise<Sent<T>> {
+  let { live } = seen;
+  let lock = firstLock(request, seen);
+  for (let attempt = 1; lock !== undefined; attempt++) {
     try {
-      const result = await applyResolving(client, { ...request, desired: { ...desired, metadata } }, live);
-      return { result, guarded: true };
+      // A conflict in a create-only apply shows that an object exists which has not been admitted.
+      const result = await (live === undefined
+        ? applyOnce(client, request, locked(request, lock).desired, false)
+        : applyResolving(client, locked(request, lock), live));
+      return { result, guarded: attempt === 1 && live !== undefined };
     } catch (error) {
-      if (!isStatusError(error, 409)) {
-        throw error;
-      }
+      if (!isServerStatus(error, 409) || attempt === ADMITTED_ATTEMPTS) throw error;
     }
-    if (request.admit !== undefined) {
-      const met = await readLive(client, request);
-      if (met !== undefined) await request.admit(met.live);
-    }
+    const met = request.admit === undefined ? undefined : await readLive(client, request);
+    if (met === undefined) break;
+    ({ live } = met);
+    await request.admit?.(live);
+    lock = attempt + 1 === ADMITTED_ATTEMPTS && live !== undefined ? { uid: live.metadata.uid ?? '' } : lockOn(live);
   }
   return { result: await applyResolving(client, request, live), guarded: false };
+}
+
+/** A UID in the manifest wins: its object may have been replaced by another of the same name. */
+function locked<T extends KubeObject>(request: ApplyRequest<T>, lock: Lock): ApplyRequest<T> {
+  const { desired } = request;
+  return { ...request, desired: { ...desired, metadata: { ...lock, ...desired.metadata } } };
 }
 
 async function applyResolving<T extends KubeObject>(
@@ -77,7 +131,7 @@ async function applyResolving<T extends KubeObject>(
   try {
     return await applyOnce(client, request, request.desired, false);
   } catch (error) {
-    const conflicts = isStatusError(error, 409) ? fieldConflicts(error) : [];
+    const conflicts = isServerStatus(error, 409) ? fieldConflicts(error) : [];
     if (conflicts.length === 0) {
       throw error;
     }
@@ -95,7 +149,11 @@ async function resolve<T extends KubeObject>(
   },
 ): Promise<WriteResult<T>> {
   const { desired, onConflicts } = request;
-  const { conflicts, error } = refusal;
+  const { error } = refusal;
+  // `admit` has decided who owns the object, whichever manager wrote the old marks.
+  const isContested = ({ field }: FieldConflict): boolean =>
+    request.admit === undefined || !OWNERSHIP_FIELDS.includes(field);
+  const conflicts = refusal.conflicts.filter(isContested);
   if (conflicts.every(({ manager }) => manager === KEEPER)) return applyOnce(client, request, desired, true);
   const policy = request.onConflict ?? 'owner';
   const take = policy === 'take' || (policy === 'owner' && (await isOurs(client, request, refusal.live)));
@@ -106,7 +164,7 @@ async function resolve<T extends KubeObject>(
   if (policy === 'yield') {
     onConflicts?.(conflicts, 'yielded');
     const reduced = conflicts.reduce((object, conflict) => withoutField(object, conflict.field), desired);
-    return applyOnce(client, request, reduced, false);
+    return applyOnce(client, request, reduced, conflicts.length < refusal.conflicts.length);
   }
   onConflicts?.(conflicts, 'failed');
   throw new RuntimeError(
@@ -121,12 +179,12 @@ async function isOurs<T extends KubeObject>(
   request: ApplyRequest<T>,
   cached: T | undefined,
 ): Promise<boolean> {
-  const { kind, desired, ownerUid, signal } = request;
+  const { kind, desired, ownerUid, isOwn, signal } = request;
   if (ownerUid === undefined) {
     return false;
   }
   const live = cached ?? (await client.get(kind, keyOf(desired), { signal }));
-  return live !== undefined && isOwnedBy(live, ownerUid);
+  return live !== undefined && (isOwnedBy(live, ownerUid) || isOwn?.(live) === true);
 }
 
 function applyOnce<T extends KubeObject>(
@@ -151,12 +209,12 @@ function applyOnce<T extends KubeObject>(
 /** The object as the server has it; nothing where the operator may write the kind and not read it. */
 export async function readLive<T extends KubeObject>(
   client: KubeClient,
-  { kind, desired, signal }: ApplyRequest<T>,
+  { kind, desired, mustRead, signal }: ApplyRequest<T>,
 ): Promise<{ readonly live: T | undefined } | undefined> {
   try {
     return { live: await client.get(kind, keyOf(desired), { signal }) };
   } catch (error) {
-    if (isStatusError(error, 403)) return undefined;
+    if (isStatusError(error, 403) && mustRead !== true) return undefined;
     throw error;
   }
 }
@@ -166,18 +224,21 @@ export async function readLive<T extends KubeObject>(
  *
  * Under an election: that the object has not changed since the state we saw. A leader that was paused while a write left sends it when
  * it goes on, however late. What made it write makes its successor write, too, so the server refuses the late write, and the fence
- * stops the second attempt, which demands nothing. Of a metadata-only object only an unchanged version proves that a change was ours. And
- * an owner was admitted to the object that we saw, not to its successor.
+ * stops the second attempt. Of a metadata-only object only an unchanged version proves that a change was ours. And an owner was admitted
+ * to the object that we saw, or to its absence, not to an object that a lagging cache hides.
  */
-function lockOf<T extends KubeObject>(
+function firstLock<T extends KubeObject>(
   { desired, dryRun, fence, admit }: ApplyRequest<T>,
-  live: T | undefined,
-  metadataOnly: boolean,
+  { live, metadataOnly, isCovered }: SeenObject<T>,
 ): Lock | undefined {
+  if (dryRun === true || desired.metadata.resourceVersion !== undefined) return undefined;
+  if (live === undefined) return admit !== undefined && isCovered ? MUST_NOT_EXIST : undefined;
   const elected = fence !== undefined && fence.stamp !== '';
-  const own = desired.metadata.resourceVersion !== undefined;
-  if (live === undefined || dryRun === true || own || !(elected || metadataOnly || admit !== undefined))
-    return undefined;
+  return elected || metadataOnly || admit !== undefined ? lockOn(live) : undefined;
+}
+
+function lockOn(live: KubeObject | undefined): Lock {
+  if (live === undefined) return MUST_NOT_EXIST;
   const { uid, resourceVersion } = live.metadata;
   return { ...(uid === undefined ? {} : { uid }), ...(resourceVersion === undefined ? {} : { resourceVersion }) };
 }

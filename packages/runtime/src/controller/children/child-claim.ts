@@ -1,85 +1,137 @@
 /**
- * Whether an object may write a child: the child belongs to no other object, and the owner of a new one still exists. Checked with
- * each write that is sent, because two owners of one child would write it in turn, and the first to be deleted would take it along.
+ * Whether the reconciled object may write an object as its child. Checked before each write that is sent.
+ *
+ * | The object before the write                                    | Result                                     |
+ * |----------------------------------------------------------------|--------------------------------------------|
+ * | does not exist, or is already a child                          | written                                    |
+ * | belongs to another owner that exists                           | `OWNER_TAKEN`                              |
+ * | names an owner of the same name, or our field manager made it  | reclaimed, as after a restore from backup  |
+ * | anything else                                                  | adopted, or `ADOPTION_REJECTED`            |
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { readListed } from '../../client/live-list.ts';
-import { isStatusError } from '../../client/status-error.ts';
+import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyOf } from '../../object/object-key.ts';
+import { formatKey, keyOf, keyTextOf } from '../../object/object-key.ts';
+import { controllerRef, isOwnedBy } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { type Holder, holdersOf } from './child-ownership.ts';
-import type { ObjectExistence } from '../context/object-existence.ts';
+import { applyEntry } from '../../write/field-set.ts';
+import type { ObjectWriter } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import type { Parent } from './child-deletion.ts';
+import { canReference, type Holder, holdersOf, isManagedBy, namesOwner } from './child-ownership.ts';
 
 export interface ChildClaimPorts {
+  readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'listPage'>;
+  readonly writer: Pick<ObjectWriter, 'jsonPatch'>;
   readonly informers: Pick<InformerRegistry, 'all'>;
 }
 
+/** How an existing object became a child. */
+export type Takeover = 'reclaimed' | 'adopted';
+
+/** `onDelete` applies a former child, which an orphan deletion has released. Owning it again would delete it with the owner. */
+export class OrphanedChild extends Error {}
+
 export class ChildClaim {
   readonly #ports: ChildClaimPorts;
-  readonly #kind: ResourceKind;
-  readonly #owner: KubeObject;
-  readonly #runObject: ObjectExistence;
-  readonly #signal: AbortSignal;
+  readonly #parent: Parent;
 
-  /** `kind` is that of `owner`, the object of the run. */
-  constructor(
-    ports: ChildClaimPorts,
-    {
-      kind,
-      owner,
-      runObject,
-      signal,
-    }: {
-      readonly kind: ResourceKind;
-      readonly owner: KubeObject;
-      readonly runObject: ObjectExistence;
-      readonly signal: AbortSignal;
-    },
-  ) {
+  constructor(ports: ChildClaimPorts, parent: Parent) {
     this.#ports = ports;
-    this.#kind = kind;
-    this.#owner = owner;
-    this.#runObject = runObject;
-    this.#signal = signal;
+    this.#parent = parent;
   }
 
   /**
-   * `present`: the child before the write, undefined when it is to be created.
-   * @throws RuntimeError `OWNER_TAKEN`, `OBJECT_DELETED`.
+   * `present`: the object before the write, undefined when it is to be created.
+   * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`; `OrphanedChild`.
    */
-  async admit(present: KubeObject | undefined): Promise<void> {
+  async admit(kind: ResourceKind, present: KubeObject | undefined, mayAdopt: boolean): Promise<Takeover | undefined> {
+    const { owner, existence } = this.#parent;
     if (present === undefined) {
-      await this.#runObject.assertExists();
-      return;
+      await existence.assertExists();
+      return undefined;
     }
-    for (const holder of holdersOf(present, this.#kind)) {
-      if (holder.uid === this.#owner.metadata.uid || !(await this.#exists(holder))) continue;
+    const { uid = '', deletionTimestamp } = owner.metadata;
+    const holders = holdersOf(present, this.#ports.spec.kind);
+    for (const holder of holders) {
+      if (holder.uid === uid || !(await this.#exists(holder))) continue;
       throw new RuntimeError(
         'OWNER_TAKEN',
-        `${present.kind} ${formatKey(keyOf(present))} belongs to ${holder.name}; ` +
+        `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; ` +
           'give each owner a child of its own, or apply it with { owned: false }',
       );
     }
+    if (isOwnedBy(present, uid)) return undefined;
+    const isOwn = this.isOwn(present);
+    if (!isOwn && !mayAdopt) throw adoptionRejected(present, owner);
+    if (isOwn && holders.length === 0 && deletionTimestamp !== undefined) throw new OrphanedChild();
+    // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to its successor.
+    await existence.confirm();
+    await this.#replaceRestoredReference(kind, present);
+    return isOwn ? 'reclaimed' : 'adopted';
+  }
+
+  /** Whether `object` is the owner's own, although it does not carry the owner's UID. */
+  isOwn(object: KubeObject): boolean {
+    const { spec } = this.#ports;
+    return namesOwner(object, this.#parent.owner) || (isManagedBy(object, spec) && !wasCreatedByOther(object, spec));
+  }
+
+  /** An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
+  async #replaceRestoredReference(kind: ResourceKind, present: KubeObject): Promise<void> {
+    const { spec, writer } = this.#ports;
+    const { owner, write } = this.#parent;
+    const { ownerReferences = [], resourceVersion, namespace } = present.metadata;
+    const at = ownerReferences.findIndex(({ controller }) => controller === true);
+    if (at < 0 || !canReference(owner, namespace) || applyEntry(present, spec) !== undefined) return;
+    const operations = [
+      { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
+      { op: 'replace', path: `/metadata/ownerReferences/${at}`, value: controllerRef(owner) },
+    ] as const;
+    // If the object has changed or is gone, the apply that follows fails its own precondition and admits the object again.
+    await writer.jsonPatch(kind, keyOf(present), operations, write).catch((error: unknown) => {
+      if (!isOvertaken(error) && !isObjectMissing(error)) throw error;
+    });
   }
 
   /** A holder counts as gone only when the server says so: then its successor takes the child over. */
   async #exists({ uid, key }: Holder): Promise<boolean> {
-    const informers = this.#ports.informers.all(this.#kind);
+    const { kind } = this.#ports.spec;
+    const { owner, write } = this.#parent;
+    const informers = this.#ports.informers.all(kind);
     if (key === undefined) return true; // of another kind: its controller or garbage collection decides about the child
     if (key === 'unknown')
       return informers.some((informer) => informer.list().some(({ metadata }) => metadata.uid === uid));
-    if (formatKey(key) === formatKey(keyOf(this.#owner))) return false; // the owner had a predecessor of the same name
+    if (formatKey(key) === formatKey(keyOf(owner))) return false; // the owner had a predecessor of the same name
     if (informers.some((informer) => informer.get(key)?.metadata.uid === uid)) return true;
     try {
-      const live = await readListed(this.#ports.client, this.#kind, key, this.#signal);
+      const live = await readListed(this.#ports.client, kind, key, write.signal);
       return live?.metadata.uid === uid;
     } catch (error) {
       if (isStatusError(error, 403) || isStatusError(error, 404)) return true;
       throw error;
     }
   }
+}
+
+/** Whether another manager wrote the object when it was created and we only later, as with `{ owned: false }` on a user's object. */
+function wasCreatedByOther(object: KubeObject, spec: ControllerSpec): boolean {
+  const { creationTimestamp = '', managedFields = [] } = object.metadata;
+  const { time = '' } = applyEntry(object, spec) ?? {};
+  return (
+    time > creationTimestamp && managedFields.some((entry) => entry.time === creationTimestamp && !entry.subresource)
+  );
+}
+
+function adoptionRejected(present: KubeObject, owner: KubeObject): RuntimeError {
+  return new RuntimeError(
+    'ADOPTION_REJECTED',
+    `${present.kind} ${keyTextOf(present)} already exists and is not a child of ${owner.kind} ${keyTextOf(owner)}, and adoption is off; ` +
+      'use another name or delete the existing object, or apply it with { adoptExisting: true } to delete it with its new owner, ' +
+      'or with { owned: false } to set fields without owning it',
+  );
 }

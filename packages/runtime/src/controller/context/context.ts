@@ -72,6 +72,11 @@ export interface ApplyOptions {
   /** Make the primary the owner, so that the child is deleted with it. @default true */
   readonly owned?: boolean;
   /**
+   * Whether an existing object without an owner becomes a child, and so is deleted with the reconciled object. `false` throws
+   * `ADOPTION_REJECTED` instead. @default the operator's `.adoptExisting()`
+   */
+  readonly adoptExisting?: boolean;
+  /**
    * What to do with a child that cannot be changed as stated, but could be created so: the template of a Job, the claim templates of a
    * StatefulSet, a selector. `replace`: delete it with all that it owns. `orphan`: delete it alone; what it owns, such as the pods of a
    * StatefulSet, goes on and belongs to the new one. The run ends with a `RequeueError` and is repeated when the old child is gone, to
@@ -160,7 +165,7 @@ export interface Context<K = AnyKind> {
   /**
    * Makes the cluster match the manifest by server-side apply; sends nothing when it matches already. Fields stated
    * before and omitted now are removed. The namespace defaults to the primary's.
-   * @throws RuntimeError `APPLY_CONFLICT` (another manager owns a field), `OWNER_SCOPE`, `OWNER_TAKEN`, `OBJECT_DELETED`.
+   * @throws RuntimeError `APPLY_CONFLICT` (another manager owns a field), `OWNER_SCOPE`, `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`.
    * @throws RequeueError while a child is being replaced; see `onImmutable`.
    */
   apply<T extends KubeObject>(manifest: Manifestable<T>, options?: ApplyOptions): Promise<Stored<T>>;

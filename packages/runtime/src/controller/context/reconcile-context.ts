@@ -4,7 +4,7 @@
 
 import { copyForAuthor } from '../../cache/handed-out.ts';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
-import type { FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { RuntimeError } from '../../errors.ts';
@@ -20,7 +20,7 @@ import type { ReplicatedState } from '../../replicated-state.ts';
 import { Action } from '../loop/action.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import type { Advice } from '../diagnostics/advice.ts';
-import { ChildClaim } from '../children/child-claim.ts';
+import { ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
 import { type ChildReplacement, isImmutable } from '../children/child-replacement.ts';
 import { deleteChild, type Parent, pruneChildren } from '../children/child-deletion.ts';
 import { AppliedManifests } from './applied-manifests.ts';
@@ -65,6 +65,9 @@ export interface ContextEnvironment {
   readonly cleanedUp: Set<string>;
 }
 
+type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
+type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead'>;
+
 /** Delay when the time has passed. Not 0: a handler that names the same time again would never pause. */
 const PASSED_MS = 1_000;
 
@@ -101,11 +104,10 @@ export class ReconcileContext implements Context<AnyKind> {
     this.leadership = facts.leadership;
     this.reconcileId = facts.reconcileId;
     this.#write = writeOptions(environment.spec, facts);
-    const { kind } = environment.spec;
-    const runObject = new ObjectExistence(environment, kind, facts);
-    this.#parent = { owner: facts.object, existence: runObject, write: this.#write };
+    const existence = new ObjectExistence(environment, environment.spec.kind, facts);
+    this.#parent = { owner: facts.object, existence, write: this.#write };
     this.#advice = new ReconcileAdvice(environment, facts);
-    this.#claim = new ChildClaim(environment, { kind, owner: facts.object, runObject, signal: this.signal });
+    this.#claim = new ChildClaim(environment, this.#parent);
   }
 
   /** Typed `string` for the common case; the facade's `Context<K>` says `undefined` for cluster-scoped kinds. */
@@ -165,49 +167,104 @@ export class ReconcileContext implements Context<AnyKind> {
 
   async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
     this.#advice.onWrite();
-    const { spec, writer, replacement } = this.#environment;
     const { kind, placed } = this.#read(manifest);
     this.#advice.onApply(kind, this.#applied.add(placed));
-    const isChild = options.owned !== false && !isSelfOrOwner(placed, this.#object);
-    let desired = isChild ? withOwner(placed, this.#object, spec) : placed;
-    const { fieldManagers = [] } = spec.earlier ?? {};
-    if (fieldManagers.length > 0) {
-      desired = structuredClone(desired); // its author may change it while we wait
-      await this.#adoptFields(kind, keyOf(desired), fieldManagers);
-    }
-    const { onImmutable = 'fail' } = options;
-    if (onImmutable !== 'fail') desired = replacement.scaled(desired);
+    const { fieldManagers = [] } = this.#environment.spec.earlier ?? {};
+    const target = {
+      kind: kind as ResourceKind,
+      desired: fieldManagers.length > 0 ? structuredClone(placed) : placed, // its author may change it while we wait
+      isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are; they make a new object with each call
+    };
+    if (fieldManagers.length > 0) await this.#adoptFields(kind, keyOf(placed), fieldManagers);
+    const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
+    const object = await (isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options));
+    return copyForAuthor(object) as Stored<T>; // the cache keeps parts of it
+  }
+
+  async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
+    const { spec, replacement } = this.#environment;
+    const { kind } = target;
+    const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
+    const marked = withOwner(target.desired, this.#object, spec);
+    const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
     let met: KubeObject | undefined;
+    let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
       if (onImmutable !== 'fail') replacement.assertNotEnding(present);
+      if (present?.metadata.uid !== met?.metadata.uid) takeover = undefined;
       met = present;
-      await this.#claim.admit(present);
+      takeover = (await this.#claim.admit(kind, present, adoptExisting)) ?? takeover;
     };
-    const applied = writer.apply<T>({
+    const isOwn = (present: KubeObject): boolean => this.#claim.isOwn(present);
+    let object: KubeObject;
+    try {
+      object = await this.#send({ ...target, desired }, options, { admit, isOwn, mustRead: !adoptExisting });
+    } catch (refusal) {
+      if (refusal instanceof OrphanedChild) return this.#applyUnowned(target, options, { isOwn });
+      if (onImmutable !== 'fail') {
+        return replacement.replace(
+          { kind, desired, present: met, owner: this.#object, onImmutable, refusal },
+          this.#write,
+        );
+      }
+      if (isImmutable(refusal)) this.#advice.onImmutableChild(kind);
+      throw refusal;
+    }
+    if (onImmutable !== 'fail') replacement.created(object);
+    if (takeover !== undefined) await this.#reportTakeover(object, takeover);
+    this.#advice.onChild(kind);
+    const { namespace } = desired.metadata;
+    if (!canReference(this.#object, namespace)) await this.#advice.onChildElsewhere(kind, namespace);
+    return object;
+  }
+
+  /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
+  #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
+    const { kind, desired } = target;
+    const { uid = '' } = this.#object.metadata;
+    const pinned = this.#isSelf(kind, keyOf(desired))
+      ? { ...desired, metadata: { uid, ...desired.metadata } }
+      : desired;
+    return this.#send({ ...target, desired: pinned }, options, checks);
+  }
+
+  async #send(
+    { kind, desired, isFresh }: Target,
+    { onConflict = 'owner' }: ApplyOptions,
+    checks: Checks,
+  ): Promise<KubeObject> {
+    const { spec, writer } = this.#environment;
+    const { object, undoneBy } = await writer.apply({
       kind,
       desired,
-      isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are; they make a new object with each call
+      isFresh,
       fieldManager: spec.fieldManager,
-      onConflict: options.onConflict ?? 'owner',
+      onConflict,
       onConflicts: (conflicts, action) => this.#reportConflicts(desired, conflicts, action),
-      ...(this.#object.metadata.uid === undefined ? {} : { ownerUid: this.#object.metadata.uid }),
-      ...(isChild ? { admit } : {}),
+      ownerUid: this.#object.metadata.uid ?? '',
+      ...checks,
       ...this.#write,
     });
-    const { object, undoneBy } = await applied.catch((refusal: unknown) => {
-      if (onImmutable === 'fail') {
-        if (isChild && isImmutable(refusal)) this.#advice.onImmutableChild(kind);
-        throw refusal;
-      }
-      const change = { kind: kind as ResourceKind, desired, present: met, owner: this.#object, onImmutable, refusal };
-      return replacement.replace(change, this.#write);
-    });
-    if (onImmutable !== 'fail') replacement.created(object);
     if (undoneBy !== undefined) this.#noteRestored(object, kind.kind, undoneBy);
-    if (isChild) this.#advice.onChild(kind);
-    const { namespace } = placed.metadata;
-    if (isChild && !canReference(this.#object, namespace)) await this.#advice.onChildElsewhere(kind, namespace);
-    return copyForAuthor(object) as Stored<T>; // the cache keeps parts of it
+    return object;
+  }
+
+  async #reportTakeover(child: KubeObject, takeover: Takeover): Promise<void> {
+    const fields = { kind: child.kind, object: keyTextOf(child) };
+    if (takeover === 'reclaimed') {
+      this.log.info('reclaimed a child that had lost its owner', fields);
+      return;
+    }
+    const remedy = 'to reject this, set .adoptExisting(false)';
+    this.log.warn('adopted an existing object; it will be deleted with its new owner', { ...fields, remedy });
+    await this.event(
+      'Adopted',
+      `adopted the existing ${fields.kind} ${fields.object}; it will be deleted with this ${this.#object.kind}`,
+    );
+  }
+
+  #isSelf(kind: ResourceKind, key: ObjectKey): boolean {
+    return refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object);
   }
 
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
@@ -216,7 +273,7 @@ export class ReconcileContext implements Context<AnyKind> {
     const { namespace, owned, ...rest } = options;
     const key = this.#key(kind, name, namespace);
     if (owned === true) return deleteChild(this.#environment, this.#parent, { kind, key }, rest);
-    if (refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object)) {
+    if (this.#isSelf(kind, key)) {
       this.#active.outliveObject();
       const { uid = '' } = this.#object.metadata; // a successor of the same name stays
       await writer.delete(kind, key, { ...this.#write, uid, ...rest });
@@ -255,12 +312,13 @@ export class ReconcileContext implements Context<AnyKind> {
     });
   }
 
-  setStatus(status: object): Promise<void> {
-    return this.#statusWriter().setStatus(status);
+  /** `async` makes a promise of its own: if nobody awaits it, its rejection is unhandled and so is logged. */
+  async setStatus(status: object): Promise<void> {
+    await this.#statusWriter().setStatus(status);
   }
 
-  setCondition(...conditions: ConditionInput[]): Promise<void> {
-    return this.#statusWriter().setConditions(conditions);
+  async setCondition(...conditions: ConditionInput[]): Promise<void> {
+    await this.#statusWriter().setConditions(conditions);
   }
 
   event(reason: string, message: string): Promise<void> {

@@ -18,6 +18,7 @@ const LASTING: ReadonlySet<string> = new Set([
   'WRITE_OUTCOME_UNKNOWN',
   'APPLY_CONFLICT',
   'OWNER_TAKEN',
+  'ADOPTION_REJECTED',
 ]);
 
 export class LoggedDenials {

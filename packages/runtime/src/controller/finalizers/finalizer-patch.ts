@@ -6,6 +6,7 @@
  */
 
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
+import { pointerTo } from '../../object/json-pointer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 
 const FINALIZERS = '/metadata/finalizers';
@@ -62,5 +63,5 @@ function markAddition(name: string, mark: string | undefined, isFirst: boolean):
 }
 
 function pathOfMark(name: string): string {
-  return `${ANNOTATIONS}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+  return ANNOTATIONS + pointerTo([name]);
 }

@@ -12,7 +12,7 @@ import { type FieldSet, hasKeys, keyedItems, setItems } from '../../write/field-
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
 import { type ConditionInput, formatTime, mergeConditions, type StoredCondition } from '../../object/conditions.ts';
-import { isStatusError, type StatusCause, type StatusError } from '../../client/status-error.ts';
+import { isServerStatus, type StatusCause, type StatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
@@ -51,6 +51,7 @@ export class StatusWriter<T extends KubeObject> {
   #set: ReadonlySet<string> = new Set();
   /** Why conditions were refused that `setStatus` is still to complete. */
   #postponed: StatusError | undefined;
+  #isOver = false;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: StatusWriterOptions<T>) {
@@ -81,7 +82,7 @@ export class StatusWriter<T extends KubeObject> {
       try {
         await this.#write(conditions);
       } catch (error) {
-        if (this.#fields !== undefined || !lacksStatusFields(error)) throw error;
+        if (this.#isOver || this.#fields !== undefined || !lacksStatusFields(error)) throw error;
         this.#postponed = error;
       }
     });
@@ -89,6 +90,7 @@ export class StatusWriter<T extends KubeObject> {
 
   /** The run is over. @throws StatusError for conditions that waited for `setStatus` in vain. */
   assertWritten(): void {
+    this.#isOver = true;
     if (this.#postponed !== undefined) throw this.#postponed;
   }
 
@@ -126,7 +128,7 @@ export class StatusWriter<T extends KubeObject> {
     try {
       await this.#apply({ onConflict: 'fail' });
     } catch (error) {
-      if (isStatusError(error, 404)) throw await this.#explained(error);
+      if (isServerStatus(error, 404)) throw await this.#explained(error);
       if (!isRuntimeError(error, 'APPLY_CONFLICT')) throw error;
       this.#giveWay(error.details as readonly FieldConflict[]);
       await this.#apply({ onConflict: 'take', onConflicts: (conflicts) => this.#tellTaken(conflicts) });
@@ -191,7 +193,7 @@ export class StatusWriter<T extends KubeObject> {
 
 /** Whether the server refused a status because required fields are missing. */
 export function lacksStatusFields(error: unknown): error is StatusError {
-  if (!isStatusError(error, 422)) return false;
+  if (!isServerStatus(error, 422)) return false;
   const { causes = [] } = error.details;
   const isMissing = ({ reason, field = '' }: StatusCause): boolean =>
     reason === 'FieldValueRequired' && field.startsWith('status.') && !field.startsWith('status.conditions');
