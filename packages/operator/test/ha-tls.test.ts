@@ -150,7 +150,7 @@ describe('a node of another version', () => {
     await nodes.node(2).shutdown();
     await nodes.until(() => nodes.leader.status().role === 'leader');
     const { term, id } = nodes.leader.status();
-    await using newer = await startNodeOfVersion(3, { protocolMin: 1, protocolMax: 2 }, nodes.transportOf(2));
+    await using newer = await startNodeOfVersion(3, { protocolMin: 2, protocolMax: 3 }, nodes.transportOf(2));
     await nodes.until(async () => (await newer.driver.join(id, { signal })).type === 'joined');
     await nodes.leader.propose(Buffer.from('command'));
     await nodes.until(() => newer.applied.includes('command'));
@@ -163,8 +163,8 @@ describe('a node of another version', () => {
     await nodes.node(2).shutdown();
     await nodes.until(() => nodes.leader.status().role === 'leader');
     const { term, id } = nodes.leader.status();
-    await using newer = await startNodeOfVersion(3, { protocolMin: 2, protocolMax: 3 }, nodes.transportOf(2));
-    const says = 'speaks protocol 2-3, not 1-1: upgrade by one version at a time';
+    await using newer = await startNodeOfVersion(3, { protocolMin: 3, protocolMax: 4 }, nodes.transportOf(2));
+    const says = 'speaks protocol 3-4, not 1-2: upgrade by one version at a time';
     await nodes.until(async () => {
       await newer.driver.join(id, { signal }); // its identity is as good as any; its streams are another matter
       return nodes.problems.flat().some((text) => text.includes(says));

@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const driver = 'src/driver/raft-driver.test.ts';
+const sessions = 'test/driver/sessions.test.ts';
 const ticks = 'src/driver/tick-source.test.ts';
 
 export const driverMutants: readonly Mutant[] = [
@@ -28,6 +29,38 @@ export const driverMutants: readonly Mutant[] = [
     find: "'RAFT_OUTCOME_UNKNOWN'",
     replace: "'RAFT_PROPOSAL_DROPPED'",
     test: [driver, 'reports an undecided proposal as unknown'],
+  },
+  {
+    name: 'an older sequence number of a session is applied again',
+    rule: 'pitfall command applied twice',
+    within: 'SessionTable.admit',
+    find: 'sequence < last.sequence',
+    replace: 'false',
+    test: [sessions, 'does not apply an older sequence number again'],
+  },
+  {
+    name: 'an evicted session looks like a new one',
+    rule: 'pitfall command applied twice',
+    within: 'SessionTable.admit',
+    find: 'sequence !== 1',
+    replace: 'false',
+    test: [sessions, 'expires with an error after 10,000 other clients'],
+  },
+  {
+    name: 'a member adopts the name of another cluster',
+    rule: 'identity',
+    within: 'OwnCluster.#save',
+    find: "known.clusterId !== ''",
+    replace: 'false',
+    test: ['test/driver/own-cluster.test.ts', 'a member never adopts the name'],
+  },
+  {
+    name: 'pending storage work survives the installation of a snapshot',
+    rule: 'O7',
+    within: 'finishInstall',
+    find: 'state.generation += 1;',
+    replace: '',
+    test: ['test/paper/ordering-contract.test.ts', 'installing a snapshot invalidates the storage work'],
   },
   {
     name: 'a repeated session command is applied again',

@@ -4,7 +4,7 @@ import { RaftError } from '../errors.ts';
 import { invariant } from '../invariant.ts';
 import type { SnapshotSource, WaitOptions } from '../ports/log-store.ts';
 import type { Command, StateMachine } from '../ports/state-machine.ts';
-import { decodeEnvelope, isLaterEnvelope, type Session } from './command-envelope.ts';
+import { decodeEnvelope, isLaterEnvelope, sequenceOffset, type Session } from './command-envelope.ts';
 import { assertFirstFormat, laterFormat } from './later-format.ts';
 import type { ProposalTracker } from './proposal-tracker.ts';
 import { SessionTable } from './session-table.ts';
@@ -29,6 +29,11 @@ export class ApplyLoop {
   constructor(stateMachine: StateMachine, proposals: ProposalTracker) {
     this.#stateMachine = stateMachine;
     this.#proposals = proposals;
+  }
+
+  /** Whether a session from `openSession` is alive. */
+  get hasOpenedSessions(): boolean {
+    return this.#sessions.hasOpened;
   }
 
   /**
@@ -85,6 +90,7 @@ export class ApplyLoop {
       if (verdict.type === 'expired') return { entry, known: expired(session) };
       if (verdict.type === 'repeated') return { entry, repeated: session };
     }
+    if (payload === null) return { entry, known: nothing };
     commands.push({ index: entry.index, term: entry.term, data: payload });
     return { entry, position: commands.length - 1, session };
   }
@@ -106,7 +112,11 @@ export class ApplyLoop {
 }
 
 function expired({ clientId, sequence }: Session): RaftError {
-  return new RaftError('RAFT_SESSION_EXPIRED', `session ${clientId}: the answer to ${sequence} is no longer known`);
+  return new RaftError(
+    'RAFT_SESSION_EXPIRED',
+    `session ${clientId} has expired or is past command ${sequence - sequenceOffset(clientId)} already: this attempt was not applied, ` +
+      'but an earlier one may have been; check the state, and continue in a new session',
+  );
 }
 
 function corrupt(problem: string): RaftError {

@@ -6,8 +6,9 @@ import { RaftError } from '../errors.ts';
 import { type LogIndex, type NodeId, noNode, type Term } from '../ids.ts';
 import type { StoreIdentity } from '../ports/log-store.ts';
 import type { JoinAnswer } from '../ports/transport.ts';
+import type { ApplyLoop } from './apply-loop.ts';
 import { cancellable } from './cancellable.ts';
-import { encodeEnvelope, type Session } from './command-envelope.ts';
+import { encodeEnvelope, encodeOpening, type Session } from './command-envelope.ts';
 import type { DriverLimits } from './driver-options.ts';
 import { EffectsLoop, type LoopParts } from './effects-loop.ts';
 import type { ClusterName } from './own-cluster.ts';
@@ -24,12 +25,14 @@ export type DriverParts = Omit<LoopParts, 'changeMembership'>;
 /** A running node. Made by `startRaftDriver`. */
 export class RaftDriver implements AsyncDisposable {
   readonly #limits: DriverLimits;
+  readonly #applyLoop: ApplyLoop;
   readonly #loop: EffectsLoop;
   /** Resolves once the node has stopped, for whatever reason; `failure` tells which. Never rejects. */
   readonly closed: Promise<void>;
 
   constructor(parts: DriverParts) {
     this.#limits = parts.limits;
+    this.#applyLoop = parts.applyLoop;
     const { changeMembership = (change: ConfigurationChange) => this.changeConfiguration(change) } = parts.options;
     this.#loop = new EffectsLoop({ ...parts, changeMembership });
     this.closed = this.#loop.closed;
@@ -62,7 +65,7 @@ export class RaftDriver implements AsyncDisposable {
   /**
    * Proposes a command and resolves once it is committed and applied here.
    *
-   * With a session the command is applied once however often it is proposed; a repeated one gets the first answer.
+   * With a `session`, a retry is not applied again and gets the first result. See `openSession`, and the limit of `Session.clientId`.
    * @throws `RAFT_NOT_LEADER`, `RAFT_PROPOSAL_DROPPED`, `RAFT_ENTRY_TOO_LARGE`: never entered the log.
    * @throws `RAFT_OUTCOME_UNKNOWN`, the signal's reason: may still commit. `RAFT_SESSION_EXPIRED`, `RAFT_STOPPED`.
    */
@@ -70,14 +73,32 @@ export class RaftDriver implements AsyncDisposable {
     command: Uint8Array,
     options: CallOptions & { readonly session?: Session } = {},
   ): Promise<ProposalResult> {
-    options.signal?.throwIfAborted();
-    this.#loop.assertRunning();
-    const { maxPendingProposals } = this.#limits;
-    if (this.#loop.proposals.count >= maxPendingProposals) {
-      throw new RaftError('RAFT_PROPOSAL_DROPPED', `${maxPendingProposals} proposals wait already; retry later`);
-    }
+    this.#assertAccepting(options.signal);
     this.#loop.request({ type: 'propose', commands: [encodeEnvelope(command, options.session ?? null)] });
     return await this.#outcome(options.signal);
+  }
+
+  /**
+   * Registers a client session through the log, and resolves with its `clientId` for `propose`. The id is valid on every later leader.
+   * The cluster keeps the 10,000 most recently used sessions; a command of an evicted one fails with `RAFT_SESSION_EXPIRED`.
+   *
+   * Retrying after any error is safe. Versions that speak only protocol 1 cannot read the entry, so the first session needs
+   * `protocol` 2 on all members, and the cluster cannot be rolled back to such a version afterwards.
+   * @throws as `propose`. `RAFT_PROPOSAL_DROPPED` also while a member may speak only protocol 1.
+   */
+  async openSession(options: CallOptions = {}): Promise<string> {
+    this.#assertAccepting(options.signal);
+    const { role, term, lastIndex } = this.#loop.core;
+    if (role === 'leader' && this.protocol < 2 && !this.#applyLoop.hasOpenedSessions) {
+      throw new RaftError(
+        'RAFT_PROPOSAL_DROPPED',
+        'the first session needs protocol 2, but a member runs an older version or has not connected; update or start it, then retry',
+      );
+    }
+    const { clientId, envelope } = encodeOpening({ generation: this.identity.generation, term, index: lastIndex + 1 });
+    this.#loop.request({ type: 'propose', commands: [envelope] });
+    await this.#outcome(options.signal);
+    return clientId;
   }
 
   /**
@@ -187,6 +208,15 @@ export class RaftDriver implements AsyncDisposable {
   /** Stops ticking, sending and storing; waits for what runs. Undecided proposals are unknown. Idempotent. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#loop[Symbol.asyncDispose]();
+  }
+
+  #assertAccepting(signal: AbortSignal | undefined): void {
+    signal?.throwIfAborted();
+    this.#loop.assertRunning();
+    const { maxPendingProposals } = this.#limits;
+    if (this.#loop.proposals.count >= maxPendingProposals) {
+      throw new RaftError('RAFT_PROPOSAL_DROPPED', `${maxPendingProposals} proposals are already pending; retry later`);
+    }
   }
 
   /** The outcome of the entry the last step appended. */

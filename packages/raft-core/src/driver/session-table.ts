@@ -2,7 +2,7 @@
  * Exactly-once commands: the last answer of each client, kept in step on all nodes because it changes only at apply
  * and travels in snapshots. Bounded: the client unused for longest is forgotten first.
  */
-import type { Session } from './command-envelope.ts';
+import { isOpenedId, type Session } from './command-envelope.ts';
 
 /** What to do with a command: apply it, repeat an answer, or refuse because the answer is gone. */
 export type SessionVerdict = { readonly type: 'fresh' } | { readonly type: 'repeated' } | { readonly type: 'expired' };
@@ -25,6 +25,12 @@ export class SessionTable {
 
   get size(): number {
     return this.#answers.size;
+  }
+
+  /** Whether it holds a session from `openSession`. */
+  get hasOpened(): boolean {
+    for (const clientId of this.#answers.keys()) if (isOpenedId(clientId)) return true;
+    return false;
   }
 
   /** Judges a command and notes it as the client's last when it is fresh; `record` adds the answer. */

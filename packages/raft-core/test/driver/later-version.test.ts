@@ -30,7 +30,7 @@ function imageOf(...bytes: readonly number[]): SnapshotSource {
 describe('what a later version wrote', () => {
   it('into the log, as a command, ends the node, which applies nothing behind it', async () => {
     const node = await world.start(2, { voters: [1, 2, 3] });
-    const data = Uint8Array.of(2, 9, 9);
+    const data = Uint8Array.of(3, 9, 9);
     node.receive(append({ entries: [{ ...entry(2, 2), data }, entry(3, 2)], commit: 3 }));
     await world.turn();
     expect(node.driver.failure).toMatchObject({ ...later, message: expect.stringContaining('entry 2') });

@@ -328,6 +328,19 @@ describe('ordering contract', () => {
     expect(script.node(2)).toMatchObject({ disk: [], diskFirst: 10, snapshot: { index: 9 } });
   });
 
+  it('O7: installing a snapshot invalidates the storage work that was pending for the log it replaces', () => {
+    const script = three();
+    receive(script, append({ entries: entries(2, 12, 2) }));
+    script.settle(() => true);
+    receive(script, snapshotOffer(script, { index: 9, term: 3 }, { term: 3 }));
+    while (script.process(2)) script.persist(2);
+    receive(script, heartbeat({ term: 4 }));
+    script.process(2); // the new term is being stored, with a token that names entry 12
+    script.apply(2);
+    script.persist(2);
+    expect(script.status(2)).toMatchObject({ lastIndex: 9, durableIndex: 9 });
+  });
+
   it('O11: lost, duplicated and reordered messages end in the same log', () => {
     const script = settled(three());
     for (let i = 0; i < 4; i++) {
