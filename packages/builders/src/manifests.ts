@@ -4,6 +4,7 @@
 import { BuilderError, isBuilderError, type Problem } from './builder-error.ts';
 import { installOrder } from './install-order.ts';
 import type { Kind, KubeObject } from './kinds/kind.ts';
+import { listItem } from './kinds/list-item.ts';
 import { type Finding, type LintOptions, lintObjects } from './lint/lint-objects.ts';
 import { objectName } from './object-name.ts';
 import { canonical } from './render/canonical.ts';
@@ -120,7 +121,7 @@ function collect(item: ManifestsInput, problems: Problem[], path: string): KubeO
   const value: unknown = typeof item === 'object' && item !== null ? toPlain(item, problems) : item;
   if (problems.length > before) return [];
   if (isObjectList(value))
-    return value.items.flatMap((member, index) => collect(itemOf(value, member), problems, `${path}[${index}]`));
+    return value.items.flatMap((member, index) => collect(listItem(value, member), problems, `${path}[${index}]`));
   if (isKubeObject(value)) return [value];
   problems.push({
     code: 'TYPE',
@@ -134,12 +135,6 @@ function collect(item: ManifestsInput, problems: Problem[], path: string): KubeO
 function isObjectList(value: unknown): value is ObjectList {
   const { kind, items, metadata } = (value ?? {}) as Partial<ObjectList & KubeObject>;
   return typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items) && metadata?.name === undefined;
-}
-
-/** Items of a list of one kind may leave out what the list says. */
-function itemOf({ apiVersion, kind }: { apiVersion: string; kind: string }, item: KubeObject): KubeObject {
-  if (kind === 'List' || typeof item !== 'object' || item === null) return item;
-  return Object.assign({ apiVersion, kind: kind.slice(0, -'List'.length) }, item);
 }
 
 /** TypeScript checks it; plain JavaScript and what `toJSON` of others yields are looked at here. */

@@ -119,6 +119,25 @@ describe('k8sop-manifests import', () => {
     await expect(readDocuments(join(directory, 'input.yaml'))).rejects.toThrow('a is there twice'); // without a listener
   });
 
+  const map = (name: string): object => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name },
+    data: { k: '"}{' },
+  });
+  const untyped = (name: string): object => ({ ...map(name), apiVersion: undefined, kind: undefined });
+
+  it.each([
+    ['concatenated JSON objects', JSON.stringify(map('a')) + JSON.stringify(map('b'), undefined, 2)],
+    [
+      'a typed list whose items have no kind',
+      JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMapList', items: [untyped('a'), untyped('b')] }),
+    ],
+    ['lines that end in CR', toYamlDocuments([map('a'), map('b')]).replaceAll('\n', '\r')],
+  ])('reads %s, as kubectl does', async (_, content) => {
+    expect(await objectsOf((await run('import', content)).out)).toEqual([map('a'), map('b')]);
+  });
+
   it('names a value that the API cannot read', async () => {
     const service = { ...typo, spec: { ports: [{ port: '80' }] } };
     const { code, err } = await run('import', JSON.stringify(service));
@@ -316,7 +335,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     ['host: *.example.com', "input.yaml:1: *.example.com is an alias of nothing; as text, write '*.example.com'"],
     ['a: 1\nb: {{ .Values.b }}', 'input.yaml:2: this is a template; import what it makes, such as the output of helm'],
     ['```yaml\na: 1\nb: 2\n```', 'input.yaml:1: this line belongs to the text around the file'],
-    ['a: 1\rb: 2\r', 'input.yaml:1: lines end as on an old Mac; save the file with LF'],
+    ['{"a":"}"}\n{"a":1}\n{"a" 1 "b"}', 'input.yaml:3: '],
     ['a: 1\n{{- if .b }}\nb: 1\n{{- end }}', 'input.yaml:2: this is a template'],
     ['a:\n\u00a0\u00a0b: 1', 'input.yaml:2: this line has a no-break space'],
     ['a:\n  b:\u00a01', 'input.yaml:2: this line has a no-break space'],
@@ -409,5 +428,33 @@ describe('k8sop-manifests types', () => {
   it('says when there is no definition', async () => {
     const { code, err } = await run('types', JSON.stringify(lease));
     expect([code, err]).toEqual([1, expect.stringContaining('no file holds a CustomResourceDefinition')]);
+  });
+
+  const crdOf = (kind: string, field: unknown, scope = 'Namespaced'): string => {
+    const openAPIV3Schema = { type: 'object', properties: { spec: field } };
+    const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }];
+    const body = { group: 'dns.example.com', scope, names: { kind, plural: 'a' }, versions };
+    const type = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
+    return JSON.stringify({ ...type, metadata: { name: 'a.dns.example.com' }, spec: body });
+  };
+
+  it.each(['description', 'properties', 'required', 'items', 'additionalProperties', 'enum'])(
+    'reads a null %s as absent',
+    async (key) => {
+      expect((await run('types', crdOf('Zone', { type: 'object', [key]: null }))).out).toContain(
+        'spec?: Record<string, unknown>;',
+      );
+    },
+  );
+
+  it("does not let a kind named Record hide TypeScript's", async () => {
+    expect((await run('types', crdOf('Record', { type: 'object' }))).out).toContain(
+      'export interface RecordDnsExampleCom ',
+    );
+  });
+
+  it('rejects a misspelt scope', async () => {
+    const { code, err } = await run('types', crdOf('Zone', { type: 'object' }, 'Namespace'));
+    expect([code, err]).toEqual([1, expect.stringContaining('spec.scope: "Namespace" must be')]);
   });
 });

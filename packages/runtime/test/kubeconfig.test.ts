@@ -6,6 +6,7 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { toYaml } from '@k8sop/builders';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';
@@ -157,6 +158,14 @@ describe.skipIf(reason !== undefined)(`kubectl and we are the same user${note}`,
     await writeFile(file, encode(kubeconfig({ token: 'inline-token' })));
     expect(await ourUser()).toMatchObject({ username: 'admin' });
     expect(await kubectlUser()).toMatchObject({ username: 'admin' });
+  });
+
+  it.each([
+    { what: 'CR line ends', change: (text: string) => text.replaceAll('\n', '\r') },
+    { what: 'no-break spaces', change: (text: string) => text.replaceAll(' ', '\u00a0') },
+  ])('a YAML file with $what', async ({ change }) => {
+    await writeFile(file, change(toYaml(JSON.parse(kubeconfig({ token: 'inline-token' })))));
+    expect(await ourUser()).toMatchObject({ username: 'admin' });
   });
 
   it('the last of several equal keys', async () => {

@@ -4,27 +4,38 @@ import { buffer } from 'node:stream/consumers';
 import type * as Yaml from 'yaml';
 import { DocumentError } from '../code/document-error.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { decodeFileText } from '../values/file-text.ts';
+import { listItem } from '../kinds/list-item.ts';
+import { decodeYamlText } from '../values/file-text.ts';
 import { kubectlYaml } from '../values/kubectl-yaml.ts';
+import { splitJsonStream } from './json-stream.ts';
 import { takeRepeatedKeys, type YamlProblem, yamlProblem } from './yaml-problem.ts';
 
 /**
- * All objects of the file, or of standard input for `-`; Lists are opened, empty documents skipped. What kubectl takes without a word
- * goes to `warn`. @throws DocumentError also for that, if there is no `warn`
+ * Reads all objects of a YAML or JSON file, or of standard input for `-`, as kubectl does. Lists are flattened and empty documents
+ * skipped.
+ *
+ * @param warn receives duplicate keys, which kubectl accepts silently. Without `warn` they are errors.
+ * @throws DocumentError naming the file and line
  */
 export async function readDocuments(file: string, warn?: (message: string) => void): Promise<KubeObject[]> {
   const yaml = await loadParser();
   const name = file === '-' ? 'standard input' : file;
-  const text = textOf(await bytesOf(file), name);
-  const lineCounter = new yaml.LineCounter();
-  const options = { ...kubectlYaml, lineCounter, prettyErrors: false, logLevel: 'error' } as const;
-  const told = ({ offset, message }: YamlProblem): string => `${name}:${lineCounter.linePos(offset).line}: ${message}`;
-  return [...yaml.parseAllDocuments(text, options)].flatMap((document, index) => {
-    if (warn !== undefined) takeRepeatedKeys(document, text).map(told).forEach(warn);
-    const problem = yamlProblem(yaml, document, text);
-    if (problem !== undefined) throw new DocumentError(told(problem));
-    return objectsOf(valueOf(document, name), `${name}: document ${index + 1}`);
-  });
+  const options = { ...kubectlYaml, prettyErrors: false, logLevel: 'error' } as const;
+  const whole = textOf(await bytesOf(file), name);
+  const values: unknown[] = [];
+  let start = 0;
+  for (const text of splitJsonStream(whole)) {
+    const located = ({ offset, message }: YamlProblem): string =>
+      `${name}:${whole.slice(0, start + offset).split('\n').length}: ${message}`;
+    for (const document of yaml.parseAllDocuments(text, options)) {
+      if (warn !== undefined) takeRepeatedKeys(document, text).map(located).forEach(warn);
+      const problem = yamlProblem(yaml, document, text);
+      if (problem !== undefined) throw new DocumentError(located(problem));
+      values.push(valueOf(document, name));
+    }
+    start += text.length;
+  }
+  return values.flatMap((value, index) => objectsOf(value, `${name}: document ${index + 1}`));
 }
 
 /** The package has no dependencies; who reads YAML brings the parser. */
@@ -49,7 +60,7 @@ async function bytesOf(file: string): Promise<Uint8Array> {
 
 function textOf(bytes: Uint8Array, name: string): string {
   try {
-    return decodeFileText(bytes);
+    return decodeYamlText(bytes);
   } catch (error) {
     throw new DocumentError(`${name} ${(error as Error).message}`, { cause: error });
   }
@@ -65,9 +76,13 @@ function valueOf(document: Yaml.Document, name: string): unknown {
 
 function objectsOf(value: unknown, place: string): KubeObject[] {
   if (value === null || value === undefined) return [];
-  const { apiVersion, kind, metadata, items } = value as Partial<KubeObject> & { readonly items?: readonly unknown[] };
-  if (typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)) {
-    return items.flatMap((item, index) => objectsOf(item, `${place} items[${index}]`));
+  const { apiVersion, kind, metadata, items } = value as Partial<KubeObject> & {
+    readonly items?: readonly unknown[] | null;
+  };
+  if (typeof kind === 'string' && kind.endsWith('List') && (Array.isArray(items) || items === null)) {
+    return (items ?? []).flatMap((item, index) =>
+      objectsOf(listItem({ apiVersion, kind }, item), `${place} items[${index}]`),
+    );
   }
   if (typeof apiVersion !== 'string' || typeof kind !== 'string' || typeof metadata !== 'object' || metadata === null) {
     const hint = 'for a chart or a kustomization, import what helm template or kubectl kustomize prints';

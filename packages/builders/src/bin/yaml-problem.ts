@@ -14,7 +14,6 @@ const causes = [
   [/\{\{/, 'this is a template; import what it makes, such as the output of helm template'],
   [/\u00a0/, noBreakSpace],
   [/^\s*```/, 'this line belongs to the text around the file; leave it out'],
-  [/\r./, 'lines end as on an old Mac; save the file with LF'],
 ] as const;
 
 /** The first problem; undefined if there is none. */

@@ -1,5 +1,6 @@
 /** Types and tokens for the kinds that definitions describe: what `k8sop-manifests types` prints. */
-import { checkDefinition } from '../check/definition.ts';
+import { asRead, checkDefinition } from '../check/definition.ts';
+import { checkScope } from '../crd/check-crd.ts';
 import type { CrdVersion, CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
 import type { StructuralSchema } from '../crd/structural-schema.ts';
 import type { KubeObject } from '../kinds/kind.ts';
@@ -10,12 +11,12 @@ import { printCode, printKey } from './print-code.ts';
 
 /** TypeScript with an interface and a token for each served version; objects that define nothing are skipped. */
 export function typesModule(objects: readonly KubeObject[], packageName: string): string {
-  const definitions = objects.filter(isDefinition);
-  if (definitions.length === 0) {
+  const written = objects.filter(isDefinition);
+  if (written.length === 0) {
     throw new DocumentError('no file holds a CustomResourceDefinition of apiextensions.k8s.io/v1');
   }
-  for (const definition of definitions) refuseIncomplete(definition);
-  const taken = new Set(['KindToken', 'KubeObject', 'kindToken']);
+  const definitions = written.map(readComplete);
+  const taken = new Set(['KindToken', 'KubeObject', 'kindToken', 'Record']);
   const kinds = definitions.flatMap((definition) => {
     const served = definition.spec.versions.filter((version) => version.served);
     const main = served.find(({ storage }) => storage) ?? served[0];
@@ -28,15 +29,20 @@ function isDefinition(object: KubeObject): object is CustomResourceDefinition {
   return object.kind === 'CustomResourceDefinition' && object.apiVersion === 'apiextensions.k8s.io/v1';
 }
 
-/** Patches of kustomize, for one, hold a part of a definition. */
-function refuseIncomplete(definition: CustomResourceDefinition): void {
-  const options = { nulls: true, complete: true };
-  checkDefinition(definition, typeOfKind(definition.apiVersion, definition.kind), options, (_, path, message) => {
-    throw new DocumentError(`CustomResourceDefinition "${definition.metadata.name}" ${path}: ${message}`);
+/** The CRD without its null fields. Rejects a partial one, such as a kustomize patch. */
+function readComplete(written: CustomResourceDefinition): CustomResourceDefinition {
+  const subject = `CustomResourceDefinition "${written.metadata.name}"`;
+  const type = typeOfKind(written.apiVersion, written.kind);
+  checkDefinition(written, type, { nulls: true, complete: true }, (_, path, message) => {
+    throw new DocumentError(`${subject} ${path}: ${message}`);
   });
-  const version = definition.spec.versions.find(({ schema }) => (schema as unknown) === undefined);
-  if (version === undefined) return;
-  throw new DocumentError(`CustomResourceDefinition "${definition.metadata.name}" has no schema for ${version.name}`);
+  const crd = asRead(written, type);
+  checkScope(crd, (_, path, message) => {
+    throw new DocumentError(`${subject} ${path}: ${message}`);
+  });
+  const bare = crd.spec.versions.find(({ schema }: Partial<CrdVersion>) => schema?.openAPIV3Schema === undefined);
+  if (bare !== undefined) throw new DocumentError(`${subject} has no schema for ${bare.name}`);
+  return crd;
 }
 
 function printKind(
@@ -84,7 +90,7 @@ function typeOf(schema: StructuralSchema, indent: number): string {
   if (schema['x-kubernetes-int-or-string'] === true) return 'number | string';
   if (schema['x-kubernetes-embedded-resource'] === true) return embeddedType(schema, indent);
   const values = schema.enum ?? schema.allOf?.find((part) => part.enum !== undefined)?.enum;
-  if (values !== undefined) {
+  if (values !== undefined && values.length > 0) {
     const present = values.filter((value) => value !== null);
     return present.length === 0 ? 'null' : present.map((value) => printCode(value as string)).join(' | ');
   }

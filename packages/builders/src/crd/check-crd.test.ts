@@ -152,7 +152,6 @@ describe('columns, scale, selectable fields', () => {
     [{ additionalPrinterColumns: [{ ...column, jsonPath: '[0]' }] }, 'CRD_COLUMN jsonPath "[0]" must start with a dot'],
     [{ additionalPrinterColumns: [{ ...column, format: 'x' }] }, 'CRD_COLUMN format x must be one of'],
     [{ additionalPrinterColumns: [{ ...column, name: '' }] }, 'CRD_COLUMN the column needs a name'],
-    [{ subresources: { scale } }, 'CRD_SCALE scale needs the status subresource'],
     [{ subresources: { status, scale: { ...scale, specReplicasPath: '.status.a' } } }, 'specReplicasPath CRD_SCALE'],
     [
       { subresources: { status, scale: { ...scale, statusReplicasPath: '.status.a[0]' } } },
@@ -224,8 +223,11 @@ describe('schemas', () => {
     ],
     [withProperty({}), 'properties.it CRD_TYPE type is required'],
     [withProperty({ type: 'text' as 'string' }), 'CRD_TYPE type "text" must be one of'],
-    [withProperty({ ...text, 'x-kubernetes-int-or-string': true }), 'CRD_TYPE type string must be absent'],
-    [withProperty({ ...text, 'x-kubernetes-preserve-unknown-fields': true }), 'CRD_TYPE x-kubernetes-preserve-unknown'],
+    [withSpec({ scope: 'namespaced' as never }), 'spec.scope CRD_KEYWORD "namespaced" must be'],
+    [
+      withProperty({ ...text, 'x-kubernetes-preserve-unknown-fields': false as never }),
+      'CRD_TYPE x-kubernetes-preserve-unknown',
+    ],
     [withProperty({ type: 'array' }), 'CRD_TYPE an array needs items'],
     [
       withProperty({ type: 'object', properties: { a: text }, additionalProperties: text }),
@@ -233,30 +235,18 @@ describe('schemas', () => {
     ],
     [withProperty({ ...text, uniqueItems: true } as StructuralSchema), 'CRD_KEYWORD uniqueItems is not part of'],
     [withProperty({ ...text, pattern: '(?=a)' }), 'CRD_PATTERN pattern (?=a): look-around'],
-    [withProperty({ ...text, enum: [] }), 'CRD_ENUM an empty enum'],
     [
       withProperty({ type: 'object', 'x-kubernetes-embedded-resource': true }),
       'CRD_STRUCTURE an embedded resource needs',
     ],
     [withProperty({ ...text, 'x-kubernetes-embedded-resource': true }), 'CRD_TYPE an embedded resource needs type'],
     [
-      withProperty({
-        type: 'object',
-        properties: { metadata: { type: 'object', properties: { name: { ...text, default: 'a' } } } },
-        'x-kubernetes-embedded-resource': true,
-      }),
-      'CRD_DEFAULT default "a" inside metadata',
-    ],
-    [
       withProperty({ type: 'object', anyOf: [{ required: ['a'], default: 1 } as never] }),
       'anyOf[0] CRD_STRUCTURE default',
     ],
-    [
-      withProperty({ type: 'object', not: { properties: { a: {} } } }),
-      'not.properties.a CRD_STRUCTURE restricted but not',
-    ],
-    [withProperty({ ...text, allOf: [{ items: {} }] }), 'allOf[0].items CRD_STRUCTURE items are not specified'],
-    [withProperty({ ...text, oneOf: [{ type: 'string' }] }), 'oneOf[0] CRD_STRUCTURE type cannot stand inside'],
+    [withRoot({ type: 'object', not: { properties: { a: {} } } }), 'not.properties.a CRD_STRUCTURE restricted but not'],
+    [withRoot({ type: 'object', allOf: [{ items: {} }] }), 'allOf[0].items CRD_STRUCTURE items are not specified'],
+    [withProperty({ ...text, oneOf: [{ type: 'string' }] }), 'oneOf[0] CRD_STRUCTURE type is not allowed inside'],
     [withProperty({ ...text, default: 1 }), 'CRD_DEFAULT default 1 is invalid: must be string'],
     [
       withProperty({ ...item, default: { k: 'a', x: 1 } }),
@@ -328,7 +318,6 @@ describe('CEL rules', () => {
     [rule({ rule: 'self\n!= ""' }), 'CRD_CEL a rule of several lines needs a message'],
     [rule({ message: ' ' }), 'CRD_CEL the message is empty'],
     [rule({ message: 'a\nb' }), 'CRD_CEL the message must be one line'],
-    [rule({ message: 'x'.repeat(2049) }), 'CRD_CEL the message has 2049 characters'],
     [rule({ messageExpression: ' ' }), 'CRD_CEL messageExpression is empty'],
     [rule({ reason: 'Bad' }), 'CRD_CEL reason "Bad" must be one of FieldValueInvalid'],
     [rule({ fieldPath: 'a' }), 'CRD_CEL fieldPath "a" must look like'],

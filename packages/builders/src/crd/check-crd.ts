@@ -15,6 +15,7 @@ export function checkCrd(crd: CustomResourceDefinition): Problem[] {
   const problems: Problem[] = [];
   const report: ReportCrd = (code, path, message) => problems.push({ code, path, message });
   checkNames(crd, report);
+  checkScope(crd, report);
   checkVersions(crd.spec.versions, report);
   crd.spec.versions.forEach((version, index) => {
     const path = `spec.versions[${index}]`;
@@ -25,6 +26,13 @@ export function checkCrd(crd: CustomResourceDefinition): Problem[] {
   });
   checkConversion(crd, report);
   return problems;
+}
+
+/** Checks `spec.scope`. */
+export function checkScope({ spec }: CustomResourceDefinition, report: ReportCrd): void {
+  const scope: string = spec.scope;
+  if (scope === 'Namespaced' || scope === 'Cluster') return;
+  report('CRD_KEYWORD', 'spec.scope', `${JSON.stringify(scope)} must be 'Namespaced' or 'Cluster'`);
 }
 
 function checkVersions(versions: readonly CrdVersion[], report: ReportCrd): void {

@@ -9,7 +9,7 @@ export function checkLists(schema: StructuralSchema, path: string, report: Repor
   checkMapType(schema, path, report);
   const listType: unknown = schema['x-kubernetes-list-type'];
   const keys = schema['x-kubernetes-list-map-keys'];
-  if (keys !== undefined && listType !== 'map') {
+  if (keys !== undefined && keys.length > 0 && listType !== 'map') {
     report('CRD_LIST', path, "x-kubernetes-list-map-keys needs x-kubernetes-list-type: 'map'");
   }
   if (listType === undefined) return;
@@ -36,8 +36,8 @@ function checkMapType(schema: StructuralSchema, path: string, report: ReportCrd)
 
 /** Members of a set are compared whole, so they must be scalars or merge as one. */
 function checkSet(items: StructuralSchema | undefined, path: string, report: ReportCrd): void {
-  if (items === undefined || items['x-kubernetes-int-or-string'] === true) return;
-  if (items.type !== undefined && SCALARS.has(items.type)) return;
+  if (items === undefined) return;
+  if (items.type === undefined || SCALARS.has(items.type)) return;
   if (items.type === 'object' && items['x-kubernetes-map-type'] === 'atomic') return;
   if (items.type === 'array' && (items['x-kubernetes-list-type'] ?? 'atomic') === 'atomic') return;
   report('CRD_LIST', path, 'items of a set must be scalars or atomic; use a map with keys instead');
@@ -62,8 +62,8 @@ function checkKey(items: StructuralSchema, key: string, path: string, report: Re
     report('CRD_LIST', here, `list key ${key} is not a property of the items; add it`);
     return;
   }
-  if (schema.type === undefined || !SCALARS.has(schema.type)) {
-    report('CRD_LIST', here, `list key ${key} must be a scalar, not ${String(schema.type)}`);
+  if (schema.type !== undefined && !SCALARS.has(schema.type)) {
+    report('CRD_LIST', here, `list key ${key} must be a scalar, not ${schema.type}`);
   }
   if (schema.nullable === true) report('CRD_LIST', here, `list key ${key} cannot be nullable`);
   if (schema.default === undefined && items.required?.includes(key) !== true) {

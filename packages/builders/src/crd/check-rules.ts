@@ -4,9 +4,6 @@ import type { StructuralSchema, ValidationRule } from './structural-schema.ts';
 
 const REASONS = new Set(['FieldValueInvalid', 'FieldValueForbidden', 'FieldValueRequired', 'FieldValueDuplicate']);
 
-/** Longest message the API server stores. */
-const MAX_MESSAGE_LENGTH = 2048;
-
 /**
  * Checks the rules of one node.
  *
@@ -33,7 +30,7 @@ function checkRule(rule: ValidationRule, path: string, oldSelfAllowed: boolean, 
     const fix = "give the list type 'map' with keys, or move the rule up to the list";
     report('CRD_CEL', path, `oldSelf is not available for items of atomic lists and sets: ${fix}`);
   }
-  if (rule.rule.includes('\n') && (rule.message ?? '') === '') {
+  if (rule.rule.trim().includes('\n') && (rule.message ?? '') === '') {
     report('CRD_CEL', path, 'a rule of several lines needs a message');
   }
   if (rule.message !== undefined) checkMessage(rule.message, path, report);
@@ -55,10 +52,7 @@ function checkRule(rule: ValidationRule, path: string, oldSelfAllowed: boolean, 
 
 function checkMessage(message: string, path: string, report: ReportCrd): void {
   if (message.trim() === '') report('CRD_CEL', path, 'the message is empty; write one or remove it');
-  if (message.includes('\n')) report('CRD_CEL', path, 'the message must be one line');
-  if (message.length > MAX_MESSAGE_LENGTH) {
-    report('CRD_CEL', path, `the message has ${message.length} characters; at most ${MAX_MESSAGE_LENGTH} fit`);
-  }
+  if (message.trim().includes('\n')) report('CRD_CEL', path, 'the message must be one line');
 }
 
 /** Whether the expression names oldSelf outside of string literals. */

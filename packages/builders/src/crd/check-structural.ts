@@ -8,7 +8,7 @@ import { checkDefault } from './check-default.ts';
 import { checkLists } from './check-lists.ts';
 import { checkRules } from './check-rules.ts';
 import type { ReportCrd } from './crd-problem.ts';
-import { re2Problem } from './re2-pattern.ts';
+import { goPattern } from './go-pattern.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
 const TYPES = new Set(['object', 'array', 'string', 'integer', 'number', 'boolean']);
@@ -38,7 +38,7 @@ export function checkStructural(schema: StructuralSchema, path: string, report: 
 
 interface NodeContext {
   readonly report: ReportCrd;
-  /** Inside `metadata` of an object, where defaults are forbidden. */
+  /** Inside the root's `metadata`, where defaults are forbidden. */
   readonly inMetadata: boolean;
   /** Outside of lists whose items have no identity. */
   readonly oldSelfAllowed: boolean;
@@ -58,7 +58,7 @@ function checkMetadata(schema: StructuralSchema, path: string, report: ReportCrd
   const metadata = schema.properties?.['metadata'];
   if (metadata === undefined) return;
   const here = `${path}.properties.metadata`;
-  const extra = Object.keys(metadata).filter((key) => !['type', 'description', 'properties', 'title'].includes(key));
+  const extra = Object.keys(metadata).filter((key) => !['type', 'properties'].includes(key));
   for (const key of extra) report('CRD_METADATA', here, `${key} cannot restrict metadata; remove it`);
   for (const name of Object.keys(metadata.properties ?? {})) {
     if (name === 'name' || name === 'generateName') continue;
@@ -73,24 +73,21 @@ function checkNode(schema: StructuralSchema, path: string, context: NodeContext)
   }
   checkType(schema, path, report);
   checkEmbedded(schema, path, report);
-  checkPatternAndEnum(schema, path, report);
+  checkPattern(schema, path, report);
   checkCombinations(schema, schema, path, report);
   checkLists(schema, path, report);
   checkRules(schema, path, context.oldSelfAllowed, report);
-  if (schema.default !== undefined) checkDefault(schema, path, context.inMetadata, report);
+  if (schema.default !== undefined && schema.default !== null) checkDefault(schema, path, context.inMetadata, report);
   checkChildren(schema, path, context);
 }
 
 function checkChildren(schema: StructuralSchema, path: string, context: NodeContext): void {
-  const embedsMetadata = schema['x-kubernetes-embedded-resource'] === true || isRootPath(path);
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
-    const inMetadata = context.inMetadata || (embedsMetadata && name === 'metadata');
+    const inMetadata = context.inMetadata || (isRootPath(path) && name === 'metadata');
     checkNode(property, `${path}.properties.${name}`, { ...context, inMetadata });
   }
-  if (schema.additionalProperties !== undefined) {
-    const granular = schema['x-kubernetes-map-type'] !== 'atomic';
-    const oldSelfAllowed = context.oldSelfAllowed && granular;
-    checkNode(schema.additionalProperties, `${path}.additionalProperties`, { ...context, oldSelfAllowed });
+  if (typeof schema.additionalProperties === 'object') {
+    checkNode(schema.additionalProperties, `${path}.additionalProperties`, context); // in files it may be a boolean
   }
   if (schema.items !== undefined) {
     const oldSelfAllowed = context.oldSelfAllowed && schema['x-kubernetes-list-type'] === 'map';
@@ -105,21 +102,22 @@ function isRootPath(path: string): boolean {
 function checkType(schema: StructuralSchema, path: string, report: ReportCrd): void {
   const { type } = schema;
   const intOrString = schema['x-kubernetes-int-or-string'] === true;
-  if (intOrString && type !== undefined) {
-    report('CRD_TYPE', path, `type ${type} must be absent beside x-kubernetes-int-or-string`);
-  } else if (!intOrString && type === undefined && schema['x-kubernetes-preserve-unknown-fields'] !== true) {
-    report('CRD_TYPE', path, 'type is required; state it, or use Raw() for any value');
+  const preserves: unknown = schema['x-kubernetes-preserve-unknown-fields'];
+  if (!intOrString && type === undefined && preserves !== true) {
+    report('CRD_TYPE', path, 'type is required; set it, or use Raw() for any value');
   } else if (type !== undefined && !TYPES.has(type)) {
     report('CRD_TYPE', path, `type ${JSON.stringify(type)} must be one of ${[...TYPES].join(', ')}`);
   }
-  if (schema.properties !== undefined && schema.additionalProperties !== undefined) {
+  const additional: unknown = schema.additionalProperties ?? true;
+  if (Object.keys(schema.properties ?? {}).length > 0 && additional !== true) {
     report('CRD_PROPERTIES', path, 'properties and additionalProperties exclude each other; keep one');
   }
   if (type === 'array' && schema.items === undefined) {
-    report('CRD_TYPE', path, 'an array needs items; state their schema');
+    report('CRD_TYPE', path, 'an array needs items; set their schema');
   }
-  if (schema['x-kubernetes-preserve-unknown-fields'] !== undefined && type !== undefined && type !== 'object') {
-    report('CRD_TYPE', path, `x-kubernetes-preserve-unknown-fields needs type object or none, not ${type}`);
+  if (preserves === false) report('CRD_TYPE', path, 'x-kubernetes-preserve-unknown-fields must be true or absent');
+  if (preserves === true && intOrString) {
+    report('CRD_TYPE', path, 'x-kubernetes-preserve-unknown-fields and x-kubernetes-int-or-string exclude each other');
   }
 }
 
@@ -132,15 +130,11 @@ function checkEmbedded(schema: StructuralSchema, path: string, report: ReportCrd
   if (schema.additionalProperties !== undefined) {
     report('CRD_PROPERTIES', path, 'an embedded resource cannot have additionalProperties; use properties');
   }
-  checkMetadata(schema, path, report);
 }
 
-function checkPatternAndEnum(schema: ValueValidation, path: string, report: ReportCrd): void {
-  if (schema.pattern !== undefined) {
-    const problem = re2Problem(schema.pattern);
-    if (problem !== undefined) report('CRD_PATTERN', path, `pattern ${schema.pattern}: ${problem}`);
-  }
-  if (schema.enum?.length === 0) report('CRD_ENUM', path, 'an empty enum admits no value; list at least one');
+function checkPattern({ pattern }: ValueValidation, path: string, report: ReportCrd): void {
+  const parsed = pattern === undefined ? undefined : goPattern(pattern);
+  if (parsed?.kind === 'invalid') report('CRD_PATTERN', path, `pattern ${pattern}: ${parsed.problem}`);
 }
 
 const INT_OR_STRING: readonly ValueValidation[] = [{ type: 'integer' }, { type: 'string' }];
@@ -160,19 +154,21 @@ function checkCombinations(schema: ValueValidation, outer: StructuralSchema, pat
 function checkValidation(schema: ValueValidation, outer: StructuralSchema, path: string, report: ReportCrd): void {
   for (const key of Object.keys(schema)) {
     if (!VALIDATION_KEYS.has(key)) {
-      report('CRD_STRUCTURE', path, `${key} cannot stand inside allOf, anyOf, oneOf or not; move it outside`);
+      report('CRD_STRUCTURE', path, `${key} is not allowed inside allOf, anyOf, oneOf or not; move it outside`);
     }
   }
-  checkPatternAndEnum(schema, path, report);
+  checkPattern(schema, path, report);
   checkCombinations(schema, outer, path, report);
+  const isOfRoot = /openAPIV3Schema\.(allOf|anyOf|oneOf|not)/.test(path); // the API server demands this nowhere else
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     const specified = outer.properties?.[name] ?? outer.additionalProperties;
     const here = `${path}.properties.${name}`;
-    if (specified === undefined) report('CRD_STRUCTURE', here, 'restricted but not specified outside; add it there');
+    if (specified === undefined && isOfRoot)
+      report('CRD_STRUCTURE', here, 'restricted but not specified outside; add it there');
     checkValidation(property, specified ?? {}, here, report);
   }
   if (schema.items === undefined) return;
-  if (outer.items === undefined)
+  if (outer.items === undefined && isOfRoot)
     report('CRD_STRUCTURE', `${path}.items`, 'items are not specified outside; add them there');
   checkValidation(schema.items, outer.items ?? {}, `${path}.items`, report);
 }

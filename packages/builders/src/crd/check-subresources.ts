@@ -23,13 +23,12 @@ export function checkSubresources(version: CrdVersion, path: string, report: Rep
     const message = `jsonPath ${JSON.stringify(column.jsonPath)} must start with a dot, as in .spec.replicas`;
     report('CRD_COLUMN', here, message);
   });
-  const { status, scale } = version.subresources ?? {};
-  if (scale !== undefined) checkScale(scale, status !== undefined, `${path}.subresources.scale`, report);
+  const { scale } = version.subresources ?? {};
+  if (scale !== undefined) checkScale(scale, `${path}.subresources.scale`, report);
   checkSelectable(version, path, report);
 }
 
-function checkScale(scale: ScalePaths, hasStatus: boolean, path: string, report: ReportCrd): void {
-  if (!hasStatus) report('CRD_SCALE', path, 'scale needs the status subresource; add a status schema');
+function checkScale(scale: ScalePaths, path: string, report: ReportCrd): void {
   checkScalePath(scale.specReplicasPath, ['.spec'], `${path}.specReplicasPath`, report);
   checkScalePath(scale.statusReplicasPath, ['.status'], `${path}.statusReplicasPath`, report);
   if (scale.labelSelectorPath !== undefined) {

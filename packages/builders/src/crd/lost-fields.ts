@@ -27,7 +27,9 @@ function missingIn({ schema }: CrdVersion, other: CrdVersion): (readonly [field:
 function compare(schema: StructuralSchema, other: StructuralSchema, path: string, missing: string[]): void {
   const { properties = {}, additionalProperties, items } = schema;
   const isOpen = schema['x-kubernetes-preserve-unknown-fields'] === true || additionalProperties !== undefined;
+  const isResource = path === '' || schema['x-kubernetes-embedded-resource'] === true;
   for (const [name, theirs] of Object.entries(other.properties ?? {})) {
+    if (isResource && ['apiVersion', 'kind', 'metadata'].includes(name)) continue; // never pruned
     const ours = Object.hasOwn(properties, name) ? properties[name] : undefined;
     if (ours !== undefined) compare(ours, theirs, `${path}.${name}`, missing);
     else if (!isOpen) missing.push(`${path}.${name}`);

@@ -6,6 +6,7 @@
 import { join } from '../check/join.ts';
 import { noField } from '../schema/fields-beside.ts';
 import { sameJson } from '../syntax/same-json.ts';
+import { goPattern } from './go-pattern.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
 /** A copy of `value` without the fields that `schema` does not specify. */
@@ -120,14 +121,24 @@ function restrictionProblem(value: unknown, schema: ValueValidation, path: strin
     if (problem !== undefined) return problem;
   }
   if (schema.anyOf !== undefined && !schema.anyOf.some(matches)) return `${path}: matches no alternative`;
-  if (schema.oneOf !== undefined && schema.oneOf.filter(matches).length !== 1) {
+  if (schema.oneOf?.every(isDecidable) === true && schema.oneOf.filter(matches).length !== 1) {
     return `${path}: must match exactly one alternative`;
   }
-  return schema.not !== undefined && matches(schema.not) ? `${path}: matches what is excluded` : undefined;
+  const isExcluded = schema.not !== undefined && isDecidable(schema.not) && matches(schema.not);
+  return isExcluded ? `${path}: matches the schema in "not"` : undefined;
+}
+
+/** A pattern that cannot be evaluated counts as a match, which must not count against a value in `oneOf` and `not`. */
+function isDecidable(schema: object): boolean {
+  return Object.entries(schema).every(([key, inner]: [string, unknown]) => {
+    if (key === 'pattern' && typeof inner === 'string') return goPattern(inner).kind === 'valid';
+    return typeof inner !== 'object' || inner === null || isDecidable(inner);
+  });
 }
 
 function enumProblem(value: unknown, schema: ValueValidation, path: string): string | undefined {
-  if (schema.enum === undefined || schema.enum.some((allowed) => sameJson(allowed, value))) return undefined;
+  if (schema.enum === undefined || schema.enum.length === 0 || schema.enum.some((allowed) => sameJson(allowed, value)))
+    return undefined;
   return `${path}: ${JSON.stringify(value)} is not in ${JSON.stringify(schema.enum)}`;
 }
 
@@ -171,19 +182,10 @@ function numberProblem(value: number, schema: ValueValidation): string | undefin
 
 function stringProblem(value: string, schema: ValueValidation): string | undefined {
   const { pattern } = schema;
-  if (pattern !== undefined && !regExpOf(pattern).test(value)) return `${JSON.stringify(value)} must match ${pattern}`;
+  const parsed = pattern === undefined ? undefined : goPattern(pattern);
+  if (parsed?.kind === 'valid' && !parsed.matches(value)) return `${JSON.stringify(value)} must match ${pattern}`;
   if (schema.minLength === undefined && schema.maxLength === undefined) return undefined;
   return countProblem(codePointCount(value), schema.minLength, schema.maxLength, 'characters');
-}
-
-/** Reads characters as the API server does, unless the pattern has an escape such as `\:`, which JavaScript then refuses. */
-function regExpOf(pattern: string): RegExp {
-  const [, flags = '', text = pattern] = /^\(\?([ims]+)\)(.*)$/s.exec(pattern) ?? [];
-  try {
-    return new RegExp(text, `${flags}u`);
-  } catch {
-    return new RegExp(text, flags);
-  }
 }
 
 function countProblem(

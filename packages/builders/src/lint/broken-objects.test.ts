@@ -127,7 +127,8 @@ describe('reports what is wrong, and never throws, whatever a field holds:', () 
         const changed = structuredClone(objects);
         write(changed[index], path, value);
         try {
-          lintObjects(changed);
+          const skipped = lintObjects(changed).filter(({ rule }) => rule === 'not-checked');
+          thrown.push(...skipped.map(({ message }) => `${path.join('.')} ${JSON.stringify(value)}: ${message}`));
         } catch (error) {
           thrown.push(`${path.join('.')} ${JSON.stringify(value)}: ${String(error)}`);
         }

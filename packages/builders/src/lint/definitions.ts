@@ -11,15 +11,21 @@ import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
 /** Checks a definition; other kinds pass. */
-export function lintDefinition(object: KubeObject, report: ReportFinding): void {
-  if (object.kind !== 'CustomResourceDefinition' || object.apiVersion !== 'apiextensions.k8s.io/v1') return;
-  const crd = object as CustomResourceDefinition;
-  for (const { path, message } of checkCrd(crd)) report('crd-invalid', path, message);
-  for (const { path, message } of crdWarnings(crd)) report('crd-advice', path, message);
+export function lintDefinition(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
+  if (object.kind === 'CustomResourceDefinition' && object.apiVersion === 'apiextensions.k8s.io/v1beta1') {
+    report(
+      'not-checked',
+      '',
+      'skipped the CRD rules: Kubernetes 1.22 removed this apiVersion; use apiextensions.k8s.io/v1',
+    );
+  }
+  if (!isCrd(object)) return;
+  for (const { path, message } of checkCrd(object)) report('crd-invalid', path, message);
+  for (const { path, message } of crdWarnings(object)) report('crd-advice', path, message);
 }
 
 /** Reports fields that a built-in kind does not have; a newer server may know them. */
-export function lintFields(object: KubeObject, report: ReportFinding): void {
+export function lintFields(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
   for (const { path, message } of fieldsBeside(object, definitionOf)) report('unknown-field', path, message);
 }
 
@@ -27,8 +33,8 @@ export function lintFields(object: KubeObject, report: ReportFinding): void {
 export function lintCustomResource(object: KubeObject, { objects }: Inventory, report: ReportFinding): void {
   const [group, version] = object.apiVersion.split('/');
   for (const each of objects) {
-    if (each.kind !== 'CustomResourceDefinition') continue;
-    const { spec } = each as CustomResourceDefinition;
+    if (!isCrd(each)) continue;
+    const { spec } = each;
     if (spec.group !== group || spec.names.kind !== object.kind) continue;
     const { schema, subresources } = spec.versions.find(({ name }) => name === version) ?? {};
     const root = schema?.openAPIV3Schema as StructuralSchema | undefined; // `crd-invalid` tells that it lacks
@@ -43,4 +49,8 @@ export function lintCustomResource(object: KubeObject, { objects }: Inventory, r
     const end = problem.indexOf(': ');
     report('custom-resource-invalid', problem.slice(1, end), problem.slice(end + 2));
   }
+}
+
+function isCrd(object: KubeObject): object is CustomResourceDefinition {
+  return object.kind === 'CustomResourceDefinition' && object.apiVersion === 'apiextensions.k8s.io/v1';
 }

@@ -1,14 +1,36 @@
-/** `budget-blocks-drain`: a disruption budget that never allows an eviction, so that no node can be drained. */
+/** `budget-blocks-drain`, `overlapping-budgets`: PodDisruptionBudgets that prevent every eviction, and so every node drain. */
 import type { V1HorizontalPodAutoscaler } from '../gen/autoscaling/v1.ts';
 import type { V1PodDisruptionBudget } from '../gen/policy/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import type { Inventory } from './inventory.ts';
+import { isCustom } from './cluster-made.ts';
+import type { Inventory, PodSource } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
 /** Checks a budget against the pods that it covers. */
 export function lintDisruption(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   if (object.kind !== 'PodDisruptionBudget') return;
-  const { metadata, spec } = object as V1PodDisruptionBudget & KubeObject;
+  lintOverlap(object as Budget, inventory, report);
+  lintAllowance(object as Budget, inventory, report);
+}
+
+type Budget = V1PodDisruptionBudget & KubeObject;
+
+/** The API server responds with 500 to the eviction of a pod that has two budgets. The later budget gets the finding. */
+function lintOverlap(budget: Budget, inventory: Inventory, report: ReportFinding): void {
+  const podsOf = ({ metadata, spec }: Budget): readonly PodSource[] =>
+    spec?.selector === undefined ? [] : inventory.podsMatching(metadata.namespace, spec.selector);
+  const pods = podsOf(budget);
+  for (const other of inventory.objects) {
+    if (other === budget) return;
+    if (other.kind !== budget.kind || isCustom(other)) continue;
+    const owner = podsOf(other as Budget).find((pod) => pods.includes(pod))?.owner;
+    if (owner === undefined) continue;
+    const message = `PodDisruptionBudget ${other.metadata.name} also selects the pods of ${owner.kind} ${owner.metadata.name}; a pod with two budgets cannot be evicted, so its node cannot be drained; keep one budget`;
+    return report('overlapping-budgets', 'spec.selector', message);
+  }
+}
+
+function lintAllowance({ metadata, spec }: Budget, inventory: Inventory, report: ReportFinding): void {
   const { maxUnavailable, minAvailable, selector } = spec ?? {};
   if (maxUnavailable === 0 || maxUnavailable === '0%') {
     const message = `${maxUnavailable} allows no eviction, so a node with one of these pods cannot be drained; allow at least 1`;

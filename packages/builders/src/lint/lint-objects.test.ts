@@ -87,6 +87,36 @@ const things = definition({ type: 'object', properties: { spec: { type: 'object'
 /** Rule, bundle that breaks it, where, and the bundle with the mistake mended. */
 const cases: [rule: LintRule, broken: ManifestsInput[], where: string, mended: ManifestsInput[]][] = [
   [
+    'invalid-object',
+    [web.set('spec.selector', { matchLabels: { app: 'other' } }).unchecked()],
+    'Deployment/web spec.template.metadata.labels',
+    [web.toJSON()],
+  ],
+  [
+    'invalid-object',
+    [deployment(app.volumeMount('data', '/data')).unchecked()],
+    `Deployment/web ${template}.containers[0].volumeMounts[0].name`,
+    [deployment(app.volumeMount('data', '/data')).volume(Volume.emptyDir('data')).toJSON()],
+  ],
+  [
+    'invalid-object',
+    [deployment(app.resources(new Resources().cpu(2, 1))).unchecked()],
+    `Deployment/web ${template}.containers[0].resources.requests.cpu`,
+    [deployment(app.resources(new Resources().cpu(1, 2))).toJSON()],
+  ],
+  [
+    'overlapping-budgets',
+    [web, budget, new PodDisruptionBudget('z').selector({}).maxUnavailable(1)],
+    'PodDisruptionBudget/z spec.selector',
+    [web, budget, new PodDisruptionBudget('z').selector({ app: 'db' }).maxUnavailable(1)],
+  ],
+  [
+    'not-checked',
+    [{ ...crd, apiVersion: 'apiextensions.k8s.io/v1beta1' }],
+    'CustomResourceDefinition/things.example.com ',
+    [crd],
+  ],
+  [
     'missing-service',
     [ingress],
     'Ingress/web spec.rules[0].http.paths[0].backend.service.name',
@@ -434,7 +464,7 @@ describe('pod-security-restricted', () => {
       'containers[0].securityContext.capabilities.add',
     ],
   ])('refuses case %#: %s', (builder, where) => {
-    expect(lint([builder.unchecked()], { rules })).toEqual([
+    expect(lint([builder.unchecked()], { rules: { ...rules, 'invalid-object': 'off' } })).toEqual([
       `pod-security-restricted Deployment/web ${template}.${where}`,
     ]);
   });
@@ -542,7 +572,8 @@ describe('what a cluster has or makes is not missing', () => {
   }
 
   function job(apiVersion: string, kind = 'Job'): KubeObject {
-    const template = { metadata: { labels: { app: 'run' } }, spec: { containers: [{ name: 'a', image: 'a:1' }] } };
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'a', image: 'a:1' }] };
+    const template = { metadata: { labels: { app: 'run' } }, spec };
     return { apiVersion, kind, metadata: { name: 'run' }, spec: { template } } as KubeObject;
   }
 });
@@ -576,5 +607,70 @@ describe('options', () => {
     const findings = manifests(deployment(app.envFromSecret('A', 'db', 'user')), secret).lint();
     expect(JSON.stringify(findings)).toContain('has no key user; it has password');
     expect(JSON.stringify(findings)).not.toContain(secret.toJSON().data?.['password']);
+  });
+});
+
+describe('one cause gives one finding', () => {
+  it('a missing namespace is reported once, with the number of its objects', () => {
+    expect(manifests(config.namespace('shop'), secret.namespace('shop')).lint()).toEqual([
+      expect.objectContaining({ rule: 'missing-namespace', message: expect.stringContaining('which 2 objects need') }),
+    ]);
+  });
+
+  it('a ConfigMap above 1 MiB is an error, without the advice to use server-side apply', () => {
+    expect(lint([config.data('key', 'x'.repeat(1_100_000)).unchecked()])).toEqual([
+      'invalid-object ConfigMap/cfg data',
+    ]);
+  });
+
+  it('a problem that has its own rule is not also an invalid object', () => {
+    const findings = lint([web, scaler.minReplicas(9).unchecked()]);
+    expect(findings.filter((finding) => finding.includes('Replicas'))).toEqual([
+      'autoscaler-range HorizontalPodAutoscaler/web spec.minReplicas',
+    ]);
+  });
+});
+
+describe('objects of removed API versions', () => {
+  it('are reported as not checked, and the other objects are linted', () => {
+    const oldScaler = custom('autoscaling/v2beta1', 'HorizontalPodAutoscaler', 'web', {
+      scaleTargetRef: { kind: 'Deployment', name: 'web' },
+      metrics: [{ type: 'Resource', resource: { name: 'cpu', targetAverageUtilization: 80 } }],
+    });
+    const oldCrd = custom('apiextensions.k8s.io/v1beta1', 'CustomResourceDefinition', 'things.example.com', {
+      group: 'example.com',
+      version: 'v1',
+      names: { kind: 'Thing' },
+    });
+    const thing = custom('example.com/v1', 'Thing', 'a', {});
+    expect(lint([oldScaler, oldCrd, thing, deployment(app.image('nginx'))]).sort()).toEqual([
+      `image-tag Deployment/web ${template}.containers[0].image`,
+      'not-checked CustomResourceDefinition/things.example.com ',
+      'not-checked HorizontalPodAutoscaler/web ',
+    ]);
+  });
+});
+
+describe('CRDs from files', () => {
+  const withSpec = (spec: object): KubeObject => definition({ type: 'object', properties: { spec } });
+  const thing = (spec: unknown): KubeObject => custom('example.com/v1', 'Thing', 'a', spec as object);
+
+  it('patterns are Go regular expressions', () => {
+    const levels = withSpec({ type: 'string', pattern: String.raw`\A(?i)(?P<level>[[:alpha:]]+)\z` });
+    expect(lint([levels, thing('Info')])).toEqual([]);
+    expect(lint([levels, thing('1')])).toEqual(['custom-resource-invalid Thing/a spec']);
+  });
+
+  it('a pattern that cannot be evaluated causes no finding, even when negated', () => {
+    expect(lint([withSpec({ type: 'string', not: { pattern: String.raw`\p{greek}` } }), thing('a')])).toEqual([]);
+  });
+
+  it('metadata is never lost between versions', () => {
+    const restricted = {
+      type: 'object',
+      properties: { metadata: { type: 'object', properties: { name: { type: 'string' } } } },
+    };
+    const versions = [version(restricted), { ...version({ type: 'object' }), name: 'v2', storage: false }];
+    expect(lint([{ ...crd, spec: { ...crd.spec, versions } } as KubeObject])).toEqual([]);
   });
 });

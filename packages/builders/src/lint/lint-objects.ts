@@ -17,6 +17,7 @@ import { lintPods } from './pods.ts';
 import { lintNamespace, lintReferences } from './references.ts';
 import { lintRoutes } from './routes.ts';
 import { lintSelections } from './selections.ts';
+import { builderProblems } from './single-object.ts';
 import { lintVariables } from './variable-order.ts';
 
 /** One violation of a rule. */
@@ -61,24 +62,55 @@ export function lintObjects(objects: readonly KubeObject[], options: LintOptions
   });
 }
 
+type Check = (object: KubeObject, inventory: Inventory, report: ReportFinding) => void;
+
+/** Custom resources may have the name of a built-in kind. */
+const onlyForBuiltIns: readonly Check[] = [lintReferences, lintSelections, lintAutoscaling, lintDisruption, lintRoutes];
+
+/** By subject, as `not-checked` names it. */
+const checks: Readonly<Record<string, Check>> = {
+  namespace: lintNamespace,
+  'pod references': lintPodReferences,
+  references: lintReferences,
+  selectors: lintSelections,
+  autoscaling: lintAutoscaling,
+  disruptions: lintDisruption,
+  routes: lintRoutes,
+  containers: lintPods,
+  'environment variables': lintVariables,
+  'pod security': lintPodSecurity,
+  CRD: lintDefinition,
+  fields: lintFields,
+  schema: lintCustomResource,
+  size: lintSize,
+};
+
+/** A check that throws becomes a finding, so that one odd object never stops the others. */
 function lintObject(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
-  lintNamespace(object, inventory, report);
-  lintPodReferences(object, inventory, report);
-  if (!isCustom(object)) {
-    // kinds of others may share a name with a built-in one
-    lintReferences(object, inventory, report);
-    lintSelections(object, inventory, report);
-    lintAutoscaling(object, inventory, report);
-    lintDisruption(object, inventory, report);
-    lintRoutes(object, inventory, report);
+  const reported = new Set<string>();
+  const record: ReportFinding = (rule, path, message) => {
+    reported.add(path);
+    report(rule, path, message);
+  };
+  const validity: Check = () => {
+    for (const { path, message } of builderProblems(object)) {
+      if (!reported.has(path)) report('invalid-object', path, message);
+    }
+  };
+  for (const [subject, check] of Object.entries({ ...checks, validity })) {
+    if (isCustom(object) && onlyForBuiltIns.includes(check)) continue;
+    try {
+      check(object, inventory, record);
+    } catch (error) {
+      report('not-checked', '', `skipped the ${subject} rules: ${whyUnchecked(object, error)}`);
+    }
   }
-  lintPods(object, inventory, report);
-  lintVariables(object, inventory, report);
-  lintPodSecurity(object, inventory, report);
-  lintDefinition(object, report);
-  lintFields(object, report);
-  lintCustomResource(object, inventory, report);
-  lintSize(object, report);
+}
+
+function whyUnchecked(object: KubeObject, error: unknown): string {
+  const { apiVersion, kind } = object;
+  const isUnknown = !isCustom(object) && definitionOf(typeOfKind(apiVersion, kind)) === undefined;
+  return isUnknown ? `Kubernetes no longer serves ${apiVersion} ${kind}; use a current apiVersion` : String(error);
 }
 
 /** The object as the API reads it, and why it cannot; custom resources keep what they hold. */

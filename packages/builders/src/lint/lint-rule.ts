@@ -20,6 +20,7 @@ export type LintRule =
   | 'budget-selects-nothing'
   | 'crd-invalid'
   | 'unreadable-field'
+  | 'invalid-object'
   | 'network-policy-selects-nothing'
   | 'image-tag'
   | 'probe-port'
@@ -29,9 +30,11 @@ export type LintRule =
   | 'unknown-field'
   | 'autoscaler-needs-request'
   | 'budget-blocks-drain'
+  | 'overlapping-budgets'
   | 'duplicate-route'
   | 'object-size'
   | 'variable-order'
+  | 'not-checked'
   | 'require-probe'
   | 'require-resources'
   | 'require-security-context'
@@ -55,6 +58,7 @@ export const DEFAULT_SEVERITIES: Readonly<Record<LintRule, LintSeverity>> = {
   'budget-selects-nothing': 'error',
   'crd-invalid': 'error',
   'unreadable-field': 'error',
+  'invalid-object': 'error',
   'network-policy-selects-nothing': 'warn',
   'image-tag': 'warn',
   'probe-port': 'warn',
@@ -64,9 +68,11 @@ export const DEFAULT_SEVERITIES: Readonly<Record<LintRule, LintSeverity>> = {
   'unknown-field': 'warn',
   'autoscaler-needs-request': 'warn',
   'budget-blocks-drain': 'warn',
+  'overlapping-budgets': 'warn',
   'duplicate-route': 'warn',
   'object-size': 'warn',
   'variable-order': 'warn',
+  'not-checked': 'warn',
   'require-probe': 'off',
   'require-resources': 'off',
   'require-security-context': 'off',

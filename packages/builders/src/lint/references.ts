@@ -31,11 +31,14 @@ export function lintReferences(object: KubeObject, inventory: Inventory, report:
   }
 }
 
-/** Checks that there is the namespace of an object. */
+/** Reports a missing namespace once, at the first object in it. */
 export function lintNamespace(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   const { namespace } = object.metadata;
   if (namespace === undefined || inventory.has('Namespace', undefined, namespace)) return;
-  const message = `there is no Namespace ${namespace}; add it or declare 'Namespace/${namespace}' external`;
+  const isInside = ({ metadata }: KubeObject): boolean => metadata.namespace === namespace;
+  if (inventory.objects.find(isInside) !== object) return;
+  const count = inventory.objects.filter(isInside).length;
+  const message = `there is no Namespace ${namespace}${count > 1 ? `, which ${count} objects need` : ''}; add it or declare 'Namespace/${namespace}' external`;
   report('missing-namespace', 'metadata.namespace', message);
 }
 

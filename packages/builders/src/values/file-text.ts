@@ -12,3 +12,11 @@ export function decodeFileText(bytes: Uint8Array): string {
     throw new TypeError(`is not ${encoding.toUpperCase()} text; save it as UTF-8`, { cause: error });
   }
 }
+
+/**
+ * Like {@link decodeFileText}, with LF for each CR that stands alone. kubectl reads such a CR as a line end; the package `yaml`
+ * does not.
+ */
+export function decodeYamlText(bytes: Uint8Array): string {
+  return decodeFileText(bytes).replaceAll(/\r(?!\n)/g, '\n');
+}

@@ -1,6 +1,6 @@
 /** Finds the cluster and the user of a context in kubeconfig files, merged as kubectl does. */
 import { readFile } from 'node:fs/promises';
-import { decodeFileText } from '@k8sop/builders/file-text';
+import { decodeYamlText } from '@k8sop/builders/file-text';
 import type { Document } from 'yaml';
 import { KubeconfigFields, kubeconfigInvalid } from './kubeconfig-fields.ts';
 
@@ -106,8 +106,16 @@ function valueOf(file: string, document: Document | undefined): unknown {
 
 function textOf(file: string, bytes: Uint8Array): string {
   try {
-    return decodeFileText(bytes);
+    return withPlainSpaces(decodeYamlText(bytes));
   } catch (error) {
     throw kubeconfigInvalid([file], (error as Error).message);
   }
+}
+
+/** Text copied from a web page has no-break spaces. Those that indent, separate or trail become spaces; quoted strings stay. */
+function withPlainSpaces(text: string): string {
+  return text.replaceAll(
+    /"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|((?<=^|[-:,[{])[ \u00a0]+|[ \u00a0]+(?=$|[#\]}]))/gm,
+    (token, spaces) => (spaces === undefined ? token : ' '.repeat(token.length)),
+  );
 }
