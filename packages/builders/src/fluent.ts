@@ -9,7 +9,7 @@ import { asRead, readingProblems } from './check/definition.ts';
 import { type FieldAt, type FieldPath, writeAt } from './edit/field-path.ts';
 import { applyJsonPatch, type JsonPatchOperation } from './edit/json-patch.ts';
 import { type MergePatch, mergePatch } from './edit/merge-patch.ts';
-import { attempt, guardCalls, refusal, show } from './guard-calls.ts';
+import { attempt, guardCalls, type GuardedCalls, refusal, show } from './guard-calls.ts';
 import { type Optional, overlay } from './overlay.ts';
 import { canonical } from './render/canonical.ts';
 
@@ -32,6 +32,25 @@ export interface FluentState<T> {
 
 /** Base of builders of `T`; `M` is the union of required calls that are still missing. */
 export abstract class Fluent<T extends object, M extends string = never> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static readonly guardedCalls: GuardedCalls = {
+    when: 'unguarded',
+    pipe: 'unguarded',
+    set: 'unguarded',
+    edit: 'unguarded',
+    merge: 'unguarded',
+    patch: 'unguarded',
+    toJSON: 'unguarded',
+    unchecked: 'unguarded',
+    toString: 'unguarded' as const,
+    derive: 'unguarded',
+    check: 'unguarded',
+    change: 'unguarded',
+    lift: 'unguarded',
+    replay: 'unguarded',
+    subject: 'unguarded',
+  };
+
   /** Names the calls still missing; only a builder where it is `never` can be applied. Never present at run time. */
   declare readonly '~missing': M;
   /** Not enumerable, so that a builder in a log line or a spread never shows content such as that of a Secret. */

@@ -1,99 +1,56 @@
 /**
- * What plain JavaScript can do and TypeScript refuses: calls with `null`, or with something of another kind. Methods guarded
- * here answer with a `BuilderError` that names the call and the argument, never with a bare `TypeError`. Values of a wrong
- * type that a call can store are found later, see `check/definition.ts`.
+ * Argument checks for callers in plain JavaScript: a wrong argument gives a `BuilderError` that names the call, never a bare
+ * `TypeError`. Values of a wrong type that a call can store are found later, see `check/definition.ts`.
  *
- * `undefined` is different: an optional value that is handed on, as in `.privileged(spec.privileged)`, means "not said". A
- * guarded call then returns its builder as it is.
+ * A builder class opts in with a static `guardedCalls`. Each method of that class is then wrapped, so that it
+ *
+ * 1. throws for `null`, and for too few arguments;
+ * 2. returns the builder unchanged, without running its body, for `undefined`, as in `.privileged(spec.privileged)`;
+ * 3. turns whatever its body throws into a `BuilderError`.
  */
 import { BuilderError, isBuilderError } from './builder-error.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
-/** Take callbacks or arbitrary JSON, and look at their arguments themselves. */
-const unguarded = new Set(['constructor', 'edit', 'merge', 'patch', 'pipe', 'replay', 'set', 'when']);
+/**
+ * The methods of a class that differ from the default, which is a no-op when all arguments are `undefined`.
+ *
+ * - `2` or `3`: the call needs that many leading arguments, and is a no-op when any of them is `undefined`.
+ * - `0`: the call takes only options, and always runs.
+ * - `'unguarded'`: the method is not wrapped, and neither are its overrides. Helpers named `with…` are never wrapped.
+ */
+export type GuardedCalls = Readonly<Record<string, 0 | 2 | 3 | 'unguarded'>>;
 
-/** Are about output, not about input. */
-const outputs = new Set([
-  'change',
-  'check',
-  'derive',
-  'get',
-  'lift',
-  'subject',
-  'toJSON',
-  'toString',
-  'toYAML',
-  'unchecked',
-]);
+interface BuilderClass {
+  readonly prototype: object;
+}
+
+const rulesByClass = new WeakMap<BuilderClass, GuardedCalls>();
 
 /**
- * How many of its first arguments a call needs to say something; others need one, whichever it is. A call that speaks for
- * itself and takes only options needs none.
+ * Wraps the methods of `target` and of its base classes, once, and returns their rules. Constructors call it, so that loading a
+ * class has no side effect and a bundler can drop it.
  */
-const neededArguments: Readonly<Record<string, number>> = {
-  annotation: 2,
-  binaryData: 2,
-  data: 2,
-  env: 2,
-  envFromConfigMap: 3,
-  envFromField: 2,
-  envFromResource: 2,
-  envFromSecret: 3,
-  exactPath: 2,
-  fromFile: 2,
-  hostAlias: 2,
-  implementationSpecificPath: 2,
-  insert: 2,
-  label: 2,
-  limit: 2,
-  matchExpression: 2,
-  namedPort: 2,
-  nodeSelector: 2,
-  parameter: 2,
-  path: 2,
-  request: 2,
-  resizePolicy: 2,
-  resourceBackend: 2,
-  restricted: 0,
-  rollingUpdate: 0,
-  stringData: 2,
-  sysctl: 2,
-  tls: 2,
-  volumeMount: 2,
-  volumeMountReadonly: 2,
-};
-
-const done = new WeakSet<object>();
-
-/**
- * Guards the methods of a class and of those above it, once. Constructors call it, so that loading a class has no effect and
- * a bundler can drop it.
- */
-export function guardCalls(target: { readonly prototype: object }): void {
-  let holder: object | null = target.prototype;
-  while (holder !== null && holder !== Object.prototype && !done.has(holder)) {
-    done.add(holder);
-    guardOwn(holder);
-    holder = Object.getPrototypeOf(holder) as object | null;
+export function guardCalls(target: BuilderClass): GuardedCalls {
+  const known = target === Function.prototype ? {} : rulesByClass.get(target);
+  if (known !== undefined) return known;
+  const own = Object.getOwnPropertyDescriptor(target, 'guardedCalls')?.value as GuardedCalls | undefined;
+  const rules = { ...guardCalls(Object.getPrototypeOf(target) as BuilderClass), ...own };
+  rulesByClass.set(target, rules);
+  if (own === undefined) return rules;
+  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(target.prototype))) {
+    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
+    if (typeof property.value !== 'function' || rule === 'unguarded' || /^(constructor$|with([A-Z]|$))/.test(name))
+      continue;
+    Object.defineProperty(target.prototype, name, {
+      ...property,
+      value: guard(property.value as Method, name, rule ?? 1),
+    });
   }
+  return rules;
 }
 
-function guardOwn(holder: object): void {
-  for (const name of Object.getOwnPropertyNames(holder)) {
-    const property = Object.getOwnPropertyDescriptor(holder, name);
-    if (typeof property?.value !== 'function' || isInternal(name)) continue;
-    Object.defineProperty(holder, name, { ...property, value: guard(property.value as Method, name) });
-  }
-}
-
-/** Helpers of builders copy state under names such as `withSpec`. */
-function isInternal(name: string): boolean {
-  return unguarded.has(name) || outputs.has(name) || /^with([A-Z]|$)/.test(name);
-}
-
-function guard(method: Method, name: string): Method {
-  const needed = neededArguments[name] ?? 1;
+function guard(method: Method, name: string, needed: number): Method {
   const guarded: Method = function guarded(this: unknown, ...args) {
     const wrong = args.indexOf(null);
     if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or leave the call out`);
@@ -134,6 +91,12 @@ export function attempt<T>(call: string, build: () => T): T {
 export function listOf<T>(values: readonly T[]): T[] {
   if (typeof values === 'string') throw new ArgumentError('a list', `text is not a list; write ['a', 'b']`);
   return [...values];
+}
+
+/** `options` itself. Rejects any value that is not an object, which would be spread into characters or silently ignored. */
+export function optionsOf<T extends object | undefined>(options: T, call = 'options'): T {
+  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
+  throw new ArgumentError(call, `${show(options)} is not an object; write { field: value }`);
 }
 
 function isThere(value: unknown): boolean {

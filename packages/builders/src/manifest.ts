@@ -7,7 +7,7 @@ import { checkMetadata } from './check/metadata.ts';
 import { type NameRule, subdomain } from './check/names.ts';
 import type { ProblemCode, Report } from './builder-error.ts';
 import { Fluent } from './fluent.ts';
-import { ArgumentError, show } from './guard-calls.ts';
+import { ArgumentError, type GuardedCalls, show } from './guard-calls.ts';
 import type { Kind, KubeObject, ObjectMeta } from './kinds/kind.ts';
 import { type ManifestBodyArgs, manifestOf } from './kinds/kind-token.ts';
 import { recordOf, type StringEntries } from './meta/string-map.ts';
@@ -34,6 +34,9 @@ export type Named = string | { unchecked(): { readonly metadata: ObjectMeta } };
 
 /** Base of builders of cluster-scoped objects. */
 export abstract class ClusterManifest<T extends KubeObject, M extends string = never> extends Fluent<T, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { toYAML: 'unguarded', label: 2, annotation: 2 };
+
   protected constructor(name: string, fields: object = {}) {
     super({ ...fields, metadata: { name } } as unknown as Partial<T>);
   }
@@ -129,6 +132,9 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
 
 /** Base of builders of namespaced objects. */
 export abstract class NamespacedManifest<T extends KubeObject, M extends string = never> extends ClusterManifest<T, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** Namespace of the object. @default the namespace that the object is applied to */
   namespace(namespace: Named | undefined): this {
     return this.withMetadata({ namespace: nameOf(namespace) });

@@ -2,6 +2,7 @@
  * Bundles: builders and plain objects that belong together, in installation order, checked as a whole.
  */
 import { BuilderError, isBuilderError, type Problem } from './builder-error.ts';
+import { optionsOf } from './guard-calls.ts';
 import { installOrder } from './install-order.ts';
 import type { Kind, KubeObject } from './kinds/kind.ts';
 import { listItem } from './kinds/list-item.ts';
@@ -91,14 +92,14 @@ export class Manifests {
    * @returns the paths written, in installation order
    */
   async write(directory: string, options: WriteOptions = {}): Promise<string[]> {
-    const format = options.format ?? 'yaml';
+    const format = optionsOf(options, '.write()').format ?? 'yaml';
     const render = format === 'json' ? (object: KubeObject) => `${JSON.stringify(object, undefined, 2)}\n` : toYaml;
     return writeManifests(directory, format, this.objects, render);
   }
 
   /** What is wrong between the objects, such as a Service that selects no pod; see {@link LintOptions}. */
   lint(options: LintOptions = {}): Finding[] {
-    return lintObjects(this.objects, options);
+    return lintObjects(this.objects, optionsOf(options, '.lint()'));
   }
 }
 

@@ -1,5 +1,6 @@
 /** What JavaScript lets through: every method of every builder answers nonsense with a BuilderError, or holds it until output. */
 import * as builders from '@k8sop/builders';
+import * as crd from '@k8sop/builders/crd';
 import { describe, expect, it } from 'vitest';
 
 type Call = (...args: unknown[]) => unknown;
@@ -208,7 +209,7 @@ describe('text where a list belongs', () => {
   it.each(methods)('%s.%s does not cut it into letters', (_label, name, holder) => {
     for (const args of [['qwerty'], ['qwerty', 'qwerty'], ['qwerty', 'In', 'qwerty']]) {
       const content = contentAfter(() => (holder as Loose)[name]?.(...args));
-      expect(JSON.stringify(content)).not.toContain('"q","w"');
+      expect(JSON.stringify(content)).not.toMatch(/"q","w"|"0":"q"/);
     }
   });
 
@@ -218,6 +219,55 @@ describe('text where a list belongs', () => {
     ['Probe.exec()', () => (Probe as unknown as Loose)['exec']?.('cat /ok')],
   ])('is refused by %s, which names itself', (call, run) => {
     expect(run).toThrow(`${call}: 1 problem\n  (object)  TYPE  text is not a list`);
+  });
+});
+
+describe('a string where options belong', () => {
+  it.each<[string, () => unknown]>([
+    ['.port()', () => app.port(80, 'http' as never)],
+    ['Volume.emptyDir()', () => Volume.emptyDir('cache', '1Gi' as never)],
+    ['.restricted()', () => new builders.Pod('x').restricted('strict' as never)],
+    ['ConfigMap.manifest()', () => builders.ConfigMap.manifest('x', 'data' as never)],
+    ['Quantity()', () => crd.Quantity('1Gi' as never)],
+    ['cel()', () => crd.cel('has(self.a)', 'set a' as never)],
+  ])('is rejected by %s, which names itself', (call, run) => {
+    expect(run).toThrow(`${call}: 1 problem\n  (object)  TYPE`);
+  });
+});
+
+describe('functions that build CRD schemas', () => {
+  const functions = Object.entries(crd).filter(([name]) => /^[A-Z]|OneOf$|^(cel|immutable|withRules)$/.test(name));
+
+  it.each(functions)('%s throws nothing but a BuilderError, and never splits a string', (_name, call) => {
+    const lists = [...argumentLists, ...garbage.map((wrong) => [{}, wrong])];
+    const results = lists.map((args) => outcome(() => expect((call as Call)(...args)).not.toHaveProperty('0')));
+    expect(results.filter((error) => unexpected(error))).toEqual([]);
+  });
+});
+
+describe('guardedCalls', () => {
+  it('leaves the methods of a subclass alone', () => {
+    class Sized extends builders.Resources {
+      sized(size = 'small'): string {
+        return size;
+      }
+    }
+    expect(new Sized().sized(undefined)).toBe('small');
+  });
+});
+
+describe('.data() with a record', () => {
+  it('adds its entries to a ConfigMap, and skips undefined ones', () => {
+    const config = new builders.ConfigMap('x').data('a', '1').data({ a: '2', b: '3', c: undefined as never });
+    expect(config.toJSON().data).toEqual({ a: '2', b: '3' });
+  });
+
+  it('encodes the entries of a Secret', () => {
+    expect(new builders.Secret('x').data({ a: 'b' }).toJSON().data).toEqual({ a: 'Yg==' });
+  });
+
+  it('rejects a key without a value', () => {
+    expect(() => new builders.ConfigMap('x').data('a' as never)).toThrow('pass a key and a value');
   });
 });
 

@@ -48,7 +48,7 @@ describe('types', () => {
 
   it.each([
     ["apply(new CronJob('c').schedule('@daily'));", `Type '".container()"' is not assignable to type 'never'`],
-    ["new Resources().cpuRequest('100mi');", `'"not a Kubernetes quantity: 100mi"'`],
+    ["new Resources().cpuRequest('100mi');", '"not a Kubernetes quantity: 100mi"'],
   ])('say what is missing or wrong: %s', { timeout: 240_000 }, async (line, message) => {
     const head = "import { CronJob, type KubeObject, type Manifestable, Resources } from '@k8sop/builders';";
     const apply = 'declare function apply<T extends KubeObject>(object: Manifestable<T>): T;';

@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
 import { checkName, subdomain } from '../check/names.ts';
 import type { V1MatchResources, V1ParamRef } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { ClusterManifest, nameOf, type Named } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
@@ -14,6 +15,9 @@ export interface PolicyBindingObject extends KubeObject {
 
 /** Base of builders of bindings. */
 export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> extends ClusterManifest<T> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   protected constructor(name: string, policy: Named | undefined) {
     super(name, policy === undefined ? {} : { spec: { policyName: nameOf(policy) } });
   }
@@ -30,7 +34,7 @@ export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> exte
     options: { readonly namespace?: string; readonly missing?: 'Allow' | 'Deny' } = {},
   ): this {
     if (name === undefined) return this;
-    const { namespace, missing = 'Deny' } = options;
+    const { namespace, missing = 'Deny' } = optionsOf(options);
     const paramRef = {
       name: nameOf(name),
       parameterNotFoundAction: missing,

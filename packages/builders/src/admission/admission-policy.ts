@@ -6,6 +6,7 @@ import type {
   V1ParamKind,
   V1Variable,
 } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { checkSelector } from '../check/label-syntax.ts';
@@ -31,6 +32,9 @@ export interface AdmissionPolicyObject extends KubeObject {
 
 /** Base of builders of policies. CEL sees `object`, `oldObject`, `request`, `params`, `namespaceObject` and `variables`. */
 export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends ClusterManifest<T> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** Adds operations on resources of a group that the policy is about; `''` is the core group, `'*'` all. */
   rule(
     operations: readonly AdmissionOperation[],

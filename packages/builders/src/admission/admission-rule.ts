@@ -1,7 +1,7 @@
 /** Which requests webhooks and admission policies are about. */
 import type { Report } from '../builder-error.ts';
 import type { V1RuleWithOperations } from '../gen/admissionregistration.k8s.io/v1.ts';
-import { listOf } from '../guard-calls.ts';
+import { listOf, optionsOf } from '../guard-calls.ts';
 
 /** What a request does. */
 export type AdmissionOperation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT' | '*';
@@ -19,8 +19,9 @@ export function admissionRule(
   operations: readonly AdmissionOperation[],
   apiGroup: string,
   resources: readonly string[],
-  { apiVersions = ['*'], scope }: AdmissionRuleOptions = {},
+  options: AdmissionRuleOptions = {},
 ): V1RuleWithOperations {
+  const { apiVersions = ['*'], scope } = optionsOf(options);
   return {
     apiGroups: [apiGroup],
     apiVersions: listOf(apiVersions),

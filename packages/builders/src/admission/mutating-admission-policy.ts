@@ -1,6 +1,7 @@
 /** MutatingAdmissionPolicy: changes that CEL expressions make to objects before they are stored. */
 import type { Report } from '../builder-error.ts';
 import type { V1MutatingAdmissionPolicy, V1Mutation } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
 
@@ -14,6 +15,9 @@ import { AdmissionPolicy } from './admission-policy.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy/
  */
 export class MutatingAdmissionPolicy extends AdmissionPolicy<V1MutatingAdmissionPolicy> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';
   static readonly kind = 'MutatingAdmissionPolicy';
   static readonly plural = 'mutatingadmissionpolicies';

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkDuplicates } from '../check/duplicates.ts';
 import type { V1ValidatingAdmissionPolicyBinding } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
 
@@ -13,6 +14,9 @@ import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
  */
 export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1ValidatingAdmissionPolicyBinding> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';
   static readonly kind = 'ValidatingAdmissionPolicyBinding';
   static readonly plural = 'validatingadmissionpolicybindings';

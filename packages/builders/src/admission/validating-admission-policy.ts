@@ -1,6 +1,7 @@
 /** ValidatingAdmissionPolicy: CEL expressions that objects must satisfy, without a webhook. */
 import type { Report } from '../builder-error.ts';
 import type { V1ValidatingAdmissionPolicy, V1Validation } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
 
@@ -16,6 +17,9 @@ const reasons: readonly string[] = ['Forbidden', 'Invalid', 'RequestEntityTooLar
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
  */
 export class ValidatingAdmissionPolicy extends AdmissionPolicy<V1ValidatingAdmissionPolicy> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';
   static readonly kind = 'ValidatingAdmissionPolicy';
   static readonly plural = 'validatingadmissionpolicies';
@@ -34,7 +38,7 @@ export class ValidatingAdmissionPolicy extends AdmissionPolicy<V1ValidatingAdmis
   /** Adds a CEL expression that must be true, and what to say when it is not. */
   validation(expression: string | undefined, options: Omit<V1Validation, 'expression'> = {}): this {
     if (expression === undefined) return this;
-    return this.withSpec({ validations: appended(this.specFields.validations, { expression, ...options }) });
+    return this.withSpec({ validations: appended(this.specFields.validations, { expression, ...optionsOf(options) }) });
   }
 
   protected override check(object: V1ValidatingAdmissionPolicy, report: Report): void {

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkDuplicates } from '../check/duplicates.ts';
 import type { V1ValidatingWebhookConfiguration } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { appended } from '../overlay.ts';
 import { checkWebhook, type Webhook } from './webhook.ts';
@@ -14,6 +15,9 @@ import { checkWebhook, type Webhook } from './webhook.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
 export class ValidatingWebhookConfiguration extends ClusterManifest<V1ValidatingWebhookConfiguration> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';
   static readonly kind = 'ValidatingWebhookConfiguration';
   static readonly plural = 'validatingwebhookconfigurations';

@@ -6,6 +6,7 @@ import { checkPortNumber } from '../check/ports.ts';
 import type { Report } from '../builder-error.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1MutatingWebhook, V1ValidatingWebhook } from '../gen/admissionregistration.k8s.io/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { appended } from '../overlay.ts';
 import { base64 } from '../values/base64.ts';
@@ -34,6 +35,9 @@ export interface WebhookServiceOptions {
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
 export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   constructor(name: string) {
     super({ name });
   }
@@ -46,7 +50,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   /** Asks a service of the cluster. */
   service(name: string, namespace: string, options: WebhookServiceOptions = {}): this {
     const { url: _url, ...config } = this.state.fields.clientConfig ?? {};
-    return this.with({ clientConfig: { ...config, service: { name, namespace, ...options } } });
+    return this.with({ clientConfig: { ...config, service: { name, namespace, ...optionsOf(options) } } });
   }
 
   /** Asks an address outside of the cluster, beginning with `https://`. */

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { dnsLabel, type NameRule } from '../check/names.ts';
 import type { V1Namespace } from '../gen/core/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { ClusterManifest } from '../manifest.ts';
 
 /** Options of a pod security level. */
@@ -20,6 +21,9 @@ export interface PodSecurityOptions {
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/namespaces/
  */
 export class Namespace extends ClusterManifest<V1Namespace> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'v1';
   static readonly kind = 'Namespace';
   static readonly plural = 'namespaces';
@@ -40,7 +44,7 @@ export class Namespace extends ClusterManifest<V1Namespace> {
    * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
    */
   podSecurity(level: 'privileged' | 'baseline' | 'restricted', options: PodSecurityOptions = {}): this {
-    const { mode = 'enforce', version } = options;
+    const { mode = 'enforce', version } = optionsOf(options);
     const key = `pod-security.kubernetes.io/${mode}`;
     return this.labels({ [key]: level, ...(version !== undefined && { [`${key}-version`]: version }) });
   }

@@ -4,7 +4,7 @@ import { checkWhole } from '../check/numbers.ts';
 import type { V1PriorityClass } from '../gen/scheduling.k8s.io/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { ClusterManifest } from '../manifest.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
 /** Calls a PriorityClass needs. */
 export type PriorityClassCalls = '.value()';
@@ -22,6 +22,9 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
   static readonly kind = 'PriorityClass';
   static readonly plural = 'priorityclasses';
   static readonly namespaced = false;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);

@@ -2,15 +2,20 @@
 import type { Report } from '../builder-error.ts';
 import { checkConfigData } from '../check/config-data.ts';
 import type { V1ConfigMap } from '../gen/core/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { base64, utf8 } from '../values/base64.ts';
+import { type DataArguments, dataEntries } from './data-entries.ts';
 
 class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1ConfigMap> {
   static readonly apiVersion = 'v1';
   static readonly kind = 'ConfigMap';
   static readonly plural = 'configmaps';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { fromFile: 2, binaryData: 2 };
 
   /** Keys that can be referred to; never present at run time. A function type, so that more keys are assignable to fewer. */
   declare readonly '~keys'?: (key: K) => void;
@@ -23,9 +28,14 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
     return new ConfigMapBuilder<string>('').lift(object);
   }
 
-  /** Text under a key; an earlier value of the key is replaced. */
-  data<const N extends string>(key: N, value: string): ConfigMap<K | N> {
-    return this.with({ data: { ...this.state.fields.data, [key]: value } }) as never;
+  /** Adds every entry of a record. A key that exists is replaced. */
+  data<const N extends string>(entries: Readonly<Record<N, string>> | undefined): ConfigMap<K | N>;
+  /** Adds a string under a key. A key that exists is replaced. */
+  data<const N extends string>(key: N, value: string): ConfigMap<K | N>;
+  data(...args: DataArguments<string>): ConfigMap<string> {
+    const entries = dataEntries(args);
+    if (entries.length === 0) return this as never;
+    return this.with({ data: { ...this.state.fields.data, ...Object.fromEntries(entries) } }) as never;
   }
 
   /**

@@ -5,7 +5,8 @@ import type { V1Secret } from '../gen/core/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { base64 } from '../values/base64.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, type GuardedCalls } from '../guard-calls.ts';
+import { type DataArguments, dataEntries } from './data-entries.ts';
 
 /** Types Kubernetes knows; any other text is allowed. */
 export type SecretType =
@@ -49,6 +50,9 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
   static readonly plural = 'secrets';
   static readonly namespaced = true;
 
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { stringData: 2, fromFile: 2 };
+
   /** Keys that can be referred to; never present at run time. A function type, so that more keys are assignable to fewer. */
   declare readonly '~keys'?: (key: K) => void;
 
@@ -75,9 +79,14 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
     return new SecretBuilder<string>('').lift(object);
   }
 
-  /** A value under a key: text (as UTF-8) or bytes, encoded as base64. Give the plain value, not base64. */
-  data<const N extends string>(key: N, value: string | Uint8Array): Secret<K | N> {
-    return this.with({ data: { ...this.state.fields.data, [key]: base64(value) } }) as never;
+  /** Adds every entry of a record. Pass plain values: the builder encodes them as base64. */
+  data<const N extends string>(entries: Readonly<Record<N, string | Uint8Array>> | undefined): Secret<K | N>;
+  /** Adds a string (as UTF-8) or bytes under a key. Pass the plain value: the builder encodes it as base64. */
+  data<const N extends string>(key: N, value: string | Uint8Array): Secret<K | N>;
+  data(...args: DataArguments<string | Uint8Array>): Secret<string> {
+    const entries = dataEntries(args).map(([key, value]) => [key, base64(value)] as const);
+    if (entries.length === 0) return this as never;
+    return this.with({ data: { ...this.state.fields.data, ...Object.fromEntries(entries) } }) as never;
   }
 
   /**

@@ -4,7 +4,8 @@
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation-rules
  */
 import type { TSchema } from 'typebox';
-import { copySchema } from './schema-marks.ts';
+import { optionsOf, refusal, show } from '../guard-calls.ts';
+import { copySchema, isJsonSchema } from './schema-marks.ts';
 import type { ValidationRule, ValueValidation } from './structural-schema.ts';
 
 /**
@@ -15,11 +16,17 @@ import type { ValidationRule, ValueValidation } from './structural-schema.ts';
  * cel('self.minReplicas <= self.maxReplicas', { message: 'minReplicas must not exceed maxReplicas' })
  */
 export function cel(rule: string, options: Omit<ValidationRule, 'rule'> = {}): ValidationRule {
-  return { rule, ...options };
+  if (typeof rule !== 'string') throw refusal('cel()', `${show(rule)} is not a CEL expression; pass a string`);
+  if (typeof options === 'string') throw refusal('cel()', "argument 2 must be an object; write { message: '…' }");
+  return { rule, ...optionsOf(options, 'cel()') };
 }
 
 /** A copy of `schema` that also has to satisfy `rules`; the argument stays as it is. */
 export function withRules<T extends TSchema>(schema: T, ...rules: readonly ValidationRule[]): T {
+  if (!isJsonSchema(schema)) throw refusal('withRules()', `${show(schema)} is not a schema; pass the schema first`);
+  for (const rule of rules) {
+    if (!isJsonSchema(rule)) throw refusal('withRules()', `${show(rule)} is not a rule; create one with cel()`);
+  }
   return copySchema(schema, (copy) => {
     const present = copy['x-kubernetes-validations'];
     copy['x-kubernetes-validations'] = [...(Array.isArray(present) ? (present as unknown[]) : []), ...rules];
@@ -31,6 +38,7 @@ export function withRules<T extends TSchema>(schema: T, ...rules: readonly Valid
  * it required, or add a rule to its parent, to prevent that too.
  */
 export function immutable<T extends TSchema>(schema: T, message = 'field is immutable'): T {
+  if (typeof message !== 'string') throw refusal('immutable()', `${show(message)} is not a message; pass a string`);
   return withRules(schema, cel('self == oldSelf', { message }));
 }
 
@@ -44,14 +52,18 @@ export function freeForm({ rule }: ValidationRule): ValueValidation | undefined 
 
 /** A rule for an object: exactly one of the named optional properties is set. */
 export function exactlyOneOf(...fields: readonly [string, string, ...string[]]): ValidationRule {
-  const rule = cel(`${countOf(fields)} == 1`, { message: `exactly one of ${fields.join(', ')} must be set` });
+  const rule = cel(`${countOf(fields, 'exactlyOneOf()')} == 1`, {
+    message: `exactly one of ${fields.join(', ')} must be set`,
+  });
   freeForms.set(rule.rule, { oneOf: fields.map((field) => requires(field)) });
   return rule;
 }
 
 /** A rule for an object: at most one of the named optional properties is set. */
 export function atMostOneOf(...fields: readonly [string, string, ...string[]]): ValidationRule {
-  const rule = cel(`${countOf(fields)} <= 1`, { message: `at most one of ${fields.join(', ')} may be set` });
+  const rule = cel(`${countOf(fields, 'atMostOneOf()')} <= 1`, {
+    message: `at most one of ${fields.join(', ')} may be set`,
+  });
   const pairs = fields.flatMap((field, index) => fields.slice(index + 1).map((other) => requires(field, other)));
   freeForms.set(rule.rule, { not: { anyOf: pairs } });
   return rule;
@@ -59,7 +71,9 @@ export function atMostOneOf(...fields: readonly [string, string, ...string[]]): 
 
 /** A rule for an object: at least one of the named optional properties is set. */
 export function atLeastOneOf(...fields: readonly [string, string, ...string[]]): ValidationRule {
-  const rule = cel(`${countOf(fields)} >= 1`, { message: `at least one of ${fields.join(', ')} must be set` });
+  const rule = cel(`${countOf(fields, 'atLeastOneOf()')} >= 1`, {
+    message: `at least one of ${fields.join(', ')} must be set`,
+  });
   freeForms.set(rule.rule, { anyOf: fields.map((field) => requires(field)) });
   return rule;
 }
@@ -68,7 +82,11 @@ function requires(...fields: string[]): ValueValidation {
   return { required: fields };
 }
 
-function countOf(fields: readonly string[]): string {
+function countOf(fields: readonly string[], call: string): string {
+  for (const field of fields) {
+    if (typeof field === 'string') continue;
+    throw refusal(call, `${show(field)} is not a field name; write withRules(schema, ${call.slice(0, -1)}'a', 'b'))`);
+  }
   return `[${fields.map((field) => `has(self.${celName(field)})`).join(', ')}].filter(set, set).size()`;
 }
 

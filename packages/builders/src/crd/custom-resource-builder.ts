@@ -3,6 +3,7 @@
  * of every builder. Made by the resource's token: `WebApp.builder('shop').spec({ … })`.
  */
 import type { Report } from '../builder-error.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
 import { NamespacedManifest, type SpecOf } from '../manifest.ts';
 
@@ -10,6 +11,9 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
   T,
   M
 > {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** What is wanted. A later call replaces an earlier one whole. */
   spec(spec: SpecOf<T>): CustomResourceBuilder<T, Exclude<M, '.spec()'>> {
     const fields = { spec: structuredClone(spec) } as unknown as Partial<T>;

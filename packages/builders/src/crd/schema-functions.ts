@@ -2,6 +2,7 @@
  * Schemas for shapes that Kubernetes has and JSON Schema lacks, typed for TypeBox and plain JSON at run time.
  */
 import type { Static, TSchema, TUnsafe } from 'typebox';
+import { optionsOf } from '../guard-calls.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
 /** Options that any schema takes: documentation, a default and extensions of the API server. */
@@ -18,19 +19,19 @@ export type IntOrStringOptions = SchemaOptions &
 
 /** An integer or a string, such as a port by number or name, or a percentage. */
 export function IntOrString(options: IntOrStringOptions = {}): TUnsafe<number | string> {
-  return unsafe({ ...intOrString(), ...options });
+  return unsafe({ ...intOrString(), ...optionsOf(options, 'IntOrString()') });
 }
 
 /** A quantity such as `100m`, `1.5` or `2Gi`; an integer is accepted too. */
 export function Quantity(options: SchemaOptions = {}): TUnsafe<number | string> {
   const pattern = String.raw`^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$`;
-  return unsafe({ ...intOrString(), pattern, maxLength: MAX_TEXT, ...options });
+  return unsafe({ ...intOrString(), pattern, maxLength: MAX_TEXT, ...optionsOf(options, 'Quantity()') });
 }
 
 /** A duration as Go writes it: `90s`, `1h30m`, `1.5h`, `250ms`, `0`. */
 export function Duration(options: SchemaOptions = {}): TUnsafe<string> {
   const pattern = '^(0|([0-9]+([.][0-9]+)?(ns|us|µs|ms|s|m|h))+)$';
-  return unsafe({ type: 'string', pattern, maxLength: MAX_TEXT, ...options });
+  return unsafe({ type: 'string', pattern, maxLength: MAX_TEXT, ...optionsOf(options, 'Duration()') });
 }
 
 /**
@@ -41,7 +42,7 @@ export function Duration(options: SchemaOptions = {}): TUnsafe<string> {
 export function Raw<T extends TSchema>(typed: T, options?: SchemaOptions): TUnsafe<Static<T>>;
 export function Raw<T = unknown>(typed?: undefined, options?: SchemaOptions): TUnsafe<T>;
 export function Raw(_typed?: TSchema, options: SchemaOptions = {}): TUnsafe<unknown> {
-  return unsafe({ 'x-kubernetes-preserve-unknown-fields': true, ...options });
+  return unsafe({ 'x-kubernetes-preserve-unknown-fields': true, ...optionsOf(options, 'Raw()') });
 }
 
 function intOrString(): StructuralSchema {

@@ -4,6 +4,7 @@
 import type { TUnsafe } from 'typebox';
 import type { V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1Condition, V1LabelSelector } from '../gen/meta/v1.ts';
+import { optionsOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { type SchemaOptions, unsafe } from './schema-functions.ts';
 import type { StructuralSchema } from './structural-schema.ts';
@@ -35,7 +36,7 @@ export function Conditions(options: SchemaOptions = {}): TUnsafe<V1Condition[]> 
     'x-kubernetes-list-type': 'map',
     'x-kubernetes-list-map-keys': ['type'],
   };
-  return unsafe({ ...list, ...options });
+  return unsafe({ ...list, ...optionsOf(options, 'Conditions()') });
 }
 
 /**
@@ -61,7 +62,7 @@ export function LabelSelector(options: SchemaOptions = {}): TUnsafe<V1LabelSelec
     },
     'x-kubernetes-map-type': 'atomic',
   };
-  return unsafe({ ...selector, ...options });
+  return unsafe({ ...selector, ...optionsOf(options, 'LabelSelector()') });
 }
 
 /**
@@ -78,7 +79,7 @@ export function PodTemplate(options: SchemaOptions = {}): TUnsafe<V1PodTemplateS
       spec: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
     },
   };
-  return unsafe({ ...template, ...options });
+  return unsafe({ ...template, ...optionsOf(options, 'PodTemplate()') });
 }
 
 /** A whole Kubernetes object: apiVersion, kind and metadata are validated, the rest is kept as it is. */
@@ -88,5 +89,5 @@ export function EmbeddedResource<T extends KubeObject = KubeObject>(options: Sch
     'x-kubernetes-embedded-resource': true,
     'x-kubernetes-preserve-unknown-fields': true,
   };
-  return unsafe({ ...resource, ...options });
+  return unsafe({ ...resource, ...optionsOf(options, 'EmbeddedResource()') });
 }

@@ -1,4 +1,5 @@
 /** A kind without a builder: its place in the API, its type, and a typed one-liner for its manifests. */
+import { optionsOf } from '../guard-calls.ts';
 import type { Kind, KubeObject, ObjectMeta } from './kind.ts';
 
 /** Content of a manifest besides identity: everything but apiVersion, kind and `metadata.name`. */
@@ -29,6 +30,6 @@ export function kindToken<T extends KubeObject>(
 
 /** Fills in the identity of a manifest. */
 export function manifestOf<T>(kind: Kind<T>, name: string, body: object = {}): T {
-  const { metadata, ...rest } = body as { metadata?: ObjectMeta };
+  const { metadata, ...rest } = optionsOf(body, `${kind.kind}.manifest()`) as { metadata?: ObjectMeta };
   return { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { name, ...metadata }, ...rest } as T;
 }

@@ -1,6 +1,7 @@
 /** Rules between objects: what every single object cannot know about the others. */
 import type { Problem } from '../builder-error.ts';
 import { asRead, readingProblems } from '../check/definition.ts';
+import { listOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { objectName } from '../object-name.ts';
 import { definitionOf, typeOfKind } from '../schema/definitions.ts';
@@ -48,7 +49,7 @@ export function lintObjects(objects: readonly KubeObject[], options: LintOptions
   const broken = readings.filter(({ problems }) => problems.length > 0);
   const inventory = new Inventory(
     whole.map(({ object }) => object),
-    [...(options.external ?? []), ...broken.map(({ object }) => objectName(object))],
+    [...listOf(options.external ?? []), ...broken.map(({ object }) => objectName(object))],
   );
   return readings.flatMap(({ object, problems }) => {
     const findings: Finding[] = [];

@@ -1,6 +1,6 @@
 /** Label selectors: equality and set-based requirements, ANDed. */
 import type { V1LabelSelector, V1LabelSelectorRequirement } from '../gen/meta/v1.ts';
-import { attempt, guardCalls, listOf } from '../guard-calls.ts';
+import { attempt, guardCalls, type GuardedCalls, listOf } from '../guard-calls.ts';
 import { canonical } from '../render/canonical.ts';
 import { recordOf, type StringEntries } from './string-map.ts';
 
@@ -18,6 +18,9 @@ export type SelectorLike = Selector | V1LabelSelector | StringEntries;
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
  */
 export class Selector {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static readonly guardedCalls: GuardedCalls = { toJSON: 'unguarded', insert: 2, matchExpression: 2 };
+
   readonly #selector: V1LabelSelector;
 
   constructor(selector: V1LabelSelector = {}) {

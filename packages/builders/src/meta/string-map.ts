@@ -1,11 +1,14 @@
 /** The immutable map of text to text behind labels and annotations. */
-import { ArgumentError, guardCalls, show } from '../guard-calls.ts';
+import { ArgumentError, guardCalls, type GuardedCalls, show } from '../guard-calls.ts';
 
 /** What is taken wherever a map of text is: a builder or a plain record. */
 export type StringEntries = StringMap | Readonly<Record<string, string>>;
 
 /** Immutable map of text to text; every call returns a new one. */
 export abstract class StringMap {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static readonly guardedCalls: GuardedCalls = { get: 'unguarded', toJSON: 'unguarded', insert: 2 };
+
   readonly #entries: Readonly<Record<string, string>>;
 
   constructor(entries: Readonly<Record<string, string>> = {}) {

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkName, domainPath } from '../check/names.ts';
 import type { V1IngressClass, V1IngressClassParametersReference } from '../gen/networking.k8s.io/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { ClusterManifest } from '../manifest.ts';
 
@@ -13,6 +14,9 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
   static readonly kind = 'IngressClass';
   static readonly plural = 'ingressclasses';
   static readonly namespaced = false;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);
@@ -30,7 +34,7 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
   /** Object with further settings of the controller. */
   parameters(parameters: V1IngressClassParametersReference | undefined): this {
     if (parameters === undefined) return this;
-    return this.withSpec({ parameters: { ...parameters } });
+    return this.withSpec({ parameters: { ...optionsOf(parameters) } });
   }
 
   /** Ingresses that name no class get this one. */

@@ -1,4 +1,5 @@
 /** The paths of one host of an Ingress. */
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkIngressRule } from '../check/ingress.ts';
@@ -31,6 +32,14 @@ export function serviceBackend(service: string | ServiceRef, port?: ServicePortR
  * @see https://kubernetes.io/docs/concepts/services-networking/ingress/#ingress-rules
  */
 export class IngressRule extends Fluent<V1IngressRule> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {
+    path: 2,
+    exactPath: 2,
+    implementationSpecificPath: 2,
+    resourceBackend: 2,
+  };
+
   constructor() {
     super({});
   }
@@ -75,7 +84,7 @@ export class IngressRule extends Fluent<V1IngressRule> {
     pathType: 'Exact' | 'Prefix' = 'Prefix',
   ): this {
     if (resource === undefined) return this;
-    return this.withPath({ path, pathType, backend: { resource: { ...resource } } });
+    return this.withPath({ path, pathType, backend: { resource: { ...optionsOf(resource) } } });
   }
 
   protected override check(rule: V1IngressRule, report: Report): void {

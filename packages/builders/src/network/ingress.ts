@@ -1,5 +1,5 @@
 /** Ingress: HTTP from outside of the cluster to services. */
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkIngress } from '../check/ingress.ts';
@@ -15,6 +15,9 @@ import { type IngressRule, serviceBackend, type ServicePortRef, type ServiceRef 
  * @see https://kubernetes.io/docs/concepts/services-networking/ingress/
  */
 export class Ingress extends NamespacedManifest<V1Ingress> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { tls: 2 };
+
   static readonly apiVersion = 'networking.k8s.io/v1';
   static readonly kind = 'Ingress';
   static readonly plural = 'ingresses';

@@ -1,4 +1,5 @@
 /** What may reach the pods of a NetworkPolicy. */
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { SelectorLike } from '../meta/selector.ts';
 import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
 
@@ -10,6 +11,9 @@ import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
 export class NetworkPolicyIngress extends NetworkPolicyRule {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   constructor() {
     super({});
   }
@@ -34,7 +38,7 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
 
   /** Adds a range of addresses, such as `10.0.0.0/8`, without those in `except`. */
   fromIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
-    return this.withBlock(cidr, options.except);
+    return this.withBlock(cidr, optionsOf(options).except);
   }
 
   protected override get direction(): 'from' {

@@ -3,7 +3,7 @@ import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkPolicyRule } from '../check/network-policy.ts';
 import { Fluent } from '../fluent.ts';
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 import type {
   V1NetworkPolicyEgressRule,
   V1NetworkPolicyIngressRule,
@@ -29,27 +29,30 @@ type PolicyRuleObject = V1NetworkPolicyIngressRule & V1NetworkPolicyEgressRule;
 
 /** Base of the rules of one direction. */
 export abstract class NetworkPolicyRule extends Fluent<PolicyRuleObject> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** Which field holds the peers. */
   protected abstract readonly direction: 'from' | 'to';
 
   /** Allows a TCP port of the pods, by number or name. Without any port, all are allowed. */
   tcpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'TCP', port, ...options });
+    return this.withPort({ protocol: 'TCP', port, ...optionsOf(options) });
   }
 
   /** Allows a UDP port. */
   udpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'UDP', port, ...options });
+    return this.withPort({ protocol: 'UDP', port, ...optionsOf(options) });
   }
 
   /** Allows an SCTP port. */
   sctpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'SCTP', port, ...options });
+    return this.withPort({ protocol: 'SCTP', port, ...optionsOf(options) });
   }
 
   /** Allows a port and leaves the protocol to the API's default, TCP. */
   port(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ port, ...options });
+    return this.withPort({ port, ...optionsOf(options) });
   }
 
   protected withPeer(peer: V1NetworkPolicyPeer): this {

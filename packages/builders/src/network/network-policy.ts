@@ -8,7 +8,7 @@ import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import type { NetworkPolicyEgress } from './network-policy-egress.ts';
 import type { NetworkPolicyIngress } from './network-policy-ingress.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
 /**
  * A NetworkPolicy. It isolates the selected pods in the directions it speaks of: what no rule allows is denied.
@@ -21,6 +21,9 @@ import { attempt } from '../guard-calls.ts';
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
 export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'networking.k8s.io/v1';
   static readonly kind = 'NetworkPolicy';
   static readonly plural = 'networkpolicies';

@@ -8,7 +8,7 @@ import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { type Duration, seconds } from '../values/duration.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
-import { attempt, listOf } from '../guard-calls.ts';
+import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 
 /** Calls a Service needs; `.headless()` and `.externalName()` do without ports. */
 export type ServiceCalls = '.port()';
@@ -33,6 +33,9 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
   static readonly kind = 'Service';
   static readonly plural = 'services';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { namedPort: 2 };
 
   constructor(name: string) {
     super(name);
@@ -62,7 +65,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
 
   /** Serves a port; a second call for the same port and protocol replaces the first. `target` may be a port name. */
   port(port: number, target?: Target, options: ServicePortOptions = {}): Service<Exclude<M, '.port()'>> {
-    return this.withPort({ port, ...(target !== undefined && { targetPort: target }), ...options }) as never;
+    return this.withPort({ port, ...(target !== undefined && { targetPort: target }), ...optionsOf(options) }) as never;
   }
 
   /** Serves a port from another port of the pods. */

@@ -5,7 +5,7 @@ import { checkContainer } from '../check/container.ts';
 import type { ConfigMap } from '../config/config-map.ts';
 import type { Secret } from '../config/secret.ts';
 import { Fluent } from '../fluent.ts';
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 import type { V1Container, V1ContainerPort, V1EnvVarSource, V1Lifecycle, V1VolumeMount } from '../gen/core/v1.ts';
 import { nameOf, type Named } from '../manifest.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
@@ -46,6 +46,19 @@ export interface VolumeMountOptions {
 }
 
 class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent<V1Container, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {
+    namedPort: 2,
+    env: 2,
+    envFromSecret: 3,
+    envFromConfigMap: 3,
+    envFromField: 2,
+    envFromResource: 2,
+    volumeMount: 2,
+    volumeMountReadonly: 2,
+    resizePolicy: 2,
+  };
+
   constructor(name: string, image?: string) {
     super({ name, ...(image !== undefined && { image }) });
   }
@@ -83,13 +96,13 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
 
   /** Declares a port the process listens on. */
   port(port: number, options: ContainerPortOptions = {}): this {
-    const added: V1ContainerPort = { containerPort: port, ...options };
+    const added: V1ContainerPort = { containerPort: port, ...optionsOf(options) };
     return this.with({ ports: appended(this.state.fields.ports, added) });
   }
 
   /** Declares a port with a name that services and probes can refer to. */
   namedPort(name: string, port: number, options: Omit<ContainerPortOptions, 'name'> = {}): this {
-    return this.port(port, { ...options, name });
+    return this.port(port, { ...optionsOf(options), name });
   }
 
   /** Environment variable; numbers and booleans become text. */
@@ -102,7 +115,7 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
   envFromSecret(name: string, secret: string, key: string, options?: OptionalSource): this;
   envFromSecret<K extends string>(name: string, secret: Secret<K>, key: NoInfer<K>, options?: OptionalSource): this;
   envFromSecret(name: string, secret: Named, key: string, options: OptionalSource = {}): this {
-    return this.envFrom(name, { secretKeyRef: { name: nameOf(secret), key, ...options } });
+    return this.envFrom(name, { secretKeyRef: { name: nameOf(secret), key, ...optionsOf(options) } });
   }
 
   /** Environment variable from a key of a ConfigMap. A ConfigMap builder checks the key at compile time. */
@@ -114,7 +127,7 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     options?: OptionalSource,
   ): this;
   envFromConfigMap(name: string, configMap: Named, key: string, options: OptionalSource = {}): this {
-    return this.envFrom(name, { configMapKeyRef: { name: nameOf(configMap), key, ...options } });
+    return this.envFrom(name, { configMapKeyRef: { name: nameOf(configMap), key, ...optionsOf(options) } });
   }
 
   /** Environment variable from a field of the pod, such as `metadata.name` or `status.podIP`. */
@@ -127,9 +140,9 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
   envFromResource<const Q extends string | number>(
     name: string,
     resource: string,
-    options: { readonly divisor?: Quantity<Q>; readonly containerName?: string } = {},
+    options: { readonly divisor?: Quantity<Q> | number | undefined; readonly containerName?: string } = {},
   ): this {
-    const { divisor, containerName } = options;
+    const { divisor, containerName } = optionsOf(options);
     return this.envFrom(name, {
       resourceFieldRef: {
         resource,
@@ -141,14 +154,14 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
 
   /** One environment variable per entry of a Secret. */
   envAllFromSecret(secret: Named, options: EnvAllOptions = {}): this {
-    const { prefix, ...rest } = options;
+    const { prefix, ...rest } = optionsOf(options);
     const source = { ...(prefix !== undefined && { prefix }), secretRef: { name: nameOf(secret), ...rest } };
     return this.with({ envFrom: appended(this.state.fields.envFrom, source) });
   }
 
   /** One environment variable per entry of a ConfigMap. */
   envAllFromConfigMap(configMap: Named, options: EnvAllOptions = {}): this {
-    const { prefix, ...rest } = options;
+    const { prefix, ...rest } = optionsOf(options);
     const source = { ...(prefix !== undefined && { prefix }), configMapRef: { name: nameOf(configMap), ...rest } };
     return this.with({ envFrom: appended(this.state.fields.envFrom, source) });
   }
@@ -162,12 +175,12 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
 
   /** Mounts a volume of the pod at `path`. */
   volumeMount(name: string, path: string, options: VolumeMountOptions = {}): this {
-    return this.mount({ name, mountPath: path, ...options });
+    return this.mount({ name, mountPath: path, ...optionsOf(options) });
   }
 
   /** Mounts a volume of the pod at `path`, read-only. */
   volumeMountReadonly(name: string, path: string, options: VolumeMountOptions = {}): this {
-    return this.mount({ name, mountPath: path, ...options, readOnly: true });
+    return this.mount({ name, mountPath: path, ...optionsOf(options), readOnly: true });
   }
 
   /** Restarts the container when it fails. */

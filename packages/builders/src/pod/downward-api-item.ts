@@ -1,6 +1,7 @@
 /** One file of a downward API volume. */
 import { Fluent } from '../fluent.ts';
 import type { V1DownwardAPIVolumeFile } from '../gen/core/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { type FileMode, fileMode } from '../values/file-mode.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
 
@@ -12,6 +13,9 @@ import { type Quantity, quantityText } from '../values/quantity.ts';
  * @see https://kubernetes.io/docs/concepts/workloads/pods/downward-api/
  */
 export class DownwardApiItem extends Fluent<V1DownwardAPIVolumeFile> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   private constructor(item: V1DownwardAPIVolumeFile) {
     super(item);
   }
@@ -26,9 +30,9 @@ export class DownwardApiItem extends Fluent<V1DownwardAPIVolumeFile> {
     path: string,
     container: string,
     resource: string,
-    options: { readonly divisor?: Quantity<Q> } = {},
+    options: { readonly divisor?: Quantity<Q> | number | undefined } = {},
   ): DownwardApiItem {
-    const { divisor } = options;
+    const { divisor } = optionsOf(options);
     return new DownwardApiItem({
       path,
       resourceFieldRef: {

@@ -1,4 +1,5 @@
 /** Security settings that all containers of a pod share. */
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1PodSecurityContext } from '../gen/core/v1.ts';
@@ -12,6 +13,9 @@ import { profileOf, type SecurityProfile, type SeLinux } from './security-contex
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/security-context/
  */
 export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { sysctl: 2 };
+
   constructor() {
     super({});
   }
@@ -74,7 +78,7 @@ export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
 
   /** SELinux label of all containers. */
   seLinux(label: SeLinux | undefined): this {
-    return this.with({ seLinuxOptions: { ...label } });
+    return this.with({ seLinuxOptions: { ...optionsOf(label) } });
   }
 
   protected override get apiType(): string {

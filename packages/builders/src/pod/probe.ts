@@ -4,7 +4,7 @@ import { checkProbe } from '../check/probe.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1HTTPGetAction, V1Probe } from '../gen/core/v1.ts';
 import { type Duration, seconds } from '../values/duration.ts';
-import { attempt, listOf } from '../guard-calls.ts';
+import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 
 /** Options of an HTTP probe. */
 export interface HttpProbeOptions {
@@ -24,6 +24,9 @@ export interface HttpProbeOptions {
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/configure-liveness-readiness-startup-probes/
  */
 export class Probe extends Fluent<V1Probe> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   private constructor(action: Partial<V1Probe>) {
     super(action);
   }
@@ -31,7 +34,7 @@ export class Probe extends Fluent<V1Probe> {
   /** Succeeds if a GET answers 200 to 399. `port` is a number or a named container port. */
   static http(path: string, port: number | string, options: HttpProbeOptions = {}): Probe {
     return attempt('Probe.http()', () => {
-      const { scheme, headers, host } = options;
+      const { scheme, headers, host } = optionsOf(options);
       const httpGet: V1HTTPGetAction = { path, port };
       if (scheme !== undefined) httpGet.scheme = scheme;
       if (host !== undefined) httpGet.host = host;
@@ -43,7 +46,7 @@ export class Probe extends Fluent<V1Probe> {
 
   /** Succeeds if a TCP connection opens. */
   static tcp(port: number | string, options: { readonly host?: string } = {}): Probe {
-    return new Probe({ tcpSocket: { port, ...options } });
+    return new Probe({ tcpSocket: { port, ...optionsOf(options) } });
   }
 
   /** Succeeds if the command exits 0 inside the container. */
@@ -53,7 +56,7 @@ export class Probe extends Fluent<V1Probe> {
 
   /** Succeeds if the gRPC health service answers SERVING. `port` is a number. */
   static grpc(port: number, options: { readonly service?: string } = {}): Probe {
-    return new Probe({ grpc: { port, ...options } });
+    return new Probe({ grpc: { port, ...optionsOf(options) } });
   }
 
   /** Holds a plain value as it is. */

@@ -5,7 +5,7 @@ import { nameOf, type Named } from '../manifest.ts';
 import { type Duration, seconds } from '../values/duration.ts';
 import type { DownwardApiItem } from './downward-api-item.ts';
 import { type FileItems, itemsOf } from './file-items.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, optionsOf } from '../guard-calls.ts';
 
 /** Options of a projected ConfigMap or Secret. */
 export interface ProjectedConfigOptions {
@@ -31,7 +31,7 @@ export class ProjectedVolumeSource extends Fluent<V1VolumeProjection> {
   static secret(secret: Named, options: ProjectedConfigOptions = {}): ProjectedVolumeSource {
     return attempt(
       'ProjectedVolumeSource.secret()',
-      () => new ProjectedVolumeSource({ secret: { name: nameOf(secret), ...fieldsOf(options) } }),
+      () => new ProjectedVolumeSource({ secret: { name: nameOf(secret), ...fieldsOf(optionsOf(options)) } }),
     );
   }
 
@@ -39,7 +39,7 @@ export class ProjectedVolumeSource extends Fluent<V1VolumeProjection> {
   static configMap(configMap: Named, options: ProjectedConfigOptions = {}): ProjectedVolumeSource {
     return attempt(
       'ProjectedVolumeSource.configMap()',
-      () => new ProjectedVolumeSource({ configMap: { name: nameOf(configMap), ...fieldsOf(options) } }),
+      () => new ProjectedVolumeSource({ configMap: { name: nameOf(configMap), ...fieldsOf(optionsOf(options)) } }),
     );
   }
 
@@ -49,7 +49,7 @@ export class ProjectedVolumeSource extends Fluent<V1VolumeProjection> {
     options: { readonly expirationSeconds?: Duration; readonly audience?: string } = {},
   ): ProjectedVolumeSource {
     return attempt('ProjectedVolumeSource.serviceAccountToken()', () => {
-      const { expirationSeconds, audience } = options;
+      const { expirationSeconds, audience } = optionsOf(options);
       return new ProjectedVolumeSource({
         serviceAccountToken: {
           path,

@@ -1,4 +1,5 @@
 /** What a container asks for and may use. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { checkResources } from '../check/resources.ts';
 import type { Report } from '../builder-error.ts';
@@ -14,6 +15,9 @@ import { type Quantity, quantityText } from '../values/quantity.ts';
  * @see https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
  */
 export class Resources extends Fluent<V1ResourceRequirements> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { request: 2, limit: 2 };
+
   constructor() {
     super({});
   }
@@ -24,49 +28,49 @@ export class Resources extends Fluent<V1ResourceRequirements> {
   }
 
   /** CPU the scheduler reserves, in cores. */
-  cpuRequest<const Q extends string | number>(cpu: Quantity<Q> | undefined): this {
+  cpuRequest<const Q extends string | number>(cpu: Quantity<Q> | number | undefined): this {
     return this.request('cpu', cpu);
   }
 
   /** CPU the container may use, in cores; above it, it is throttled. */
-  cpuLimit<const Q extends string | number>(cpu: Quantity<Q> | undefined): this {
+  cpuLimit<const Q extends string | number>(cpu: Quantity<Q> | number | undefined): this {
     return this.limit('cpu', cpu);
   }
 
   /** Memory the scheduler reserves, in bytes. */
-  memoryRequest<const Q extends string | number>(memory: Quantity<Q> | undefined): this {
+  memoryRequest<const Q extends string | number>(memory: Quantity<Q> | number | undefined): this {
     return this.request('memory', memory);
   }
 
   /** Memory the container may use, in bytes; above it, it is killed. */
-  memoryLimit<const Q extends string | number>(memory: Quantity<Q> | undefined): this {
+  memoryLimit<const Q extends string | number>(memory: Quantity<Q> | number | undefined): this {
     return this.limit('memory', memory);
   }
 
   /** Request and limit of CPU. */
   cpu<const R extends string | number, const L extends string | number>(
-    request: Quantity<R> | undefined,
-    limit: Quantity<L> | undefined,
+    request: Quantity<R> | number | undefined,
+    limit: Quantity<L> | number | undefined,
   ): this {
     return this.request('cpu', request).limit('cpu', limit);
   }
 
   /** Request and limit of memory. */
   memory<const R extends string | number, const L extends string | number>(
-    request: Quantity<R> | undefined,
-    limit: Quantity<L> | undefined,
+    request: Quantity<R> | number | undefined,
+    limit: Quantity<L> | number | undefined,
   ): this {
     return this.request('memory', request).limit('memory', limit);
   }
 
   /** Request of any resource, such as `ephemeral-storage` or `example.com/gpu`. */
-  request<const Q extends string | number>(name: string, amount: Quantity<Q> | undefined): this {
+  request<const Q extends string | number>(name: string, amount: Quantity<Q> | number | undefined): this {
     if (amount === undefined) return this;
     return this.with({ requests: { ...this.state.fields.requests, [name]: quantityText(amount) } });
   }
 
   /** Limit of any resource. Extended resources need request and limit to be equal, or only a limit. */
-  limit<const Q extends string | number>(name: string, amount: Quantity<Q> | undefined): this {
+  limit<const Q extends string | number>(name: string, amount: Quantity<Q> | number | undefined): this {
     if (amount === undefined) return this;
     return this.with({ limits: { ...this.state.fields.limits, [name]: quantityText(amount) } });
   }

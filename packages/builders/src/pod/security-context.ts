@@ -1,6 +1,7 @@
 /** Privileges of one container. */
 import { Fluent } from '../fluent.ts';
 import type { V1SecurityContext } from '../gen/core/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 
 /** A profile of the container runtime, unconfined, or a profile on the node. */
 export type SecurityProfile = 'RuntimeDefault' | 'Unconfined' | { readonly localhost: string };
@@ -29,6 +30,9 @@ export function profileOf(
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/security-context/
  */
 export class SecurityContext extends Fluent<V1SecurityContext> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   constructor() {
     super({});
   }
@@ -105,7 +109,7 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
 
   /** SELinux label. */
   seLinux(label: SeLinux | undefined): this {
-    return this.with({ seLinuxOptions: { ...label } });
+    return this.with({ seLinuxOptions: { ...optionsOf(label) } });
   }
 
   protected override get apiType(): string {

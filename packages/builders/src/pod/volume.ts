@@ -9,7 +9,7 @@ import { type Quantity, quantityText } from '../values/quantity.ts';
 import type { DownwardApiItem } from './downward-api-item.ts';
 import { type FileItems, itemsOf } from './file-items.ts';
 import type { ProjectedVolumeSource } from './projected-volume-source.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, optionsOf } from '../guard-calls.ts';
 
 /** Options of volumes that show a ConfigMap or Secret. */
 export interface ConfigVolumeOptions {
@@ -47,10 +47,10 @@ export class Volume extends Fluent<V1Volume> {
   /** An empty directory that lives as long as the pod, on the node's disk. */
   static emptyDir<const Q extends string | number = never>(
     name: string,
-    options: { readonly sizeLimit?: Quantity<Q> } = {},
+    options: { readonly sizeLimit?: Quantity<Q> | number | undefined } = {},
   ): Volume {
     return attempt('Volume.emptyDir()', () => {
-      const { sizeLimit } = options;
+      const { sizeLimit } = optionsOf(options);
       return new Volume(name, { emptyDir: sizeLimit === undefined ? {} : { sizeLimit: quantityText(sizeLimit) } });
     });
   }
@@ -58,10 +58,10 @@ export class Volume extends Fluent<V1Volume> {
   /** An empty directory in memory; it counts towards the memory limit of its containers. */
   static emptyDirMemory<const Q extends string | number = never>(
     name: string,
-    options: { readonly sizeLimit?: Quantity<Q> } = {},
+    options: { readonly sizeLimit?: Quantity<Q> | number | undefined } = {},
   ): Volume {
     return attempt('Volume.emptyDirMemory()', () => {
-      const { sizeLimit } = options;
+      const { sizeLimit } = optionsOf(options);
       const size = sizeLimit === undefined ? {} : { sizeLimit: quantityText(sizeLimit) };
       return new Volume(name, { emptyDir: { medium: 'Memory', ...size } });
     });
@@ -89,7 +89,7 @@ export class Volume extends Fluent<V1Volume> {
       'Volume.pvc()',
       () =>
         new Volume(name, {
-          persistentVolumeClaim: { claimName: nameOf(claim), ...(options.readOnly && { readOnly: true }) },
+          persistentVolumeClaim: { claimName: nameOf(claim), ...(optionsOf(options).readOnly && { readOnly: true }) },
         }),
     );
   }
@@ -109,7 +109,7 @@ export class Volume extends Fluent<V1Volume> {
         | 'Socket';
     } = {},
   ): Volume {
-    return new Volume(name, { hostPath: { path, ...options } });
+    return new Volume(name, { hostPath: { path, ...optionsOf(options) } });
   }
 
   /** Several sources in one directory. */
@@ -118,7 +118,7 @@ export class Volume extends Fluent<V1Volume> {
       'Volume.projected()',
       () =>
         new Volume(name, {
-          projected: { sources: sources.map((source) => source.unchecked()), ...modeOf(options) },
+          projected: { sources: sources.map((source) => source.unchecked()), ...modeOf(optionsOf(options)) },
         }),
     );
   }
@@ -127,7 +127,10 @@ export class Volume extends Fluent<V1Volume> {
   static downwardApi(name: string, items: readonly DownwardApiItem[], options: FilesVolumeOptions = {}): Volume {
     return attempt(
       'Volume.downwardApi()',
-      () => new Volume(name, { downwardAPI: { items: items.map((item) => item.unchecked()), ...modeOf(options) } }),
+      () =>
+        new Volume(name, {
+          downwardAPI: { items: items.map((item) => item.unchecked()), ...modeOf(optionsOf(options)) },
+        }),
     );
   }
 
@@ -143,11 +146,11 @@ export class Volume extends Fluent<V1Volume> {
     } = {},
   ): Volume {
     return attempt('Volume.csi()', () => {
-      const { attributes, fsType, readOnly, secret } = options;
+      const { attributes, fsType, readOnly, secret } = optionsOf(options);
       return new Volume(name, {
         csi: {
           driver,
-          ...(attributes && { volumeAttributes: { ...attributes } }),
+          ...(attributes && { volumeAttributes: { ...optionsOf(attributes) } }),
           ...(fsType !== undefined && { fsType }),
           ...(readOnly && { readOnly }),
           ...(secret !== undefined && { nodePublishSecretRef: { name: nameOf(secret) } }),
@@ -171,7 +174,7 @@ export class Volume extends Fluent<V1Volume> {
 
   /** A directory of an NFS server. */
   static nfs(name: string, server: string, path: string, options: { readonly readOnly?: boolean } = {}): Volume {
-    return new Volume(name, { nfs: { server, path, ...(options.readOnly && { readOnly: true }) } });
+    return new Volume(name, { nfs: { server, path, ...(optionsOf(options).readOnly && { readOnly: true }) } });
   }
 
   /** The content of an OCI image or artifact, read-only. */
@@ -180,7 +183,7 @@ export class Volume extends Fluent<V1Volume> {
     reference: string,
     options: { readonly pullPolicy?: 'Always' | 'IfNotPresent' | 'Never' } = {},
   ): Volume {
-    return new Volume(name, { image: { reference, ...options } });
+    return new Volume(name, { image: { reference, ...optionsOf(options) } });
   }
 
   /** Holds a plain value as it is: every source of the API. */
@@ -210,7 +213,7 @@ function configFields(options: ConfigVolumeOptions): {
   defaultMode?: number;
   optional?: boolean;
 } {
-  const { items, optional } = options;
+  const { items, optional } = optionsOf(options);
   return {
     ...(items && { items: itemsOf(items) }),
     ...modeOf(options),

@@ -11,7 +11,7 @@ import type {
 import type { KindToken } from '../kinds/kind-token.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
 /** Calls a HorizontalPodAutoscaler needs. */
 export type HorizontalPodAutoscalerCalls = '.target()' | '.maxReplicas()';
@@ -23,6 +23,9 @@ class HorizontalPodAutoscalerBuilder<
   static readonly kind = 'HorizontalPodAutoscaler';
   static readonly plural = 'horizontalpodautoscalers';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);

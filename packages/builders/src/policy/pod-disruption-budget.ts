@@ -6,7 +6,7 @@ import type { V1PodDisruptionBudget } from '../gen/policy/v1.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
-import { attempt } from '../guard-calls.ts';
+import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
 /** A number of pods, or a percentage of them. */
 export type PodCount = number | `${number}%`;
@@ -19,6 +19,9 @@ export type PodCount = number | `${number}%`;
  * @see https://kubernetes.io/docs/tasks/run-application/configure-pdb/
  */
 export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudget> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'policy/v1';
   static readonly kind = 'PodDisruptionBudget';
   static readonly plural = 'poddisruptionbudgets';

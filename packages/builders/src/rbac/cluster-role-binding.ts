@@ -1,4 +1,5 @@
 /** ClusterRoleBinding: who may do what a cluster role allows, everywhere. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { type NameRule, pathSegment } from '../check/names.ts';
@@ -19,6 +20,9 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
   static readonly kind = 'ClusterRoleBinding';
   static readonly plural = 'clusterrolebindings';
   static readonly namespaced = false;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, role?: Named) {
     super(name, role === undefined ? {} : { roleRef: roleReference('ClusterRole', role) });

@@ -1,4 +1,5 @@
 /** ClusterRole: what is allowed in all namespaces, on cluster-scoped objects and on URLs. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
@@ -17,6 +18,9 @@ import type { PolicyRule } from './policy-rule.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
 export class ClusterRole extends ClusterManifest<V1ClusterRole> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'rbac.authorization.k8s.io/v1';
   static readonly kind = 'ClusterRole';
   static readonly plural = 'clusterroles';

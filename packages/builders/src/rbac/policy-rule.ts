@@ -2,7 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkRule } from '../check/rbac.ts';
 import { Fluent } from '../fluent.ts';
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import type { V1PolicyRule } from '../gen/rbac.authorization.k8s.io/v1.ts';
 
 /** Lists of a rule. */
@@ -16,6 +16,9 @@ type RuleList = 'apiGroups' | 'nonResourceURLs' | 'resourceNames' | 'resources' 
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
 export class PolicyRule extends Fluent<V1PolicyRule> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   constructor() {
     super({});
   }

@@ -1,4 +1,5 @@
 /** RoleBinding: who may do what a role allows, in one namespace. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { type NameRule, pathSegment } from '../check/names.ts';
@@ -16,6 +17,9 @@ class RoleBindingBuilder<M extends RoleBindingCalls = RoleBindingCalls> extends 
   static readonly kind = 'RoleBinding';
   static readonly plural = 'rolebindings';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, role?: Named) {
     super(name, role === undefined ? {} : { roleRef: roleReference('Role', role) });

@@ -1,4 +1,5 @@
 /** Role: what is allowed in one namespace. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { type NameRule, pathSegment } from '../check/names.ts';
@@ -15,6 +16,9 @@ import type { PolicyRule } from './policy-rule.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
 export class Role extends NamespacedManifest<V1Role> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'rbac.authorization.k8s.io/v1';
   static readonly kind = 'Role';
   static readonly plural = 'roles';

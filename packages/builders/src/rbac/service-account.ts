@@ -1,4 +1,5 @@
 /** ServiceAccount: the identity of pods. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkName, subdomain } from '../check/names.ts';
@@ -13,6 +14,9 @@ import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
  * @see https://kubernetes.io/docs/concepts/security/service-accounts/
  */
 export class ServiceAccount extends NamespacedManifest<V1ServiceAccount> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'v1';
   static readonly kind = 'ServiceAccount';
   static readonly plural = 'serviceaccounts';

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkClaim } from '../check/claim.ts';
 import type { V1PersistentVolumeClaim, V1TypedLocalObjectReference } from '../gen/core/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
@@ -20,6 +21,9 @@ class PersistentVolumeClaimBuilder<
   static readonly kind = 'PersistentVolumeClaim';
   static readonly plural = 'persistentvolumeclaims';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, storage?: string | number) {
     super(name, storage === undefined ? {} : { spec: { resources: { requests: { storage: quantityText(storage) } } } });
@@ -72,7 +76,7 @@ class PersistentVolumeClaimBuilder<
   /** Fills the volume from a snapshot or another claim. */
   dataSource(source: V1TypedLocalObjectReference | undefined): this {
     if (source === undefined) return this;
-    return this.withSpec({ dataSource: { ...source } });
+    return this.withSpec({ dataSource: { ...optionsOf(source) } });
   }
 
   /** Binds only to volumes with these labels. */

@@ -4,6 +4,7 @@ import { checkAccessModes, checkStorage } from '../check/claim.ts';
 import { checkOneOf } from '../check/one-of.ts';
 import { checkSharedSources } from '../check/volume.ts';
 import type { V1PersistentVolume, V1PersistentVolumeSpec, V1VolumeNodeAffinity } from '../gen/core/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { ClusterManifest, nameOf, type Named } from '../manifest.ts';
 import { definitionOf } from '../schema/definitions.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
@@ -25,6 +26,9 @@ const settings = new Set(
  * @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/
  */
 export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   static readonly apiVersion = 'v1';
   static readonly kind = 'PersistentVolume';
   static readonly plural = 'persistentvolumes';
@@ -41,7 +45,7 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
   }
 
   /** Size, such as `'10Gi'`. */
-  storage<const Q extends string | number>(size: Quantity<Q> | undefined): this {
+  storage<const Q extends string | number>(size: Quantity<Q> | number | undefined): this {
     return size === undefined ? this : this.withSpec({ capacity: { storage: quantityText(size) } });
   }
 
@@ -81,13 +85,13 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     volumeHandle: string,
     options: { readonly fsType?: string; readonly attributes?: Readonly<Record<string, string>> } = {},
   ): this {
-    const { fsType, attributes } = options;
+    const { fsType, attributes } = optionsOf(options);
     return this.withSpec({
       csi: {
         driver,
         volumeHandle,
         ...(fsType !== undefined && { fsType }),
-        ...(attributes && { volumeAttributes: { ...attributes } }),
+        ...(attributes && { volumeAttributes: { ...optionsOf(attributes) } }),
       },
     });
   }

@@ -1,4 +1,5 @@
 /** StorageClass: how claimed volumes are made. */
+import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { keyProblem } from '../check/label-syntax.ts';
@@ -14,6 +15,9 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
   static readonly kind = 'StorageClass';
   static readonly plural = 'storageclasses';
   static readonly namespaced = false;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { parameter: 2 };
 
   constructor(name: string) {
     super(name);

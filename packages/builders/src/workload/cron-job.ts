@@ -4,6 +4,7 @@ import { scheduleProblem } from '../check/cron.ts';
 import { limited, type NameRule, subdomain } from '../check/names.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1CronJob } from '../gen/batch/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { isTimeZone } from '../syntax/time-zone.ts';
@@ -18,6 +19,9 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
   static readonly kind = 'CronJob';
   static readonly plural = 'cronjobs';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, schedule?: string) {
     super(name, schedule === undefined ? {} : { spec: { schedule } });

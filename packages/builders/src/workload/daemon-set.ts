@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkPodCount, isZero } from '../check/rolling-update.ts';
 import type { V1DaemonSet } from '../gen/apps/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { SelectorWorkload } from './selector-workload.ts';
@@ -25,6 +26,9 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
   static readonly kind = 'DaemonSet';
   static readonly plural = 'daemonsets';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);
@@ -50,7 +54,7 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
   updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined, options?: DaemonSetUpdateOptions): this {
     if (type === undefined) return this;
     if (options === undefined) return this.withSpec({ updateStrategy: { type } });
-    const rollingUpdate = { ...(!isZero(options.maxSurge ?? 0) && { maxUnavailable: 0 }), ...options };
+    const rollingUpdate = { ...(!isZero(options.maxSurge ?? 0) && { maxUnavailable: 0 }), ...optionsOf(options) };
     return this.withSpec({ updateStrategy: { type, rollingUpdate } });
   }
 

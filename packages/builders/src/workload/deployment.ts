@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkWhole } from '../check/numbers.ts';
 import { checkPodCount, isZero } from '../check/rolling-update.ts';
 import type { V1Deployment, V1DeploymentStrategy } from '../gen/apps/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { type Duration, seconds } from '../values/duration.ts';
@@ -24,6 +25,9 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
   static readonly kind = 'Deployment';
   static readonly plural = 'deployments';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { rollingUpdate: 0 };
 
   constructor(name: string) {
     super(name);
@@ -56,7 +60,7 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
 
   /** Replaces pods step by step. */
   rollingUpdate(options: RollingUpdateOptions = {}): this {
-    return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...options } } });
+    return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) } } });
   }
 
   /** Time without progress after which the rollout counts as failed. @default 600 s */

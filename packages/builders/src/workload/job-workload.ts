@@ -4,7 +4,7 @@ import { checkJob } from '../check/job.ts';
 import { objectAt, readAt, withAt } from '../edit/field-path.ts';
 import type { V1JobSpec, V1PodFailurePolicyRule } from '../gen/batch/v1.ts';
 import type { V1PodSpec } from '../gen/core/v1.ts';
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { type Optional, overlay } from '../overlay.ts';
 import { type Duration, seconds } from '../values/duration.ts';
@@ -12,6 +12,9 @@ import { PodWorkload } from './pod-workload.ts';
 
 /** Base of builders whose kind holds the spec of a job. */
 export abstract class JobWorkload<T extends KubeObject, M extends string> extends PodWorkload<T, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** Failures after which the job counts as failed. @default 6 */
   backoffLimit(count: number | undefined): this {
     return this.withJob({ backoffLimit: count });

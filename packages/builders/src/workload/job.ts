@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { limited, type NameRule, subdomain } from '../check/names.ts';
 import type { V1Job } from '../gen/batch/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { JobWorkload } from './job-workload.ts';
@@ -14,6 +15,9 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
   static readonly kind = 'Job';
   static readonly plural = 'jobs';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);

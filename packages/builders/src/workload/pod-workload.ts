@@ -16,7 +16,7 @@ import type {
   V1Toleration,
   V1TopologySpreadConstraint,
 } from '../gen/core/v1.ts';
-import { listOf } from '../guard-calls.ts';
+import { type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
@@ -60,6 +60,9 @@ type Template = { metadata?: V1PodTemplateSpec['metadata']; spec?: Partial<V1Pod
 
 /** Base of builders whose kind holds a pod template; `M` as in `Fluent`. */
 export abstract class PodWorkload<T extends KubeObject, M extends string> extends NamespacedManifest<T, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = { nodeSelector: 2, hostAlias: 2, restricted: 0 };
+
   /** Adds an init container: they run one after another, each to its end, before the containers start. */
   initContainer(container: Container<never> | undefined): this {
     return this.withPod({ initContainers: appended(this.pod.initContainers, container?.unchecked()) });
@@ -120,7 +123,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
   /** Lets pods run on nodes with matching taints. */
   toleration(options: TolerationOptions | undefined): this {
     if (options === undefined) return this;
-    const { tolerationSeconds, ...rest } = options;
+    const { tolerationSeconds, ...rest } = optionsOf(options);
     const added: V1Toleration = {
       ...rest,
       ...(tolerationSeconds !== undefined && { tolerationSeconds: seconds(tolerationSeconds) }),
@@ -135,7 +138,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
 
   /** Spreads pods evenly over the values of a node label, such as `topology.kubernetes.io/zone`. */
   topologySpread(topologyKey: string, options: TopologySpreadOptions = {}): this {
-    const { selector, maxSkew = 1, whenUnsatisfiable = 'DoNotSchedule', ...rest } = options;
+    const { selector, maxSkew = 1, whenUnsatisfiable = 'DoNotSchedule', ...rest } = optionsOf(options);
     const added: V1TopologySpreadConstraint = {
       topologyKey,
       maxSkew,
@@ -203,8 +206,9 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
    * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
    */
   restricted(options: RestrictedOptions = {}): this {
+    const given = optionsOf(options);
     const step = (draft: T, report: Report): void => {
-      restrict(objectAt(draft, [...this.templatePath, 'spec']), options, this.podPath, report);
+      restrict(objectAt(draft, [...this.templatePath, 'spec']), given, this.podPath, report);
     };
     return this.change({ late: [...this.state.late, step] });
   }

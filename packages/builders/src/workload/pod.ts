@@ -1,5 +1,6 @@
 /** Pod: one instance, without anything that replaces it. */
 import type { V1Pod } from '../gen/core/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { PodWorkload } from './pod-workload.ts';
@@ -12,6 +13,9 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
   static readonly kind = 'Pod';
   static readonly plural = 'pods';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {
     super(name);

@@ -8,6 +8,7 @@ import { checkSelector } from '../check/label-syntax.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1PodSpec, V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
+import { type GuardedCalls } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { matchesSelector } from '../syntax/label-selector.ts';
@@ -37,6 +38,9 @@ const contentAnnotation = 'checksum/config';
 
 /** Base of builders of kinds with a selector. */
 export abstract class SelectorWorkload<T extends SelectorObject, M extends string> extends PodWorkload<T, M> {
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
+
   /** How the object finds its pods; pods get these labels. Cannot change later. @default {app: name} */
   selector(selector: SelectorLike | undefined): this {
     return this.withSpec({ selector: selectorOf(selector) } as never);

@@ -5,6 +5,7 @@ import { checkDuplicates } from '../check/duplicates.ts';
 import { checkName, dnsLabel } from '../check/names.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
+import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import { nameOf, type Named } from '../manifest.ts';
 import type { Container } from '../pod/container.ts';
@@ -27,6 +28,9 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
   static readonly kind = 'StatefulSet';
   static readonly plural = 'statefulsets';
   static readonly namespaced = true;
+
+  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
+  protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, service?: Named) {
     super(name, service === undefined ? {} : { spec: { serviceName: nameOf(service) } });
@@ -83,7 +87,7 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
 
   /** What happens to the claims of pods that go away. */
   retention(retention: ClaimRetention | undefined): this {
-    return this.withSpec({ persistentVolumeClaimRetentionPolicy: { ...retention } });
+    return this.withSpec({ persistentVolumeClaimRetentionPolicy: { ...optionsOf(retention) } });
   }
 
   /** Ordinal of the first pod. @default 0 */

@@ -25,12 +25,23 @@ const web = new Deployment('web').container(new Container('app', 'nginx:1.27'));
 
 // Quantities
 new Resources().cpuRequest('100m').memory('128Mi', '1.5Gi').limit('example.com/gpu', 1).cpuLimit(size);
+declare const fromSchema: number | string; // a field of type Quantity()
+declare const optional: number | string | undefined;
+new Resources().cpu(fromSchema, optional).memoryLimit(optional).request('example.com/gpu', fromSchema);
+new PersistentVolumeClaim('data', fromSchema).storage(fromSchema);
+new Container('a').envFromResource('A', 'limits.cpu', { divisor: optional });
 // @ts-expect-error not a Kubernetes quantity: 100mi
 new Resources().cpuRequest('100mi');
 // @ts-expect-error not a Kubernetes quantity: 10 Gi
 new PersistentVolumeClaim('data').storage('10 Gi');
 // @ts-expect-error not a Kubernetes quantity: much
 export const claim: PersistentVolumeClaim<never> = new PersistentVolumeClaim('data', 'much');
+
+// The keys of a record can be referred to
+const settings = new ConfigMap('c').data({ level: 'info' }).data('mode', 'fast');
+new Container('a').envFromConfigMap('A', settings, 'level').envFromConfigMap('B', settings, 'mode');
+// @ts-expect-error there is no key "levle"
+new Container('a').envFromConfigMap('A', settings, 'levle');
 
 // Cluster-scoped kinds have no namespace
 new ConfigMap('c').namespace('shop');
