@@ -11,6 +11,7 @@ import type { KubeObject } from '../store/kube-object.ts';
 import { withDefaultIngressClass, withDefaultStorageClass } from './default-classes.ts';
 import { withDefaultLimits } from './limit-ranger.ts';
 import { keepPriority, refuseSecondDefault, withPriority } from './pod-priority.ts';
+import { withRuntimeClass } from './pod-runtime-class.ts';
 import { withAccount } from './pod-service-account.ts';
 import { changeByPolicies } from './policies/change-by-policies.ts';
 import { withNodeTolerations } from './pod-tolerations.ts';
@@ -23,7 +24,7 @@ type Completion = (object: KubeObject, core: ApiCore, old: KubeObject | undefine
 
 /** By resource, in Kubernetes' order. */
 const ofNew = new Map<string, readonly Completion[]>([
-  ['pods', [withDefaultLimits, withAccount, withPriority, withNodeTolerations]],
+  ['pods', [withDefaultLimits, withAccount, withPriority, withNodeTolerations, withRuntimeClass]],
   ['persistentvolumeclaims', [withDefaultStorageClass]],
   ['ingresses.networking.k8s.io', [withDefaultIngressClass]],
   ['priorityclasses.scheduling.k8s.io', [refuseSecondDefault]],

@@ -198,7 +198,7 @@ const procMount: Check = (pod, containers) => {
 };
 
 const safeVolumes = new Set(
-  'name configMap csi downwardAPI emptyDir ephemeral persistentVolumeClaim projected secret'.split(' '),
+  'name configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret'.split(' '),
 );
 
 const restrictedVolumes: Check = ({ spec }) => {
@@ -278,7 +278,9 @@ const safeSysctls = new Set([
   'net.ipv4.tcp_keepalive_intvl',
   'net.ipv4.tcp_keepalive_probes',
   'net.ipv4.tcp_keepalive_time',
+  'net.ipv4.tcp_rmem',
   'net.ipv4.tcp_syncookies',
+  'net.ipv4.tcp_wmem',
 ]);
 
 const sysctls: Check = ({ spec }) => {

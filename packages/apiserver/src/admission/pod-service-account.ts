@@ -72,14 +72,8 @@ function withToken(spec: JsonObject, newName: () => string): JsonObject {
   return { ...mounted, volumes: [...volumes, volume] };
 }
 
-function file(name: string, key: string): JsonObject {
-  return { configMap: { name, items: [{ key, path: key }] } };
-}
-
-/** The last one is for clusters that sign certificates of Services; the reference server mounts it everywhere. */
 const tokenSources: JsonObject[] = [
   { serviceAccountToken: { expirationSeconds: 3607, path: 'token' } },
-  file('kube-root-ca.crt', 'ca.crt'),
+  { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
   { downwardAPI: { items: [{ path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } }] } },
-  file('openshift-service-ca.crt', 'service-ca.crt'),
 ];

@@ -8,8 +8,8 @@ import {
   formatQuantity,
   parseQuantity,
   type QuantityValue,
-  quantityProblem,
 } from '@k8sop/builders/quantity';
+import { whyNoQuantity } from '../schema/quantity-problem.ts';
 import { CelError } from './cel-error.ts';
 import { CelOpaque } from './cel-value.ts';
 import { LibraryBuilder, traversal } from './overload.ts';
@@ -20,7 +20,7 @@ const type = 'kubernetes.Quantity';
 
 function quantityOf(text: string): CelOpaque {
   const quantity = parseQuantity(text);
-  if (quantity === undefined) throw new CelError(quantityProblem);
+  if (quantity === undefined) throw new CelError(whyNoQuantity(text));
   return wrap(quantity);
 }
 

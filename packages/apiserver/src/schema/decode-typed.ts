@@ -8,6 +8,7 @@
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { setMember } from '../store/set-member.ts';
 import { canonicalQuantity, quantityProblem } from '@k8sop/builders/quantity';
+import { whyNoQuantity } from './quantity-problem.ts';
 import type { JsonValue, SchemaNode } from './schema-node.ts';
 import { canonicalTimestamp, timestampProblem } from './timestamp.ts';
 
@@ -221,8 +222,9 @@ function omitZero(value: JsonValue, zeroValue: JsonValue, node: SchemaNode): Jso
 
 function quantity(value: JsonValue): JsonValue {
   if (typeof value !== 'string' && typeof value !== 'number') throw new Unreadable(quantityProblem);
-  const stored = canonicalQuantity(String(value));
-  if (stored === undefined) throw new Unreadable(quantityProblem);
+  const text = String(value).replaceAll(/^ +| +$/g, '');
+  const stored = canonicalQuantity(text);
+  if (stored === undefined) throw new Unreadable(whyNoQuantity(text));
   return stored;
 }
 

@@ -4,10 +4,10 @@
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation
  */
-import { isIPv4, isIPv6 } from 'node:net';
+import { parseIp } from '@k8sop/builders/syntax';
 import { parseRequestUri } from '../cel/request-uri.ts';
 import { dns1123Label, dns1123Subdomain } from './name-rules.ts';
-import { parseRange } from './rules/text-checks.ts';
+import { isAddress, parseRange } from './rules/text-checks.ts';
 import { canonicalTimestamp } from './timestamp.ts';
 
 type Recognizer = (text: string) => boolean;
@@ -20,6 +20,17 @@ const fits =
 /** One label, or several and a last one of letters alone: an address with numbers is none. */
 const hostname =
   /^(?:(?=.{1,63}$)[\p{L}\p{S}0-9]-?[\p{L}\p{S}0-9]*|(?=.{1,255}$)(?:(?!-)[\p{L}\p{S}0-9-]{1,63}(?<!-)\.)+\p{L}{2,63})$/u;
+const mac = /^(?=.{17}$|.{23}$|.{59}$)[\da-f]{2}([:-])([\da-f]{2}\1)+[\da-f]{2}$|^(?=.{14}$|.{19}$|.{49}$)([\da-f]{4}\.)+[\da-f]{4}$/i;
+
+/** One mailbox of RFC 5322: `a@b`, `a@b (comment)` or `Name <a@b>`. */
+const atomText = String.raw`[^\0- \x7f()<>[\]:;@\\,."]`;
+const dotAtom = String.raw`${atomText}+(?:\.${atomText}+)*`;
+const quoted = String.raw`"(?:[^"\\\r\n]|\\.)+"`;
+const addrSpec = String.raw`(?:${dotAtom}|${quoted})@(?:${dotAtom}|\[[\da-fA-F.:]+\])`;
+const comment = String.raw`\([^()]*\)`;
+const displayName = String.raw`(?:${atomText}|[. \t]|${quoted}|${comment})*`;
+const email = new RegExp(String.raw`^(?:[ \t]*${addrSpec}|${displayName}<${addrSpec}>)(?:[ \t]|${comment})*$`);
+
 const uuid = (version: string): RegExp =>
   new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?[0-9a-f]{4}-?[0-9a-f]{12}$`, 'i');
 
@@ -27,18 +38,17 @@ const recognizers = new Map<string, Recognizer>(
   Object.entries({
     'date-time': isDateTime,
     datetime: isDateTime,
-    date: (text) =>
-      /^\d{4}-\d\d-\d\d$/.test(text) && canonicalTimestamp(`${text}T00:00:00Z`, 'date-time') !== undefined,
+    date: isDate,
     duration: isDuration,
     byte: fits(/^(?!$)(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/),
     password: () => true,
     uri: (text) => parseRequestUri(text) !== undefined,
-    email: fits(/^[^\s@<>]+@[^\s@<>]+$/),
+    email: fits(email),
     hostname: fits(hostname),
-    ipv4: isIPv4,
-    ipv6: isIPv6,
+    ipv4: (text) => isAddress(text) && text.includes('.'),
+    ipv6: (text) => parseIp(text)?.family === 6,
     cidr: (text) => parseRange(text) !== undefined,
-    mac: fits(/^(([0-9a-f]{2}[:-]){5,7}[0-9a-f]{2}|([0-9a-f]{4}\.){2,3}[0-9a-f]{4})$/i),
+    mac: fits(mac),
     uuid: fits(uuid('[0-9a-f]')),
     uuid3: fits(uuid('3')),
     uuid4: fits(uuid('4')),
@@ -66,13 +76,21 @@ export function isKnownFormat(format: string): boolean {
   return recognizers.has(format);
 }
 
-function isDateTime(text: string): boolean {
-  return canonicalTimestamp(text, 'date-time') !== undefined;
+function isDate(text: string): boolean {
+  return /^\d{4}-\d\d-\d\d$/.test(text) && canonicalTimestamp(`${text}T00:00:00Z`, 'date-time') !== undefined;
 }
 
+/** More lenient than the timestamps of built-in kinds: any case, and any offset. */
+function isDateTime(text: string): boolean {
+  const time = /^t([01]\d|2[0-3]):[0-5]\d:[0-5]\d(.\d+)?(z|[+-]\d\d:\d\d)$/i;
+  return isDate(text.slice(0, 10)) && time.test(text.slice(10));
+}
+
+/** A duration of Go, or any string that has a number with a known unit in it, such as `3 days`. */
 function isDuration(text: string): boolean {
   return (
-    /^[+-]?(\d+(\.\d*)?(ns|us|µs|μs|ms|s|m|h))+$|^0$/.test(text) || /^\d+\s*(ns|us|ms|s|m|h|d|w)[a-z]*$/i.test(text)
+    /^[+-]?(((\d+(\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h))+|0)$/.test(text) ||
+    /\d\s*((ns|us|µs|ms|s|m|h|hr|d|w|wk)(?![a-zµ])|nano|micro|milli|sec|min|hour|day|week)/i.test(text)
   );
 }
 

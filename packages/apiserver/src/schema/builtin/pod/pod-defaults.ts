@@ -5,6 +5,7 @@ import { roundUpToThousandth } from '../../rules/quantity-sums.ts';
 import { changeAt, changeEach, changeObject, type DefaultsByKind, fill } from '../fill.ts';
 import { isHugePages } from '../resource-names.ts';
 import { containerTotals, isPodResource, toJson } from './pod-totals.ts';
+import { pullPolicy } from './pull-policy.ts';
 
 const defaultFileMode = 0o644;
 
@@ -94,14 +95,6 @@ function withoutDisabledFields(container: JsonObject): JsonObject {
   const { lifecycle, ...rest } = container;
   const { stopSignal: _disabled, ...hooks } = lifecycle as JsonObject;
   return Object.keys(hooks).length === 0 ? rest : { ...rest, lifecycle: hooks };
-}
-
-/** `latest`, also unspoken, is pulled each time. */
-function pullPolicy(image: string): string {
-  if (image === '' || image.includes('@')) return 'IfNotPresent';
-  const name = image.slice(image.lastIndexOf('/') + 1);
-  const colon = name.indexOf(':');
-  return colon === -1 || name.slice(colon + 1) === 'latest' ? 'Always' : 'IfNotPresent';
 }
 
 function defaultProbe(probe: JsonObject): JsonObject {

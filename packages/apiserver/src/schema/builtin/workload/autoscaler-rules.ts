@@ -176,6 +176,11 @@ function checkReplicas(spec: JsonObject, at: Place): void {
   at.field('metrics').forbidden(detail);
 }
 
+/** The field of autoscaling/v1. Kubernetes validates it after the conversion to a metric, so the error has that path. */
+function checkCpuTarget({ targetCPUUtilizationPercentage: target }: JsonObject, at: Place): void {
+  atLeast(1, 'must be greater than 0')(target, at.field('metrics').index(0).field('resource.target.averageUtilization'));
+}
+
 const status: Change = (now, _before, at) =>
   checkCounts(now['status'], at.field('status'), { counts: ['currentReplicas', 'desiredReplicas'] });
 
@@ -190,6 +195,7 @@ export const autoscalerRules: RulesByKind = {
           behavior: fields({ scaleUp: scalingRules, scaleDown: scalingRules }),
         },
         checkReplicas,
+        checkCpuTarget,
       ),
     ),
     create: (object, at) => targetVersion(object as JsonObject, {}, at),

@@ -1,0 +1,8 @@
+/** Why a string is not a quantity, in the words of Kubernetes. */
+import { quantityProblem } from '@k8sop/builders/quantity';
+
+/** @param text A string that `parseQuantity` rejects. */
+export function whyNoQuantity(text: string): string {
+  const hasSuffix = /^[+-]?\d*(\.\d*)?([eEinumkKMGTP]+([-+]?\d+)?|[-+]\d+)$/.test(text);
+  return hasSuffix ? "unable to parse quantity's suffix" : quantityProblem;
+}
