@@ -58,7 +58,11 @@ it('a quantity is trimmed, and a wrong suffix is named', async () => {
 it("the token volume has the token, the cluster's CA and the namespace, and nothing else", async () => {
   await client.create('/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'app' } });
   const { body } = await createPod({ serviceAccountName: 'app' });
-  expect(body.spec.volumes[0].projected.sources.flatMap(Object.keys)).toEqual(['serviceAccountToken', 'configMap', 'downwardAPI']);
+  expect(body.spec.volumes[0].projected.sources.flatMap(Object.keys)).toEqual([
+    'serviceAccountToken',
+    'configMap',
+    'downwardAPI',
+  ]);
 });
 
 it('a restricted namespace admits image volumes and the TCP buffer sysctls', async () => {
@@ -68,7 +72,9 @@ it('a restricted namespace admits image volumes and the TCP buffer sysctls', asy
   const spec = {
     securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' }, sysctls },
     volumes: [{ name: 'data', image: { reference: 'data:1' } }],
-    containers: [{ ...container, securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } } }],
+    containers: [
+      { ...container, securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } } },
+    ],
   };
   expect((await createPod(spec, 'strict')).status).toBe(201);
 });

@@ -34,7 +34,9 @@ export function withRuntimeClass(pod: KubeObject, { store }: ApiCore): KubeObjec
   const key = Object.keys(wanted).find((each) => Object.hasOwn(given, each) && given[each] !== wanted[each]);
   if (key !== undefined) {
     const [theirs, ours] = [textAt(wanted, key), textAt(given, key)];
-    throw deny(`conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${theirs}; pod.spec.nodeSelector[${key}] = ${ours}`);
+    throw deny(
+      `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${theirs}; pod.spec.nodeSelector[${key}] = ${ours}`,
+    );
   }
   const nodeSelector = { ...given, ...wanted };
   const tolerations = withoutCovered([...objectsAt(spec, 'tolerations'), ...objectsAt(scheduling, 'tolerations')]);

@@ -20,7 +20,8 @@ const fits =
 /** One label, or several and a last one of letters alone: an address with numbers is none. */
 const hostname =
   /^(?:(?=.{1,63}$)[\p{L}\p{S}0-9]-?[\p{L}\p{S}0-9]*|(?=.{1,255}$)(?:(?!-)[\p{L}\p{S}0-9-]{1,63}(?<!-)\.)+\p{L}{2,63})$/u;
-const mac = /^(?=.{17}$|.{23}$|.{59}$)[\da-f]{2}([:-])([\da-f]{2}\1)+[\da-f]{2}$|^(?=.{14}$|.{19}$|.{49}$)([\da-f]{4}\.)+[\da-f]{4}$/i;
+const mac =
+  /^(?=.{17}$|.{23}$|.{59}$)[\da-f]{2}([:-])([\da-f]{2}\1)+[\da-f]{2}$|^(?=.{14}$|.{19}$|.{49}$)([\da-f]{4}\.)+[\da-f]{4}$/i;
 
 /** One mailbox of RFC 5322: `a@b`, `a@b (comment)` or `Name <a@b>`. */
 const atomText = String.raw`[^\0- \x7f()<>[\]:;@\\,."]`;

@@ -178,7 +178,10 @@ function checkReplicas(spec: JsonObject, at: Place): void {
 
 /** The field of autoscaling/v1. Kubernetes validates it after the conversion to a metric, so the error has that path. */
 function checkCpuTarget({ targetCPUUtilizationPercentage: target }: JsonObject, at: Place): void {
-  atLeast(1, 'must be greater than 0')(target, at.field('metrics').index(0).field('resource.target.averageUtilization'));
+  atLeast(1, 'must be greater than 0')(
+    target,
+    at.field('metrics').index(0).field('resource.target.averageUtilization'),
+  );
 }
 
 const status: Change = (now, _before, at) =>
