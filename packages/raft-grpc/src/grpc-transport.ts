@@ -4,6 +4,7 @@
  * Each node dials every peer and sends on the streams that it dialled; a node that dies closes all of them, which its peers
  * notice within milliseconds.
  */
+import type { Http2Server } from 'node:http2';
 import { type Client, Server, ServerCredentials } from '@grpc/grpc-js';
 import {
   type Hello,
@@ -26,13 +27,22 @@ import type { CertificateExpiry } from './certificate-expiry.ts';
 import { CertificateFiles } from './certificate-files.ts';
 import { channelOptions, Dialer, maxFrameBytes } from './dialer.ts';
 import { HelloRegistry } from './hello-registry.ts';
-import { clientHost, type NodeAddress, PeerAddresses, toldHost, usableAddresses } from './peer-addresses.ts';
+import {
+  clientHost,
+  leadsTo,
+  localHosts,
+  type NodeAddress,
+  PeerAddresses,
+  toldHost,
+  usableAddresses,
+} from './peer-addresses.ts';
 import { PeerLink } from './peer-link.ts';
 import { PeerListener } from './peer-listener.ts';
 import { peerService } from './peer-service.ts';
 import { ProblemReporter } from './problem-reporter.ts';
 import { raftService } from './raft-service.ts';
 import { sendSnapshot } from './snapshot-sender.ts';
+import { Strangers } from './strangers.ts';
 import type { TlsConfig } from './tls-config.ts';
 import { askIdentify, askJoin } from './unary-calls.ts';
 
@@ -152,9 +162,9 @@ export class GrpcTransport implements Transport {
       peerName,
       nodeName: this.#nodeName,
     });
+    const strangers = new Strangers();
     const server = new Server({
       ...channelOptions,
-      'grpc.max_concurrent_streams': 64,
       'grpc.max_connection_idle_ms': 60_000, // peers always have streams open; strangers lose their place
       'grpc.max_receive_message_length': maxFrameBytes,
     });
@@ -170,17 +180,19 @@ export class GrpcTransport implements Transport {
         addresses: () => this.#told(),
         located: (addresses, by) => this.#learn(addresses, by),
         heard: (id, client) => {
-          this.#listener?.believe(client);
+          strangers.trust(client);
           this.#links.get(id)?.peerIsBack();
         },
       }),
     );
     const peers = server.createConnectionInjector(ServerCredentials.createInsecure()); // TLS is the listener's
+    for (const http2 of http2ServersOf(server)) strangers.limit(http2);
     this.#server = server;
     const { host, port = 8080 } = this.#options;
     this.#listener = await PeerListener.open(host === undefined ? ['::', '0.0.0.0'] : [host], port, {
       certificates: this.#certificates,
       mutual,
+      strangers,
       accept: (socket) => peers.injectConnection(socket),
       problem: (message) => this.#problem(message),
     });
@@ -311,14 +323,17 @@ export class GrpcTransport implements Transport {
 
   /** `by`: the node that says so, and the `address:port` that it speaks from, unless we have dialled it and know where it is. */
   #learn(addresses: readonly NodeAddress[], by: { readonly id: NodeId; readonly client?: string }): void {
-    const { learnAddresses = true, tls, peerName } = this.#options;
+    const { learnAddresses = true, tls, peerName, port: ownPort = 8080 } = this.#options;
     const isNamed = tls === undefined || tls.mode === 'disabled' || peerName !== undefined; // else certificates name what is dialled
     if (!learnAddresses || !isNamed) return;
+    if (addresses.length === 0) return;
     const ownId = this.#started.hello().id;
+    const local = localHosts();
+    const listening = { host: toldHost(this.#options.host), port: this.port || ownPort };
     for (const { id, host: told, port } of addresses) {
       const isOwn = id === by.id;
-      const host = isOwn && told === '' && by.client !== undefined ? clientHost(by.client) : told;
-      if (id === ownId || host === undefined || host === '') continue;
+      const host = isOwn && told === '' && by.client !== undefined ? clientHost(by.client, local) : told;
+      if (id === ownId || host === undefined || host === '' || leadsTo(listening, { host, port }, local)) continue;
       if (this.#addresses.learn({ id, host, port }, isOwn)) this.#links.get(id)?.peerMoved();
     }
   }
@@ -350,4 +365,9 @@ export class GrpcTransport implements Transport {
   #problem(message: string): void {
     this.#problems.tell(message);
   }
+}
+
+/** grpc-js has no option that limits a single connection, and keeps its HTTP/2 servers private. Its version is pinned. */
+function http2ServersOf(server: Server): Iterable<Http2Server> {
+  return (server as unknown as { readonly http2Servers: ReadonlyMap<Http2Server, unknown> }).http2Servers.keys();
 }

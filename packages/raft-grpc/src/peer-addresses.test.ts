@@ -1,6 +1,6 @@
 import type { PeerDiscovery } from '@k8sop/raft-core';
 import { describe, expect, it } from 'vitest';
-import { clientHost, PeerAddresses, toldHost } from './peer-addresses.ts';
+import { clientHost, leadsTo, PeerAddresses, toldHost } from './peer-addresses.ts';
 
 const signal = new AbortController().signal;
 const stale = { host: '10.0.0.1', port: 8080 };
@@ -48,8 +48,13 @@ it.each([
   ['[fd00::7]:40000', 'fd00::7'],
   ['127.0.0.6:40000', undefined],
   ['::1:40000', undefined],
+  ['::6:40000', undefined],
+  ['::ffff:10.9.9.9:40000', undefined],
+  ['fe80::9%eth0:40000', undefined],
   ['unknown', undefined],
-])('a client at %s has the address %s', (client, host) => expect(clientHost(client)).toBe(host));
+])('a client at %s has the address %s', (client, host) =>
+  expect(clientHost(client, ['::6', '10.9.9.9', 'fe80::9'])).toBe(host),
+);
 
 it.each([
   [undefined, ''],
@@ -59,3 +64,12 @@ it.each([
   ['10.1.2.3', '10.1.2.3'],
   ['fd00::7', 'fd00::7'],
 ])('a socket that listens on %s is told as "%s"', (host, address) => expect(toldHost(host)).toBe(address));
+
+it.each([
+  { listens: '', host: '::6', port: 8080, own: true },
+  { listens: '', host: '::6', port: 8081, own: false },
+  { listens: '', host: 'fd00::7', port: 8080, own: false },
+  { listens: '10.9.9.9', host: '::6', port: 8080, own: false },
+])('for a node on "$listens" and 8080, $host and $port is its own address: $own', ({ listens, host, port, own }) =>
+  expect(leadsTo({ host: listens, port: 8080 }, { host, port }, ['::6', '10.9.9.9'])).toBe(own),
+);

@@ -4,6 +4,7 @@
  * told once that has failed: neither is certain to be the newer one.
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import type { NodeId, PeerAddress, PeerDiscovery } from '@k8sop/raft-core';
 
 export interface NodeAddress extends PeerAddress {
@@ -101,13 +102,28 @@ export function toldHost(host: string | undefined): string {
   return !isAny && (isIPv4(host) || isIPv6(host)) ? host : '';
 }
 
+/** The addresses of this machine or pod, such as the `::6` from which Istio's sidecar connects. */
+export function localHosts(): readonly string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+  } catch {
+    return []; // some sandboxes deny the system call
+  }
+}
+
+/** Whether dialling `address` reaches the socket that listens at `own`, whose host is empty when it listens on all of `local`. */
+export function leadsTo(own: PeerAddress, address: PeerAddress, local: readonly string[]): boolean {
+  return address.port === own.port && (own.host === '' ? local : [own.host]).includes(address.host);
+}
+
 /**
- * The IP address of a client given as `address:port`. Undefined for loopback: that is a proxy beside this node, or another process
- * of the same machine, whose own address is not known from it.
+ * The IP address of a client given as `address:port`. Undefined for loopback and for `local` addresses: that client is a sidecar, or
+ * another process on this machine, and the peer's own address cannot be derived from it.
  */
-export function clientHost(client: string): string | undefined {
+export function clientHost(client: string, local: readonly string[]): string | undefined {
   const host = client.slice(0, client.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host; // IPv4 on a socket for both
+  if (local.includes(mapped.replace(/%.*/, ''))) return undefined; // a link-local address comes with its interface
   if (isIPv4(mapped)) return mapped.startsWith('127.') ? undefined : mapped;
   return isIPv6(mapped) && mapped !== '::1' ? mapped : undefined;
 }

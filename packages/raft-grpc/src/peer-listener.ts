@@ -6,6 +6,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import { RaftError } from '@k8sop/raft-core';
 import type { CertificateFiles } from './certificate-files.ts';
+import type { Strangers } from './strangers.ts';
 import { handshakeProblem } from './tls-problem.ts';
 
 export interface PeerListenerOptions {
@@ -13,6 +14,8 @@ export interface PeerListenerOptions {
   readonly certificates: CertificateFiles | undefined;
   /** Clients must show a certificate of our authority. */
   readonly mutual: boolean;
+  /** Receives each new connection. */
+  readonly strangers: Strangers;
   /** Called with each connection that may speak. */
   readonly accept: (socket: Socket) => void;
   readonly problem: (message: string) => void;
@@ -22,26 +25,15 @@ export interface PeerListenerOptions {
 const maxConnections = 256;
 /** A client that does not finish its handshake gives its place up. */
 const handshakeTimeoutMs = 5_000;
-/**
- * So does one that may speak and is not known as a peer by then. Questions have connections of their own, and end sooner. Only
- * closing the connection helps: gRPC waits for the end of a request that never ends, whatever it has answered.
- */
-const strangerTimeoutMs = 10_000;
 
 export class PeerListener {
   readonly #options: PeerListenerOptions;
   readonly #server: Server | TlsServer;
   readonly #sockets = new Set<Socket>();
-  /** Connections that are not known as a peer's yet, by address and port, and the timer that ends each. */
-  readonly #strangers = new Map<string, NodeJS.Timeout>();
 
   private constructor(options: PeerListenerOptions) {
     this.#options = options;
     this.#server = options.certificates === undefined ? this.#plain() : this.#secured(options.certificates);
-    this.#server.maxConnections = maxConnections;
-    this.#server.on('drop', () =>
-      options.problem(`a connection was refused: ${maxConnections} are open already; keep strangers off the Raft port`),
-    );
   }
 
   /** Binds the first host that works. @throws `RAFT_INVALID_OPTION` when none does. */
@@ -65,12 +57,6 @@ export class PeerListener {
     return typeof address === 'object' && address !== null ? address.port : 0;
   }
 
-  /** A peer speaks on the connection from this `address:port`, which is kept from now on. */
-  believe(client: string): void {
-    clearTimeout(this.#strangers.get(client));
-    this.#strangers.delete(client);
-  }
-
   /** Ends the listening and every connection. */
   close(): void {
     this.#server.close();
@@ -90,8 +76,7 @@ export class PeerListener {
 
   #plain(): Server {
     return createServer({ noDelay: true }, (socket) => {
-      this.#track(socket);
-      this.#accept(socket);
+      if (this.#track(socket)) this.#options.accept(socket);
     });
   }
 
@@ -120,7 +105,7 @@ export class PeerListener {
   #judge(socket: TLSSocket): void {
     const { mutual, problem } = this.#options;
     socket.on('error', () => {}); // its streams end with it, and tell
-    if (!mutual || socket.authorized) return this.#accept(socket);
+    if (!mutual || socket.authorized) return this.#options.accept(socket);
     const shown = socket.getPeerX509Certificate() !== undefined;
     // Node types this as an Error, and sets the code of the verification
     const code = shown ? String(socket.authorizationError) : 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE';
@@ -128,20 +113,22 @@ export class PeerListener {
     socket.destroy();
   }
 
-  #accept(socket: Socket): void {
-    const client = `${socket.remoteAddress}:${socket.remotePort}`;
-    this.#strangers.set(
-      client,
-      setTimeout(() => socket.destroy(), strangerTimeoutMs),
-    );
-    socket.once('close', () => this.believe(client));
-    this.#options.accept(socket);
-  }
-
-  #track(socket: Socket): void {
+  /** False: the connection was closed, because peers hold every place. */
+  #track(socket: Socket): boolean {
+    const { strangers, problem } = this.#options;
+    socket.on('error', () => {}); // its streams end with it, and report that
+    if (this.#sockets.size >= maxConnections) {
+      const closed = strangers.evictOldest() ?? socket.destroy();
+      problem(
+        `a connection was closed: ${maxConnections} are open already; restrict the Raft port with a NetworkPolicy`,
+      );
+      if (closed === socket) return false;
+      this.#sockets.delete(closed);
+    }
     this.#sockets.add(socket);
-    socket.on('error', () => {}); // its streams end with it, and tell
+    strangers.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
+    return true;
   }
 }
 

@@ -5,6 +5,7 @@ import { networkInterfaces } from 'node:os';
 import type { PeerDiscovery } from '@k8sop/raft-core';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { NodeAddress } from '../src/peer-addresses.ts';
+import { freePorts } from './free-ports.ts';
 import { type AddressBook, linked, TestNode } from './node.ts';
 
 const hourMs = 3_600_000;
@@ -99,6 +100,15 @@ it('reaches a peer after its own restart where that peer was before it', async (
   a.transport.setPeers([2]);
   await linked(a, b);
   expect(a.unreachable).toEqual([]);
+});
+
+it('never dials its own address, although it remembers it for a peer', async () => {
+  const book: AddressBook = new Map();
+  const [port = 0] = await freePorts(1);
+  await using b = await TestNode.start(2, book);
+  await using a = await TestNode.start(1, book, { port, knownAddresses: [{ id: 2, host: '127.0.0.1', port }] });
+  await linked(a, b);
+  expect(a.problems).toEqual([]);
 });
 
 it.each([
