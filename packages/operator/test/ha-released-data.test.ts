@@ -1,6 +1,6 @@
 /**
- * What released versions stored opens whole, for ever. The directories below `golden/format-1` were written by the first release;
- * they are never written again.
+ * What released versions stored opens whole, forever. Below `golden/format-1`, the first release wrote `log` and `tables`, and the
+ * second wrote `second-release`. They are never written again.
  */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -114,6 +114,31 @@ describe('a data directory of format 1', () => {
       expect(['colour', 'shape', 'applied'].map((key) => textOf(map, key))).toEqual(['green', 'round', undefined]);
     }
     expect(nodes.leader.status().timing).toEqual({ electionTimeoutMs: 150, heartbeatMs: 30 });
+  });
+
+  it('of the second release opens with its snapshot and sessions, without the entries 20 to 25 that were truncated', async () => {
+    await using store = await openCopy('second-release');
+    expect(await store.load({ signal })).toMatchObject({
+      identity: { clusterId: 'second-release', generation: 2 },
+      hardState: { term: 4, vote: 0, promiseMs: 150 },
+      snapshot: { index: 16, term: 3 },
+      lastIndex: 21,
+      commit: 21,
+    });
+    expect((await entriesOf(store)).slice(18)).toEqual(['19 3 command', '20 4 empty', '21 4 command']);
+    await using nodes = await Restarted.start(store, ['uuid-2', 'uuid-3']);
+    expect(await nodes.repeat('in-snapshot', 1)).toEqual([0]); // the comparison failed then
+    expect(await nodes.repeat('in-log', 1)).toEqual([1]);
+    await nodes.untilEqual();
+    const numbers = Array.from({ length: 15 }, (_, i) => i + 1);
+    for (const map of nodes.maps) {
+      expect(numbers.map((i) => textOf(map, `item/${i}`))).toEqual(numbers.map((i) => `value ${i}`));
+      expect(['kept', 'truncated', 'applied'].map((key) => textOf(map, key))).toEqual([
+        'instead',
+        undefined,
+        undefined,
+      ]);
+    }
   });
 
   it('opens after LevelDB made tables of its log, without the entries that were truncated', async () => {
