@@ -32,6 +32,7 @@ export interface ChaosReport {
   /** Those of which their writer told that it was frozen on the way. */
   readonly flagged: number;
   readonly lostWrites: number;
+  /** Clusters that wrote, or that the membership ConfigMap named after a round. Must be 1. */
   readonly clusters: number;
   readonly writes: number;
   readonly changes: number;
@@ -66,6 +67,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   let failure: string | undefined;
   let slowestRecoveryMs = 0;
   let changes = 0;
+  const recorded = new Set<string>();
   try {
     await stage.scale(wanted.length);
     await within(recoveryLimitMs, stage.startAll(wanted), 'the replicas are not ready');
@@ -82,6 +84,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
         const recoveryMs = await recover(stage, { after: name, limitMs: recoveryLimitMs });
         for (const line of late.describeNew(stage.server.oracle.overlaps)) say(`overlap in this round: ${line}`);
         slowestRecoveryMs = Math.max(slowestRecoveryMs, recoveryMs);
+        recorded.add((await within(recoveryLimitMs, stage.record(), 'a membership change is pending')).clusterId);
         done[name] = (done[name] ?? 0) + 1;
       }
     } finally {
@@ -99,7 +102,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const { oracle } = stage.server;
   const overlaps = oracle.overlaps.length;
   const flagged = late.flagged(oracle.overlaps);
-  const clusters = oracle.clusterIds.length;
+  const clusters = new Set([...oracle.clusterIds, ...recorded]).size;
   const rounds = Object.values(done).reduce((sum, count) => sum + count, 0);
   const ok = failure === undefined && overlaps === 0 && lostWrites === 0 && clusters === 1;
   const found = { ok, rounds, overlaps, flagged, lostWrites, clusters, writes: oracle.count, changes, harm: done };

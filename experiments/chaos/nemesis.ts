@@ -52,6 +52,14 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
     await kill(leader);
     await back;
   },
+  'delete ConfigMap and wipe follower': async (stage) => {
+    await wipe(stage, await follower(stage));
+    await stage.deleteMembershipConfigMap();
+  },
+  'delete ConfigMap and kill all': async (stage) => {
+    await Promise.all(members(stage).map(kill));
+    await stage.deleteMembershipConfigMap();
+  },
   'skew clocks': async (stage) => {
     for (const replica of members(stage)) {
       await kill(replica);
@@ -83,8 +91,8 @@ export const partitions: Readonly<Record<string, Nemesis>> = {
 };
 
 /**
- * 3 → 5 → 3, as an autoscaler would: the StatefulSet says how many, pods come and go after it. Removal waits until the lower
- * number was read twice, ten seconds apart.
+ * Scaling as an autoscaler does it: the StatefulSet changes first, then pods come and go. A member that could not leave is removed
+ * once the lower number was read twice, ten seconds apart.
  */
 export const scaling: Readonly<Record<string, Nemesis>> = {
   'scale 3 to 5 to 3': async (stage) => {
@@ -94,12 +102,38 @@ export const scaling: Readonly<Record<string, Nemesis>> = {
     await kill(await stage.awaitLeader());
     for (const replica of stage.replicas) if (!replica.running) replica.start();
     await Promise.all(stage.replicas.map((replica) => replica.ready(stage.signal)));
+    await scaleDown(stage, 3);
+  },
+  'scale 3 to 5 to 3 while a voter is down': async (stage) => {
+    const down = await follower(stage);
+    await kill(down);
+    await stage.scale(5);
+    await stage.startAll([3, 4]);
+    await stage.awaitVoters(5);
+    await scaleDown(stage, 3, () => down.start());
+  },
+  /** The two new replicas are an empty majority, and must not bootstrap a second cluster. */
+  'scale 1 to 3 while the only voter is down and the ConfigMap is deleted': async (stage) => {
+    await scaleDown(stage, 1);
+    await kill(stage.replica(0));
+    await stage.deleteMembershipConfigMap();
     await stage.scale(3);
-    for (const ordinal of [4, 3]) await end(stage.replica(ordinal));
-    await stage.awaitVoters(3);
-    for (const ordinal of [3, 4]) await stage.wipe(ordinal);
+    const added = [1, 2].map((ordinal) => stage.replica(ordinal));
+    for (const replica of added) replica.start();
+    await Promise.all(added.map((replica) => replica.logged(({ msg }) => msg === 'raft: node runs')));
+    await sleepMs(randomInt(1_500, 3_000));
   },
 };
+
+/** Stops the surplus replicas, the last one first, and deletes their volumes once they no longer vote. */
+async function scaleDown(stage: Stage, replicas: number, afterStop = (): void => {}): Promise<void> {
+  const surplus = members(stage).filter(({ ordinal }) => ordinal >= replicas);
+  await stage.scale(replicas);
+  for (const replica of surplus.toReversed()) await end(replica);
+  afterStop();
+  await stage.record(({ voters }) => voters.length === replicas && voters.every(({ id }) => id <= replicas));
+  for (const { ordinal } of surplus) await stage.wipe(ordinal);
+}
 
 /** Those that should run: replicas that a scale-up added come and go by themselves. */
 export function members(stage: Stage): readonly Replica[] {

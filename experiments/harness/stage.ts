@@ -172,10 +172,17 @@ export class Stage implements AsyncDisposable {
     });
   }
 
-  /** The cluster's record, once no change of it is pending. */
-  async record(): Promise<ClusterRecord> {
-    const byName = await this.api.until(configMaps, (found) => recordOf(found.get(recordName))?.pendingVoters === null);
+  /** The content of the membership ConfigMap, once no change is pending and the condition holds. */
+  async record(wanted: (record: ClusterRecord) => boolean = () => true): Promise<ClusterRecord> {
+    const byName = await this.api.until(configMaps, (found) => {
+      const record = recordOf(found.get(recordName));
+      return record?.pendingVoters === null && wanted(record);
+    });
     return recordOf(byName.get(recordName)) as ClusterRecord;
+  }
+
+  async deleteMembershipConfigMap(): Promise<void> {
+    await this.api.delete(`${configMaps}/${recordName}`);
   }
 
   /** Says in a StatefulSet how many replicas are wanted. Starting and stopping them is up to the caller. */

@@ -20,6 +20,7 @@ const harm = [
   'kill all',
   'wipe leader',
   'API outage and leader loss',
+  'scale 1 to 3 while the only voter is down and the ConfigMap is deleted',
   'skew clocks',
   'DNS outage',
   'full disk of leader',
