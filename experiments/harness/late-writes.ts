@@ -13,7 +13,7 @@ export class LateWrites {
 
   /** Takes every line of every replica. */
   hear(line: LogLine): void {
-    if (line.msg !== 'the lease ended while a write was on its way out') return;
+    if (line.msg !== 'the lease expired while a write was being sent') return;
     this.#told.push({ fence: String(line['fence']), request: String(line['request']), lateMs: Number(line['lateMs']) });
   }
 

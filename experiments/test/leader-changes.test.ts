@@ -118,7 +118,7 @@ it('SIGSTOP between the last look at the lease and the system call: the server r
   forget();
 
   frozen.signal('SIGCONT');
-  const told = await frozen.logged(({ msg }) => msg === 'the lease ended while a write was on its way out');
+  const told = await frozen.logged(({ msg }) => msg === 'the lease expired while a write was being sent');
   expect(told).toMatchObject({ level: 'warn', request: expect.stringContaining('/deployments/') });
   expect(told['lateMs']).toBeGreaterThan(0);
   await frozen.ready(over.signal);

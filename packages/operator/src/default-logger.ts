@@ -14,7 +14,7 @@ const maxUnreadBytes = 16 * 1024 * 1024;
 
 /**
  * Writes lines of `level` and above to stdout; times are ISO 8601, levels are words. While they are read, each line is written
- * before the call returns: the last ones of a process that hangs or is killed tell why. Work never waits for a reader.
+ * before the call returns, so the last lines of a process that hangs or is killed are not lost. Work never waits for a reader.
  */
 export function openDefaultLogger(level: string): Logger {
   const { stdout } = process;

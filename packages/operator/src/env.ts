@@ -97,13 +97,13 @@ export function readWebhookEnvironment(env: NodeJS.ProcessEnv = process.env): We
   };
 }
 
-/** What a Raft node takes from its surroundings. */
+/** What a Raft node reads from its environment. */
 export interface RaftEnvironment {
   /** `POD_NAME`, else the host's name: `<set>-<ordinal>`. */
   readonly hostname: string;
   /** `POD_NAMESPACE`, else the service account's, else `default`. */
   readonly namespace: string;
-  /** Text of `/etc/resolv.conf`, empty where there is none. */
+  /** The content of `/etc/resolv.conf`; empty if the file is missing. */
   readonly resolvConf: string;
   /** `K8SOP_CLUSTER_DOMAIN`, as in `cluster.local`. */
   readonly clusterDomain: string | undefined;

@@ -53,7 +53,7 @@ export class Manager {
     if (this.#controllers.some((present) => present.spec.name === spec.name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
-        `manager ${this.#settings.name}: ${spec.name} is added twice; tell two controllers of one kind apart with .named()`,
+        `manager ${this.#settings.name}: ${spec.name} is added twice; give each controller of one kind its own name with .named()`,
       );
     }
     return new Manager(this.#settings, [...this.#controllers, { spec, everywhere }]);
@@ -74,7 +74,7 @@ export class Manager {
     return this.#with({ logger });
   }
 
-  /** The prom-client registry that `/metrics` shows, which may hold series of your own. @default one per run */
+  /** The prom-client registry that `/metrics` serves, which may hold series of your own. @default a new one for each `run()` */
   metrics(registry: MetricsRegistry): Manager {
     return this.#with({ metrics: registry });
   }

@@ -1,6 +1,6 @@
 /**
- * Whether the installed definitions have the fields that the operator's models have. An operator that is newer than its definitions
- * would otherwise see its new fields vanish without a word: the server drops what it does not know.
+ * Whether the installed CRDs have the fields that the operator's schemas have. An operator that is newer than its CRDs
+ * would otherwise see its new fields vanish silently: the API server drops what it does not know.
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import {
@@ -14,7 +14,7 @@ import {
   type Logger,
 } from '@k8sop/runtime';
 
-/** An outdated definition is looked at again this often, until it has been updated. */
+/** An outdated CRD is checked again this often, until it has been updated. */
 const REPEAT_MS = 30_000;
 
 interface Schema {
@@ -55,7 +55,7 @@ export class ModelCheck {
   /** For readiness: one check that names every missing field. */
   get check(): HealthCheck {
     const describe = ([resource, fields]: readonly [string, readonly string[]]): string =>
-      `the installed definition of ${resource} lacks ${fields.join(', ')}; install the one of this version`;
+      `the installed CRD ${resource} lacks ${fields.join(', ')}; apply the CRD of this operator version`;
     return {
       name: 'definitions',
       check: () =>
@@ -63,7 +63,7 @@ export class ModelCheck {
     };
   }
 
-  /** Looks at each definition, and again at those that lack something. Never rejects. */
+  /** Checks each CRD, and keeps checking those that lack fields. Never rejects. */
   start(signal: AbortSignal): void {
     for (const kind of this.#kinds) void this.#look(kind, signal);
   }
@@ -84,14 +84,14 @@ export class ModelCheck {
       if (!this.#missing.has(name)) {
         const fields = { resource: name, missing };
         logger.error(
-          'the installed definition lacks fields of this version, which the server drops; install it',
+          'the installed CRD lacks fields, which the API server drops; apply the CRD of this operator version',
           fields,
         );
       }
       this.#missing.set(name, missing);
     } catch (error) {
-      // Not installed, which the watch tells, or a server that publishes no schemas.
-      logger.debug('the definition could not be compared', { resource: name, err: error });
+      // The CRD is not installed, which the watch logs, or the API server publishes no schemas.
+      logger.debug('cannot compare the installed CRD', { resource: name, err: error });
       if (signal.aborted || !this.#missing.has(name)) return;
     }
     const stop = (): void => timer.cancel();

@@ -24,7 +24,7 @@ import { conversionFailureOf } from './webhooks/conversion/conversion-marks.ts';
 export const DEFAULT_PROBE_PORT = 8081;
 
 export interface ProbeOptions {
-  /** 0 takes any free port, which the log names. @default 8081 */
+  /** 0 picks a free port, which is logged. @default 8081 */
   readonly port?: number;
   /** Address to listen on. @default every interface, which kubelet needs */
   readonly host?: string;
@@ -64,7 +64,7 @@ export type Verb =
   | 'patch'
   | 'delete'
   | 'deletecollection'
-  /** Of roles: to write bindings to them, without having the rights that they grant. */
+  /** For roles: to write bindings to them without holding the permissions that they grant. */
   | 'bind'
   /** Of roles: to write some that grant more than the operator may do. */
   | 'escalate';
@@ -77,7 +77,7 @@ export interface UseOptions {
   readonly names?: readonly string[];
 }
 
-/** What handlers do with a kind beyond what the other calls tell. */
+/** Requests that handlers make for a kind, beyond what `.owns()` and `.watches()` imply. */
 export interface Use extends UseOptions {
   readonly kind: AnyKind;
   readonly verbs: readonly Verb[];

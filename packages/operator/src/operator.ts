@@ -55,16 +55,16 @@ import { assertAdmissible } from './webhooks/webhook-needs.ts';
 export type Owned = OwnedKind;
 
 export interface QueueOptions {
-  /** Runs at once, over all objects. Integer ≥ 1. @default 10 */
+  /** Concurrent reconciles, over all objects. Integer ≥ 1. @default 10 */
   readonly concurrency?: number;
   /**
-   * At most `runs` of one object begin within `per`, retries included: `{ runs: 2, per: '3s' }` spares a slow system behind the operator.
+   * At most `runs` reconciles of one object start within `per`, retries included: `{ runs: 2, per: '3s' }` protects a slow external system.
    * @default no limit
    */
   readonly rateLimit?: { readonly runs: number; readonly per: Duration };
   /**
-   * A change waits until no other has followed for `quiet`, but no longer than `maxWait`, so that one run answers a burst of changes.
-   * @default changes run at once
+   * A change waits until no other has followed for `quiet`, but no longer than `maxWait`, so that one reconcile handles a burst of changes.
+   * @default changes are reconciled immediately
    */
   readonly debounce?: { readonly quiet: Duration; readonly maxWait: Duration };
 }
@@ -80,7 +80,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     keepSettings(this, settings);
   }
 
-  /** The function that brings the cluster closer to what an object asks for. Called again whenever something changes. */
+  /** The reconcile function, which moves the cluster toward an object's spec. It must be idempotent: it is called again whenever something changes. */
   reconcile(fn: Handler<K>): Operator<K, Exclude<M, '.reconcile()'>> {
     return this.#with({ reconcile: fn as unknown as Handler<AnyKind> }) as unknown as Operator<
       K,
@@ -118,9 +118,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Tells this controller from others of the same kind, in this process or elsewhere, such as `dns`: in logs, metrics and events, and
-   * by a finalizer and a field manager of its own, `webapp.example.com/dns` and `dns.webapps.example.com`. An operator that ran
-   * without it names what it held before in `.adoptFrom()`. @default none: one controller looks after each object
+   * Distinguishes this controller from others of the same kind, in this process or elsewhere, such as `dns`: in logs, metrics and events,
+   * and by its own finalizer and field manager, `webapp.example.com/dns` and `dns.webapps.example.com`. An operator that was deployed
+   * without a name lists its old ones in `.adoptFrom()`. @default none: one controller reconciles each object
    */
   named(name: string): this {
     if (name.length > 32 || !isDnsLabel(name)) {
@@ -133,7 +133,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Takes over what earlier versions of this operator left: finalizers, field managers, selectors or namespaces that it has no more.
+   * Adopts what earlier versions of this operator left: finalizers, field managers, selectors or namespaces that it no longer uses.
    * The last call wins; it can go once every object has been reconciled.
    */
   adoptFrom(earlier: EarlierVersions): this {
@@ -165,12 +165,12 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#withIdentity({ finalizer: name });
   }
 
-  /** When to run again after a handler that returned nothing. @default '5m' */
+  /** The requeue delay after a handler that returned nothing. @default '5m' */
   requeueAfter(every: Duration): this {
     return this.#with({ requeueAfterMs: positive(every, '.requeueAfter()') });
   }
 
-  /** The longest delay after failures, which starts at 200 ms and doubles. @default '1m' */
+  /** The maximum backoff after failures. The backoff starts at 200 ms and doubles. @default '1m' */
   errorRequeue(max: Duration): this {
     return this.#with({ errorRequeueMs: positive(max, '.errorRequeue()') });
   }
@@ -184,7 +184,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Kinds this controller creates: a change of a child runs its owner, so drift is repaired. `{ kind, where }` narrows which changes
+   * Kinds this controller creates: a change of a child reconciles its owner, so drift is repaired. `{ kind, where }` narrows which changes
    * do; `{ kind: Secret, metadataOnly: false }` has the `data` of Secrets and ConfigMaps cached, too.
    */
   owns(...kinds: readonly (AnyKind | Owned)[]): this {
@@ -193,7 +193,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Runs the objects that `map` names whenever an object of `kind` changes; called with its old and its new state, and with the cache
+   * Reconciles the objects that `map` returns whenever an object of `kind` changes; `map` gets its old and its new state, and the cache
    * of all kinds of this operator and its indexes. `where` narrows which changes count. `optional`: the operator works without the
    * kind, too, and begins to watch it when it appears. `metadataOnly: false`: `map` sees, and the cache holds, the `data` of Secrets and
    * ConfigMaps, too.
@@ -208,26 +208,26 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * What handlers do beyond what `.owns()` and `.watches()` tell, so that `manifests()` grants it: `.uses(Secret, ['get'])`. Children
+   * Requests that handlers make beyond `.owns()` and `.watches()`, so that `manifests()` grants RBAC permissions for them: `.uses(Secret, ['get'])`. Children
    * are read, created and changed without it; `ctx.delete` of one needs `['delete']`.
    */
   uses(kind: AnyKind, verbs: readonly Verb[], options: UseOptions = {}): this {
     return this.#with({ uses: [...(this.#settings.spec.uses ?? []), { ...options, kind, verbs }] });
   }
 
-  /** Which changes run an object. Replaces the default, `desiredStateChanged`; the last call wins. */
+  /** Which changes trigger a reconcile. Replaces the default, `desiredStateChanged`; the last call wins. */
   where(predicate: Predicate<ObjectOf<K>>): this {
     return this.#with({ predicate: predicate as unknown as Predicate });
   }
 
-  /** Namespaces to look at, also for the kinds it owns and watches. @default all */
+  /** Namespaces to watch, also for the kinds it owns and watches. @default all */
   namespaces(...names: readonly string[]): this {
     return this.#with({ namespaces: [...new Set([...this.#settings.spec.namespaces, ...names])] });
   }
 
   /**
    * Only objects that match these label and field selectors, filtered by the server. One that leaves them loses our finalizer and
-   * keeps its children; `.onDelete()` does not run for it.
+   * keeps its children; `.onDelete()` is not called for it.
    */
   selector(labels: string, fields?: string): this {
     return this.#with({
@@ -252,7 +252,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#with({ indexes: [...this.#settings.spec.indexes, added] });
   }
 
-  /** How many runs begin, and when. What a call leaves out stays as it is. */
+  /** Concurrency, rate limit and debounce of reconciles. Options that a call omits keep their value. */
   queue({ concurrency = this.#settings.spec.concurrency, rateLimit, debounce }: QueueOptions): this {
     const { pacing } = this.#settings.spec;
     return this.#with({
@@ -265,7 +265,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     });
   }
 
-  /** A run is aborted through `ctx.signal` after this long. @default '5m' */
+  /** A reconcile is aborted through `ctx.signal` after this long. @default '5m' */
   timeout(limit: Duration): this {
     return this.#with({ timeoutMs: positive(limit, '.timeout()') });
   }
@@ -299,7 +299,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#withProcess({ logger });
   }
 
-  /** The prom-client registry that `/metrics` shows, which may hold series of your own. @default one per run */
+  /** The prom-client registry that `/metrics` serves, which may hold series of your own. @default a new one for each `run()` */
   metrics(registry: MetricsRegistry): this {
     return this.#withProcess({ metrics: registry });
   }
@@ -321,7 +321,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Everything that deploys this operator: definitions, no more rights than it needs, its account and its pods. The command
+   * Everything that deploys this operator: CRDs, least-privilege RBAC, its service account and its pods. The command
    * `k8sop manifests` prints it.
    * @throws RuntimeError `OPTION_INVALID`, BuilderError
    */

@@ -94,7 +94,7 @@ describe('a mistake', () => {
     await cluster.create(paths.webapps, webApp('a'));
     const [ctx] = (await kept.atLeast(1)) as [Ctx];
     await new Promise(setImmediate); // the run is over
-    const advice = 'a run wrote after it had returned; await every call of ctx';
+    const advice = 'a reconcile wrote after it had returned; await every call of ctx';
     await ctx.apply(new ConfigMap('late').data('a', 'b'));
     await ctx.setStatus({ note: 'late' });
     expect(running.log.lines.filter(({ msg }) => msg === advice)).toHaveLength(1);
@@ -116,7 +116,7 @@ describe('a mistake', () => {
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('a'));
     await runs.atLeast(1);
-    const told = running.log.lines.filter(({ msg }) => msg.startsWith('a run applied an object twice'));
+    const told = running.log.lines.filter(({ msg }) => msg.startsWith('a reconcile applied an object twice'));
     expect(told).toHaveLength(given.advice);
   });
 

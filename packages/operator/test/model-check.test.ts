@@ -21,17 +21,17 @@ const New = customResource({
   }),
 });
 
-it('tells at the start and in readiness which fields the installed definition lacks', async () => {
+it('tells at the start and in readiness which fields the installed CRD lacks', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Old.crd().toJSON());
   const operator = new Operator(New).reconcile(async () => Action.awaitChange()).probes({ port: 0, host: '127.0.0.1' });
   {
     await using running = await RunningOperator.start(cluster, operator);
-    const line = await running.log.logged(({ msg }) => msg.startsWith('the installed definition lacks'));
+    const line = await running.log.logged(({ msg }) => msg.startsWith('the installed CRD lacks'));
     expect(line).toMatchObject({ resource: 'notes.example.com', missing: ['spec.parts[].b', 'spec.size'] });
     const { status, text } = await running.probe('/readyz?verbose');
     expect(status).not.toBe(200);
-    expect(text).toContain('the installed definition of notes.example.com lacks spec.parts[].b, spec.size');
+    expect(text).toContain('the installed CRD notes.example.com lacks spec.parts[].b, spec.size');
   }
   await cluster.patch(`${paths.crds}/notes.example.com`, { spec: New.crd().toJSON().spec });
   await using running = await RunningOperator.start(cluster, operator);
@@ -63,7 +63,7 @@ it('runs each object again with the defaults of the new fields, once the definit
   const { kubeconfig } = cluster;
   const options = { ...settings, probes: false, logger: log.logger() } as const;
   const run = runControllers(controllers, options, { kubeconfig, signal: stop.signal }, clock);
-  await log.logged(({ msg }) => msg.startsWith('the installed definition lacks'));
+  await log.logged(({ msg }) => msg.startsWith('the installed CRD lacks'));
   await expect.poll(() => seen).toEqual([undefined]);
   await cluster.patch(`${paths.crds}/notes.example.com`, { spec: Defaulted.crd().toJSON().spec });
   await expect

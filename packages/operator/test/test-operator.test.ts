@@ -118,7 +118,7 @@ describe('testOperator', () => {
     await using t = await testOperator(untidy, { within });
     await t.apply(note('hello'));
     await t.until(Note, 'first', ({ status }) => status?.runs === 1);
-    expect(t.rights()).toEqual({
+    expect(t.rbac()).toEqual({
       missing: [".uses(Service, ['get', 'patch', 'create'])"],
       unused: ['.owns(Deployment)', ".uses(ConfigMap, ['delete'])", ".uses(Secret, ['list'])"],
     });
@@ -278,7 +278,7 @@ describe('testOperator', () => {
     const described = new Operator(Imported).reconcile(reconcile).owns(ConfigMap);
     await using without = await testOperator(described, { within });
     await expect(without.apply(note('hello'))).rejects.toThrow(
-      'Note of example.com/v1 has no definition here; add it to',
+      'the CRD of Note in example.com/v1 is not installed; add it to',
     );
     await using t = await testOperator(described, { within, definitions: [Note.crd()] });
     await t.apply(note('hello'));
@@ -289,5 +289,12 @@ describe('testOperator', () => {
     await using t = await testOperator(operator, { within });
     const foreign = { apiVersion: 'other.io/v1', kind: 'Other', metadata: { name: 'x' } };
     await expect(t.apply(foreign)).rejects.toThrow('add it to `kinds` of testOperator');
+  });
+});
+
+it('a wait that times out has the code WAIT_TIMEOUT', async () => {
+  await using t = await testOperator(new Operator(Note).reconcile(async () => {}));
+  await expect(t.until(Note, 'absent', undefined, { within: '50ms' })).rejects.toMatchObject({
+    code: 'WAIT_TIMEOUT',
   });
 });

@@ -1,12 +1,12 @@
 /**
- * `RuntimeError`: what this package itself can refuse or fail at. Answers of the API server are
+ * `RuntimeError`: what this package itself can reject or fail at. Error responses of the API server are
  * `StatusError` (`client/status-error.ts`). Codes are API, messages are not.
  */
 
 export type RuntimeErrorCode =
   | 'CACHE_NOT_DECLARED' // a cached read of a kind without an informer, or of an unknown index: declare it with owns(), watches() or index()
-  | 'LEADERSHIP_LOST' // this process no longer leads: the write was not sent, or cut off on its way; the next leader goes on
-  | 'WRITE_OUTCOME_UNKNOWN' // the write may have happened: read before repeating it
+  | 'LEADERSHIP_LOST' // this process no longer leads: the write was not sent, or aborted in flight; the next leader continues
+  | 'WRITE_OUTCOME_UNKNOWN' // the write may have happened (a lost response, 502 or 504): read the object before you retry
   | 'APPLY_CONFLICT' // other managers own the fields in `details`: choose onConflict, or stop setting them
   | 'OWNER_SCOPE' // the child is outside its owner's namespace, and nothing would delete it: the message says what to add
   | 'OWNER_TAKEN' // the child belongs to another object: give each one of its own
@@ -14,17 +14,18 @@ export type RuntimeErrorCode =
   | 'OBJECT_DELETED' // the object of the run was deleted meanwhile: nothing more is written for it
   | 'CHILDREN_UNREACHABLE' // a deleted object is kept, because children outside its namespace cannot be looked for: the message says why
   | 'FINALIZER_CONTENDED' // other writers changed the list five times in a row: retried
-  | 'RECONCILE_TIMEOUT' // the run exceeded timeout(): retried with backoff; pass ctx.signal on to what it waits for
+  | 'RECONCILE_TIMEOUT' // the reconcile exceeded timeout(): retried with backoff; pass ctx.signal on to what it waits for
   | 'WATCH_DENIED' // RBAC is missing for the named verb and resource
-  | 'KUBECONFIG_INVALID' // the named file or field cannot be used, or a plugin gave no credentials: the message says how to mend it
+  | 'KUBECONFIG_INVALID' // the named file or field cannot be used, or a plugin returned no credentials: the message names the fix
   | 'STREAM_CORRUPT' // a watch stream broke inside a line: reconnected
   | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry
-  | 'API_UNREACHABLE' // no usable answer from the API server after all attempts: check the address; retried
-  | 'KIND_UNKNOWN' // neither built in nor registered: pass the kind's token
+  | 'API_UNREACHABLE' // no usable response from the API server after all attempts: check the address; retried
+  | 'KIND_UNKNOWN' // neither built in, registered nor installed: pass the kind's token, or in a test its CRD
   | 'CONVERSION_FAILED' // an object cannot be converted to another version, or checkConversions found data loss: fix up or down
   | 'WEBHOOK_FAILED' // an admission handler timed out or returned something invalid: its request is denied
+  | 'WAIT_TIMEOUT' // a test's until() or untilGone() timed out: the message shows the object and what the operator logged
   | 'OPTION_INVALID' // the named option or manifest field cannot be used: the message says how to write it
-  | 'SHUTTING_DOWN'; // the process is stopping: the next one goes on
+  | 'SHUTTING_DOWN'; // the process is stopping: the next one continues
 
 export interface RuntimeErrorOptions {
   readonly cause?: unknown;

@@ -1,5 +1,5 @@
 /**
- * A logger that never throws. Some loggers do for fields they cannot take, such as an Error that is frozen or whose
+ * A logger that never throws. Some loggers do for fields they cannot handle, such as an Error that is frozen or whose
  * properties throw when read; a line that reports a failure must not become a failure of its own.
  */
 import { types } from 'node:util';
@@ -9,7 +9,7 @@ type Level = 'debug' | 'info' | 'warn' | 'error';
 
 const UNREADABLE = '[cannot be shown]';
 
-/** Lines that `logger` refuses are written again with their fields as plain data, and dropped when it refuses those too. */
+/** A line for which `logger` throws is written again with its fields as plain data, and dropped if that throws too. */
 export function unfailingLogger(logger: Logger): Logger {
   return new UnfailingLogger(logger);
 }

@@ -152,7 +152,7 @@ describe('kubeconfig', () => {
       {
         what: 'a CA that is damaged',
         broken: () => ({ cluster: { 'certificate-authority-data': encode(server.ca + pem('s3cret')) } }),
-        says: 'clusters["c"].certificate-authority-data: certificate 2 of 2 is damaged; copy it again',
+        says: 'clusters["c"].certificate-authority-data: certificate 2 of 2 is corrupt; copy it again',
       },
       {
         what: 'a client certificate that is damaged',

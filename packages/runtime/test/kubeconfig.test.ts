@@ -207,12 +207,12 @@ describe.skipIf(reason !== undefined)(`what kubectl refuses, we refuse by file, 
     {
       what: 'a number as token',
       user: { token: 12345 },
-      says: 'users["u"].token is a number, not text; put it in quotes',
+      says: 'users["u"].token is a number, not a string; put it in quotes',
     },
     {
       what: 'a number among the groups',
       user: { token: 'inline-token', as: 'eve', 'as-groups': [1] },
-      says: 'users["u"].as-groups[0] is a number, not text; put it in quotes',
+      says: 'users["u"].as-groups[0] is a number, not a string; put it in quotes',
     },
     {
       what: 'groups without user',
@@ -247,7 +247,7 @@ describe.skipIf(reason !== undefined)(`what kubectl refuses, we refuse by file, 
     {
       what: 'a plugin that fails',
       user: exec('./refuses.sh'),
-      says: 'users["u"].exec "./refuses.sh" gives no credentials: it ended with exit code 3: log in first',
+      says: 'users["u"].exec "./refuses.sh" gives no credentials: it exited with code 3: log in first',
     },
     {
       what: 'an unknown identity provider',
@@ -323,7 +323,7 @@ describe('a plugin', () => {
       expect(isRunning()).toBe(true);
       clock.advance(10_000);
       const fields = { plugin: 'users["u"].exec "./hangs.sh"', waitedMs: 10_000 };
-      expect(warnings).toEqual([['a credential plugin has not answered yet', fields]]);
+      expect(warnings).toEqual([['a credential plugin has not returned yet', fields]]);
       second.abort(new Error('second left'));
       await expect(waits[1]).rejects.toThrow('second left');
       await until(() => !isRunning());

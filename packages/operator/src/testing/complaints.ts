@@ -1,8 +1,8 @@
-/** Keeps the newest warnings and errors of an operator, to tell why a condition did not come true. */
+/** Keeps the newest warnings and errors of an operator, to explain why a condition did not come true. */
 import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
 
 const KEPT = 5;
-/** Of one line: a server that refuses a role lists all rights that are missing. */
+/** Per line: an API server that forbids a role lists every missing permission. */
 const SHOWN_CHARS = 1_000;
 
 export class Complaints {

@@ -1,4 +1,4 @@
-/** The machine's clock, which a test can put forward: whatever falls due on the way happens at once. */
+/** The machine's clock, which a test can advance: timers that become due fire immediately. */
 import { type Clock, systemClock, type Timer } from '@k8sop/runtime';
 
 interface Pending {

@@ -32,7 +32,7 @@ export function reportRights(specs: readonly DeployedSpec[], requests: readonly 
 }
 
 function actsOf(request: TracedRequest): readonly Act[] {
-  // Discovery, schemas and questions about one's own rights are open to every user.
+  // Discovery, schemas and reviews of one's own permissions are open to every user.
   if (request.resource === '' || request.resource.startsWith('selfsubject')) return [];
   const [plural = '', ...group] = request.resource.split('.');
   const resource = [plural, request.subresource].filter(Boolean).join('/');

@@ -9,6 +9,7 @@ import {
   type Manifestable,
   parseDuration,
   type ResourceKind,
+  RuntimeError,
 } from '@k8sop/runtime';
 import { groupOf } from '../deploy/rbac.ts';
 import type { Complaints } from './complaints.ts';
@@ -77,7 +78,8 @@ export class TestObjects {
       this.#kindOf(object) ??
       kindOf(object.apiVersion, object.kind);
     if (kind === undefined) {
-      throw new Error(
+      throw new RuntimeError(
+        'KIND_UNKNOWN',
         `no kind ${object.kind} in ${object.apiVersion} is built in; add it to \`kinds\` of testOperator`,
       );
     }
@@ -88,8 +90,9 @@ export class TestObjects {
       .apply(kind as ResourceKind<T>, placed, options)
       .catch(async (error: unknown) => {
         if (!isStatusError(error, 404) || (await this.#client.serves(kind, options))) throw error;
-        throw new Error(
-          `${object.kind} of ${object.apiVersion} has no definition here; add it to \`definitions\` of testOperator`,
+        throw new RuntimeError(
+          'KIND_UNKNOWN',
+          `the CRD of ${object.kind} in ${object.apiVersion} is not installed; add it to \`definitions\` of testOperator`,
         );
       });
     if (same(CustomResourceDefinition, object)) await this.#served(object.metadata.name ?? '');
@@ -102,7 +105,7 @@ export class TestObjects {
     return known === undefined ? undefined : { apiVersion, kind, plural: known.plural, namespaced: known.namespaced };
   }
 
-  /** Waits until the objects of a definition can follow. */
+  /** Waits until a CRD is established. */
   async #served(definition: string): Promise<void> {
     await this.until(
       CustomResourceDefinition,
@@ -196,7 +199,10 @@ export class TestObjects {
     const { managedFields: _, ...metadata } = last?.metadata ?? {};
     const shown =
       last === undefined ? 'it does not exist' : JSON.stringify({ ...last, metadata }).slice(0, SHOWN_CHARS);
-    return new Error(`${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#complaints.text}`);
+    return new RuntimeError(
+      'WAIT_TIMEOUT',
+      `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#complaints.text}`,
+    );
   }
 }
 

@@ -31,14 +31,14 @@ import { Workload } from './workload.ts';
 
 export interface TestOptions {
   /**
-   * Further custom resources that the cluster has. Those that the operator is for, owns or watches are there by themselves if
+   * Further custom resources that the cluster has. Kinds that the operator reconciles, owns or watches are installed automatically if
    * `customResource` made them.
    */
   readonly kinds?: readonly AnyKind[];
   /** CustomResourceDefinitions of kinds that `customResource` did not make, as `k8sop-manifests import crds.yaml` writes them. */
   readonly definitions?: readonly Manifestable<KubeObject>[];
   /**
-   * `manifests`: the operator may do what `operator.manifests()` grants, and a test in which it does more fails. @default 'all'
+   * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails. @default 'all'
    */
   readonly rights?: 'all' | 'manifests';
   /**
@@ -75,7 +75,7 @@ export interface OperatorTest extends AsyncDisposable {
   /**
    * Resolves with the object once it exists and `condition` returns something true, or a promise of it; one that throws, such as an
    * `expect`, is tried again with the next change.
-   * @throws Error with the object as it is, and what the operator complained about
+   * @throws RuntimeError `WAIT_TIMEOUT` with the object as it is, and the operator's latest warnings and errors
    */
   until<T extends KubeObject>(
     kind: ResourceKind<T>,
@@ -83,13 +83,13 @@ export interface OperatorTest extends AsyncDisposable {
     condition?: (object: T) => unknown,
     options?: WaitOptions,
   ): Promise<T>;
-  /** Resolves once the object does not exist. @throws Error as `until` does */
+  /** Resolves once the object does not exist. @throws RuntimeError as `until` does */
   untilGone(kind: AnyKind, name: string, options?: WaitOptions): Promise<void>;
-  /** Resolves once the operator has seen to what the test did before: no object waits for a run and none is running. */
+  /** Resolves once the operator has handled what the test did before: no reconcile is due or in progress. */
   idle(): Promise<void>;
   /**
-   * Lets runs under way end, then puts the clocks of operator and server forward: what is due by then happens at once.
-   * Repetitions are spread by a tenth: `Action.requeue('5m')` runs by `advance('6m')`.
+   * Waits for reconciles in progress, then advances the clocks of operator and API server: whatever is due by then happens immediately.
+   * Requeues have ±10 % jitter: `Action.requeue('5m')` is due after `advance('6m')`.
    */
   advance(by: Duration): Promise<void>;
   /**
@@ -98,14 +98,16 @@ export interface OperatorTest extends AsyncDisposable {
    */
   writes(): readonly string[];
   /**
-   * Compares what the operator has done with what its manifests grant. Both lists are empty when they fit; else they have the calls to
-   * add and to remove: `expect(t.rights()).toEqual({ missing: [], unused: [] })`.
+   * Compares the operator's requests with the RBAC permissions that its manifests grant. Both lists are empty when they match; otherwise they have the calls to
+   * add and to remove: `expect(t.rbac()).toEqual({ missing: [], unused: [] })`.
    */
+  rbac(): RightsReport;
+  /** The earlier name of `rbac()`. */
   rights(): RightsReport;
 }
 
 /**
- * Starts an API server, installs the operator's definitions, and runs the operator, or all operators of a manager.
+ * Starts an API server, installs the operator's CRDs, and runs the operator, or all operators of a manager.
  *
  * It leads from the start: an election is left out, and with it `ctx.replicated`.
  */
@@ -161,9 +163,10 @@ export async function testOperator<K extends AnyKind>(
     { kubeconfig: await kubeconfig('operator'), signal: stop.signal },
     clock,
   );
-  /** Rejects if the operator ends by itself, which every wait has to hear of. */
+  /** Rejects if the operator fails, so that every wait fails with it. */
   const failed = run.then(() => new Promise<never>(() => {}));
   failed.catch(() => {});
+  const rbac = (): RightsReport => reportRights(specs, api.trace.requests({ user: 'operator' }));
 
   return {
     api,
@@ -193,10 +196,11 @@ export async function testOperator<K extends AnyKind>(
             ' ',
           ),
         ),
-    rights: () => reportRights(specs, api.trace.requests({ user: 'operator' })),
+    rbac,
+    rights: rbac,
     async [Symbol.asyncDispose]() {
       stop.abort(new Error('the test is over'));
-      await run.catch(() => {}); // told by the wait that it cut short
+      await run.catch(() => {}); // thrown by the wait that it interrupted
       await close();
     },
   };

@@ -1,4 +1,4 @@
-/** How much an operator has to do, as its metrics tell. */
+/** How much work an operator has, read from its metrics. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import type { MetricsRegistry } from '../operator-settings.ts';
@@ -10,7 +10,7 @@ const RUNS = 'controller_runtime_active_workers';
 
 export class Workload {
   readonly registry: MetricsRegistry;
-  /** After this long the operator counts as started, because a kind that it cannot watch would hold up a controller for ever. */
+  /** After this long the operator counts as started, because a kind that it cannot watch would block a controller forever. */
   readonly #startLimit: AbortSignal;
   readonly #controllers: number;
 
@@ -24,7 +24,7 @@ export class Workload {
     this.#startLimit = AbortSignal.timeout(startMs);
   }
 
-  /** Resolves once the operator has started, no object waits for a run and none is running. */
+  /** Resolves once the operator has started, and no reconcile is due or in progress. */
   async idle(): Promise<void> {
     for (let quiet = 0; quiet < QUIET_LOOKS; quiet++) {
       await delay(LOOK_EVERY_MS);

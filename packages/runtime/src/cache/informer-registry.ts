@@ -22,9 +22,9 @@ export interface InformerScope {
   readonly metadataOnly?: boolean;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
-  /** Of several informers, the one is taken on which `controller` declared this index, otherwise one with an index of that name. */
+  /** Of several informers, prefers the one on which `controller` declared this index, then one with an index of that name. */
   readonly index?: { readonly name: string; readonly controller: string };
-  /** Of several informers, one of these is taken if it has synced. */
+  /** Of several informers, prefers one of these if it has synced. */
   readonly preferred?: readonly Informer<KubeObject>[];
 }
 
@@ -54,7 +54,7 @@ export interface InformerRegistry extends AsyncDisposable {
   locate<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): Informer<T> | undefined;
   /** Every informer of this kind, whatever its scope: own writes are shown to all of them. */
   all<T extends KubeObject>(kind: ResourceKind<T>): readonly Informer<T>[];
-  /** Calls `listener` each time the API server answers again after an outage. Returns what ends it. */
+  /** Calls `listener` each time the API server responds again after an outage. Returns the unsubscriber. */
   onServerBack?(listener: () => void): () => void;
   /** Whether the watches see an API server outage now. */
   readonly isServerUnavailable?: boolean;

@@ -21,7 +21,7 @@ export type ChangeHandler<T> = (change: Change<T>) => void;
 
 /**
  * Readiness of an informer. `denied` and `absent` name what is missing; the informer
- * retries by itself. After the first sync, a denied informer still serves the last known state.
+ * retries automatically. After the first sync, a denied informer still serves the last known state.
  */
 export type InformerState =
   | { readonly phase: 'syncing'; readonly lastError?: string }
@@ -33,7 +33,7 @@ export type InformerState =
 export interface CachedListOptions {
   /** Absent: every namespace the informer covers. */
   readonly namespace?: string;
-  /** Kubernetes label selector text, such as `app=web,tier in (a,b)`. */
+  /** A Kubernetes label selector, such as `app=web,tier in (a,b)`. */
   readonly labels?: string;
 }
 
@@ -59,7 +59,7 @@ export interface Informer<T extends KubeObject> {
   list(options?: CachedListOptions): readonly T[];
   /**
    * Objects for which the named index yields `value`. Built in: `namespace`, `owner` (owner UIDs). Of several indexes with the name, the one
-   * that `controller` declared answers, otherwise the first.
+   * that `controller` declared is used, otherwise the first.
    */
   byIndex(index: string, value: string, controller?: string): readonly T[];
   /**
@@ -70,13 +70,13 @@ export interface Informer<T extends KubeObject> {
   addHandler(handler: ChangeHandler<T>): () => void;
   /** Called after each change of `state`. Returns the unsubscriber. */
   onState(listener: (state: InformerState) => void): () => void;
-  /** Makes a write of ours visible at once, unless the stream has delivered a newer state. */
+  /** Makes a write of ours visible immediately, unless the stream has delivered a newer state. */
   observeWrite(object: T): void;
   /** Hides this incarnation from reads until its DELETED event or a relist. */
   observeDelete(key: ObjectKey, uid: string): void;
   /**
    * Lists the objects again, and reports those that the server now gives another form at the same version: after a change of their
-   * definition they have its new defaults, and no event says so. @throws as a list.
+   * CRD they have its new defaults, and no event reports that. @throws as a list.
    */
   reread?(options: { readonly signal: AbortSignal }): Promise<void>;
 }

@@ -29,7 +29,7 @@ export interface SharedInformersOptions {
   readonly metrics?: Metrics;
   /** Field managers whose ownership stays in the cache: those of all controllers. May grow until `acquire`. */
   readonly ownManagers?: ReadonlySet<string>;
-  /** Field managers of earlier versions, whose fields are to be taken over. */
+  /** Field managers of earlier versions, whose fields are to be adopted. */
   readonly earlierManagers?: ReadonlySet<string>;
   /** Freeze cached objects deeply. Costs about as much as parsing; meant for development. @default false */
   readonly freeze?: boolean;

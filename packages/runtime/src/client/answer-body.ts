@@ -1,4 +1,4 @@
-/** Reads the answers of successes into objects, and refuses what no API server would send. */
+/** Parses successful responses into objects, and rejects what no API server would send. */
 import { RuntimeError } from '../errors.ts';
 import { isKept } from '../object/is-kept.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -17,12 +17,12 @@ export function parseBody<T>(answer: HttpAnswer): T {
   try {
     return JSON.parse(answer.body.toString('utf8')) as T;
   } catch (cause) {
-    const message = `the answer (${answer.body.length} B) is not valid JSON; is the server URL right?`;
+    const message = `the response (${answer.body.length} B) is not valid JSON; is the server URL right?`;
     throw new RuntimeError('API_UNREACHABLE', message, { cause });
   }
 }
 
-/** @throws RuntimeError `API_UNREACHABLE` when the answer is not an object. */
+/** @throws RuntimeError `API_UNREACHABLE` when the response is not an object. */
 export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, answer: HttpAnswer): T {
   return complete(kind, parseBody<T>(answer));
 }
@@ -65,7 +65,7 @@ export function complete<T extends KubeObject>(kind: ResourceKind<T>, object: T)
   if (typeof metadata !== 'object' || metadata === null) {
     throw new RuntimeError(
       'API_UNREACHABLE',
-      `the answer is not a ${kind.kind}: metadata is missing; is the server URL right?`,
+      `the response is not a ${kind.kind}: metadata is missing; is the server URL right?`,
     );
   }
   const item = object as { apiVersion: string; kind: string };

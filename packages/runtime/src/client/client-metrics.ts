@@ -23,7 +23,7 @@ export function clientMetrics(metrics: Metrics): ClientMetrics {
     }),
     durations: metrics.histogram({
       name: 'rest_client_request_duration_seconds',
-      help: 'Time from leaving the queue to the complete answer.',
+      help: 'Time from leaving the queue to the complete response.',
       labels: ['method'],
       buckets: [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5, 15, 30],
     }),
@@ -35,7 +35,7 @@ export function clientMetrics(metrics: Metrics): ClientMetrics {
     }),
     lateWrites: metrics.counter({
       name: 'k8sop_late_writes_total',
-      help: 'Writes sent just after the lease had ended, because the process was paused; each is logged.',
+      help: 'Writes sent just after the lease had expired, because the process was paused; each is logged.',
       labels: ['method'],
     }),
   };

@@ -50,7 +50,7 @@ function certificateProblem({ field, value }: StatedValue): string | undefined {
     return `${field} holds no PEM certificate${hint(field)}; copy it from the kubeconfig your cluster gave you`;
   }
   const broken = blocks.findIndex((block) => !isReadable(() => new X509Certificate(block)));
-  return broken < 0 ? undefined : `${field}: certificate ${broken + 1} of ${blocks.length} is damaged; copy it again`;
+  return broken < 0 ? undefined : `${field}: certificate ${broken + 1} of ${blocks.length} is corrupt; copy it again`;
 }
 
 function keyProblem({ field, value }: StatedValue): string | undefined {

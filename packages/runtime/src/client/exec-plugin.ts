@@ -85,7 +85,7 @@ function outputOf(child: ChildProcess): Promise<string> {
     child.on('error', reject);
     child.on('close', (code, killedBy) => {
       if (code === 0) return resolve(output);
-      const end = code === null ? `it was ended by ${killedBy}` : `it ended with exit code ${code}`;
+      const end = code === null ? `it was killed by ${killedBy}` : `it exited with code ${code}`;
       reject(new Error([end, told.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': ')));
     });
   });

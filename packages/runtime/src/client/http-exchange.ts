@@ -135,7 +135,7 @@ export function startExchange(dispatcher: Dispatcher, request: HttpRequest, even
   };
 }
 
-/** The whole answer in memory. `maxBodyBytes` bounds it. @throws ExchangeError */
+/** The whole response in memory. `maxBodyBytes` bounds it. @throws ExchangeError */
 export function exchange(
   dispatcher: Dispatcher,
   request: HttpRequest,
@@ -158,7 +158,7 @@ export function exchange(
         chunks.push(chunk);
         bytes += chunk.length;
         if (bytes > options.maxBodyBytes) {
-          control.abort(new RangeError(`the answer exceeds ${options.maxBodyBytes} B`));
+          control.abort(new RangeError(`the response exceeds ${options.maxBodyBytes} B`));
         }
       },
       end: () => {

@@ -1,6 +1,6 @@
 /**
- * `KubeClient` over HTTP/1.1 and JSON: each verb states its path, query and body, and reads the answer. `request-sender.ts` sends
- * and repeats, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
+ * `KubeClient` over HTTP/1.1 and JSON: each verb builds its path, query and body, and parses the response. `request-sender.ts` sends
+ * and retries, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
  */
 import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
@@ -39,7 +39,7 @@ export interface HttpKubeClientOptions {
   readonly random?: Random;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
-  /** Short requests in flight at once; watches do not count. Integer ≥ 1. @default 32 */
+  /** Concurrent short requests; watches do not count. Integer ≥ 1. @default 32 */
   readonly maxInflightRequests?: number;
   /** @deprecated Has no effect: each write that carries a leadership checks it when it leaves. */
   readonly fenced?: boolean;

@@ -4,7 +4,7 @@ export interface IssuedCredentials {
   readonly token?: string;
   readonly cert?: string;
   readonly key?: string;
-  /** Wall time in milliseconds from which on others are needed; absent: until the server refuses them. */
+  /** When they expire, as wall time in milliseconds; absent: they are used until the API server rejects them. */
   readonly expiresMs?: number;
 }
 

@@ -3,9 +3,9 @@
  * this layer knows about HTTP. Objects are plain JSON and carry `apiVersion` and `kind` everywhere,
  * list items included.
  *
- * Failures, for every method: `StatusError` when the server answered; `API_UNREACHABLE` when it did
+ * Failures, for every method: `StatusError` when the server responded; `API_UNREACHABLE` when it did
  * not and nothing can have happened; `WRITE_OUTCOME_UNKNOWN` when a write may have happened;
- * `LEADERSHIP_LOST` when the fence refused (nothing was sent); `signal.reason` after an abort.
+ * `LEADERSHIP_LOST` when the fence blocked it (nothing was sent); `signal.reason` after an abort.
  */
 import type { Leadership } from '../leadership-gate.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -63,7 +63,7 @@ export interface WatchOptions extends CallOptions, Scope {
   /** Called for every received chunk, complete event or not: the sign of life a watchdog needs. */
   readonly onBytes?: () => void;
   /**
-   * The object at this version, when the caller has it already, such as from the answer to its own write. Its event
+   * The object at this version, when the caller has it already, such as from the response to its own write. Its event
    * then carries that very object and need not be decoded. Not asked about deletions.
    */
   readonly known?: ((resourceVersion: string) => unknown) | undefined;
@@ -85,7 +85,7 @@ export interface WatchStream<T> extends AsyncIterable<readonly WatchEvent<T>[]> 
 
 export interface ApplyOptions extends MutationOptions {
   readonly fieldManager: string;
-  /** Take fields other managers own. @default false */
+  /** Take ownership of fields that other managers own. @default false */
   readonly force?: boolean;
 }
 
@@ -99,7 +99,7 @@ export interface DeleteOptions extends MutationOptions {
 
 export interface WriteResult<T> {
   readonly object: T;
-  /** Answered with 201: the object did not exist before. */
+  /** The response was 201: the object did not exist before. */
   readonly created: boolean;
 }
 
@@ -109,7 +109,7 @@ export interface WriteResult<T> {
  */
 export interface DeleteResult<T> {
   readonly outcome: 'gone' | 'terminating' | 'absent';
-  /** UID of what was deleted, as far as the server said. */
+  /** UID of the deleted object, if the server reported it. */
   readonly uid?: string;
   /** Last state the server reported, where it sent one. */
   readonly object?: T;
@@ -125,25 +125,25 @@ export interface KubeClient extends AsyncDisposable {
   listPage<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions): Promise<ListPage<T>>;
   /** Resolves when the server accepted the watch. Bookmarks are always requested. */
   watch<T extends KubeObject>(kind: ResourceKind<T>, options: WatchOptions): Promise<WatchStream<T>>;
-  /** Not repeated after a lost answer: `WRITE_OUTCOME_UNKNOWN`. */
+  /** Not retried after a lost response: `WRITE_OUTCOME_UNKNOWN`. */
   create<T extends KubeObject>(kind: ResourceKind<T>, object: T, options: MutationOptions): Promise<WriteResult<T>>;
-  /** Server-side apply with `fieldValidation=Strict`; repeated after a lost answer. */
+  /** Server-side apply with `fieldValidation=Strict`; retried after a lost response. */
   apply<T extends KubeObject>(kind: ResourceKind<T>, object: T, options: ApplyOptions): Promise<WriteResult<T>>;
-  /** RFC 6902. Repeated after a lost answer only when it starts with a `test`. */
+  /** RFC 6902. Retried after a lost response only when it starts with a `test`. */
   jsonPatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     operations: readonly JsonPatchOperation[],
     options: MutationOptions,
   ): Promise<WriteResult<T>>;
-  /** RFC 7396. Not repeated after a lost answer. */
+  /** RFC 7396. Not retried after a lost response. */
   mergePatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     patch: object,
     options: MutationOptions,
   ): Promise<WriteResult<T>>;
-  /** Repeated after a lost answer only with `uid`. A missing object is a result, not an error. */
+  /** Retried after a lost response only with `uid`. A missing object is a result, not an error. */
   delete<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: DeleteOptions): Promise<DeleteResult<T>>;
   /** Whether the server serves this kind at this version now (discovery). */
   serves(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<boolean>;

@@ -1,6 +1,6 @@
 /**
  * Credentials from kubeconfig files, with the meaning that they have to kubectl: tokens, client certificates and basic auth, inline
- * or in files, acting as another user, and plugins. What is not supported is refused when the files are opened.
+ * or in files, impersonation, and plugins. Unsupported settings are rejected when the files are opened.
  */
 import { readFile } from 'node:fs/promises';
 import { decodeFileText } from '@k8sop/builders/file-text';
@@ -108,7 +108,7 @@ export class KubeconfigAuth implements ClusterAuth {
     if (known !== undefined && this.#clock.wallMs() < (known.expiresMs ?? Infinity)) return known;
     const { files, logger = silentLogger } = this.#options;
     const slow = this.#clock.setTimer(SLOW_PLUGIN_MS, () => {
-      logger.warn('a credential plugin has not answered yet', { plugin: issuer.name, waitedMs: SLOW_PLUGIN_MS });
+      logger.warn('a credential plugin has not returned yet', { plugin: issuer.name, waitedMs: SLOW_PLUGIN_MS });
     });
     try {
       const issued = await issuer.issue(signal);

@@ -76,7 +76,7 @@ export class KubeconfigFields {
   #textOf(name: string, value: unknown): string {
     if (typeof value === 'string') return value;
     const isPlain = typeof value === 'number' || typeof value === 'boolean';
-    throw this.invalid(name, isPlain ? `is a ${typeof value}, not text; put it in quotes` : 'is not text');
+    throw this.invalid(name, isPlain ? `is a ${typeof value}, not a string; put it in quotes` : 'is not a string');
   }
 }
 

@@ -99,7 +99,7 @@ function valueOf(file: string, document: Document | undefined): unknown {
     // The cause would quote the name of an alias, which may be a password that begins with "*".
     throw kubeconfigInvalid(
       [file],
-      'is not valid YAML: an alias (*) or merge key (<<) leads nowhere; put text that begins with "*" in quotes',
+      'is not valid YAML: an alias (*) or merge key (<<) leads nowhere; quote a string that begins with "*"',
     );
   }
 }

@@ -25,7 +25,7 @@ export interface ClusterEnvironment {
   /** `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, for kubeconfigs without `proxy-url`; a pod reaches its API server directly. */
   readonly proxies?: ProxyVariables | undefined;
   readonly clock?: Clock;
-  /** Hears of a credential plugin that does not answer. @default nothing is logged */
+  /** Gets a warning when a credential plugin does not return. @default nothing is logged */
   readonly logger?: Logger;
 }
 

@@ -1,9 +1,9 @@
 /**
- * Sends one call until it is answered or given up: a free slot, credentials, a socket, and the attempts that `retry-policy.ts`
+ * Sends one call until it has a response or is given up: a free slot, credentials, a socket, and the attempts that `retry-policy.ts`
  * allows.
  *
- * Guarantees: at most `maxInflightRequests` requests at once; a fenced write checks its leadership each time it leaves, on every
- * attempt, and is cut off when the leadership ends.
+ * Guarantees: at most `maxInflightRequests` concurrent requests; a fenced write checks its leadership each time it is sent, on every
+ * attempt, and is aborted when the leadership ends.
  */
 import { type Clock, sleep } from '../clock.ts';
 import { isRuntimeError, RuntimeError } from '../errors.ts';
@@ -58,8 +58,8 @@ export class RequestSender {
   }
 
   /**
-   * The answer of a success.
-   * @throws StatusError for an answer that is final, RuntimeError `API_UNREACHABLE`, `WRITE_OUTCOME_UNKNOWN` or `LEADERSHIP_LOST`,
+   * The successful response.
+   * @throws StatusError for a response that is final, RuntimeError `API_UNREACHABLE`, `WRITE_OUTCOME_UNKNOWN` or `LEADERSHIP_LOST`,
    * and the reason of `call.signal`.
    */
   async send(call: ApiCall): Promise<HttpAnswer> {
@@ -143,7 +143,7 @@ export class RequestSender {
     const onLate = (lateMs: number): void => {
       metrics.lateWrites.inc({ method });
       const fields = { request: describeCall(call), fence: fence.stamp, lateMs: Math.round(lateMs * 1_000) / 1_000 };
-      logger.warn('the lease ended while a write was on its way out', fields);
+      logger.warn('the lease expired while a write was being sent', fields);
     };
     return { ...request, ...fenceCheck(fence, clock, onLate) };
   }
@@ -168,7 +168,7 @@ export class RequestSender {
         control.abort(new RuntimeError('LEADERSHIP_LOST', 'leadership ended while a write was in flight'));
       });
     const timer = this.#options.clock.setTimer(timeoutMs, () => {
-      control.abort(new RuntimeError('API_UNREACHABLE', `no complete answer within ${timeoutMs} ms`));
+      control.abort(new RuntimeError('API_UNREACHABLE', `no complete response within ${timeoutMs} ms`));
     });
     return () => {
       ignoreSignal();

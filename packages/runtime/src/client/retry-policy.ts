@@ -31,7 +31,7 @@ export type RequestFailure =
   | { readonly type: 'denied' }
   /** Failed before a byte of the request left: connection refused, TLS refused, name not found. */
   | { readonly type: 'not-sent' }
-  /** Sent, but no complete answer came back. */
+  /** Sent, but no complete response came back. */
   | { readonly type: 'lost' };
 
 export type RetryDecision =

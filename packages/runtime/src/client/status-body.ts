@@ -1,4 +1,4 @@
-/** Reads the answer of a failed request into a `StatusError`, whatever stands behind the address. */
+/** Parses the response to a failed request into a `StatusError`, even when it comes from a proxy. */
 import { isPrivateWay } from './credential-problem.ts';
 import { withElidedValues } from './elided-values.ts';
 import { type StatusBody, type StatusDetails, StatusError } from './status-error.ts';
@@ -19,7 +19,7 @@ export function parseStatusError(
     (status?.details?.retryAfterSeconds === undefined ? undefined : status.details.retryAfterSeconds * 1_000);
   const isSecret = /^secrets?$/i.test(status?.details?.kind ?? '') || / Kind=Secret\)/.test(status?.message ?? '');
   const message = status?.message === undefined ? excerpt(answer.body) : withElidedValues(status.message, isSecret);
-  const said = message === '' ? `${request} was answered with HTTP ${answer.status}` : message;
+  const said = message === '' ? `${request} failed with HTTP ${answer.status}` : message;
   const isBare = answer.status === 401 && server !== undefined && !isPrivateWay(server);
   return new StatusError(isBare ? `${said}; ${BARE_HINT}` : said, {
     code: status?.code ?? answer.status,

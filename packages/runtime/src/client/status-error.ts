@@ -1,4 +1,4 @@
-/** `StatusError`: an answer of the API server that is not a success, as the server worded it. */
+/** `StatusError`: an error response of the API server, in the server's own words. */
 
 export interface StatusCause {
   readonly reason?: string;
@@ -27,7 +27,7 @@ export interface StatusBody {
 export interface StatusErrorOptions {
   /** HTTP status code. */
   readonly code: number;
-  /** `NotFound`, `Conflict`, `Forbidden`, …; empty when the answer was no Status. */
+  /** `NotFound`, `Conflict`, `Forbidden`, …; empty when the response was not a Status. */
   readonly reason: string;
   readonly details?: StatusDetails;
   /** Milliseconds the server asked to wait. */
@@ -50,7 +50,7 @@ export class StatusError extends Error {
   }
 }
 
-/** Whether `error` is an API answer, optionally with this HTTP status code. */
+/** Whether `error` is an error response of the API server, optionally with this HTTP status code. */
 export function isStatusError(error: unknown, code?: number): error is StatusError {
   return error instanceof StatusError && (code === undefined || error.code === code);
 }

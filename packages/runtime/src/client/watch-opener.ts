@@ -25,7 +25,7 @@ export interface WatchOpenerOptions {
   readonly userAgent: string;
 }
 
-/** How long to wait for the head of the answer. */
+/** How long to wait for the response headers. */
 const HEAD_TIMEOUT_MS = 30_000;
 
 export class WatchOpener {
@@ -35,7 +35,7 @@ export class WatchOpener {
     this.#options = options;
   }
 
-  /** @throws StatusError when the server refuses, RuntimeError `API_UNREACHABLE`, and the reason of `call.signal`. */
+  /** @throws StatusError when the server rejects it, RuntimeError `API_UNREACHABLE`, and the reason of `call.signal`. */
   async open<T extends KubeObject>(call: ApiCall, stream: HttpWatchStreamOptions<T>): Promise<HttpWatchStream<T>> {
     const { auth } = this.#options;
     const credentials = await auth.credentials(call);
@@ -63,7 +63,7 @@ export class WatchOpener {
       const refusalBody: Buffer[] = [];
       let flow: FlowControl | undefined;
       const headTimer = clock.setTimer(HEAD_TIMEOUT_MS, () => {
-        flow?.abort(new Error(`no answer to a watch within ${HEAD_TIMEOUT_MS} ms`));
+        flow?.abort(new Error(`no response to a watch within ${HEAD_TIMEOUT_MS} ms`));
       });
       const ignoreSignal = onAbort(signal, () => flow?.abort(abortReason(signal)));
       const settle = (): void => {

@@ -12,7 +12,7 @@ import type { CachedObjects } from './context/cached-objects.ts';
 import type { AnyKind, Handler } from './context/context.ts';
 import type { Predicate } from './sources/predicates.ts';
 
-/** A kind whose objects this controller creates; a change of one runs its owner. */
+/** A kind whose objects this controller creates; a change of a child reconciles its owner. */
 export interface OwnedKind {
   readonly kind: AnyKind;
   /**
@@ -27,16 +27,16 @@ export interface OwnedKind {
   readonly deletable?: boolean;
   /** Label selector of the children to watch. @default all */
   readonly labels?: string;
-  /** Which changes of a child run its owner. @default all */
+  /** Which changes of a child reconcile its owner. @default all */
   readonly where?: Pick<Predicate, 'test'>;
   /**
-   * A cluster may lack it: the controller is ready without it. In any case, where a kind is not installed, or may not be watched, runs
-   * do without, the watch begins when that changes, and all objects run again. Until then `ctx.client.serves(kind, …)` tells whether it is there. @default false
+   * A cluster may lack it: the controller is ready without it. Optional or not, while a kind is not installed or its watch is forbidden, reconciles
+   * proceed without it; once it can be watched, all objects are reconciled again. `ctx.client.serves(kind, …)` returns whether it is installed. @default false
    */
   readonly optional?: boolean;
 }
 
-/** A kind whose changes run the objects that `map` names. */
+/** A kind whose changes reconcile the objects that `map` returns. */
 export interface WatchedKind {
   readonly kind: AnyKind;
   /** As for owned kinds: without `false`, `map` sees no `data` of Secrets and ConfigMaps. */
@@ -45,14 +45,14 @@ export interface WatchedKind {
   readonly optional?: boolean;
   /** Which changes reach `map`. @default all */
   readonly where?: Predicate;
-  /** Called with old and new state of each change, so that dropped references run too. */
+  /** Called with the old and the new state of each change, so that objects no longer referenced are reconciled too. */
   readonly map: (change: Change<KubeObject>, cache: CachedObjects) => Iterable<MappedObject>;
 }
 
-/** An object to run, or its key. An empty name stands for none. */
+/** An object to reconcile, or its key. An empty name is ignored. */
 export type MappedObject = ObjectKey | KubeObject;
 
-/** What earlier versions of an operator left in the cluster, for this one to take over. */
+/** What earlier versions of an operator left in the cluster, for this version to adopt. */
 export interface EarlierVersions {
   /** Finalizers that they held: removed from living objects, and finished like our own on deleted ones. */
   readonly finalizers?: readonly string[];
@@ -60,7 +60,7 @@ export interface EarlierVersions {
   readonly fieldManagers?: readonly string[];
   /** Selectors that they had. What left them is released, even where the earlier version did not note its selector. */
   readonly selectors?: readonly string[];
-  /** Namespaces that they looked after and we do not: our finalizers are removed there. */
+  /** Namespaces that they watched and we do not: our finalizers are removed there. */
   readonly namespaces?: readonly string[];
 }
 
@@ -82,7 +82,7 @@ export interface ControllerSpec {
   readonly finalizer?: string;
   readonly owns: readonly OwnedKind[];
   readonly watches: readonly WatchedKind[];
-  /** Which changes of a primary run it. */
+  /** Which changes of a primary trigger a reconcile. */
   readonly predicate: Predicate;
   /** Empty: all namespaces. */
   readonly namespaces: readonly string[];
@@ -99,11 +99,11 @@ export interface ControllerSpec {
   }[];
   /** Show a failing reconcile in the object's `Degraded` condition. @default false */
   readonly degradedCondition?: boolean;
-  /** Runs at once, over all keys. Integer ≥ 1. @default 10 */
+  /** Concurrent reconciles, over all keys. Integer ≥ 1. @default 10 */
   readonly concurrency: number;
-  /** @default keys run as soon as they are due */
+  /** @default keys are reconciled as soon as they are due */
   readonly pacing?: PacingOptions;
-  /** A run is aborted after this long, in milliseconds. @default 300000 */
+  /** A reconcile is aborted after this long, in milliseconds. @default 300000 */
   readonly timeoutMs: number;
   /** Delay after a handler that returned nothing, in milliseconds. @default 300000 */
   readonly requeueAfterMs: number;
@@ -113,7 +113,7 @@ export interface ControllerSpec {
   readonly fieldManager: string;
   /** Whether `ctx.apply` makes an existing object without an owner a child. @default true */
   readonly adoptExisting?: boolean;
-  /** @default nothing is taken over */
+  /** @default nothing is adopted */
   readonly earlier?: EarlierVersions;
   /** Why an object is only a stand-in for one that failed to convert. It is not reconciled. @default all objects are real */
   readonly conversionFailureOf?: (object: KubeObject) => string | undefined;
@@ -144,7 +144,7 @@ export function controllerName(kind: ResourceKind, name?: string): string {
 /** The API allows no longer one, and names of groups can be longer. */
 const MAX_MANAGER_LENGTH = 128;
 
-/** The field manager of a controller that states none: its name. */
+/** The field manager of a controller that sets none: its name. */
 export function defaultFieldManager(name: string): string {
   return fitName(name, MAX_MANAGER_LENGTH);
 }

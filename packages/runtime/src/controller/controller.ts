@@ -1,9 +1,9 @@
 /**
- * One controller's life cycle. `sources.ts` fills its queue from watches, `workers.ts` runs what the queue holds.
+ * One controller's life cycle. `sources.ts` fills its queue from watches, `workers.ts` reconciles what the queue holds.
  *
  * Flow: `start()` acquires the informers and fills the queue; `lead()` runs workers until the leadership ends or the queue is
- * closed. A standby replica starts without leading, so its caches and its queue are ready when it takes over. No run begins before
- * every declared informer has synced, or is known to lack rights or its kind.
+ * closed. A standby replica starts without leading, so its caches and its queue are ready for a failover. No reconcile starts before
+ * every declared informer has synced, or is known to lack RBAC permissions or its kind.
  */
 
 import type { Informer } from '../cache/informer.ts';
@@ -123,7 +123,7 @@ export class Controller {
     this.#workers = new Workers({ ...parts, failures, degraded, reconciler });
   }
 
-  /** Acquires informers and fills the queue; returns at once, before anything has synced. */
+  /** Acquires informers and fills the queue; returns immediately, before anything has synced. */
   start(): void {
     const { kind, owns, watches } = this.spec;
     for (const declared of [{ kind }, ...owns, ...watches]) this.#kinds.add(declared.kind);
@@ -147,7 +147,7 @@ export class Controller {
     return this.#sources.informers;
   }
 
-  /** Keys whose run ignores its abort signal. */
+  /** Keys whose reconcile ignores its abort signal. */
   get stuckKeys(): readonly string[] {
     return this.#workers.stuckKeys;
   }
@@ -173,7 +173,7 @@ export class Controller {
   }
 
   /**
-   * Runs workers. Resolves when the leadership's signal has aborted, or the queue was closed, and no run is under way
+   * Runs workers. Resolves when the leadership's signal has aborted, or the queue was closed, and no reconcile is in progress
    * (stuck ones excepted).
    */
   async lead(leadership: Leadership): Promise<void> {
@@ -182,7 +182,7 @@ export class Controller {
       stop.abort(leadership.signal.reason);
       const reason = this.#closing.signal.aborted
         ? shuttingDown()
-        : new RuntimeError('LEADERSHIP_LOST', `leadership ${leadership.token} ended; the next leader goes on`);
+        : new RuntimeError('LEADERSHIP_LOST', `leadership ${leadership.token} ended; the next leader continues`);
       this.#workers.abortAll(reason);
     };
     const onClosing = (): void => stop.abort(this.#closing.signal.reason);
@@ -207,18 +207,18 @@ export class Controller {
     }
   }
 
-  /** Takes no more keys; runs under way go on. */
+  /** Starts no more reconciles; those in progress continue. */
   closeQueue(): void {
     this.#queue.close();
     this.#closing.abort(shuttingDown());
   }
 
-  /** Resolves when no run is under way, stuck ones excepted. */
+  /** Resolves when no reconcile is in progress, stuck ones excepted. */
   whenIdle(): Promise<void> {
     return this.#workers.whenIdle();
   }
 
-  /** Aborts the signals of all runs under way. */
+  /** Aborts the signals of all reconciles in progress. */
   abortReconciles(): void {
     this.#workers.abortAll(shuttingDown());
   }
@@ -236,7 +236,7 @@ export class Controller {
     this.#sources.stop();
   }
 
-  /** Whether runs can begin; false when `signal` aborted first. */
+  /** Whether reconciles can start; false when `signal` aborted first. */
   async #whenReady(signal: AbortSignal): Promise<boolean> {
     try {
       await this.#sources.whenReady({ signal });
@@ -255,5 +255,5 @@ export class Controller {
 }
 
 function shuttingDown(): RuntimeError {
-  return new RuntimeError('SHUTTING_DOWN', 'the process is stopping; the next one goes on');
+  return new RuntimeError('SHUTTING_DOWN', 'the process is stopping; the next one continues');
 }

@@ -13,7 +13,7 @@ const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/;
 
 /**
  * Milliseconds of `duration`; `field` names the call in the error.
- * @throws RuntimeError `OPTION_INVALID` when the text is not a duration.
+ * @throws RuntimeError `OPTION_INVALID` when the string is not a duration.
  */
 export function parseDuration(duration: Duration, field: string): number {
   const match = DURATION.exec(duration);

@@ -1,15 +1,15 @@
 /**
- * How often the runs of one key may begin, as the author limits it: at most so many within a time, and only when its changes have
+ * How often reconciles of one key may start, as the author limits it: at most so many within a time, and only when its changes have
  * calmed down.
  */
 import type { Trigger, TriggerReason } from './trigger.ts';
 
 export interface PacingOptions {
-  /** At most `runs` of a key begin within `perMs`, retries included. @default no limit */
+  /** At most `runs` reconciles of a key start within `perMs`, retries included. @default no limit */
   readonly rateLimit?: { readonly runs: number; readonly perMs: number };
   /**
-   * A change waits until none has followed for `quietMs`, but no longer than `maxWaitMs`, so that one run answers a burst.
-   * @default changes run at once
+   * A change waits until none has followed for `quietMs`, but no longer than `maxWaitMs`, so that one reconcile handles a burst.
+   * @default changes are reconciled immediately
    */
   readonly debounce?: { readonly quietMs: number; readonly maxWaitMs: number };
 }

@@ -10,11 +10,11 @@ export type TriggerReason =
   | 'deleted' // the object carries a deletion timestamp, or is gone
   | 'owned' // a child changed
   | 'watched' // an object of a `watches` kind changed
-  | 'requeue' // the last run asked for it, or `requeueAfter` passed
-  | 'retry' // the last run failed
+  | 'requeue' // the last reconcile asked for it, or `requeueAfter` passed
+  | 'retry' // the last reconcile failed
   | 'resync'; // the safety net behind `Action.awaitChange()`
 
-/** One cause of a run. `kind` and `name` identify the object that changed, when an object did. */
+/** One cause of a reconcile. `kind` and `name` identify the object that changed, when an object did. */
 export interface Trigger {
   readonly reason: TriggerReason;
   readonly kind?: string;
@@ -22,7 +22,7 @@ export interface Trigger {
   readonly name?: string;
 }
 
-/** At most this many causes are kept per run: a burst of child events must not grow memory. */
+/** At most this many causes are kept per reconcile: a burst of child events must not grow memory. */
 export const MAX_TRIGGERS = 16;
 
 /** Appends `added` unless an equal cause is present or the list is full. */

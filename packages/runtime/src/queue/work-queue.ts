@@ -46,7 +46,7 @@ export interface AddOptions {
   readonly standby?: 'changed' | 'answered' | undefined;
 }
 
-/** A key checked out by a worker, which must answer with `done`. */
+/** A key checked out by a worker, which must hand it back with `done`. */
 export interface QueueItem {
   readonly key: string;
   readonly triggers: readonly Trigger[];
@@ -99,7 +99,7 @@ export interface WorkQueueOptions {
   readonly random: Random;
   /** Longest delay after failures in milliseconds. @default 60000 */
   readonly backoffCapMs?: number;
-  /** @default keys run as soon as they are due */
+  /** @default keys are reconciled as soon as they are due */
   readonly pacing?: PacingOptions | undefined;
   readonly observer?: QueueObserver;
 }
@@ -201,7 +201,7 @@ export class WorkQueue {
   }
 
   /**
-   * Before `done`: the run has restored `object`, which another client had changed. When that happens to the same one again soon, further
+   * Before `done`: the reconcile has restored `object`, which another client had changed. When that happens to the same one again soon, further
    * changes of other objects wait, each time twice as long, up to the longest backoff. Returns that delay, undefined for the first time.
    */
   restored(key: string, object: string): number | undefined {
@@ -335,7 +335,7 @@ export class WorkQueue {
 
   #request(entry: Entry, wanted: Omit<Request, 'triggers'> & { readonly trigger: Trigger }): void {
     const present = entry.request;
-    // A timed run that is overtaken is not a cause of the run that overtakes it.
+    // A timed requeue that is overtaken is not a cause of the reconcile that overtakes it.
     const overtaken = present !== undefined && wanted.readyAtMs < present.readyAtMs;
     entry.request = {
       isChange: wanted.isChange || present?.isChange === true,
@@ -366,7 +366,7 @@ export class WorkQueue {
       case 'failed':
         entry.backoff = afterFailure(entry.backoff, nowMs, { capMs: this.#backoffCapMs, random: this.#random });
         this.#observer?.retried();
-        // An event that arrived during the run must not restart it at once.
+        // An event that arrived during the reconcile must not restart it immediately.
         if (entry.request !== undefined) {
           entry.request.readyAtMs = Math.max(entry.request.readyAtMs, eventReadyAtMs(entry.backoff, nowMs));
         }
@@ -406,7 +406,7 @@ export class WorkQueue {
   /** Like `#request`, but leaves placing to the caller. */
   #requestWhileIdle(entry: Entry, readyAtMs: number, trigger: Trigger, priority: number): void {
     const present = entry.request;
-    // A pending event says why the key runs next; the timed run is absorbed by it.
+    // A pending event absorbs the timed requeue.
     if (present !== undefined && present.readyAtMs <= readyAtMs) return;
     const score = readyAtMs - MS_PER_PRIORITY * priority;
     const triggers = mergeTriggers(present?.triggers ?? [], [trigger]);
@@ -426,7 +426,7 @@ export class WorkQueue {
     }
   }
 
-  /** When the requested run may begin. */
+  /** When the requested reconcile may start. */
   #dueAtMs({ key, request }: Entry): number {
     return Math.max((request as Request).readyAtMs, this.#pacing?.allowedAtMs(key) ?? 0);
   }

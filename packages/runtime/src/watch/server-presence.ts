@@ -1,7 +1,7 @@
 /**
- * Whether the API server can be reached, as known to all watches of a process. After an outage the first answer to any watch wakes all
- * others, however long their backoff has become. During the outage one watch at a time tries to connect. A server that answers with errors
- * while no watch is open is away, too.
+ * Whether the API server can be reached, as known to all watches of a process. After an outage the first response to any watch wakes all
+ * others, however long their backoff has become. During the outage one watch at a time tries to connect. A server that responds with errors
+ * while no watch is open is unavailable, too.
  *
  * Others that wait for the server, such as failed reconciles, can listen for its return. When one watch finds that etcd was restored
  * from a backup, all of them relist.
@@ -93,7 +93,7 @@ export class ServerPresence {
     return () => (this.#openCount -= 1);
   }
 
-  /** The server has answered. A kind that fails while the server is there keeps its own backoff, but for one attempt. */
+  /** The server has responded. A kind that fails while the server is available keeps its own backoff, but for one attempt. */
   answered(): void {
     this.outage.responded();
     const hadFailed = this.#hasFailed;
@@ -113,7 +113,7 @@ export class ServerPresence {
     return this.#clock.nowMs() - this.#backMs < STARTING_MS;
   }
 
-  /** Calls `listener` each time the server answers again after an outage. Returns what ends it. */
+  /** Calls `listener` each time the server responds again after an outage. Returns the unsubscriber. */
   onBack(listener: () => void): () => void {
     const entry = (): void => listener();
     this.#listeners.add(entry);

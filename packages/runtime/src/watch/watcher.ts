@@ -110,7 +110,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     });
     this.#restarts = (options.metrics ?? noMetrics).counter({
       name: 'k8sop_watch_restarts_total',
-      help: 'Watch connections ended, by reason.',
+      help: 'Watch connections closed, by reason.',
       labels: ['kind', 'reason'],
     });
     for (const reason of ['timeout', 'silence', 'expired', 'denied', 'absent']) {
@@ -203,7 +203,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         );
         return;
       case 'cut':
-        this.#connection.abort(new Error('the watch was cut'));
+        this.#connection.abort(new Error('the watch was closed'));
         return;
       case 'wait':
         this.#wait(effect);

@@ -8,7 +8,7 @@ import type { ReconcileResult } from '../loop/reconcile-outcome.ts';
 import { APPLIES, FENCED_WRITES, SUPPRESSED_EVENTS } from '../../write/write-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
-/** What a controller counts about its runs. */
+/** What a controller counts about its reconciles. */
 export interface ControllerMetrics {
   /** For the queue. */
   readonly queue: QueueObserver;
@@ -31,31 +31,37 @@ export function controllerMetrics(
   const queueLabels = { name: controller, controller };
   const counter = (name: string, help: string, labels: readonly string[] = ['controller']) =>
     metrics.counter({ name, help, labels });
-  const total = counter('controller_runtime_reconcile_total', 'Runs by result.', ['controller', 'result']);
-  const errors = counter('controller_runtime_reconcile_errors_total', 'Runs that failed.');
-  const terminal = counter('controller_runtime_terminal_reconcile_errors_total', 'Runs that failed for good.');
-  const panics = counter('controller_runtime_reconcile_panics_total', 'Runs that failed by a programming error.');
-  const timeouts = counter('controller_runtime_reconcile_timeouts_total', 'Runs that exceeded their timeout.');
+  const total = counter('controller_runtime_reconcile_total', 'Reconciles by result.', ['controller', 'result']);
+  const errors = counter('controller_runtime_reconcile_errors_total', 'Reconciles that failed.');
+  const terminal = counter(
+    'controller_runtime_terminal_reconcile_errors_total',
+    'Reconciles that threw a TerminalError.',
+  );
+  const panics = counter(
+    'controller_runtime_reconcile_panics_total',
+    'Reconciles that failed with a programming error.',
+  );
+  const timeouts = counter('controller_runtime_reconcile_timeouts_total', 'Reconciles that exceeded their timeout.');
   const seconds = metrics.histogram({
     name: 'controller_runtime_reconcile_time_seconds',
-    help: 'Duration of runs.',
+    help: 'Duration of reconciles.',
     labels: ['controller'],
   });
   const workers = metrics.gauge({
     name: 'controller_runtime_active_workers',
-    help: 'Runs under way.',
+    help: 'Reconciles in progress.',
     labels: ['controller'],
   });
   const stuck = metrics.gauge({
     name: 'k8sop_reconcile_stuck',
-    help: 'Runs that ignore their abort signal; their keys are blocked.',
+    help: 'Reconciles that ignore their abort signal; their keys are blocked.',
     labels: ['controller'],
   });
-  const liveReads = counter('k8sop_live_reads_total', 'Reads no informer could answer.', ['controller', 'kind']);
+  const liveReads = counter('k8sop_live_reads_total', 'Reads that no cache could serve.', ['controller', 'kind']);
   metrics
     .gauge({
       name: 'controller_runtime_max_concurrent_reconciles',
-      help: 'Runs allowed at once.',
+      help: 'Maximum number of concurrent reconciles.',
       labels: ['controller'],
     })
     .set(concurrency, own);

@@ -1,4 +1,4 @@
-/** What the runs of a controller tell the author of its operator: how it uses `ctx` in a way that will not do what it seems to. */
+/** Advice to the author of an operator whose handler uses `ctx` in a way that does not do what it seems to. */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { keyOf } from '../../object/object-key.ts';
@@ -24,18 +24,18 @@ export class ReconcileAdvice {
     this.#facts = facts;
   }
 
-  /** A write begins. After the handler has returned, it may run beside the next run of the object. */
+  /** A write begins. After the handler has returned, it may overlap with the next reconcile of the object. */
   onWrite(): void {
     if (!this.#facts.active.settled) return;
     const kind = this.#ports.spec.kind as ResourceKind;
-    this.#ports.advice.give('await', 'a run wrote after it had returned; await every call of ctx', kind);
+    this.#ports.advice.give('await', 'a reconcile wrote after it had returned; await every call of ctx', kind);
   }
 
   onApply(kind: ResourceKind, omitsEarlier: boolean): void {
     const { spec, advice } = this.#ports;
     if (omitsEarlier) {
       const message =
-        'a run applied an object twice, and the second apply removed fields of the first; state all in one';
+        'a reconcile applied an object twice, and the second apply removed fields of the first; set all fields in one apply';
       advice.give(`state ${kindId(kind)}`, message, kind);
     }
     const isKind = (declared: { readonly kind: ResourceKind }): boolean => isSameKind(declared.kind, kind);
@@ -46,11 +46,11 @@ export class ReconcileAdvice {
 
   onImmutableChild(kind: ResourceKind): void {
     const message =
-      "a field of a child cannot be changed; ctx.apply(child, { onImmutable: 'replace' }) would create the child anew";
+      "a field of a child is immutable; ctx.apply(child, { onImmutable: 'replace' }) would recreate the child";
     this.#ports.advice.give(`replace ${kindId(kind)}`, message, kind);
   }
 
-  /** A CronJob tells its Jobs by the name of their owner, and deletes those that are done, all but the last. */
+  /** A CronJob identifies its Jobs by the name of their owner, and deletes finished ones, all but the last. */
   onChild(kind: ResourceKind): void {
     if (kind.kind !== 'Job') return;
     const { spec, informers, advice } = this.#ports;

@@ -1,10 +1,10 @@
 /**
- * What a reconcile answers: when it wants to run again.
+ * What a reconcile returns: when to requeue its object.
  */
 
 import { type Duration, parseDuration } from '../duration.ts';
 
-/** The result of a handler. A handler that returns nothing runs again after `requeueAfter`. */
+/** The result of a handler. After a handler that returns nothing, the object is requeued after `requeueAfter`. */
 export type Action =
   | {
       readonly type: 'requeue';
@@ -22,9 +22,9 @@ export interface RequeueOptions {
 
 /** Constructors of `Action`. */
 export const Action: {
-  /** Run again after `after`, or earlier when something changes. */
+  /** Reconcile again after `after`, or earlier when something changes. */
   requeue(after: Duration, options?: RequeueOptions): Action;
-  /** Run again when something changes, and after 10 hours (±10 %) as a safety net. */
+  /** Reconcile again when something changes, or at the resync after 10 hours (±10 %). */
   awaitChange(): Action;
 } = {
   requeue: (after, options) => ({

@@ -1,10 +1,10 @@
 /**
- * Errors that authors throw to steer the queue. Any other throw means: run again after the backoff.
+ * Errors that authors throw to steer the queue. Any other error is retried with backoff.
  */
 
 import { type Duration, parseDuration } from '../duration.ts';
 
-/** Run again after a delay of the author's choice; the failure count of the key stays as it is. */
+/** Requeues the object after a delay of the author's choice; the failure count stays as it is. */
 export class RequeueError extends Error {
   override readonly name = 'RequeueError';
   readonly afterMs: number;
@@ -15,7 +15,7 @@ export class RequeueError extends Error {
   }
 }
 
-/** Nothing will help until the object changes: no retry until the next event. */
+/** An error that a retry cannot fix: the object is not reconciled again until it, a child or a watched object changes. */
 export class TerminalError extends Error {
   override readonly name = 'TerminalError';
 }

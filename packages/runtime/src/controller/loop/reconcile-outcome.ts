@@ -104,14 +104,14 @@ function isOwnNamespaceTerminating(error: unknown, namespace: string | undefined
 }
 
 /**
- * The object is invalid, and the same one will be refused again until its author, the owner's spec or the definition of its kind changes.
- * A builder refuses it before it is sent. Admission webhooks and policies may change their mind.
+ * The manifest is invalid, and will be rejected again until the handler, the owner's spec or the CRD changes.
+ * A builder rejects it before it is sent. Admission webhooks and policies may decide otherwise next time.
  */
 export function isRefusedForGood(error: unknown): boolean {
   if (error instanceof Error && 'code' in error && error.code === 'BUILDER_INVALID') return true;
   if (isDenied(error)) return false;
   if (isStatusError(error, 422)) return error.reason === 'Invalid' && (error.details.causes ?? []).length > 0;
-  // Fields that the definition does not have. Servers say so with the codes 400 and 500.
+  // Fields that the CRD does not have. API servers report them with the codes 400 and 500.
   return (
     isStatusError(error) &&
     /strict decoding error|failed to create typed patch|failed to convert new object/.test(error.message)

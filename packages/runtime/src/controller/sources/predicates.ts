@@ -1,12 +1,12 @@
 /**
- * Which changes of a primary object make it run. Predicates compose with `.and`, `.or` and `.not`.
+ * Which changes of a primary object trigger a reconcile. Predicates compose with `.and`, `.or` and `.not`.
  */
 
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Change } from '../../cache/informer.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 
-/** A test of one change. A predicate that throws lets the change pass: an extra run is cheaper than a missed one. */
+/** A test of one change. A predicate that throws lets the change pass: an extra reconcile is cheaper than a missed one. */
 export class Predicate<T extends KubeObject = KubeObject> {
   readonly #test: (change: Change<T>) => boolean;
 
@@ -30,7 +30,7 @@ export class Predicate<T extends KubeObject = KubeObject> {
     return new Predicate((change) => this.test(change) || other.test(change));
   }
 
-  /** The changes this predicate refuses. */
+  /** The changes that this predicate rejects. */
   not(): Predicate<T> {
     return new Predicate((change) => !this.#test(change));
   }

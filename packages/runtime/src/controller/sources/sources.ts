@@ -1,8 +1,8 @@
 /**
- * From watches to the queue: which change of which object runs which key.
+ * From watches to the queue: which change of which object enqueues which key.
  *
- * Each declared kind has an informer. A change of a primary runs the primary, a change of an owned object runs its owner, and
- * a change of a watched object runs what the author's map function names. What a run itself wrote does not run its key again.
+ * Each declared kind has an informer. A change of a primary enqueues the primary, a change of an owned object enqueues its owner, and
+ * a change of a watched object enqueues what the author's map function returns. A reconcile's own writes do not enqueue its key again.
  *
  * A standby replica fills its queue, too, so that its work is ready when it begins to lead.
  */
@@ -44,7 +44,7 @@ export interface SourcesOptions {
   readonly logger: Logger;
   /** Whether this replica takes no keys from the queue at present. */
   readonly isStandby: () => boolean;
-  /** Told when the object of a key is deleted or leaves the selector. */
+  /** Called when the object of a key is deleted or leaves the selector. */
   readonly ended: (key: string) => void;
 }
 
@@ -120,8 +120,8 @@ export class Sources {
   }
 
   /**
-   * Resolves once runs can begin: the controller's own kind has synced, and each other one has, or is blocked. Runs do without a blocked
-   * kind, as far as they can, and are repeated when it appears. @throws the signal's reason.
+   * Resolves once reconciles can start: the controller's own kind has synced, and each other one has, or is blocked. Reconciles proceed
+   * without a blocked kind, as far as they can, and all objects are requeued when it appears. @throws the signal's reason.
    */
   async whenReady({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     await Promise.all([this.#primaries?.waitForSync({ signal }), this.whenSyncedOrBlocked({ signal })]);
@@ -269,10 +269,10 @@ export class Sources {
           const message =
             need === 'own'
               ? 'controller waits: its kind cannot be watched'
-              : 'a kind cannot be watched; runs do without it until that changes';
+              : 'a kind cannot be watched; reconciles proceed without it until that changes';
           logger.warn(message, {
             kind: informer.kind.kind,
-            apiVersion: informer.kind.apiVersion, // the definition may be there without this version
+            apiVersion: informer.kind.apiVersion, // the CRD may exist without this version
             verb: state.verb,
             resource: state.resource,
             reason: state.phase,
@@ -283,7 +283,7 @@ export class Sources {
     );
   }
 
-  /** What runs left out for want of a kind is made up for. */
+  /** Reconciles that ran without a kind may have left something out. */
   #runAllWhenItAppears(informer: Informer<KubeObject>): void {
     let isMissing = false;
     const follow = ({ phase }: InformerState): void => {

@@ -20,8 +20,8 @@ function statusOf(state: State): ConditionStatus {
 export const Condition: {
   ready(state: State, reason: string, message?: string): Condition;
   /**
-   * `Ready` as a child is: once a Deployment, StatefulSet or DaemonSet has rolled out what it was last told, and for any other kind
-   * when its own condition `Ready` says so. Pass what `ctx.apply` returns, and name the kind in `.owns()`, so that its progress runs the object again.
+   * `Ready` as a child is: once a Deployment, StatefulSet or DaemonSet has rolled out its latest spec, and for any other kind
+   * when its own `Ready` condition is true. Pass what `ctx.apply` returns, and name the kind in `.owns()`, so that its progress triggers a reconcile.
    */
   readyAs(child: KubeObject): Condition;
   available(state: State, reason: string, message?: string): Condition;
