@@ -1,5 +1,5 @@
 /**
- * Runs controllers in this process, from reading the environment to the last drained run: one client, cache, gate, probe server
+ * Runs controllers in this process, from reading the environment to the last drained reconcile: one client, cache, gate, probe server
  * and metrics registry for all of them.
  */
 import {
@@ -44,7 +44,7 @@ interface RunSettings extends ManagerSettings {
 }
 
 /**
- * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers go by `clock`, requests by the machine's.
+ * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers use `clock`; requests use the system clock.
  * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
  */
 export async function runControllers(

@@ -246,7 +246,7 @@ describe('time', () => {
     await cluster.create(paths.webapps, webApp('other'));
     await runs.atLeast(2);
     expect(runs.seen).toEqual(['stuck', 'other']);
-    expect((await running.probe('/readyz')).text).toContain('1 run(s) ignore their abort signal');
+    expect((await running.probe('/readyz')).text).toContain('1 reconcile(s) ignore their abort signal');
     release.resolve();
     await running.log.logged(({ msg }) => msg === 'stuck reconcile has ended');
     expect((await runs.atLeast(3)).at(-1)).toBe('stuck');
@@ -260,7 +260,7 @@ describe('time', () => {
     await running.log.logged(({ msg }) => msg === 'reconcile ignores its abort signal; its key stays blocked');
     await running.stop();
     const stopping = running.log.lines.slice(running.log.lines.findIndex(({ msg }) => msg === 'manager stops'));
-    expect(stopping.map(({ msg, activeRuns }) => [msg, activeRuns])).toEqual([
+    expect(stopping.map(({ msg, activeReconciles }) => [msg, activeReconciles])).toEqual([
       ['manager stops', 1],
       ['manager has stopped', 1],
     ]);

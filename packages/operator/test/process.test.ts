@@ -32,7 +32,7 @@ async function deadKubeconfig(): Promise<string> {
 const strayOf =
   (key: string) =>
   (line: LogLine): boolean =>
-    line.msg.startsWith('a promise that a run did not await') && line['key'] === key;
+    line.msg.startsWith('a promise that a reconcile did not await') && line['key'] === key;
 
 describe('the beginning', () => {
   it('hears signals before anything else, and no longer once it has failed', async () => {

@@ -26,7 +26,7 @@ export interface Configuration {
   readonly learners: readonly Member[];
   /** Members of `outgoing` that become learners when the joint phase ends. */
   readonly learnersNext: readonly Member[];
-  /** Joint only: the leader leaves the joint phase by itself once it is applied. */
+  /** Joint only: the leader leaves the joint phase automatically once it is applied. */
   readonly autoLeave: boolean;
 }
 
@@ -106,7 +106,7 @@ export function sortedById(members: readonly Member[]): readonly Member[] {
   return [...members].sort((a, b) => a.id - b.id);
 }
 
-/** Which rule a configuration breaks, or undefined when it is sound. */
+/** Which rule a configuration breaks, or undefined when it is valid. */
 export function configurationProblem(configuration: Configuration): string | undefined {
   const { voters, outgoing, learners, learnersNext, autoLeave } = configuration;
   for (const list of [voters, outgoing, learners, learnersNext]) {
@@ -139,7 +139,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** Reverse of `encodeConfiguration`; undefined when the bytes are not a sound configuration. */
+/** Reverse of `encodeConfiguration`; undefined when the bytes are not a valid configuration. */
 export function decodeConfiguration(data: Uint8Array): Configuration | undefined {
   if (data[0] !== 1 || data[1] === undefined || data[1] > 1) return undefined;
   const cursor = { data, at: 2 };

@@ -37,7 +37,7 @@ export function entryTypeOf(code: number): EntryType | undefined {
   return entryTypes[code];
 }
 
-/** Largest `data` of one entry: 1 MiB. Bigger commands are refused before they reach the log. */
+/** Largest `data` of one entry: 1 MiB. Bigger commands are rejected before they reach the log. */
 export const maxEntryBytes: number = 1024 * 1024;
 
 /** Cluster-wide timeouts, carried by a `timing` entry so that no node changes timing alone. */

@@ -1,5 +1,5 @@
 /**
- * Who a peer says it is, and when to believe it: the first frame of every connection, in both directions.
+ * A peer's claimed identity, and when to accept it: the first frame of every connection, in both directions.
  *
  * Pure rules; transports call `helloProblem` and close with its reason.
  */
@@ -20,7 +20,7 @@ export interface PeerIdentity {
   readonly uuid: string;
 }
 
-/** Identity plus what tells two processes on copies of one disk apart. */
+/** Identity plus what distinguishes two processes on copies of one disk. */
 export interface Hello extends PeerIdentity {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -33,10 +33,10 @@ export interface Hello extends PeerIdentity {
 }
 
 /**
- * Why `theirs` is refused, in words that follow the peer's name ("node 3"), or undefined when it is accepted.
+ * Why `theirs` is rejected, in words that follow the peer's name ("node 3"), or undefined when it is accepted.
  *
  * `seen` is the last hello accepted under the same uuid, if any: of two processes on one disk's copies the higher
- * start count wins, an equal count with another boot id is refused.
+ * start count wins, an equal count with another boot id is rejected.
  */
 export function helloProblem(own: Hello, theirs: Hello, seen: Hello | undefined): string | undefined {
   if (!isNodeId(theirs.id)) return `has id ${theirs.id}, which is not a safe integer ≥ 1`;
@@ -44,7 +44,7 @@ export function helloProblem(own: Hello, theirs: Hello, seen: Hello | undefined)
   if (!isUuid(theirs.uuid)) return 'has a malformed uuid';
   if (!isCount(theirs.startCount) || !isCount(theirs.generation)) return 'has malformed counters';
   if (!(theirs.promiseMs >= 1 && theirs.promiseMs <= 600_000))
-    return `gives a promise of ${theirs.promiseMs} ms, which is out of range`;
+    return `has a vote promise of ${theirs.promiseMs} ms, which is out of range`;
   if (theirs.protocolMin > own.protocolMax || theirs.protocolMax < own.protocolMin) {
     return `speaks protocol ${theirs.protocolMin}-${theirs.protocolMax}, not ${own.protocolMin}-${own.protocolMax}: upgrade by one version at a time`;
   }
@@ -62,14 +62,14 @@ function membershipProblem(own: Hello, theirs: Hello): string | undefined {
     return `belongs to cluster ${theirs.clusterId}, not ${own.clusterId}: ${strangerAdvice}`;
   }
   if (theirs.generation !== own.generation) {
-    return `is of generation ${theirs.generation}, not ${own.generation}: nodes of the earlier one give it up and join by themselves`;
+    return `is of generation ${theirs.generation}, not ${own.generation}: nodes of the earlier generation discard their state and rejoin automatically`;
   }
   return undefined;
 }
 
 /**
  * Why `theirs` must be a process on a copy of the storage that `seen` runs on, or undefined when it need not be. Worded as
- * `helloProblem`, and part of it; the process that is told of it must stop using this uuid, and should end.
+ * `helloProblem`, and part of it; a process that gets this reason must stop using the uuid, and should exit.
  */
 export function cloneProblem(
   theirs: Pick<Hello, 'uuid' | 'startCount' | 'bootId'>,

@@ -1,11 +1,11 @@
 /**
  * Peer messages: one union member per message, no optional fields.
  *
- * `term` is the sender's term, except in a pre-vote request and a granted pre-vote answer, where it is the term the
+ * `term` is the sender's term, except in a pre-vote request and a granted pre-vote response, where it is the term the
  * candidate would campaign in. Transports deliver messages at most as often as they like: loss, duplication and
  * reordering are all allowed.
  *
- * Leader messages carry the lease round (`round`) and the vote promise they ask for (`promiseMs`, T_vote); answers
+ * Leader messages carry the lease round (`round`) and the vote promise they ask for (`promiseMs`, T_vote); responses
  * echo the round. Times of different machines are never compared.
  */
 import type { Entry } from './entry.ts';
@@ -31,7 +31,7 @@ export interface PreVoteRequest extends Envelope {
 export interface PreVoteResponse extends Envelope {
   readonly type: 'preVoteResponse';
   readonly granted: boolean;
-  /** Refused because of a live promise: milliseconds until it ends, else 0. */
+  /** If denied because of a vote promise, milliseconds until that expires, else 0. */
   readonly remainingMs: number;
   /** Last entry the sender knows committed, and its term: frees a candidate that lacks nothing but this knowledge. */
   readonly commit: LogIndex;
@@ -42,7 +42,7 @@ export interface VoteRequest extends Envelope {
   readonly type: 'voteRequest';
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** Ordered by the old leader, whose lease is over: promises do not refuse this vote. */
+  /** Ordered by the old leader, whose lease has expired: vote promises do not block this vote. */
   readonly transfer: boolean;
 }
 
@@ -69,7 +69,7 @@ export interface Heartbeat extends Envelope {
 export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeatResponse';
   readonly round: number;
-  /** How late the sender's worst tick since its last answer was, in milliseconds. */
+  /** How late the sender's worst tick since its last response was, in milliseconds. */
   readonly lateMs: number;
 }
 
@@ -94,9 +94,9 @@ export interface AppendAccepted extends Envelope {
 /** No entry (`prevIndex`, `prevTerm`) at the sender; the hint is where to look next. */
 export interface AppendRejected extends Envelope {
   readonly type: 'appendRejected';
-  /** `prevIndex` of the refused append. */
+  /** `prevIndex` of the rejected append. */
   readonly rejectedIndex: LogIndex;
-  /** Largest index ≤ `rejectedIndex` whose term is ≤ the refused `prevTerm`. */
+  /** Largest index ≤ `rejectedIndex` whose term is ≤ the rejected `prevTerm`. */
   readonly hintIndex: LogIndex;
   readonly hintTerm: Term;
   readonly round: number;
@@ -120,7 +120,7 @@ export interface TimeoutNow extends Envelope {
   readonly stopped: boolean;
 }
 
-/** A leader that gave up for good and whose reconcilers stopped: promises to it are void. */
+/** The leader has stepped down and its reconcilers have stopped: vote promises to it are void. */
 export interface Goodbye extends Envelope {
   readonly type: 'goodbye';
 }
@@ -170,7 +170,7 @@ const classes: Readonly<Record<MessageType, MessageClass>> = {
   leaseEnded: 'control',
 };
 
-/** `append` and its answers: replicate; `snapshot`: snapshot; all others: control. */
+/** `append` and its responses: replicate; `snapshot`: snapshot; all others: control. */
 export function messageClass(type: MessageType): MessageClass {
   return classes[type];
 }

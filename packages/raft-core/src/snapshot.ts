@@ -3,7 +3,7 @@ import type { Configuration } from './configuration.ts';
 import type { Timing } from './entry.ts';
 import type { LogIndex, Term } from './ids.ts';
 
-/** The log position and membership a snapshot stands for. */
+/** The log position and membership that a snapshot represents. */
 export interface SnapshotMeta {
   /** Last entry the snapshot contains. */
   readonly index: LogIndex;

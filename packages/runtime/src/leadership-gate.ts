@@ -4,32 +4,32 @@
  */
 
 export interface Leadership {
-  /** Rises whenever the electorate is rebuilt; 0 without election. */
+  /** Rises whenever the cluster is bootstrapped again; 0 without leader election. */
   readonly generation: number;
   /** Election term within the generation; 0 without election. */
   readonly term: number;
-  /** Sorts as text in the order in which leaderships were granted within one cluster. */
+  /** The fencing token. Sorts as a string in the order in which leaderships were granted within one cluster. */
   readonly token: string;
   /** `<clusterId>.<token>`: value of the fence annotation and of the fence header. */
   readonly stamp: string;
-  /** Follows renewals; aborts when the lease ends. */
+  /** Aborts when the lease expires or is revoked. Renewals keep it open. */
   readonly signal: AbortSignal;
-  /** Monotonic milliseconds until the lease ends; right even when the event loop is late. 0 once over. */
+  /** Monotonic milliseconds until the lease expires, and 0 afterwards. Correct even when the event loop is late. */
   remainingMs(): number;
-  /** @throws RuntimeError `LEADERSHIP_LOST` when the lease is over. */
+  /** @throws RuntimeError `LEADERSHIP_LOST` when the lease has expired. */
   assertHeld(): void;
-  /** A write under this leadership had left and got no answer: the server may still carry it out. */
+  /** Reports that a write under this leadership was sent and got no response, so the server may still apply it. */
   unanswered?(): void;
 }
 
 export interface LeadershipGate {
   /** The leadership held now, if any. */
   readonly current: Leadership | undefined;
-  /** Reports a stamp seen in the cluster; a higher token of our own cluster pauses writes. */
+  /** Reports a stamp seen on an object. A higher token of the same cluster pauses writes until the election confirms this leader. */
   observe(stamp: string): void;
   /**
    * Calls `lead` each time leadership is won, one call at a time, until `options.signal` aborts.
-   * A hand-over waits for `lead` to settle; `lead` must settle soon after its leadership's signal aborts.
+   * A leadership transfer waits for `lead` to settle; `lead` must settle soon after its leadership's signal aborts.
    */
   run(lead: (leadership: Leadership) => Promise<void>, options: { readonly signal: AbortSignal }): Promise<void>;
   /**

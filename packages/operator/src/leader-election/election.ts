@@ -8,13 +8,13 @@ import type { Clock, HealthCheck, KubeClient, LeadershipGate, Logger, Metrics, R
 /** What an election may use while it is open. */
 export interface ElectionPorts {
   readonly clock: Clock;
-  /** For the election's own records; its writes are not fenced. Open until the manager has stopped. */
+  /** For the election's own objects. It shares no connections with reconciles, is not fenced, and is open until the election is disposed. */
   readonly client: KubeClient;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-/** An election under way. Disposing it hands the leadership over and waits for that. */
+/** A running election. Disposing it transfers leadership and waits for the transfer. */
 export interface OpenElection extends AsyncDisposable {
   readonly gate: LeadershipGate;
   /** Present when the election replicates state. */
@@ -43,12 +43,12 @@ export type ElectionNeeds =
 export interface Election {
   /** Distinguishes this election from others in metrics. */
   readonly name?: string;
-  /** For `manifests()` of the operator; an election that lacks it gets nothing. */
+  /** For `manifests()` of the operator; without it, the manifests provide nothing for the election. */
   readonly needs?: () => ElectionNeeds;
   open(ports: ElectionPorts): Promise<OpenElection>;
 }
 
-/** `by` as an election; a ready-made gate is opened and closed by its maker. */
+/** `by` as an election; the caller opens and closes a ready-made gate. */
 export function asElection(by: Election | LeadershipGate): Election {
   if (!('observe' in by)) return by;
   return { open: async () => ({ gate: by, [Symbol.asyncDispose]: async () => {} }) };

@@ -1,6 +1,7 @@
 /** Leadership for code other than reconcilers: ask, wait, and run work that ends with the leadership. */
 import { type Leadership, type LeadershipGate, RuntimeError } from '@k8sop/runtime';
 
+/** Leadership for programs other than operators: check it, wait for it, and guard work with it. */
 export class LeaderElection implements AsyncDisposable {
   readonly #gate: LeadershipGate;
   readonly #stop = new AbortController();
@@ -8,13 +9,13 @@ export class LeaderElection implements AsyncDisposable {
   readonly #running: Promise<void>;
   #won = Promise.withResolvers<Leadership>();
 
-  /** Takes the gate over: a gate has one user. */
+  /** Becomes the gate's only user. */
   constructor(gate: LeadershipGate) {
     this.#gate = gate;
     this.#running = gate.run((leadership) => this.#lead(leadership), this.#stop);
   }
 
-  /** Right at this moment, read from the lease itself. */
+  /** Whether this process is the leader right now, read from the lease itself. */
   get isLeader(): boolean {
     return this.#gate.current !== undefined;
   }
@@ -32,11 +33,11 @@ export class LeaderElection implements AsyncDisposable {
 
   /**
    * Runs work that only a leader may do. Its signal aborts when the leadership ends; a successor waits until it has settled, or
-   * until the lease is over. @throws `LEADERSHIP_LOST` off the leader, and when the leadership ended before the work did.
+   * until the lease expires. @throws `LEADERSHIP_LOST` on a standby, and if the leadership ended before the work did.
    */
   async guard<T>(work: (leadership: Leadership) => Promise<T>): Promise<T> {
     const leadership = this.#gate.current;
-    if (leadership === undefined) throw new RuntimeError('LEADERSHIP_LOST', 'this process does not lead');
+    if (leadership === undefined) throw new RuntimeError('LEADERSHIP_LOST', 'this process is not the leader');
     const running = work(leadership);
     const settled = running.then(
       () => {},

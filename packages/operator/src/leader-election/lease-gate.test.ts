@@ -82,7 +82,7 @@ describe('a gate over a lease', () => {
     scene.gate.grant(scene.lease(7, 120));
     await scene.clock.advanceAsync(0);
     scene.untilMs = -1; // what a blocked event loop would find
-    expect(() => scene.led[0]?.assertHeld()).toThrow('the lease is over');
+    expect(() => scene.led[0]?.assertHeld()).toThrow('the lease has expired');
     expect(scene.led[0]?.signal.aborted).toBe(true); // or the work would try again and again until a timer fires
     await scene.end(running);
   });
@@ -108,7 +108,7 @@ describe('a gate over a lease', () => {
     const running = scene.gate.run(() => settle.promise, { signal: scene.stop.signal });
     scene.gate.grant(scene.lease(7, 1_000));
     await scene.clock.advanceAsync(0);
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     await scene.clock.advanceAsync(0);
     expect(scene.stopped).toEqual([]);
     settle.resolve();
@@ -118,7 +118,7 @@ describe('a gate over a lease', () => {
 
     const idle = new Scene();
     idle.gate.grant(idle.lease(8, 1_000));
-    idle.gate.revoke('hand-over');
+    idle.gate.revoke('leadership transfer');
     expect(idle.stopped).toEqual([8]);
   });
 
@@ -145,12 +145,12 @@ describe('a gate over a lease', () => {
     scene.gate.grant(scene.lease(7, 1_000));
     await scene.clock.advanceAsync(0);
     scene.led[0]?.signal.addEventListener('abort', () => scene.led[0]?.unanswered?.(), { once: true });
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     await scene.clock.advanceAsync(0);
     expect(scene.stopped).toEqual([]);
     scene.gate.grant(scene.lease(9, 2_000));
     await scene.clock.advanceAsync(0);
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     await scene.clock.advanceAsync(0);
     expect(scene.stopped).toEqual([9]); // another term, whose writes were answered
     await scene.end(running);
@@ -163,7 +163,7 @@ describe('a gate over a lease', () => {
     await scene.clock.advanceAsync(0);
     scene.led[0]?.unanswered?.();
     await scene.end(running);
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     expect(scene.story).toEqual(['ended, may still write']);
   });
 
@@ -174,7 +174,7 @@ describe('a gate over a lease', () => {
     await scene.clock.advanceAsync(0);
     scene.led[0]?.unanswered?.();
     await scene.clock.advanceAsync(15_000);
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     await scene.clock.advanceAsync(0);
     expect(scene.stopped).toEqual([7]);
     await scene.end(running);
@@ -235,7 +235,7 @@ describe('a gate over a lease', () => {
     scene.gate.grant(scene.lease(7, 1_000));
     await scene.clock.advanceAsync(10);
     expect(begun).toBe(1);
-    scene.gate.revoke('hand-over');
+    scene.gate.revoke('leadership transfer');
     scene.gate.grant(scene.lease(9, 2_000));
     await scene.clock.advanceAsync(10);
     expect(begun).toBe(2);

@@ -1,5 +1,5 @@
 /**
- * A leadership gate over a lease: it opens when a lease is granted, closes when the lease is over, and opens again when the
+ * A leadership gate over a lease: it opens when a lease is granted, closes when the lease expires, and opens again when the
  * same or another term is granted. Where the lease comes from (Raft in shared memory, a Lease object) is not known here.
  */
 import { type Clock, type Leadership, type LeadershipGate, RuntimeError, sleep, type Timer } from '@k8sop/runtime';
@@ -9,7 +9,7 @@ export interface GrantedLease {
   readonly clusterId: string;
   readonly generation: number;
   readonly term: number;
-  /** Milliseconds until the lease ends; 0 or less once over. */
+  /** Milliseconds until the lease expires; 0 or less afterwards. */
   remainingMs(): number;
 }
 
@@ -37,7 +37,7 @@ export interface LeaseGateOptions {
 const recentMs = 15_000;
 const confirmRetryMs = 500;
 
-/** `00000001.000000000042`: sorts as text in the order of grants. */
+/** `00000001.000000000042`: sorts as a string in the order of grants. */
 export function tokenOf({ generation, term }: Pick<GrantedLease, 'generation' | 'term'>): string {
   return `${String(generation).padStart(8, '0')}.${String(term).padStart(12, '0')}`;
 }
@@ -65,7 +65,7 @@ export class LeaseGate implements LeadershipGate {
     return this.#held !== undefined && this.#held.remainingMs() > 0 ? this.#held : undefined;
   }
 
-  /** A term was won, or its lapsed lease came back. Calling again for a lease in use changes nothing. */
+  /** A term was won, or its expired lease was renewed. Calling again for a lease in use changes nothing. */
   grant(lease: GrantedLease): void {
     const before = this.#granted;
     if (before?.term === lease.term && before.generation === lease.generation && this.#held !== undefined) return;
@@ -74,7 +74,7 @@ export class LeaseGate implements LeadershipGate {
   }
 
   /**
-   * The term is over, whatever its lease says. `onStopped` follows, at once when nothing is running.
+   * The term is over, whatever its lease says. `onStopped` follows, immediately if nothing is running.
    * @returns false when nothing was granted, so that no `onStopped` follows.
    */
   revoke(reason: string): boolean {
@@ -111,7 +111,7 @@ export class LeaseGate implements LeadershipGate {
     { signal }: { readonly signal: AbortSignal },
   ): Promise<void> {
     const onAbort = (): void => {
-      this.#held?.end('the process stops');
+      this.#held?.end('the process is shutting down');
       this.#wake();
     };
     signal.addEventListener('abort', onAbort, { once: true });
@@ -225,8 +225,8 @@ class HeldLeadership implements Leadership {
 
   assertHeld(): void {
     if (!this.#paused && this.remainingMs() > 0) return;
-    if (!this.#paused) this.end('the lease ran out'); // no timer has noticed yet: work stops instead of trying on
-    const why = this.#paused ? 'a higher token was seen in the cluster' : 'the lease is over';
+    if (!this.#paused) this.end('the lease has expired'); // no timer has noticed yet: work stops instead of trying on
+    const why = this.#paused ? 'a higher token was seen on a watched object' : 'the lease has expired';
     throw new RuntimeError('LEADERSHIP_LOST', `leadership ${this.token} may not write: ${why}`);
   }
 
@@ -234,7 +234,7 @@ class HeldLeadership implements Leadership {
     this.#unansweredMs = this.#clock.nowMs();
   }
 
-  /** Whether the server may still carry out a write that was cut off. */
+  /** Whether the server may still apply a write that was aborted in flight. */
   get mayStillWrite(): boolean {
     return this.#clock.nowMs() - this.#unansweredMs < recentMs;
   }
@@ -259,7 +259,7 @@ class HeldLeadership implements Leadership {
   /** Wakes when the lease would end; renewals in between only move the next look. */
   #arm(): void {
     const remainingMs = this.lease.remainingMs();
-    if (remainingMs <= 0) return this.end('the lease ran out');
+    if (remainingMs <= 0) return this.end('the lease has expired');
     this.#timer = this.#clock.setTimer(Math.min(Math.ceil(remainingMs), 60_000), () => this.#arm());
   }
 }

@@ -8,7 +8,7 @@ export async function withinLimit<T>(
 ): Promise<T> {
   const limit = new AbortController();
   const timer = clock.setTimer(limitMs, () =>
-    limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not answer within ${limitMs} ms`)),
+    limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not respond within ${limitMs} ms`)),
   );
   try {
     return await work(limit.signal);
@@ -17,7 +17,7 @@ export async function withinLimit<T>(
   }
 }
 
-/** It does not answer, or says that it cannot now. That passes by itself, unlike a refusal. */
+/** Whether the API server is unreachable or overloaded. Unlike a rejected request, that is temporary. */
 export function isServerAway(error: unknown): boolean {
   return (
     isRuntimeError(error, 'API_UNREACHABLE') || (isStatusError(error) && (error.code === 429 || error.code >= 500))

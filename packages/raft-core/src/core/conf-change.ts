@@ -38,7 +38,7 @@ export function proposeChange(state: LeaderState, change: ConfigurationChange, e
       `an earlier change may be pending: applied ${state.applied}, wait for ${state.leading.pendingConfigurationIndex}`,
     );
   }
-  if (state.leading.transfer !== null) refuse('leadership is being handed over');
+  if (state.leading.transfer !== null) refuse('a leadership transfer is in progress');
   const outcome = changeConfiguration(state.configuration, change);
   if (outcome.configuration === undefined) refuse(outcome.problem);
   const problem = enforced ? safetyProblem(state, change, outcome.configuration) : undefined;
@@ -100,7 +100,7 @@ export function isConfigurationKnown(state: RaftState): boolean {
 }
 
 function refuse(problem: string): never {
-  throw new RaftError('RAFT_CHANGE_REFUSED', `membership change refused: ${problem}`);
+  throw new RaftError('RAFT_CHANGE_REFUSED', `membership change rejected: ${problem}`);
 }
 
 /** Entries before a leader's first one may hold a change: once that one is applied, so are they. */
@@ -110,7 +110,8 @@ function isChangePending(state: LeaderState): boolean {
 
 function safetyProblem(state: LeaderState, change: ConfigurationChange, next: Configuration): string | undefined {
   for (const step of change.steps) {
-    if (step.type === 'remove' && step.id === state.id) return 'the leader must hand over before it is removed';
+    if (step.type === 'remove' && step.id === state.id)
+      return 'the leader must transfer leadership before it is removed';
     const problem = step.type === 'addVoter' ? promotionProblem(state, step.member) : undefined;
     if (problem !== undefined) return problem;
   }

@@ -7,7 +7,7 @@ import { isNodeId, type LogIndex, type NodeId } from '../ids.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 import type { TraceSink } from './trace.ts';
 
-/** What storage held at start; the core reads storage never again by itself. */
+/** What storage held at start; the core never reads storage itself. */
 export interface StoredLog {
   readonly hardState: HardState;
   readonly snapshot: SnapshotRef | null;
@@ -23,7 +23,7 @@ export interface RaftCoreOptions {
   readonly id: NodeId;
   readonly uuid: string;
   readonly stored: StoredLog;
-  /** Time of the first step's clock, in milliseconds. A node with a past refuses votes for one promise from here. */
+  /** Time of the first step's clock, in milliseconds. A restarted node denies votes for one vote promise from then on. */
   readonly nowMs: number;
   /** Seed of the election timeouts; a non-negative safe integer. Equal seeds and events give equal runs. */
   readonly seed: number;
@@ -49,7 +49,7 @@ export interface RaftCoreOptions {
   readonly maxInflightMessages?: number;
   /** Bytes of entries that a leader sends to one follower before it waits for an acknowledgement. Integer ≥ 1. @default 1048576 */
   readonly maxInflightBytes?: number;
-  /** Bytes of uncommitted entries above which a leader refuses proposals with `RAFT_PROPOSAL_DROPPED`. Integer ≥ 1. @default 67108864 */
+  /** Bytes of uncommitted entries above which a leader rejects proposals with `RAFT_PROPOSAL_DROPPED`. Integer ≥ 1. @default 67108864 */
   readonly maxUncommittedBytes?: number;
   /** Bytes of entries that the state machine gets in one call; a single larger entry comes alone. Integer ≥ 1. @default 4194304 */
   readonly maxApplyBytes?: number;
@@ -60,7 +60,7 @@ export interface RaftCoreOptions {
   readonly trailingEntries?: number;
   /** Data bytes of the applied entries that are kept. @default 67108864 */
   readonly trailingBytes?: number;
-  /** Linearizable reads that may wait at once; more are refused with `RAFT_PROPOSAL_DROPPED`. Integer ≥ 1. @default 10000 */
+  /** Linearizable reads that may be pending concurrently; more are rejected with `RAFT_PROPOSAL_DROPPED`. Integer ≥ 1. @default 10000 */
   readonly maxPendingReads?: number;
   /** Double timeouts cluster-wide when a voter's ticks run late, restore them when calm. @default true */
   readonly adaptiveTiming?: boolean;
@@ -103,7 +103,7 @@ export function resolveCoreOptions(options: RaftCoreOptions): ResolvedCoreOption
   return Object.freeze(resolved);
 }
 
-/** No timing asks for longer promises, so no lease lasts longer. */
+/** No timing asks for longer vote promises, so no lease lasts longer. */
 export const maxElectionTimeoutMs: number = 10_000;
 
 /** Which relation the timing breaks, or undefined. Used for options and for proposed timings alike. */

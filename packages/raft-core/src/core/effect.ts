@@ -24,7 +24,7 @@ export interface PersistToken {
   readonly lastIndex: LogIndex;
   /** Truncation generation the part was made in; an older one no longer vouches for entries (O7). */
   readonly generation: number;
-  /** Counts parts of this process; tells two otherwise equal ones apart. */
+  /** Counts parts of this process; distinguishes two otherwise equal tokens. */
   readonly sequence: number;
 }
 
@@ -42,7 +42,7 @@ export interface ReadState {
 }
 
 export interface Effects {
-  /** Leadership of `term` must no longer be acted on; answer with `reconcilerStopped`. */
+  /** Leadership of `term` must no longer be acted on; acknowledge with `reconcilerStopped`. */
   revoke: { readonly term: Term } | null;
   hardState: HardState | null;
   /** Discard stored entries from here on; 0: none. */
@@ -52,7 +52,7 @@ export interface Effects {
   appendTo: LogIndex;
   /** Set when anything is to be stored. */
   persistToken: PersistToken | null;
-  /** Need nothing stored first: leader appends, heartbeats, pre-votes and their answers, vote requests whose last entry is durable already. */
+  /** Need nothing stored first: leader appends, heartbeats, pre-votes and their responses, vote requests whose last entry is durable already. */
   sendNow: Message[];
   /** Leave once this drain’s storage part is durable: votes, append acknowledgements, vote requests whose last entry is in it. */
   sendAfterPersist: Message[];

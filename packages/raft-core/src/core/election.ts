@@ -40,7 +40,7 @@ export function campaign(state: RaftState, reason: string): string | undefined {
 export function campaignByTransfer(state: RaftState): string | undefined {
   const problem = campaignProblem(state, true);
   if (problem !== undefined) return problem;
-  startElection(state, true, 'leadership was handed over');
+  startElection(state, true, 'leadership was transferred');
   return undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Everything that can happen to the core. Each event says who raises it and what it assumes; a wrong event throws
+ * Everything that can happen to the core. Each event documents who raises it and what it assumes; a wrong event throws
  * `RaftError` and changes nothing.
  */
 import type { ConfigurationChange } from '../configuration.ts';
@@ -12,7 +12,7 @@ import type { PersistToken } from './effect.ts';
 export type RaftEvent =
   /** One tick of `tickMs` passed; never replayed after a stall. `lateMs`: how late it came (0 when on time). */
   | { readonly type: 'tick'; readonly lateMs: number }
-  /** Try to become leader now; starts with a pre-vote and still honours promises. Ignored by non-voters. */
+  /** Try to become leader now; starts with a pre-vote and still honours vote promises. Ignored by non-voters. */
   | { readonly type: 'campaign' }
   /** A peer's message; `senderUuid` is attested by the transport's hello. */
   | { readonly type: 'message'; readonly message: Message; readonly senderUuid: string }
@@ -31,21 +31,21 @@ export type RaftEvent =
    */
   | { readonly type: 'confChange'; readonly change: ConfigurationChange; readonly checks: 'enforced' | 'skipped' }
   /**
-   * Ask for an index that a linearizable read must have applied; answered in `Effects.readStates`. Unanswered ones
-   * are void when the role or term changes. `requestId` is the caller's. `byQuorum`: answered by a round that begins now,
+   * Ask for an index that a linearizable read must have applied; returned in `Effects.readStates`. Pending requests
+   * are void when the role or term changes. `requestId` is the caller's. `byQuorum`: confirmed by a round that begins now,
    * even while the lease is held.
    * @throws `RAFT_NOT_LEADER`; `RAFT_PROPOSAL_DROPPED` when too many wait.
    */
   | { readonly type: 'readIndex'; readonly requestId: number; readonly byQuorum?: boolean }
   /**
    * Hand leadership to `target`, 0 for the best-matched live voter. Revokes the lease for the rest of the term;
-   * without success within two election timeouts the node says Goodbye and steps down. `leased` has no effect: the lease is always
-   * over before the target is told to campaign. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
+   * without success within two election timeouts the node sends Goodbye and steps down. `leased` has no effect: the lease is always
+   * revoked before the target campaigns. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
    */
   | { readonly type: 'transfer'; readonly target: NodeId; readonly leased?: boolean }
   /** Acknowledges `Effects.revoke`: nothing acts on the lease of `term` any longer. */
   | { readonly type: 'reconcilerStopped'; readonly term: Term }
-  /** Forget who leads `term` (etcd's forget-leader). Promises stay. Ignored by leaders and for other terms. */
+  /** Forget who leads `term` (etcd's forget-leader). Vote promises stay. Ignored by leaders and for other terms. */
   | { readonly type: 'forgetLeader'; readonly term: Term }
   /** A stream to the peer broke or overflowed: a follower suspects its leader, a leader probes its follower. */
   | { readonly type: 'peerUnreachable'; readonly peer: NodeId }
@@ -54,7 +54,7 @@ export type RaftEvent =
   /** Entries up to `index` are applied; configurations and timings among them are in force now. */
   | { readonly type: 'applied'; readonly index: LogIndex }
   /**
-   * Answers an `EntryRequest`: entries read from storage, beginning with `from`; at least two when there are. An empty
+   * Responds to an `EntryRequest`: entries read from storage, beginning with `from`; at least two when there are. An empty
    * array: they are compacted away. Only in the term of the request: later the log may hold others in their place.
    */
   | {

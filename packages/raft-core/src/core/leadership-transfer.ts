@@ -19,7 +19,7 @@ import { becomeFollower } from './role-change.ts';
 export function beginTransfer(state: LeaderState, target: NodeId, reason: string): void {
   const chosen = target === 0 ? bestSuccessor(state) : target;
   const problem = transferProblem(state, chosen);
-  if (problem !== undefined) throw new RaftError('RAFT_TRANSFER_REFUSED', `cannot hand over: ${problem}`);
+  if (problem !== undefined) throw new RaftError('RAFT_TRANSFER_REFUSED', `cannot transfer leadership: ${problem}`);
   if (state.leading.transfer?.target === chosen) return;
   trace(state, { type: 'transfer', target: chosen, step: 'begin' });
   revokeLease(state, reason);
@@ -49,7 +49,7 @@ export function tickTransfer(state: LeaderState): void {
   if (transfer === null) return;
   transfer.elapsedTicks += 1;
   if (transfer.elapsedTicks >= 2 * state.electionTicks && isLeaseOver(state)) {
-    giveUpLeadership(state, 'the hand-over did not succeed in time');
+    giveUpLeadership(state, 'the leadership transfer timed out');
     return;
   }
   if (transfer.elapsedTicks % state.heartbeatTicks === 0) transfer.timeoutNowSent = false;

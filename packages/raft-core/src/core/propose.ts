@@ -26,7 +26,7 @@ export function propose(state: LeaderState, commands: readonly Uint8Array[]): vo
 /** Appends cluster-wide timing. @throws as `propose`. */
 export function proposeTiming(state: LeaderState, timing: Timing): void {
   const problem = timingProblem(timing, state.options.tickMs);
-  if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `timing refused: ${problem}`);
+  if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `timing rejected: ${problem}`);
   const data = encodeTiming(timing);
   assertRoom(state, data.byteLength);
   appendOwn(state, 'timing', data);
@@ -45,7 +45,7 @@ function checkedSize(command: Uint8Array): number {
 /** An idle leader takes any block, so that a block larger than the limit is not refused for ever. */
 function assertRoom(state: LeaderState, sizeBytes: number): void {
   if (state.leading.transfer !== null) {
-    throw new RaftError('RAFT_PROPOSAL_DROPPED', 'leadership is being handed over; retry at the next leader', {
+    throw new RaftError('RAFT_PROPOSAL_DROPPED', 'a leadership transfer is in progress; retry at the next leader', {
       leaderId: state.leading.transfer.target,
     });
   }

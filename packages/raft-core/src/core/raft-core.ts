@@ -1,5 +1,5 @@
 /**
- * The reducer's handle: `step` takes one event, `drain` hands out what must be done. No clocks, no I/O, no promises.
+ * The reducer's handle: `step` handles one event, `drain` hands out what must be done. No clocks, no I/O, no promises.
  *
  * Same options and same events give the same effects, byte for byte.
  */
@@ -25,8 +25,8 @@ import type { Role } from './trace.ts';
 /** A node of the pure core. Not reentrant: neither call may be made from within a trace sink. */
 export interface RaftCore {
   /**
-   * Takes one event at monotonic time `nowMs` (an earlier time counts as the latest one seen).
-   * @throws `RaftError` for a refused event, which has changed nothing.
+   * Handles one event at monotonic time `nowMs` (an earlier time counts as the latest one seen).
+   * @throws `RaftError` for a rejected event, which has changed nothing.
    */
   step(event: RaftEvent, nowMs: number): void;
   /** Refills `out` with what is due; false when that is nothing. See `Effects` for the order owed. */

@@ -21,11 +21,11 @@ export interface PeerStatus {
   readonly paused: boolean;
   readonly recentActive: boolean;
   readonly ackedRound: number;
-  /** The largest commit index that it is known to know: it has answered a heartbeat of this term that told it so. */
+  /** The largest commit index that it is known to know: it has responded to a heartbeat of this term that carried it. */
   readonly knownCommit: LogIndex;
   /** Passed the promotion gate: kept up for five heartbeats. */
   readonly caughtUp: boolean;
-  /** Index of the snapshot under way; 0: none. */
+  /** Index of the snapshot in flight; 0: none. */
   readonly snapshotIndex: LogIndex;
   /** Milliseconds since it was last heard from; -1 for never. */
   readonly seenMsAgo: number;
@@ -59,7 +59,7 @@ export interface RaftStatus {
   readonly timing: Timing;
   /** True once a timing entry or snapshot replaced the configured timing. */
   readonly timingChanged: boolean;
-  /** Milliseconds for which votes are refused. */
+  /** Milliseconds for which votes are denied. */
   readonly promiseLeftMs: number;
   /** End of the lease on this node's clock; 0: none. */
   readonly leaseUntilMs: number;

@@ -21,7 +21,7 @@ import { messageProblem } from './validate-message.ts';
 export function stepMessage(state: RaftState, message: Message, senderUuid: string): void {
   const problem = messageProblem(message) ?? addressProblem(state, message) ?? claimProblem(state, message);
   if (problem !== undefined) {
-    throw new RaftError('RAFT_INVALID_INPUT', `${String(message.type)} from ${message.from} refused: ${problem}`);
+    throw new RaftError('RAFT_INVALID_INPUT', `${String(message.type)} from ${message.from} rejected: ${problem}`);
   }
   if (message.term >= state.term) assertHistory(state, message);
   if (message.type === 'leaseEnded') {
@@ -247,7 +247,7 @@ function assertLogWhole(state: RaftState, { from, commit }: Heartbeat): void {
   if (commit <= lastIndex) return;
   const problem = `the log ends at entry ${lastIndex}, and the leader ${from} holds an acknowledgement of entry ${commit}`;
   if (!isNamedMember(state)) {
-    throw new RaftError('RAFT_INVALID_INPUT', `heartbeat refused: ${problem}, given by another storage`);
+    throw new RaftError('RAFT_INVALID_INPUT', `heartbeat rejected: ${problem}, given by another storage`);
   }
   const cause = 'the disk lost what it had synced, or an older copy of it was put back';
   throw new RaftError('STORAGE_CORRUPT', `${problem}: ${cause}`);

@@ -51,7 +51,7 @@ export function step(state: RaftState, event: RaftEvent): void {
       break;
     case 'transfer':
       assertLeader(state);
-      beginTransfer(state, event.target, 'leadership is handed over');
+      beginTransfer(state, event.target, 'leadership transfer');
       break;
     case 'reconcilerStopped':
     case 'forgetLeader':
@@ -110,7 +110,7 @@ function stepReport(state: RaftState, event: Report): void {
 }
 
 function refuseIf(problem: string | undefined, what: string): void {
-  if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `${what} refused: ${problem}`);
+  if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `${what} rejected: ${problem}`);
 }
 
 function tick(state: RaftState, lateMs: number): void {

@@ -110,7 +110,7 @@ function snapshotProblem(snapshot: SnapshotRef, term: number): string | undefine
   const { index, checksum, sizeBytes } = snapshot;
   const counts = countsProblem({ index, snapshotTerm: snapshot.term, sizeBytes, checksum });
   if (counts !== undefined) return counts;
-  if (index === 0 || snapshot.term === 0) return 'a snapshot needs an entry to stand for';
+  if (index === 0 || snapshot.term === 0) return 'a snapshot needs the index and term of its last entry';
   if (snapshot.term > term) return `snapshot term ${snapshot.term} is above the sender's ${term}`;
   return configurationProblem(snapshot.configuration);
 }
@@ -121,7 +121,7 @@ function countsProblem(counts: Readonly<Record<string, number>>): string | undef
 }
 
 function promiseProblem(promiseMs: number): string | undefined {
-  return promiseMs >= 1 && promiseMs <= maxPromiseMs ? undefined : `promise of ${promiseMs} ms is out of range`;
+  return promiseMs >= 1 && promiseMs <= maxPromiseMs ? undefined : `vote promise of ${promiseMs} ms is out of range`;
 }
 
 function millisecondsProblem(ms: number): string | undefined {

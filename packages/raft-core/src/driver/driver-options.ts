@@ -12,7 +12,7 @@ import type { Role } from '../core/trace.ts';
 
 /** What acts on leadership. Calls are synchronous and must not throw. */
 export interface LeadershipListener {
-  /** This node may act as leader of `term` until `validUntilMs` on the driver's clock. Repeated with later times. */
+  /** This node may act as leader of `term` until `validUntilMs` on the driver's clock. Called again at each renewal. */
   lease(lease: { readonly term: Term; readonly validUntilMs: number }): void;
   /** Stop acting; then call `RaftDriver.reconcilerStopped(term)`. Takes effect before any message is sent (O1). */
   revoke(term: Term): void;
@@ -20,7 +20,7 @@ export interface LeadershipListener {
   changed?(status: { readonly role: Role; readonly term: Term; readonly leaderId: NodeId }): void;
 }
 
-/** Creates the cluster on an empty storage: every founder passes the same values. */
+/** Bootstraps the cluster on empty storage: every initial member passes the same values. */
 export interface BootstrapOptions {
   readonly clusterId: string;
   readonly generation: number;
@@ -38,26 +38,26 @@ export interface RaftDriverOptions extends CoreSettings {
   readonly transport: Transport;
   readonly stateMachine: StateMachine;
   readonly clock: Clock;
-  /** Seed of the election timeouts; drawn at random in production. */
+  /** Seed of the election timeouts; random in production. `nodeDefaults()` supplies one. */
   readonly seed: number;
-  /** Drawn per process start; tells clones of a data directory apart. */
+  /** Random, and new at each start; distinguishes copies of a data directory. `nodeDefaults()` supplies one. */
   readonly bootId: string;
-  /** Ends the start and, later, the node. */
+  /** Aborts the start and, later, stops the node. */
   readonly signal?: AbortSignal;
   /** Creates a cluster when the storage is empty; ignored when it is not. */
   readonly bootstrap?: BootstrapOptions;
-  /** Without a listener, revocations are acknowledged at once. */
+  /** Without a listener, revocations are acknowledged immediately. */
   readonly leadership?: LeadershipListener;
   readonly tracer?: Tracer;
   /**
-   * The disk is full, and a write or a leader's snapshot waits for room. Told at each try: of a write 50 ms after the first and
-   * then at doubling distances up to 5 s, of a snapshot whenever the leader sends it again, after 10 s at most.
+   * The disk is full, and a write or a leader's snapshot waits for room. Called at each attempt. A write is retried after 50 ms, with
+   * exponential backoff up to 5 s. A snapshot is retried when the leader sends it again, within 10 s.
    */
   readonly onStorageFull?: (error: Error) => void;
   /** Why a node must not join, or undefined to let it in as a learner. @default every node may join */
   readonly joinProblem?: (request: JoinRequest) => string | undefined;
   /**
-   * Makes the change that a node's request to join or to leave asks for. Rejects with the reason to refuse it.
+   * Makes the change that a node's request to join or to leave asks for. To deny the request, reject with the reason.
    * @default `RaftDriver.changeConfiguration`
    */
   readonly changeMembership?: (change: ConfigurationChange) => Promise<unknown>;
@@ -70,7 +70,7 @@ export interface RaftDriverOptions extends CoreSettings {
    * @default two election timeouts
    */
   readonly outcomeWaitMs?: number;
-  /** Proposals that may wait for their outcome at once; more are refused with `RAFT_PROPOSAL_DROPPED`. At least 1. @default 100000 */
+  /** Proposals that may be pending concurrently; more are rejected with `RAFT_PROPOSAL_DROPPED`. At least 1. @default 100000 */
   readonly maxPendingProposals?: number;
   /**
    * Also read the last entry of each write back, where `checkState` has the ordering contract asserted: finds a store

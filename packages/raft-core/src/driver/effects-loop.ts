@@ -351,7 +351,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   async #receiveSnapshot(offer: SnapshotOffer, sender: PeerIdentity): Promise<SnapshotSink> {
     this.assertRunning();
     const problem = this.#admission.senderProblem(sender);
-    if (problem !== undefined) throw new RaftError('RAFT_WRONG_CLUSTER', `snapshot refused: ${problem}`);
+    if (problem !== undefined) throw new RaftError('RAFT_WRONG_CLUSTER', `snapshot rejected: ${problem}`);
     return await this.#snapshots.receive(offer);
   }
 

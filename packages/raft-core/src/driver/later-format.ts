@@ -14,5 +14,8 @@ export function assertFirstFormat(bytes: Uint8Array, what: string): void {
 }
 
 export function laterFormat(what: string): RaftError {
-  return new RaftError('STORAGE_FORMAT_NEWER', `${what} is of a later version: run that version on this node, too`);
+  return new RaftError(
+    'STORAGE_FORMAT_NEWER',
+    `${what} was written by a later version: run that version on this node, too`,
+  );
 }

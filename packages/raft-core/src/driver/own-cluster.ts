@@ -8,7 +8,7 @@ import { cancellable } from './cancellable.ts';
 import type { DriverLoop } from './driver-loop.ts';
 import { retryWhenFull } from './persist-effects.ts';
 
-/** A cluster, and how often it was founded anew after the loss of a majority. */
+/** A cluster, and how often it was bootstrapped again after the loss of a majority. */
 export type ClusterName = Pick<StoreIdentity, 'clusterId' | 'generation'>;
 
 export interface OwnClusterParts {
@@ -39,7 +39,7 @@ export class OwnCluster {
     if (cluster !== undefined && (answer.clusterId !== clusterId || answer.generation !== cluster.generation)) {
       throw new RaftError(
         'RAFT_WRONG_CLUSTER',
-        `node ${contact} is of cluster ${answer.clusterId}, generation ${answer.generation}; this node is to join ` +
+        `node ${contact} belongs to cluster ${answer.clusterId}, generation ${answer.generation}; this node is to join ` +
           `${clusterId}, generation ${cluster.generation}`,
       );
     }

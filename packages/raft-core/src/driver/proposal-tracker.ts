@@ -12,7 +12,7 @@ import type { LogIndex, Term } from '../ids.ts';
 export interface ProposalResult {
   readonly index: LogIndex;
   readonly term: Term;
-  /** The state machine's answer. */
+  /** The state machine's result. */
   readonly result: Uint8Array;
 }
 

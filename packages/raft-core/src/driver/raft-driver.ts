@@ -27,7 +27,7 @@ export class RaftDriver implements AsyncDisposable {
   readonly #limits: DriverLimits;
   readonly #applyLoop: ApplyLoop;
   readonly #loop: EffectsLoop;
-  /** Resolves once the node has stopped, for whatever reason; `failure` tells which. Never rejects. */
+  /** Resolves once the node has stopped, for whatever reason; `failure` has the error, if any. Never rejects. */
   readonly closed: Promise<void>;
 
   constructor(parts: DriverParts) {
@@ -38,7 +38,7 @@ export class RaftDriver implements AsyncDisposable {
     this.closed = this.#loop.closed;
   }
 
-  /** Why the node stopped by itself; undefined while it runs or after an ordinary dispose. */
+  /** The error that stopped the node; undefined while it runs or after an ordinary dispose. */
   get failure(): unknown {
     return this.#loop.failure;
   }
@@ -103,7 +103,7 @@ export class RaftDriver implements AsyncDisposable {
 
   /**
    * An index that everything committed before the call is at or below, applied here: reading the state machine now is
-   * linearizable. A held lease answers at once; with `byQuorum` a round that begins now has to, which shows that this node leads
+   * linearizable. Under a valid lease it resolves immediately. With `byQuorum` it waits for a new quorum round, which proves leadership
    * even where clocks cannot be trusted. @throws `RAFT_NOT_LEADER`, `RAFT_STOPPED`, the signal's reason.
    */
   async readIndex(options: CallOptions & { readonly byQuorum?: boolean } = {}): Promise<LogIndex> {
@@ -120,7 +120,7 @@ export class RaftDriver implements AsyncDisposable {
 
   /**
    * Changes membership. Resolves once the change is applied here, an automatic joint phase is left, and a majority of the
-   * members knows it: from then on a removed member may be stopped. A leader that removes itself cannot tell who knows and
+   * members knows it: from then on a removed member may be stopped. A leader that removes itself cannot learn who knows and
    * resolves when it is out.
    * @throws as `propose`, and `RAFT_CHANGE_REFUSED`. `RAFT_OUTCOME_UNKNOWN` also when leadership is lost meanwhile.
    */
@@ -145,8 +145,8 @@ export class RaftDriver implements AsyncDisposable {
   }
 
   /**
-   * Begins to hand leadership over: revokes, waits for `reconcilerStopped` or lapse, then lets `target` (0: the best
-   * one) campaign. Returns at once; watch `status` for the outcome. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
+   * Starts a leadership transfer: revokes the lease, waits for `reconcilerStopped` or its expiry, then lets `target` (0: the best
+   * one) campaign. Returns immediately; watch `status` for the outcome. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
    *
    * @param _options `leased` has no effect: work always ends before the successor is elected.
    */
@@ -160,14 +160,14 @@ export class RaftDriver implements AsyncDisposable {
     this.#loop.input({ type: 'reconcilerStopped', term });
   }
 
-  /** Campaigns as soon as promises allow; a hint, ignored by non-voters. */
+  /** Campaigns as soon as vote promises allow; a hint, ignored by non-voters. */
   campaign(): void {
     this.#loop.input({ type: 'campaign' });
   }
 
   /**
-   * Asks `contact` to admit this node and remembers the cluster's identity. The answer may name the leader: ask that node then.
-   * Only for a node without cluster, or with the one asked for. `cluster`: the one to join, if known; a node of any other refuses,
+   * Asks `contact` to admit this node and stores the cluster's identity. If the response names the leader, ask that node next.
+   * Only for a node without cluster, or with the one asked for. `cluster`: the one to join, if known; a node of another cluster rejects the request,
    * because an address may serve another cluster by now.
    * @throws `RAFT_PEER_UNREACHABLE`, `RAFT_WRONG_CLUSTER`, `RAFT_STOPPED`, the signal's reason.
    */
@@ -183,8 +183,8 @@ export class RaftDriver implements AsyncDisposable {
   }
 
   /**
-   * Asks `contact` to remove this node for good. A leader's address may be answered: follow it. `left` once that is so; the
-   * node does not notice by itself and should be stopped. @throws `RAFT_PEER_UNREACHABLE`, `RAFT_STOPPED`.
+   * Asks `contact` to remove this node permanently. If the response names the leader, ask that node next. After `left`, the
+   * caller should stop this node. @throws `RAFT_PEER_UNREACHABLE`, `RAFT_STOPPED`.
    */
   async leave(contact: NodeId, options: CallOptions = {}): Promise<JoinAnswer> {
     this.#loop.assertRunning();

@@ -117,7 +117,7 @@ export class SnapshotWork {
     const { options, core } = this.#loop;
     if (offer.term < core.term) {
       const problem = `term ${offer.term} is over, the current one is ${core.term}`;
-      throw new RaftError('RAFT_INVALID_INPUT', `snapshot refused: ${problem}`);
+      throw new RaftError('RAFT_INVALID_INPUT', `snapshot rejected: ${problem}`);
     }
     const { store, onStorageFull = () => {} } = options;
     return await snapshotIntake(store.receiveSnapshot(offer.snapshot, this.#loop.wait()), onStorageFull);

@@ -43,7 +43,7 @@ export async function startDriverOver(create: typeof createRaftCore, options: Ra
   return driver;
 }
 
-/** Entry 1 of term 1 holds the founders; it counts as committed because every founder writes the same. */
+/** Entry 1 of term 1 holds the initial members; it counts as committed because each of them writes the same. */
 async function loadOrBootstrap({ store, bootstrap, id }: RaftDriverOptions, wait: WaitOptions): Promise<StoredState> {
   const stored = await store.load(wait);
   const empty = stored.hardState.term === 0 && stored.lastIndex === 0 && stored.identity.clusterId === '';
@@ -61,20 +61,20 @@ async function loadOrBootstrap({ store, bootstrap, id }: RaftDriverOptions, wait
   return await store.load(wait);
 }
 
-/** A founder that is not among the members, or is there with another storage, would never vote, and would not say so. */
+/** A bootstrapping node that is not in the configuration, or is listed with another storage, would silently never vote. */
 function bootstrapProblem(
   { clusterId, configuration }: BootstrapOptions,
   id: NodeId,
   uuid: string,
 ): string | undefined {
-  if (clusterId === '') return 'clusterId is empty; name the cluster, on every founder alike';
+  if (clusterId === '') return 'clusterId is empty; name the cluster, identically on every initial member';
   const problem = configurationProblem(configuration);
   if (problem !== undefined) return `configuration: ${problem}`;
   if (configuration.voters.length === 0) return 'configuration: it has no voter';
   const own = memberOf(configuration, id);
   if (own === undefined) return `configuration: it has no member with id ${id}; add this node, or let it join instead`;
   if (own.uuid === uuid) return undefined;
-  return `configuration: it has node ${id} with uuid ${own.uuid}, and this storage has ${uuid}; create the storage with the uuid that founders expect`;
+  return `configuration: it has node ${id} with uuid ${own.uuid}, and this storage has ${uuid}; create the storage with the uuid that the initial members expect`;
 }
 
 /** All entries after the snapshot, in bounded reads. */

@@ -100,7 +100,7 @@ export function describeTrace(event: CoreTrace | DriverTrace): string {
     case 'restore':
       return `restores snapshot ${event.index}/${event.term}`;
     case 'transfer':
-      return `hand-over to n${event.target}: ${event.step}`;
+      return `leadership transfer to n${event.target}: ${event.step}`;
     case 'ignored':
       return `ignores ${event.message} of n${event.from}: ${event.reason}`;
     case 'started':

@@ -209,7 +209,7 @@ export class MemoryLogStore implements LogStore {
   /** Takes one turn of the event loop's microtasks, so that overlapping writes are noticed as on a disk. */
   async #write({ signal }: WaitOptions, change: () => void): Promise<void> {
     this.#assertOpen(signal);
-    if (this.#writing) throw new RaftError('STORAGE_BUSY', 'a write is under way; await it first');
+    if (this.#writing) throw new RaftError('STORAGE_BUSY', 'a write is in progress; await it first');
     this.#writing = true;
     try {
       await Promise.resolve();

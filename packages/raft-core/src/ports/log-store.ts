@@ -29,7 +29,7 @@ export interface StoreIdentity {
   readonly generation: number;
 }
 
-/** Everything a node needs to start, consistent with itself (a store that cannot promise that fails to open). */
+/** Everything a node needs to start, consistent with itself (a store that cannot guarantee that fails to open). */
 export interface StoredState {
   readonly identity: StoreIdentity;
   /** `{ term: 0, vote: 0, promiseMs: 0 }` for an empty storage. */
@@ -104,7 +104,7 @@ export interface LogStore extends AsyncDisposable {
 
   /**
    * Discards entries below `firstIndex` (≤ newest snapshot's index + 1) and snapshots older than the newest. May do
-   * the removal in the background; reads below `firstIndex` fail at once.
+   * the removal in the background; reads below `firstIndex` fail immediately.
    */
   compact(firstIndex: LogIndex, options: WaitOptions): Promise<void>;
 
@@ -116,7 +116,7 @@ export interface LogStore extends AsyncDisposable {
 
   /**
    * The cluster has proven that this storage lost what it had acknowledged, which its own checks may not show. It must never open
-   * again: from now on opening it throws `STORAGE_CORRUPT` with `reason`. A storage that ends with its process can do without.
+   * again: from now on opening it throws `STORAGE_CORRUPT` with `reason`. An in-memory store may omit this method.
    */
   condemn?(reason: string, options: WaitOptions): Promise<void>;
 }

@@ -1,6 +1,6 @@
 /**
  * An address book: which host and port belong to a member. Never a membership source: entries that vanish, move or
- * were never there change addresses only, and an unanswered lookup changes nothing.
+ * were never there change addresses only, and a failed lookup changes nothing.
  */
 import type { NodeId } from '../ids.ts';
 import type { WaitOptions } from './log-store.ts';
@@ -8,8 +8,8 @@ import type { PeerAddress } from './transport.ts';
 
 export interface PeerDiscovery {
   /**
-   * The best known address of a member, looked up when unknown or after `refresh`; the last good answer stays in
-   * force through errors, timeouts and empty answers.
+   * The best known address of a member, looked up when unknown or after `refresh`; the last good address is kept
+   * through errors, timeouts and empty responses.
    * @returns undefined while no lookup ever succeeded.
    */
   resolve(id: NodeId, options: WaitOptions): Promise<PeerAddress | undefined>;

@@ -17,10 +17,10 @@ export interface Command {
 
 export interface StateMachine {
   /**
-   * Applies commands in order and answers one result per command, at the same position. A result goes to the
+   * Applies commands in order and returns one result per command, at the same position. A result goes to the
    * proposer and, for session commands, into the snapshot: at most 64 KiB.
    *
-   * A command the application does not like is still applied, with a result that says so. A rejection stops the
+   * A command that the application considers invalid is still applied, and its result reports the error. A rejection stops the
    * node: state machines must not diverge.
    */
   apply(commands: readonly Command[], options: WaitOptions): Promise<readonly Uint8Array[]>;

@@ -7,7 +7,7 @@
  * closes the connection otherwise.
  *
  * **Bounds.** Per peer a bounded outbox: a newer heartbeat replaces a queued one, overflowing appends are dropped and
- * reported by `peerUnreachable`, votes and vote answers are never dropped while a stream lives.
+ * reported by `peerUnreachable`, votes and vote responses are never dropped while a stream lives.
  *
  * **Errors.** Malformed frames reset their stream and never reach the handler.
  */
@@ -28,13 +28,13 @@ export interface Transport extends AsyncDisposable {
   start(handler: TransportHandler, options: WaitOptions): Promise<void>;
 
   /**
-   * Queues messages for their `to` nodes, in order per (peer, class). Returns at once, never throws and never calls
+   * Queues messages for their `to` nodes, in order per (peer, class). Returns immediately, never throws and never calls
    * the handler before it returned. The messages belong to the transport afterwards; the array does not.
    */
   send(messages: readonly Message[]): void;
 
   /**
-   * Streams a snapshot to `offer.to` and resolves when the receiver has it durably and its core was told; resumes
+   * Streams a snapshot to `offer.to` and resolves when the receiver has it durably and its core was notified; resumes
    * where the receiver left off. Reads from `source`, at most two chunks unacknowledged. One transfer per peer.
    * @throws `RAFT_PEER_UNREACHABLE`, `RAFT_SNAPSHOT_MISMATCH`, or the signal's reason.
    */
@@ -46,7 +46,7 @@ export interface Transport extends AsyncDisposable {
    */
   setPeers(peers: readonly NodeId[]): void;
 
-  /** Asks a node who it is; answered by any node at any time, members or not. @throws `RAFT_PEER_UNREACHABLE`. */
+  /** Asks a node who it is; any node responds at any time, member or not. @throws `RAFT_PEER_UNREACHABLE`. */
   identify(to: NodeId, options: WaitOptions): Promise<IdentifyAnswer>;
 
   /** Asks a node to make `member` a learner, or to remove it. @throws `RAFT_PEER_UNREACHABLE`. */
@@ -65,15 +65,15 @@ export interface TransportHandler {
   peerUnreachable(id: NodeId, reason: string): void;
   /**
    * A snapshot is coming in. Resolves with the sink to write to, at `sink.sizeBytes`. After the last chunk the
-   * transport calls `sink.finish()`, then `receive(offer)`, then answers the sender; on a broken stream it disposes
-   * the sink. Rejects with a `RaftError` to refuse.
+   * transport calls `sink.finish()`, then `receive(offer)`, then responds to the sender; on a broken stream it disposes
+   * the sink. Rejects with a `RaftError` to decline the snapshot.
    */
   receiveSnapshot(offer: SnapshotOffer, sender: PeerIdentity): Promise<SnapshotSink>;
   identify(): IdentifyAnswer;
   join(request: JoinRequest): Promise<JoinAnswer>;
 }
 
-/** A node's answer to "who are you". */
+/** A node's response to "who are you". */
 export interface IdentifyAnswer {
   readonly hello: Hello;
   /** No cluster, no log, no vote: this storage has nothing to lose. */
@@ -99,16 +99,16 @@ export interface Electorate {
 }
 
 export interface JoinRequest {
-  /** Cluster the asker wants to join; empty string to take whatever the leader belongs to. */
+  /** Cluster that the caller wants to join; an empty string accepts the leader's cluster. */
   readonly clusterId: string;
   readonly member: Member;
-  /** The member asks to be removed for good instead. @default false */
+  /** The member asks to be removed permanently instead. @default false */
   readonly leave?: boolean;
 }
 
 /**
  * - `joined`: member of `clusterId`. - `left`: no longer a member. - `notLeader`: ask `leaderId` (0: unknown).
- * - `refused`: `reason` says why.
+ * - `refused`: `reason` explains why.
  */
 export type JoinAnswer =
   | { readonly type: 'joined'; readonly clusterId: string; readonly generation: number }

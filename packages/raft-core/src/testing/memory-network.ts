@@ -1,6 +1,6 @@
 /**
  * A `Transport` in memory: all transports of one `MemoryNetwork` reach each other, each message in its own microtask.
- * Links can be cut; identities are checked as on a real network.
+ * Links can be partitioned; identities are checked as on a real network.
  */
 import { cancellable } from '../driver/cancellable.ts';
 import { RaftError } from '../errors.ts';
@@ -15,7 +15,7 @@ import type { IdentifyAnswer, JoinAnswer, JoinRequest, Transport, TransportHandl
 export class MemoryNetwork {
   readonly #handlers = new Map<NodeId, TransportHandler>();
   readonly #cut = new Set<string>();
-  /** By receiver and sender, the hello believed last. */
+  /** By receiver and sender, the hello accepted last. */
   readonly #seen = new Map<string, Hello>();
   readonly #watchers = new Set<() => void>();
 
@@ -24,7 +24,7 @@ export class MemoryNetwork {
     return new MemoryTransport(id, this);
   }
 
-  /** Cuts the link in both directions and tells both ends. */
+  /** Partitions the link in both directions and notifies both ends. */
   cut(a: NodeId, b: NodeId): void {
     this.#cut.add(`${a}>${b}`).add(`${b}>${a}`);
     this.#changed();
@@ -57,14 +57,14 @@ export class MemoryNetwork {
     for (const other of this.#handlers.values()) other.peerUnreachable(id, 'closed');
   }
 
-  /** Internal to transports: the receiving end, when link and identities allow it. A refused sender is told. */
+  /** Internal to transports: the receiving end, when link and identities allow it. A rejected sender is notified. */
   connect(from: NodeId, to: NodeId): { readonly handler: TransportHandler; readonly hello: Hello } | undefined {
     const own = this.#handlers.get(from);
     const handler = this.#handlers.get(to);
     if (own === undefined || handler === undefined || this.#cut.has(`${from}>${to}`)) return undefined;
     const hello = own.hello();
     if (!this.#believes(handler, hello) || !this.#believes(own, handler.hello())) {
-      own.peerUnreachable(to, 'one side does not believe the other');
+      own.peerUnreachable(to, 'one side rejected the hello of the other');
       return undefined;
     }
     return { handler, hello };

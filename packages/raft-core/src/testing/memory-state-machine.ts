@@ -1,11 +1,11 @@
-/** A `StateMachine` that remembers all commands in order: equal histories are equal states. */
+/** A `StateMachine` that keeps all commands in order: equal histories are equal states. */
 import type { Command, StateMachine } from '../ports/state-machine.ts';
 
 export class MemoryStateMachine implements StateMachine {
   /** Applied commands, oldest first. */
   readonly commands: Uint8Array[] = [];
 
-  /** Answers each command with its position, one byte per 7 bits. */
+  /** Returns each command's position as its result, one byte per 7 bits. */
   async apply(commands: readonly Command[]): Promise<readonly Uint8Array[]> {
     return commands.map(({ data }) => {
       this.commands.push(data.slice());

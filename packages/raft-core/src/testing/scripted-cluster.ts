@@ -88,10 +88,10 @@ export class ScriptedCluster {
   readonly #options: ScriptOptions;
   readonly #nodes = new Map<NodeId, ScriptedNode>();
   readonly #effects: Effects = createEffects();
-  /** Messages under way, oldest first. Tests may look, deliver and drop. */
+  /** Messages in flight, oldest first. Tests may look, deliver and drop. */
   network: Message[] = [];
   nowMs = 0;
-  /** Delivered messages that their receiver refused, oldest first. */
+  /** Delivered messages that their receiver rejected, oldest first. */
   readonly refusals: string[] = [];
 
   constructor(options: ScriptOptions) {
@@ -127,7 +127,7 @@ export class ScriptedCluster {
     return this.#start(id, uuid, { term: 0, vote: 0, promiseMs: 0 }, []);
   }
 
-  /** Any event; what it refuses is thrown. */
+  /** Any event; a rejected event throws. */
   step(id: NodeId, event: RaftEvent): void {
     this.node(id).core.step(event, this.nowMs);
   }
@@ -153,7 +153,7 @@ export class ScriptedCluster {
     }
   }
 
-  /** Lets a node campaign, after promises have run out. */
+  /** Lets a node campaign, after vote promises have expired. */
   campaign(id: NodeId): void {
     this.step(id, { type: 'campaign' });
   }
@@ -243,7 +243,7 @@ export class ScriptedCluster {
     return due.length;
   }
 
-  /** As a driver does: a refused message changes nothing and is noted. */
+  /** As a driver does: a rejected message changes nothing and is noted. */
   #receive({ core }: ScriptedNode, message: Message, senderUuid: string): void {
     try {
       core.step({ type: 'message', message, senderUuid }, this.nowMs);
@@ -253,7 +253,7 @@ export class ScriptedCluster {
     }
   }
 
-  /** Drops the messages that match; the sender of a dropped snapshot is told, as by a transport. */
+  /** Drops the messages that match; the sender of a dropped snapshot is notified, as by a transport. */
   drop(matches: (message: Message) => boolean = () => true): number {
     const lost = this.network.filter(matches);
     this.network = this.network.filter((message) => !lost.includes(message));

@@ -12,7 +12,7 @@ import { RuntimeError } from '../errors.ts';
 // An import statement would evaluate every export of node:http, and some of them load Node's fetch: 14 MB and 20 ms.
 const { createServer } = process.getBuiltinModule('node:http');
 
-/** The answer of one check. `detail` says what is wrong and how to mend it; it is shown with `?verbose` and when failing. */
+/** The result of one check. `detail` says what is wrong and how to fix it; it is shown with `?verbose` and when failing. */
 export interface CheckResult {
   readonly ok: boolean;
   readonly detail?: string;
@@ -25,7 +25,7 @@ export interface HealthCheck {
 }
 
 export interface HealthEndpointOptions {
-  /** TCP port; 0 takes a free one. */
+  /** TCP port; 0 picks a free port. */
   readonly port: number;
   /** Address to listen on. @default every interface, which kubelet needs */
   readonly host?: string;
@@ -53,8 +53,8 @@ const TEXT = 'text/plain; charset=utf-8';
 const maxConnections = 100; // the kubelet and a few scrapers need a handful
 
 /**
- * Listens and answers until closed.
- * @throws RuntimeError `OPTION_INVALID` when the port cannot be had; `cause` is Node's error.
+ * Serves requests until closed.
+ * @throws RuntimeError `OPTION_INVALID` when the port cannot be opened; `cause` is Node's error.
  */
 export async function startHealthEndpoint(options: HealthEndpointOptions): Promise<HealthEndpoint> {
   // By default, Node looks for connections beyond their time every 30 s.
@@ -96,7 +96,7 @@ function makeRoom(server: Server): void {
 function listen(server: Server, { port, host }: HealthEndpointOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     const refuse = (cause: NodeJS.ErrnoException): void => {
-      const message = `probe port ${port} cannot be opened (${cause.code ?? cause.message}); set K8SOP_PROBE_PORT or .probes({ port }) to another one, or to 0 for any`;
+      const message = `probe port ${port} cannot be opened (${cause.code ?? cause.message}); set K8SOP_PROBE_PORT or .probes({ port }) to another port, or to 0 for any free port`;
       reject(new RuntimeError('OPTION_INVALID', message, { cause }));
     };
     server.once('error', refuse);

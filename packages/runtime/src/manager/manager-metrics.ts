@@ -24,7 +24,7 @@ export function declareManagerMetrics(
   declareQueueGauges(metrics, source.queues);
   metrics.collectedGauge({
     name: 'leader_election_master_status',
-    help: '1 while this process leads.',
+    help: '1 while this process is the leader and can reconcile.',
     labels: ['name'],
     collect: (set) => set(source.leading() ? 1 : 0, { name: 'k8sop' }),
   });
@@ -72,7 +72,7 @@ function declareWatchGauge(metrics: PrometheusMetrics, informers: ManagerMetrics
 function declareQueueGauges(metrics: PrometheusMetrics, queues: ManagerMetricsSource['queues']): void {
   metrics.collectedGauge({
     name: 'workqueue_depth',
-    help: 'Due keys; none on standby.',
+    help: 'Keys that are due for a reconcile; 0 on a standby.',
     labels: ['name', 'controller', 'priority'],
     collect: (set) => {
       for (const { name, stats } of queues()) {
@@ -85,7 +85,7 @@ function declareQueueGauges(metrics: PrometheusMetrics, queues: ManagerMetricsSo
   });
   metrics.collectedGauge({
     name: 'workqueue_unfinished_work_seconds',
-    help: 'Age of all runs under way, added up.',
+    help: 'Sum of the ages of all reconciles in progress.',
     labels: ['name', 'controller'],
     collect: (set) => {
       for (const { name, stats } of queues()) set(stats.unfinishedMs / 1000, { name, controller: name });
@@ -93,7 +93,7 @@ function declareQueueGauges(metrics: PrometheusMetrics, queues: ManagerMetricsSo
   });
   metrics.collectedGauge({
     name: 'workqueue_longest_running_processor_seconds',
-    help: 'Age of the oldest run under way.',
+    help: 'Age of the oldest reconcile in progress.',
     labels: ['name', 'controller'],
     collect: (set) => {
       for (const { name, stats } of queues()) set(stats.longestRunningMs / 1000, { name, controller: name });

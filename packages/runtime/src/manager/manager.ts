@@ -2,8 +2,8 @@
  * Runs controllers: one client, cache, gate, probe server and metrics registry for all of them.
  *
  * Start: probe server → informers → synced → gate. Stop, on a signal or abort: unready → close queues → drain (`drainTimeout`) →
- * abort runs → end `lead()`, so that leadership transfers → write event counts → stop informers → close the pool. A hard limit
- * ends the wait for runs that ignore their signal.
+ * abort reconciles → end `lead()`, so that leadership transfers → write event counts → stop informers → close the pool. A hard limit
+ * ends the wait for reconciles that ignore their signal.
  */
 
 import type { InformerRegistry } from '../cache/informer-registry.ts';
@@ -53,9 +53,9 @@ export interface ManagerOptions {
   readonly controllers: readonly ManagedController[];
   /** Port and address of the probe server; absent: none. */
   readonly probes?: { readonly port: number; readonly host?: string };
-  /** Runs may finish for this long after a stop, in milliseconds. @default 5000 */
+  /** How long reconciles in progress may continue at shutdown, in milliseconds. @default 5000 */
   readonly drainTimeoutMs?: number;
-  /** The whole stop takes no longer, in milliseconds. @default `drainTimeoutMs` + 20000 */
+  /** Deadline of the whole shutdown, in milliseconds. @default `drainTimeoutMs` + 20000 */
   readonly stopLimitMs?: number;
   /** Names this process in events. */
   readonly instance: string;
@@ -251,11 +251,11 @@ export class Manager {
     const startedMs = clock.nowMs();
     const leftMs = (): number => Math.max(0, stopLimitMs - (clock.nowMs() - startedMs));
     this.#stopping = true;
-    logger.info('manager stops', { activeRuns: this.#activeRuns() });
+    logger.info('manager stops', { activeReconciles: this.#activeReconciles() });
     for (const { controller } of this.#controllers) controller.closeQueue();
     const idle = this.#idle();
     if (!(await within(clock, idle, drainTimeoutMs))) {
-      logger.warn('drain timeout: aborting runs', { activeRuns: this.#activeRuns() });
+      logger.warn('drain timeout: aborting reconciles', { activeReconciles: this.#activeReconciles() });
       for (const { controller } of this.#controllers) controller.abortReconciles();
       await within(clock, idle, leftMs());
     }
@@ -268,17 +268,17 @@ export class Manager {
     await this.#flushEvents(Math.min(EVENT_FLUSH_LIMIT_MS, leftMs()));
     for (const { controller } of this.#controllers) controller.stop();
     logger.info('manager has stopped', {
-      activeRuns: this.#activeRuns(),
+      activeReconciles: this.#activeReconciles(),
       tookMs: Math.round(clock.nowMs() - startedMs),
     });
   }
 
-  /** Resolves when no run is under way. */
+  /** Resolves when no reconcile is in progress. */
   async #idle(): Promise<void> {
     await Promise.all(this.#controllers.map(({ controller }) => controller.whenIdle()));
   }
 
-  #activeRuns(): number {
+  #activeReconciles(): number {
     return this.#controllers.reduce((sum, { controller }) => sum + controller.activeReconciles, 0);
   }
 
@@ -294,11 +294,11 @@ export class Manager {
 function checkController(controller: Controller): CheckResult {
   const stuck = controller.stuckKeys;
   if (stuck.length > 0) {
-    return { ok: false, detail: `${stuck.length} run(s) ignore their abort signal; their keys are blocked` };
+    return { ok: false, detail: `${stuck.length} reconcile(s) ignore their abort signal; their keys are blocked` };
   }
   const [failure] = controller.mapFailures;
   if (failure !== undefined) return { ok: false, detail: failure };
-  return controller.synced ? { ok: true } : { ok: false, detail: 'waits for its caches' };
+  return controller.synced ? { ok: true } : { ok: false, detail: 'waiting for its caches to sync' };
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

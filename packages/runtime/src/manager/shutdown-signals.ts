@@ -1,5 +1,5 @@
 /**
- * SIGTERM, SIGINT and SIGHUP turned into one request to stop, and a later one into a request to exit at once.
+ * SIGTERM, SIGINT and SIGHUP turned into one request to stop, and a later one into a request to exit immediately.
  *
  * One Ctrl-C can reach a process twice within milliseconds (from the terminal and from the parent), so only a signal
  * at least 500 ms after the first counts as the second.

@@ -1,6 +1,6 @@
 /**
  * Failures of promises that a handler started and did not await. Node would end the process, and with it the work on all other objects;
- * here each is logged against the object whose run began it. Rejections from elsewhere keep their default.
+ * here each is logged against the object whose reconcile started it. Rejections from elsewhere keep their default.
  */
 import { currentReconcile, type ReconcileScope } from '../controller/context/reconcile-scope.ts';
 import type { Logger } from '../logger.ts';
@@ -16,7 +16,7 @@ export interface RejectionSource {
 
 const ours = new Set<unknown>();
 
-/** Listens until disposed. `isOurs`: whether the run belongs to this caller. */
+/** Listens until disposed. `isOurs`: whether the reconcile belongs to this caller. */
 export function logStrayRejections(options: {
   readonly source: RejectionSource;
   readonly logger: Logger;
@@ -27,10 +27,10 @@ export function logStrayRejections(options: {
   const listener: Listener = (reason) => {
     const run = currentReconcile();
     if (run === undefined) {
-      // Without any listener Node throws; another one has been told by itself.
+      // Without any listener Node throws; any other listener gets the event itself.
       if (source.listeners('unhandledRejection').every((other) => ours.has(other))) throw reason;
     } else if (isOurs(run)) {
-      logger.error('a promise that a run did not await has failed; await every call', { ...run, err: reason });
+      logger.error('a promise that a reconcile did not await was rejected; await every call', { ...run, err: reason });
     }
   };
   ours.add(listener);

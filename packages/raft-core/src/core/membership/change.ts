@@ -26,7 +26,7 @@ export function changeConfiguration(base: Configuration, change: ConfigurationCh
   const malformed = malformation(change);
   if (malformed !== undefined) return refuse(malformed);
   if (change.transition === 'leave') return leaveJoint(base, change);
-  if (isJoint(base)) return refuse('a joint phase is under way: leave it first');
+  if (isJoint(base)) return refuse('a joint phase is in progress: leave it first');
   if (change.steps.length === 0) return refuse('the change has no steps');
   if (change.steps.length > maxSteps) return refuse(`the change has more than ${maxSteps} steps`);
   const draft = { voters: membersById(base.voters), learners: membersById(base.learners) };
@@ -65,7 +65,7 @@ function refuse(problem: string): ChangeOutcome {
 }
 
 function leaveJoint(base: Configuration, change: ConfigurationChange): ChangeOutcome {
-  if (change.steps.length > 0) return refuse('leaving a joint phase takes no steps');
+  if (change.steps.length > 0) return refuse('a change that leaves a joint phase must have no steps');
   if (!isJoint(base)) return refuse('there is no joint phase to leave');
   const configuration = {
     voters: base.voters,
