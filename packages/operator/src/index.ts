@@ -3,7 +3,7 @@
  */
 
 // For users
-export { Operator, type Owned, type QueueOptions } from './operator.ts';
+export { Operator, type Owned, type QueueOptions, type SourceTarget } from './operator.ts';
 export { type AddOptions, Manager } from './manager.ts';
 export type {
   ManagerSettings,
@@ -56,6 +56,7 @@ export {
   type ObjectKey,
   type OnConflict,
   type OnImmutable,
+  type ExternalSource,
   Predicate,
   type ReadonlyObject,
   type ReadOptions,

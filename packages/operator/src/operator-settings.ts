@@ -148,6 +148,12 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
   if (reconcile === undefined) {
     throw new RuntimeError('OPTION_INVALID', `operator of ${kind.kind}: .reconcile() is missing`);
   }
+  if (spec.namespaceSelector !== undefined && spec.namespaces.length > 0) {
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `operator of ${kind.kind}: .namespaces() and .namespaceSelector() exclude each other; omit one`,
+    );
+  }
   for (const index of spec.indexes) assertCached(spec, index);
   const name = controllerName(kind, identity.name);
   const { fieldManager = defaultFieldManager(name) } = identity;

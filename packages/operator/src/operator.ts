@@ -11,6 +11,7 @@ import {
   type CachedObjects,
   type Change,
   type Duration,
+  type ExternalSource,
   type EarlierVersions,
   type Handler,
   type IndexedKind,
@@ -22,6 +23,7 @@ import {
   type OwnedKind,
   type PacingOptions,
   parseDuration,
+  parseLabelSelector,
   type Predicate,
   type ResourceKind,
   RuntimeError,
@@ -53,6 +55,13 @@ import { assertAdmissible } from './webhooks/webhook-needs.ts';
 
 /** A kind of children, with what to watch of them. */
 export type Owned = OwnedKind;
+
+/** What a source of an operator for `K` can enqueue: an object of that kind, or its key. */
+export type SourceTarget<K extends AnyKind> =
+  | Pick<ObjectOf<K>, 'apiVersion' | 'kind' | 'metadata'>
+  | (K extends { readonly namespaced: true }
+      ? { readonly namespace: string; readonly name: string }
+      : { readonly namespace?: string; readonly name: string });
 
 export interface QueueOptions {
   /** Concurrent reconciles, over all objects. Integer ≥ 1. @default 10 */
@@ -223,6 +232,29 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /** Namespaces to watch, also for the kinds it owns and watches. @default all */
   namespaces(...names: readonly string[]): this {
     return this.#with({ namespaces: [...new Set([...this.#settings.spec.namespaces, ...names])] });
+  }
+
+  /**
+   * Watches the namespaces whose labels match, such as `'shard=a'`, and starts and stops as namespaces gain and lose them. Objects in
+   * a namespace that stops matching keep their finalizer and children. Excludes `.namespaces()`. @default all namespaces
+   */
+  namespaceSelector(labels: string): this {
+    if (labels.trim() === '') {
+      throw new RuntimeError(
+        'OPTION_INVALID',
+        ".namespaceSelector(): the selector is empty; write it as in 'shard=a', or omit the call",
+      );
+    }
+    parseLabelSelector(labels);
+    return this.#with({ namespaceSelector: labels });
+  }
+
+  /**
+   * Triggers reconciles from outside the cluster, such as from a timer, a queue or an HTTP hook. `source` starts when this replica
+   * becomes the leader, and its signal aborts when leadership ends. If it throws, it is restarted with backoff.
+   */
+  source(source: ExternalSource<SourceTarget<K>>): this {
+    return this.#with({ sources: [...(this.#settings.spec.sources ?? []), source as ExternalSource] });
   }
 
   /**

@@ -25,6 +25,7 @@ export type {
 } from './controller/context/context.ts';
 export { type Duration, parseDuration } from './controller/duration.ts';
 export { type CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
+export { parseLabelSelector } from './object/label-selector.ts';
 export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';
 export { currentReconcile, type ReconcileScope } from './controller/context/reconcile-scope.ts';
 export { isStatusError, StatusError, type StatusCause, type StatusDetails } from './client/status-error.ts';
@@ -67,6 +68,7 @@ export {
   type ControllerSpec,
   type EarlierVersions,
   type IndexedKind,
+  type ExternalSource,
   type MappedObject,
   type OwnedKind,
   type WatchedKind,

@@ -23,7 +23,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
   --name NAME              name of the workload, service account and roles (default: that of the leader election, or
                            such as webapp-operator)
   --replicas N             default: 3 with RaftConfig, 2 with LeaseElection, otherwise 1
-  --env NAME=VALUE         set an environment variable; repeatable
+  --env NAME=VALUE         set an environment variable in the pods, and while FILE is loaded; repeatable
   --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable
   --cert-manager           let cert-manager issue the certificates (default with RaftConfig: you create the Secret NAME-tls)
   --cluster-domain DOMAIN  with RaftConfig: the cluster's DNS domain, for the certificates (default: cluster.local)
@@ -76,6 +76,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
       ...(chosen === undefined ? {} : { namespace: chosen }),
       ...(replicas === undefined ? {} : { replicas: Number(replicas) }),
     };
+    Object.assign(process.env, options.env); // the module's settings may depend on them, as they do in the pod
     process.env['POD_NAME'] ??= 'operator-0'; // for modules that ask for their ordinal
     const operator = await loadOperator(file);
     const bundle = await operator.manifests(options);

@@ -1,5 +1,5 @@
 /** What controllers may do, derived from what their operators say: as little as lets them work. */
-import { ClusterRole, PolicyRule, Role } from '@k8sop/builders';
+import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
 import type { AnyKind } from '@k8sop/runtime';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
@@ -72,6 +72,7 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
         (owned) => owned.deletable === true || (finalizer !== undefined && kind.namespaced && !owned.kind.namespaced),
       )
       .map((owned) => right(owned.kind, ['delete'])),
+    ...(spec.namespaceSelector === undefined ? [] : [right(Namespace, ['list', 'watch'])]),
     ...watches.map((watched) => right(watched.kind, ['list', 'watch'])),
     ...uses.map(({ kind: used, verbs, subresource, names }) => right(used, verbs, subresource, names)),
     {

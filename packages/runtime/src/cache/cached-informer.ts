@@ -32,6 +32,8 @@ export interface CachedInformerOptions<T extends KubeObject> {
   readonly metrics: Metrics;
   readonly kind: ResourceKind<T>;
   readonly namespaces: readonly string[] | undefined;
+  /** In place of `namespaces`: an informer of Namespaces, whose objects decide at each moment which are watched. */
+  readonly selectedNamespaces?: Informer<KubeObject> | undefined;
   readonly labelSelector: string | undefined;
   readonly fieldSelector: string | undefined;
   readonly projection: Projection;
@@ -52,22 +54,27 @@ interface Part<T extends KubeObject> {
 
 export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncDisposable {
   readonly kind: ResourceKind<T>;
-  readonly namespaces: readonly string[] | undefined;
   readonly metadataOnly: boolean;
   readonly #options: CachedInformerOptions<T>;
   readonly #store = new ObjectStore<T>();
-  readonly #parts: readonly Part<T>[];
+  /** By namespace; `undefined` for the one part over all namespaces. */
+  readonly #parts = new Map<string | undefined, Part<T>>();
+  readonly #missedEvents: Counter;
+  /** Ends the subscriptions to `selectedNamespaces`. */
+  readonly #unsubscribe: (() => void)[] = [];
+  readonly #stoppingParts = new Set<Promise<void>>();
   readonly #matchesLabels: LabelMatcher | undefined;
   readonly #stateListeners = new Set<(state: InformerState) => void>();
   readonly #syncWaiters = new Set<() => void>();
   #handlers: readonly ChangeHandler<T>[] = [];
   #state: InformerState = { phase: 'syncing' };
   #hasSynced = false;
+  #namespaces: readonly string[] | undefined;
 
   constructor(options: CachedInformerOptions<T>) {
     this.#options = options;
     this.kind = options.kind;
-    this.namespaces = options.namespaces;
+    this.#namespaces = options.selectedNamespaces === undefined ? options.namespaces : [];
     this.metadataOnly = options.projection.metadataOnly;
     this.#matchesLabels = options.labelSelector === undefined ? undefined : parseLabelSelector(options.labelSelector);
     const missedEvents = options.metrics.counter({
@@ -76,13 +83,23 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       labels: ['kind', 'type'],
     });
     for (const type of ['added', 'updated']) missedEvents.inc({ kind: options.kind.kind, type }, 0);
-    this.#parts = (options.namespaces ?? [undefined]).map((namespace) => this.#createPart(namespace, missedEvents));
+    this.#missedEvents = missedEvents;
+    for (const namespace of this.#namespaces ?? [undefined]) this.#createPart(namespace);
+  }
+
+  get namespaces(): readonly string[] | undefined {
+    return this.#namespaces;
   }
 
   start(): void {
-    for (const part of this.#parts) {
-      part.watcher.start();
-    }
+    for (const part of this.#parts.values()) part.watcher.start();
+    const selected = this.#options.selectedNamespaces;
+    if (selected === undefined) return;
+    this.#unsubscribe.push(
+      selected.addHandler(({ type, object }) => this.#select(object.metadata.name ?? '', type !== 'deleted')),
+      selected.onState(() => this.#noteSync()),
+    );
+    this.#noteSync();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -90,12 +107,14 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     for (const wake of this.#syncWaiters) {
       wake();
     }
-    await Promise.all(this.#parts.map((part) => part.watcher[Symbol.asyncDispose]()));
+    for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
+    const stopping = [...this.#parts.values()].map((part) => part.watcher[Symbol.asyncDispose]());
+    await Promise.all([...stopping, ...this.#stoppingParts]);
   }
 
   async reread({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { client, kind, projection } = this.#options;
-    for (const part of this.#parts.filter(({ listed }) => listed)) {
+    for (const part of [...this.#parts.values()].filter(({ listed }) => listed)) {
       for await (const page of livePages(client, kind, { ...part.scope, signal })) {
         const changes = page.map((object) => this.#store.reform(project(object, projection)));
         for (const change of changes) if (change !== undefined) this.#emit(part, change, true);
@@ -222,10 +241,27 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   }
 
   #partOf(namespace: string | undefined): Part<T> | undefined {
-    return this.#parts.find((part) => part.namespace === undefined || part.namespace === namespace);
+    return this.#parts.get(undefined) ?? this.#parts.get(namespace);
   }
 
-  #createPart(namespace: string | undefined, missedEvents: Counter): Part<T> {
+  /** Starts or stops watching one namespace. Its objects leave the cache as deletions, like objects that leave a label selector. */
+  #select(namespace: string, isSelected: boolean): void {
+    const part = this.#parts.get(namespace);
+    if (isSelected === (part !== undefined)) return;
+    if (part === undefined) this.#createPart(namespace).watcher.start();
+    else {
+      this.#parts.delete(namespace);
+      part.reflector.close();
+      const stopped = part.watcher[Symbol.asyncDispose]().finally(() => this.#stoppingParts.delete(stopped));
+      this.#stoppingParts.add(stopped);
+    }
+    this.#namespaces = [...this.#parts.keys()] as string[];
+    if (part !== undefined) for (const change of this.#store.removeNamespace(namespace)) this.#emit(part, change, true);
+    this.#noteSync();
+    this.#notifyState();
+  }
+
+  #createPart(namespace: string | undefined): Part<T> {
     const { client, clock, random, logger, metrics, kind, labelSelector, fieldSelector, projection, presence } =
       this.#options;
     const scope: Scope = {
@@ -244,7 +280,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       onOpened: () => this.#recovered(part),
       onState: (state) => this.#follow(part, state),
       onContradiction: () => part.watcher.checkVersion(),
-      missedEvents,
+      missedEvents: this.#missedEvents,
       logger: logger.child({ resource: resourceName(kind) }),
     });
     const watcher = new Watcher<T>({
@@ -267,6 +303,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       trouble: undefined,
       lastError: undefined,
     };
+    this.#parts.set(namespace, part);
     return part;
   }
 
@@ -280,16 +317,20 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   }
 
   #listed(part: Part<T>): void {
+    const isNew = !part.listed && this.#hasSynced;
     part.listed = true;
     this.#recovered(part);
     this.#noteSync();
+    if (isNew) this.#notifyState();
   }
 
   /** A namespace that is refused does not hold up the others; its objects are added when it is listed. */
   #noteSync(): void {
     const isSettled = (part: Part<T>): boolean => part.listed || part.trouble !== undefined;
-    if (this.#hasSynced || !this.#parts.every(isSettled) || !this.#parts.some((part) => part.listed)) return;
-    this.#hasSynced = true;
+    const selected = this.#options.selectedNamespaces;
+    const parts = [...this.#parts.values()];
+    const hasAny = parts.length === 0 || parts.some((part) => part.listed);
+    this.#hasSynced ||= selected?.hasSynced !== false && hasAny && parts.every(isSettled);
     this.#refreshState();
     for (const wake of this.#syncWaiters) {
       wake();
@@ -317,8 +358,11 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   }
 
   #refreshState(): void {
-    const trouble = this.#parts.find((part) => part.trouble !== undefined)?.trouble;
-    const lastError = this.#parts.find((part) => part.lastError !== undefined)?.lastError;
+    const selection = this.#options.selectedNamespaces?.state;
+    const parts = [...this.#parts.values()];
+    const isUnknown = selection?.phase === 'denied' || selection?.phase === 'absent';
+    const trouble = isUnknown ? selection : parts.find((part) => part.trouble !== undefined)?.trouble;
+    const lastError = parts.find((part) => part.lastError !== undefined)?.lastError;
     const phase = this.#hasSynced ? 'synced' : 'syncing';
     this.#setState(trouble ?? { phase, ...(lastError === undefined ? {} : { lastError }) });
   }
@@ -328,8 +372,10 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       return;
     }
     this.#state = next;
-    for (const listener of this.#stateListeners) {
-      listener(next);
-    }
+    this.#notifyState();
+  }
+
+  #notifyState(): void {
+    for (const listener of this.#stateListeners) listener(this.#state);
   }
 }

@@ -11,6 +11,8 @@ export interface InformerSpec<T extends KubeObject> {
   readonly kind: ResourceKind<T>;
   /** Absent or empty: all namespaces, or a cluster-scoped kind. */
   readonly namespaces?: readonly string[];
+  /** Watches the namespaces that have these labels, as they gain and lose them, in place of `namespaces`. */
+  readonly namespaceSelector?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   /** Hold metadata only. @default true for Secret and ConfigMap, otherwise false */

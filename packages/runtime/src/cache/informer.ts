@@ -68,7 +68,7 @@ export interface Informer<T extends KubeObject> {
   addIndex(index: string, values: (object: T) => Iterable<string>, controller?: string): void;
   /** Replays the present objects as `added` with `initial: true`, then delivers changes. Returns the unsubscriber. */
   addHandler(handler: ChangeHandler<T>): () => void;
-  /** Called after each change of `state`. Returns the unsubscriber. */
+  /** Called after each change of `state`, and when a namespace is added, removed or first listed. Returns the unsubscriber. */
   onState(listener: (state: InformerState) => void): () => void;
   /** Makes a write of ours visible immediately, unless the stream has delivered a newer state. */
   observeWrite(object: T): void;

@@ -39,6 +39,7 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
   #list: number | undefined;
   /** From a restore of etcd until the next complete list: an equal version may have other content. */
   #isRestored = false;
+  #isClosed = false;
 
   constructor(options: ReflectorOptions<T>) {
     this.#options = options;
@@ -52,6 +53,12 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
     const { resourceVersion } = object.metadata;
     const isDelivered = store.streamed(object)?.metadata.resourceVersion === resourceVersion;
     if (!isDelivered && isNewerVersion(this.#streamVersion, resourceVersion)) onContradiction();
+  }
+
+  /** Ignores whatever the watcher still delivers while it stops. */
+  close(): void {
+    this.#isClosed = true;
+    this.#list = undefined;
   }
 
   restored(): void {
@@ -105,6 +112,7 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
   }
 
   event(type: 'ADDED' | 'MODIFIED' | 'DELETED', raw: T): void {
+    if (this.#isClosed) return;
     const { store, projection } = this.#options;
     // A write of ours that the stream recognised is the cached object itself.
     const object = store.holds(raw) ? raw : project(raw, projection);

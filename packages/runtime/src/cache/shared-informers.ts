@@ -41,10 +41,13 @@ export interface SharedInformersOptions {
 const MANY_NAMESPACES = 50;
 /** Kinds whose contents rarely matter and are often large or secret. */
 const METADATA_ONLY_KINDS = new Set(['v1/Secret', 'v1/ConfigMap']);
+const NAMESPACE: ResourceKind = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
 
 interface Entry {
   readonly informer: CachedInformer<KubeObject>;
   readonly selection: string;
+  /** The informer of the selected namespaces. */
+  readonly selected: InformerLease<KubeObject> | undefined;
   holderCount: number;
 }
 
@@ -161,6 +164,10 @@ export class SharedInformers implements InformerRegistry {
       const fields = { resource: resourceName(spec.kind), namespaces: namespaces.length };
       this.#log.warn('one watch per namespace; watching all namespaces is cheaper', fields);
     }
+    const selected =
+      spec.namespaceSelector === undefined
+        ? undefined
+        : this.acquire({ kind: NAMESPACE, labelSelector: spec.namespaceSelector, metadataOnly: true });
     const informer = new CachedInformer<T>({
       client,
       clock: clock ?? systemClock,
@@ -170,6 +177,7 @@ export class SharedInformers implements InformerRegistry {
       kind: spec.kind,
       presence: this.#presence,
       namespaces,
+      selectedNamespaces: selected?.informer,
       labelSelector: spec.labelSelector,
       fieldSelector: spec.fieldSelector,
       projection: {
@@ -182,6 +190,7 @@ export class SharedInformers implements InformerRegistry {
     const entry: Entry = {
       informer: informer as unknown as CachedInformer<KubeObject>,
       selection: selectionOf(spec),
+      selected,
       holderCount: 0,
     };
     this.#entries.set(id, entry);
@@ -195,6 +204,7 @@ export class SharedInformers implements InformerRegistry {
     if (entry.holderCount === 0 && this.#entries.get(id) === entry) {
       this.#entries.delete(id);
       this.#stop(entry.informer);
+      entry.selected?.release();
     }
   }
 
@@ -214,5 +224,11 @@ function selectionOf({ labelSelector = '', fieldSelector = '' }: InformerScope):
 
 function specId<T extends KubeObject>(spec: InformerSpec<T>): string {
   const namespaces = [...(spec.namespaces ?? [])].toSorted();
-  return JSON.stringify([kindId(spec.kind), namespaces, selectionOf(spec), isMetadataOnly(spec)]);
+  return JSON.stringify([
+    kindId(spec.kind),
+    namespaces,
+    spec.namespaceSelector,
+    selectionOf(spec),
+    isMetadataOnly(spec),
+  ]);
 }

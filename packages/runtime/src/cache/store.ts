@@ -207,6 +207,15 @@ export class ObjectStore<T extends KubeObject> {
     }
   }
 
+  /** Forgets a namespace that is no longer watched, including our unconfirmed writes. */
+  *removeNamespace(namespace: string): Iterable<StoreChange<T>> {
+    for (const entry of this.#entries(namespace)) {
+      const gone = entry.visible ?? streamedIn(entry);
+      this.#forget(entry);
+      if (gone !== undefined) yield { type: 'deleted', object: gone };
+    }
+  }
+
   /**
    * Lays the answer to one of our writes over the stream's state, unless it is not newer than what is
    * visible or than `streamVersion`, the last version the stream delivered. `list`: number of the list

@@ -52,6 +52,16 @@ export interface WatchedKind {
 /** An object to reconcile, or its key. An empty name is ignored. */
 export type MappedObject = ObjectKey | KubeObject;
 
+/**
+ * Calls `enqueue` for each object to reconcile, until `signal` aborts. `enqueue` returns false, and does nothing, for an object that the
+ * controller does not have and after the signal has aborted.
+ */
+export type ExternalSource<Target = MappedObject> = (
+  enqueue: (target: Target) => boolean,
+  signal: AbortSignal,
+  cache: CachedObjects,
+) => Promise<void> | void;
+
 /** What earlier versions of an operator left in the cluster, for this version to adopt. */
 export interface EarlierVersions {
   /** Finalizers that they held: removed from living objects, and finished like our own on deleted ones. */
@@ -86,6 +96,10 @@ export interface ControllerSpec {
   readonly predicate: Predicate;
   /** Empty: all namespaces. */
   readonly namespaces: readonly string[];
+  /** Selects the namespaces by label, at run time, in place of `namespaces`. */
+  readonly namespaceSelector?: string;
+  /** @default none */
+  readonly sources?: readonly ExternalSource[];
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   readonly indexes: readonly IndexedKind[];
@@ -159,8 +173,9 @@ export const CONTROLLER_DEFAULTS = {
 
 /** The namespaces in which a controller watches objects of `kind`; absent for all. */
 export function namespacesOf(
-  { namespaces }: Pick<ControllerSpec, 'namespaces'>,
+  { namespaces, namespaceSelector }: Pick<ControllerSpec, 'namespaces' | 'namespaceSelector'>,
   { namespaced }: ResourceKind,
-): { readonly namespaces?: readonly string[] } {
+): { readonly namespaces?: readonly string[]; readonly namespaceSelector?: string } {
+  if (namespaced && namespaceSelector !== undefined) return { namespaceSelector };
   return namespaced && namespaces.length > 0 ? { namespaces } : {};
 }

@@ -32,6 +32,7 @@ import { Reconciler } from './loop/reconciler.ts';
 import { Sources } from './sources/sources.ts';
 import { DegradedCondition } from './status/degraded-condition.ts';
 import { Workers } from './loop/workers.ts';
+import { Pause } from './loop/pause.ts';
 
 /** What a controller needs from its manager. */
 export interface ControllerPorts {
@@ -104,6 +105,7 @@ export class Controller {
       ...parts,
       isStandby: () => this.#leading === 0,
       ended: (key) => this.#workers.endWithObject(key),
+      observed: (change) => pause.observe(change),
     });
     const advice = new Advice(logger);
     const environment = {
@@ -114,12 +116,13 @@ export class Controller {
       replacement: new ChildReplacement(ports),
       cleanedUp: new Set<string>(),
     };
+    const pause: Pause = new Pause(environment);
     const failures = new FailureReport({ ...environment, sources: this.#sources });
     const degraded =
       spec.degradedCondition === true
         ? new DegradedCondition({ ...environment, failures, sources: this.#sources })
         : undefined;
-    const reconciler = new Reconciler(environment, this.#sources);
+    const reconciler = new Reconciler(environment, this.#sources, pause);
     this.#workers = new Workers({ ...parts, failures, degraded, reconciler });
   }
 
@@ -196,6 +199,7 @@ export class Controller {
       this.#hasLed = true;
       this.#leading += 1;
       this.#leadsSinceMs = this.#clock.nowMs();
+      this.#sources.startExternal({ signal: stop.signal });
       const workers = this.#workers.run(leadership, stop.signal);
       await Promise.all([
         workers.finally(() => (this.#leading -= 1)),

@@ -1,6 +1,7 @@
 /** Status conditions: one entry per type, whose transition time moves only when the status flips. */
 
 import { fitText } from './fitted-text.ts';
+import { asJson, type KubeObject } from './kube-object.ts';
 
 /** `metav1.Condition` allows no more. */
 const MAX_MESSAGE_BYTES = 32_768;
@@ -25,6 +26,12 @@ export interface StoredCondition {
   readonly message: string;
   readonly lastTransitionTime: string;
   readonly observedGeneration?: number;
+}
+
+/** The conditions of any object; none if its status has another shape. */
+export function conditionsOf(object: KubeObject): readonly StoredCondition[] {
+  const { conditions } = Object(asJson(object)['status']) as { readonly conditions?: unknown };
+  return Array.isArray(conditions) ? (conditions.filter((condition) => condition !== null) as StoredCondition[]) : [];
 }
 
 export interface MergeConditionsOptions {

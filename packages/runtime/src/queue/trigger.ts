@@ -9,7 +9,7 @@ export type TriggerReason =
   | 'updated'
   | 'deleted' // the object carries a deletion timestamp, or is gone
   | 'owned' // a child changed
-  | 'watched' // an object of a `watches` kind changed
+  | 'watched' // an object of a `watches` kind changed, or, without a `kind`, a `.source()` enqueued the object
   | 'requeue' // the last reconcile asked for it, or `requeueAfter` passed
   | 'retry' // the last reconcile failed
   | 'resync'; // the safety net behind `Action.awaitChange()`

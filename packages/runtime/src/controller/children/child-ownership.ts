@@ -29,7 +29,7 @@ import { applyEntry } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
 /** What decides whether children outside the owner's scope are found again. */
-export type ChildScope = Pick<ControllerSpec, 'finalizer' | 'owns' | 'namespaces'>;
+export type ChildScope = Pick<ControllerSpec, 'finalizer' | 'owns' | 'namespaces' | 'namespaceSelector'>;
 
 /** Whether an owner reference from `child` to `owner` is legal. */
 export function canReference(owner: KubeObject, childNamespace: string | undefined): boolean {
@@ -151,7 +151,13 @@ function namedHolder(text: string | undefined, uid: string, kind: ResourceKind):
 }
 
 /** What the author has to add so that the child is found when its owner is deleted. */
-function whatLacks(child: KubeObject, { finalizer, owns, namespaces }: ChildScope): string | undefined {
+function whatLacks(
+  child: KubeObject,
+  { finalizer, owns, namespaces, namespaceSelector }: ChildScope,
+): string | undefined {
+  if (namespaceSelector !== undefined && child.metadata.namespace !== undefined) {
+    return "put it into its owner's namespace, because with .namespaceSelector() another namespace may not be watched";
+  }
   if (finalizer === undefined) {
     const right = child.metadata.namespace === undefined ? '' : ` and .uses(${child.kind}, ['delete'])`;
     return `call .withFinalizer()${right}`;

@@ -14,11 +14,42 @@ const certificate = (conditions: object[]): KubeObject =>
     metadata: { name: 'c' },
     status: { conditions },
   }) as KubeObject;
+const builtIn = (apiVersion: string, kind: string, body: object = {}): KubeObject => ({
+  apiVersion,
+  kind,
+  metadata: { name: 'x' },
+  ...body,
+});
+const job = (...conditions: object[]): KubeObject => builtIn('batch/v1', 'Job', { status: { conditions } });
+const balanced = { spec: { type: 'LoadBalancer' } };
 
 it.each([
+  [job(), 'False Running Job x has not completed yet'],
+  [
+    job({ type: 'Suspended', status: 'False' }, { type: 'Complete', status: 'True' }),
+    'True Complete Job x is complete',
+  ],
+  [job({ type: 'Suspended', status: 'True' }), 'False Suspended Job x is suspended'],
+  [
+    job({ type: 'Failed', status: 'True', reason: 'DeadlineExceeded', message: 'too slow' }),
+    'False DeadlineExceeded Job x: too slow',
+  ],
+  [builtIn('v1', 'PersistentVolumeClaim'), 'False Pending PersistentVolumeClaim x is pending'],
+  [
+    builtIn('v1', 'PersistentVolumeClaim', { status: { phase: 'Bound' } }),
+    'True Bound PersistentVolumeClaim x is bound',
+  ],
+  [builtIn('v1', 'ConfigMap'), 'True Exists ConfigMap x exists'],
+  [builtIn('v1', 'Service'), 'True Exists Service x exists'],
+  [builtIn('v1', 'Service', balanced), 'False Pending Service x has no load balancer address yet'],
+  [
+    builtIn('v1', 'Service', { ...balanced, status: { loadBalancer: { ingress: [{}] } } }),
+    'True Provisioned Service x has a load balancer address',
+  ],
+  [builtIn('serving.knative.dev/v1', 'Service'), 'False Pending Service x has no Ready condition yet'],
   [child('Deployment', { replicas: 3 }, deployed), 'True RolledOut Deployment web has 3 of 3 pods available'],
-  [child('Deployment', { replicas: 3 }, deployed, 3), 'False RollingOut Deployment web has not begun its change'],
-  [child('Deployment', {}, {}), 'False RollingOut Deployment web has not begun its change'],
+  [child('Deployment', { replicas: 3 }, deployed, 3), 'False RollingOut Deployment web has not started its rollout'],
+  [child('Deployment', {}, {}), 'False RollingOut Deployment web has not started its rollout'],
   [
     child('Deployment', { replicas: 3 }, { ...deployed, updatedReplicas: 1, replicas: 4 }),
     'False RollingOut Deployment web has 1 of 3 pods up to date',
@@ -57,7 +88,7 @@ it.each([
     child('DaemonSet', {}, { ...onNodes, updatedNumberScheduled: 2 }),
     'False RollingOut DaemonSet web has 2 of 3 pods up to date',
   ],
-  [certificate([]), 'False Pending Certificate c does not say yet that it is ready'],
+  [certificate([]), 'False Pending Certificate c has no Ready condition yet'],
   [
     certificate([{ type: 'Ready', status: 'False', reason: 'Issuing', message: 'waits for the issuer' }]),
     'False Issuing Certificate c: waits for the issuer',
@@ -67,4 +98,20 @@ it.each([
   const { type, status, reason, message } = Condition.readyAs(object);
   expect(type).toBe('Ready');
   expect(`${status} ${reason} ${message}`).toBe(expected);
+});
+
+it('several children are ready together, and the first that is not ready is named', () => {
+  const [ready, claim] = [child('Deployment', { replicas: 3 }, deployed), builtIn('v1', 'PersistentVolumeClaim')];
+  expect(Condition.readyAs(ready, ready)).toMatchObject({ status: 'True', message: 'all 2 children are ready' });
+  expect(Condition.readyAs(ready, claim, job())).toMatchObject({
+    status: 'False',
+    message: 'PersistentVolumeClaim x is pending',
+  });
+});
+
+it('judges each child on its own as the callback of map', () => {
+  expect([builtIn('v1', 'Secret'), job()].map(Condition.readyAs).map(({ status }) => status)).toEqual([
+    'True',
+    'False',
+  ]);
 });

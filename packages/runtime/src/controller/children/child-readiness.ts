@@ -1,13 +1,16 @@
 /**
- * Whether a child does what it was last told. For Deployments, StatefulSets and DaemonSets that is the end of their rollout, as
- * `kubectl rollout status` judges it; for any other kind its own condition `Ready`.
+ * Whether a child is ready. Deployments, StatefulSets and DaemonSets are judged by the rules of `kubectl rollout status`, some other
+ * built-in kinds by their status, and every other kind by its own `Ready` condition.
  */
+import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 
-export interface Readiness {
+interface Readiness {
   readonly ready: boolean;
   readonly reason: string;
   readonly message: string;
+  /** Where a closer look may find the cause. */
+  readonly waitsFor?: 'pods' | 'condition';
 }
 
 /** Pods by what they do. */
@@ -21,39 +24,123 @@ interface Progress {
   readonly all: number;
 }
 
-export function readinessOf(child: KubeObject): Readiness {
-  const { spec, status } = asJson(child) as { readonly spec?: JsonObject; readonly status?: JsonObject };
-  const name = `${child.kind} ${child.metadata.name}`;
-  const progress = progressOf(child, Object(spec) as JsonObject, Object(status) as JsonObject);
-  const conditions = (Array.isArray(status?.['conditions']) ? status['conditions'] : []) as readonly JsonObject[];
-  const conditionOf = (type: string): JsonObject | undefined => conditions.find((each) => each['type'] === type);
-  if (progress === undefined) {
-    const own = conditionOf('Ready');
-    if (own === undefined)
-      return { ready: false, reason: 'Pending', message: `${name} does not say yet that it is ready` };
-    const { status: state, reason, message } = own;
+/** The child behind a `Ready` condition that is false. */
+export interface Blocker {
+  readonly child: KubeObject;
+  readonly waitsFor: NonNullable<Readiness['waitsFor']>;
+}
+
+/** Kinds that work as soon as they exist, by API group; no controller reports on them. */
+const PASSIVE_KINDS: Readonly<Record<string, readonly string[]>> = {
+  v1: ['ConfigMap', 'Secret', 'ServiceAccount', 'Namespace', 'LimitRange', 'ResourceQuota'],
+  batch: ['CronJob'],
+  policy: ['PodDisruptionBudget'],
+  autoscaling: ['HorizontalPodAutoscaler'],
+  'networking.k8s.io': ['NetworkPolicy'],
+  'rbac.authorization.k8s.io': ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
+};
+
+const blockers: WeakMap<ConditionInput, Blocker> = new WeakMap();
+
+/** `Ready` if all children are, otherwise with the state of the first one that is not. */
+export function readyConditionOf(children: readonly KubeObject[]): ConditionInput {
+  const states = children.map((child) => ({ child, ...readinessOf(child) }));
+  const decisive = states.find(({ ready }) => !ready) ?? (states.length === 1 ? states[0] : undefined);
+  if (decisive === undefined) {
     return {
-      ready: state === 'True',
-      reason: text(reason) || 'Ready',
-      message: `${name}: ${text(message) || text(state)}`,
+      type: 'Ready',
+      status: 'True',
+      reason: 'ChildrenReady',
+      message: `all ${states.length} children are ready`,
     };
   }
-  const stuck = conditionOf('Progressing');
+  const { child, ready, reason, message, waitsFor } = decisive;
+  const condition = { type: 'Ready', status: ready ? 'True' : 'False', reason, message } as const;
+  if (waitsFor !== undefined) blockers.set(condition, { child, waitsFor });
+  return condition;
+}
+
+export function blockerOf(condition: ConditionInput): Blocker | undefined {
+  return blockers.get(condition);
+}
+
+function readinessOf(child: KubeObject): Readiness {
+  const { spec = {}, status = {} } = asJson(child) as { readonly spec?: JsonObject; readonly status?: JsonObject };
+  const [group = ''] = child.apiVersion.split('/');
+  const name = `${child.kind} ${child.metadata.name}`;
+  const state = (ready: boolean, reason: string, message: string): Readiness => ({
+    ready,
+    reason,
+    message: `${name} ${message}`,
+  });
+  const progress = progressOf(child, Object(spec) as JsonObject, Object(status) as JsonObject);
+  if (progress !== undefined) return rolloutReadiness(child, name, progress);
+  const addressed = (): Readiness =>
+    Object(Object(status['loadBalancer'])['ingress'])[0] === undefined
+      ? state(false, 'Pending', 'has no load balancer address yet')
+      : state(true, 'Provisioned', 'has a load balancer address');
+  switch (`${group}/${child.kind}`) {
+    case 'batch/Job':
+      return jobReadiness(child, name);
+    case 'v1/PersistentVolumeClaim': {
+      const phase = text(status['phase']) || 'Pending';
+      return state(phase === 'Bound', phase, `is ${phase.toLowerCase()}`);
+    }
+    case 'v1/Service':
+      return spec['type'] === 'LoadBalancer' ? addressed() : state(true, 'Exists', 'exists');
+    case 'networking.k8s.io/Ingress':
+      return addressed();
+    default:
+      if (Object.hasOwn(PASSIVE_KINDS, group) && PASSIVE_KINDS[group]?.includes(child.kind))
+        return state(true, 'Exists', 'exists');
+  }
+  const own = conditionOf(child, 'Ready');
+  if (own === undefined) return { ...state(false, 'Pending', 'has no Ready condition yet'), waitsFor: 'condition' };
+  return {
+    ready: own.status === 'True',
+    reason: text(own.reason) || 'Ready',
+    message: `${name}: ${text(own.message) || text(own.status)}`,
+  };
+}
+
+function rolloutReadiness(
+  child: KubeObject,
+  name: string,
+  { wanted, toUpdate, updated, available, all }: Progress,
+): Readiness {
   const waiting = (message: string): Readiness => ({
     ready: false,
     reason: 'RollingOut',
     message: `${name} ${message}`,
+    waitsFor: 'pods',
   });
-  const { wanted, toUpdate, updated, available, all } = progress;
-  if ((child.metadata.generation ?? 0) > count(status, 'observedGeneration'))
-    return waiting('has not begun its change');
-  if (stuck?.['status'] === 'False') {
-    return { ready: false, reason: text(stuck['reason']), message: `${name}: ${text(stuck['message'])}` };
+  const stuck = conditionOf(child, 'Progressing');
+  if ((child.metadata.generation ?? 0) > count(Object(asJson(child)['status']) as JsonObject, 'observedGeneration')) {
+    return waiting('has not started its rollout');
   }
+  if (stuck?.status === 'False') return failure(name, stuck);
   if (updated < toUpdate) return waiting(`has ${updated} of ${toUpdate} pods up to date`);
   if (available < wanted) return waiting(`has ${available} of ${wanted} pods available`);
   if (all > wanted) return waiting(`still has ${all} pods instead of ${wanted}`);
   return { ready: true, reason: 'RolledOut', message: `${name} has ${wanted} of ${wanted} pods available` };
+}
+
+function jobReadiness(job: KubeObject, name: string): Readiness {
+  const holds = (type: string): StoredCondition | undefined =>
+    conditionsOf(job).find((condition) => condition.type === type && condition.status === 'True');
+  const failed = holds('Failed');
+  if (failed !== undefined) return failure(name, failed);
+  if (holds('Complete')) return { ready: true, reason: 'Complete', message: `${name} is complete` };
+  if (holds('Suspended')) return { ready: false, reason: 'Suspended', message: `${name} is suspended` };
+  return { ready: false, reason: 'Running', message: `${name} has not completed yet`, waitsFor: 'pods' };
+}
+
+function failure(name: string, { reason, message }: StoredCondition): Readiness {
+  return { ready: false, reason: text(reason) || 'Failed', message: `${name}: ${text(message)}`, waitsFor: 'pods' };
+}
+
+function conditionOf(object: KubeObject, type: string): StoredCondition | undefined {
+  return conditionsOf(object).find((condition) => condition.type === type);
 }
 
 /** Undefined for kinds without a rollout. */

@@ -69,6 +69,6 @@ export class ObjectExistence {
 export function objectDeleted(kind: ResourceKind, keyText: string): RuntimeError {
   return new RuntimeError(
     'OBJECT_DELETED',
-    `${kind.kind} ${keyText} was deleted while its run went on; nothing more is written for it`,
+    `${kind.kind} ${keyText} was deleted or deselected during its reconcile; nothing more is written for it`,
   );
 }

@@ -45,6 +45,8 @@ import type { ReconcileFacts } from './reconcile-facts.ts';
 import type { ObjectReader } from './object-reader.ts';
 import { ObjectExistence } from './object-existence.ts';
 import { StatusWriter } from '../status/status-writer.ts';
+import type { WorkQueue } from '../../queue/work-queue.ts';
+import { explainBlocker } from '../children/blocking-child.ts';
 
 /** What all runs of one controller share. */
 export interface ContextEnvironment {
@@ -53,6 +55,7 @@ export interface ContextEnvironment {
   readonly informers: InformerRegistry;
   readonly reader: ObjectReader;
   readonly writer: ObjectWriter;
+  readonly queue: Pick<WorkQueue, 'add'>;
   readonly kinds: KindRegistry;
   readonly replacement: ChildReplacement;
   readonly recorder: EventRecorder;
@@ -351,6 +354,8 @@ export class ReconcileContext implements Context<AnyKind> {
       fieldManager: spec.fieldManager,
       write: this.#write,
       onTaken: (conflicts) => this.#reportConflicts(this.#object, conflicts, 'taken'),
+      explain: (condition) =>
+        explainBlocker(this.#environment, { object: this.#object, active: this.#active }, condition),
       onUndone: (manager) => this.#noteRestored(this.#object, spec.kind.kind, manager),
     });
     return this.#status;

@@ -19,6 +19,7 @@ export interface ControllerMetrics {
   liveRead(kind: string): void;
   activeWorkers(count: number): void;
   stuck(count: number): void;
+  paused(count: number): void;
 }
 
 /** Declares the series in `metrics` and binds them to `controller`. */
@@ -57,6 +58,11 @@ export function controllerMetrics(
     help: 'Reconciles that ignore their abort signal; their keys are blocked.',
     labels: ['controller'],
   });
+  const paused = metrics.gauge({
+    name: 'k8sop_paused_objects',
+    help: 'Objects with the annotation k8sop.dev/paused.',
+    labels: ['controller'],
+  });
   const liveReads = counter('k8sop_live_reads_total', 'Reads that no cache could serve.', ['controller', 'kind']);
   metrics
     .gauge({
@@ -78,6 +84,7 @@ export function controllerMetrics(
   }
   workers.set(0, own);
   stuck.set(0, own);
+  paused.set(0, own);
   return {
     queue: queueObserver(metrics, queueLabels),
     reconciled: (result, duration) => {
@@ -91,6 +98,7 @@ export function controllerMetrics(
     liveRead: (kind) => liveReads.inc({ controller, kind }),
     activeWorkers: (count) => workers.set(count, own),
     stuck: (count) => stuck.set(count, own),
+    paused: (count) => paused.set(count, own),
   };
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { KubeObject } from '../../object/kube-object.ts';
-import { type ObjectKey, parseKey } from '../../object/object-key.ts';
+import { keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import type { Action } from './action.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
@@ -16,14 +16,17 @@ import { ownFinalizers, selectionMark } from '../finalizers/own-finalizers.ts';
 import { type ContextEnvironment, callHandler, writeOptions } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import type { Sources } from '../sources/sources.ts';
+import { type Pause, pauseReason } from './pause.ts';
 
 export class Reconciler {
   readonly #environment: ContextEnvironment;
-  readonly #sources: Pick<Sources, 'get' | 'owned'>;
+  readonly #sources: Sources;
+  readonly #pause: Pause;
 
-  constructor(environment: ContextEnvironment, sources: Pick<Sources, 'get' | 'owned'>) {
+  constructor(environment: ContextEnvironment, sources: Sources, pause: Pause) {
     this.#environment = environment;
     this.#sources = sources;
+    this.#pause = pause;
   }
 
   /** What the handler returned; `gone` when nothing is left to do until the object changes or appears again. */
@@ -31,6 +34,8 @@ export class Reconciler {
     request.leadership.assertHeld();
     const { spec } = this.#environment;
     const key = parseKey(keyText);
+    if (spec.namespaceSelector !== undefined && !(await this.#sources.entersNamespace(key, request.active.signal)))
+      return 'gone';
     const cached = this.#sources.get(key);
     const object = cached ?? (await this.#deselected(key, request.active.signal));
     if (object === undefined) return 'gone';
@@ -48,7 +53,10 @@ export class Reconciler {
       await releaseFinalizers(this.#environment, spec.kind, object, finalizers, write);
       return 'gone';
     }
-    const held = await this.#hold(object, finalizers, write);
+    const paused = pauseReason(object);
+    if (paused !== undefined) return this.#pause.show(facts, paused).then(() => 'gone');
+    const resumed = this.#pause.isShownOn(object) ? await this.#resume(facts) : object;
+    const held = resumed === undefined ? undefined : await this.#hold(resumed, finalizers, write);
     return held === undefined ? 'gone' : this.#handle({ ...facts, object: held });
   }
 
@@ -60,6 +68,14 @@ export class Reconciler {
     const event = { type: 'Warning', reason: 'ConversionFailed', message } as const;
     await recorder.record(object, event, { signal: active.signal, fence: leadership });
     return 'gone';
+  }
+
+  /** The object without its `Paused` condition; undefined if it was deleted or paused again, which triggers another reconcile. */
+  async #resume(facts: ReconcileFacts): Promise<KubeObject | undefined> {
+    await this.#pause.clear(facts);
+    const object = this.#sources.get(keyOf(facts.object));
+    if (object === undefined || object.metadata.uid !== facts.object.metadata.uid) return undefined;
+    return object.metadata.deletionTimestamp === undefined && pauseReason(object) === undefined ? object : undefined;
   }
 
   /** The object with our finalizer, and with nothing that an earlier version left; undefined when it vanished. */

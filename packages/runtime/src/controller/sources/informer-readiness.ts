@@ -12,9 +12,17 @@ export function isBlocked({ state }: Pick<Informer<KubeObject>, 'state'>): boole
   return state.phase === 'denied' || state.phase === 'absent' || isBroken;
 }
 
-/** Resolves once the informer has synced or is blocked, or the signal aborts. */
-export function syncedOrBlocked(informer: Informer<KubeObject>, signal: AbortSignal): Promise<void> {
-  const settled = (): boolean => informer.hasSynced || isBlocked(informer);
+/** Resolves once the informer has synced or is blocked, as a whole or in one namespace, or the signal aborts. */
+export function syncedOrBlocked(
+  informer: Informer<KubeObject>,
+  signal: AbortSignal,
+  namespace?: string,
+): Promise<void> {
+  const settled = (): boolean => {
+    const state = namespace === undefined ? undefined : informer.stateIn?.(namespace);
+    if (state === undefined) return informer.hasSynced || isBlocked(informer);
+    return state.phase !== 'syncing' || isBlocked({ state }) || isBlocked(informer);
+  };
   return new Promise((resolve) => {
     if (settled() || signal.aborted) {
       resolve();

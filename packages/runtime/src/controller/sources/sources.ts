@@ -32,6 +32,8 @@ import {
 } from '../controller-spec.ts';
 import { followDeselected } from '../finalizers/deselected-objects.ts';
 import { isBlocked, syncedOrBlocked } from './informer-readiness.ts';
+import { runExternalSource } from './external-source.ts';
+import { togglesPause } from '../loop/pause.ts';
 
 export interface SourcesOptions {
   readonly spec: ControllerSpec;
@@ -46,6 +48,8 @@ export interface SourcesOptions {
   readonly isStandby: () => boolean;
   /** Called when the object of a key is deleted or leaves the selector. */
   readonly ended: (key: string) => void;
+  /** Receives every change of a primary. */
+  readonly observed: (change: Change<KubeObject>) => void;
 }
 
 /** What a kind is to the controller: its own, one that readiness asks for, or one that a cluster may lack. */
@@ -141,10 +145,38 @@ export class Sources {
   async followDeselected({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     await followDeselected({
       ...this.#options,
-      isCached: (key) => this.get(key) !== undefined,
+      isCached: (key) => !this.#selectsNamespace(key) || this.get(key) !== undefined,
       found: (object) => this.#enqueueInBackground(object, 'updated'),
       signal,
     });
+  }
+
+  /** Runs the author's sources until `signal` aborts. A plan reconciles every object anyway, and must not call outside. */
+  startExternal({ signal }: { readonly signal: AbortSignal }): void {
+    const { spec, queue } = this.#options;
+    const enqueue = (target: MappedObject): boolean => {
+      const key = primaryKey(spec.kind, target, '.source(): enqueue');
+      if (key === undefined || this.get(key) === undefined) return false;
+      queue.add(formatKey(key), { trigger: { reason: 'watched' } });
+      return true;
+    };
+    const ports = { ...this.#options, enqueue, cache: this.#cache, capMs: spec.errorRequeueMs };
+    if (spec.planning !== true) for (const source of spec.sources ?? []) void runExternalSource(source, ports, signal);
+  }
+
+  /**
+   * Waits until all kinds have synced, or are blocked, in the key's namespace, which `.namespaceSelector()` may have selected a moment ago.
+   * Resolves with false if it is not selected: its objects then belong to another shard, and are left as they are.
+   */
+  async entersNamespace(key: ObjectKey, signal: AbortSignal): Promise<boolean> {
+    await Promise.all(this.informers.map((informer) => syncedOrBlocked(informer, signal, key.namespace)));
+    signal.throwIfAborted();
+    return this.#selectsNamespace(key);
+  }
+
+  #selectsNamespace({ namespace }: ObjectKey): boolean {
+    if (this.#options.spec.namespaceSelector === undefined || namespace === undefined) return true;
+    return this.#primaries?.namespaces?.includes(namespace) === true;
   }
 
   #enqueueInBackground(object: KubeObject, reason: TriggerReason): void {
@@ -167,13 +199,18 @@ export class Sources {
       lease,
       (change, runOf) => {
         const key = keyTextOf(change.object);
+        this.#options.observed(change);
         if (change.type === 'deleted' || change.object.metadata.deletionTimestamp !== undefined)
           this.#options.ended(key);
         if (isStandby() && change.type === 'deleted') {
           queue.forget(key); // a standby runs nothing, and each new leader looks for deselected objects anyway
           return;
         }
-        if (key === runOf || !(awaitsFinalizer(change) || wentBack(change) || predicate.test(change))) return;
+        if (
+          key === runOf ||
+          !(awaitsFinalizer(change) || wentBack(change) || togglesPause(change) || predicate.test(change))
+        )
+          return;
         const priority = change.initial ? BACKGROUND_PRIORITY : 0;
         // The newest changes are those that a leader who has just gone may not have handled.
         const standby = isStandby() && !change.initial ? 'changed' : undefined;
@@ -222,7 +259,7 @@ export class Sources {
         if (change.initial || watched.where?.test(change) === false) return;
         try {
           for (const target of mappedObjects(watched, change, this.#cache)) {
-            const key = primaryKey(spec.kind, watched, target);
+            const key = primaryKey(spec.kind, target, `.watches(${kind.kind}): the map function`);
             // On standby no worker would remove a key without an object; when the object appears, its own event adds the key.
             if (key === undefined || (isStandby() && this.get(key) === undefined)) continue;
             const text = formatKey(key);
@@ -362,17 +399,14 @@ function* mappedObjects(
  * Undefined for an empty name, which stands for a label or a field that is not there.
  * @throws RuntimeError `OPTION_INVALID` for a key that cannot name a primary; it would silently run nothing.
  */
-function primaryKey(kind: ResourceKind, { kind: from }: WatchedKind, target: MappedObject): ObjectKey | undefined {
+function primaryKey(kind: ResourceKind, target: MappedObject, caller: string): ObjectKey | undefined {
   const key = isObject(target) ? keyOf(target) : (Object(target) as Partial<ObjectKey>);
   const { namespace, name } = key;
   if (name === '') return undefined;
   const placed = kind.namespaced ? namespace !== undefined && namespace !== '' : namespace === undefined;
   if (name !== undefined && placed) return key as ObjectKey;
   const wanted = kind.namespaced ? '{ namespace, name }' : '{ name }: it is cluster-scoped';
-  throw new RuntimeError(
-    'OPTION_INVALID',
-    `.watches(${from.kind}): the map function named ${JSON.stringify(key)}; name a ${kind.kind} by ${wanted}`,
-  );
+  throw new RuntimeError('OPTION_INVALID', `${caller} named ${JSON.stringify(key)}; name a ${kind.kind} by ${wanted}`);
 }
 
 function isObject(target: MappedObject): target is KubeObject {

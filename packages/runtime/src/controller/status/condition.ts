@@ -4,7 +4,7 @@
 
 import type { ConditionInput, ConditionStatus } from '../../object/conditions.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { readinessOf } from '../children/child-readiness.ts';
+import { readyConditionOf } from '../children/child-readiness.ts';
 
 /** A condition to set. `reason` is a CamelCase word, `message` a sentence. */
 export type Condition = ConditionInput;
@@ -20,19 +20,21 @@ function statusOf(state: State): ConditionStatus {
 export const Condition: {
   ready(state: State, reason: string, message?: string): Condition;
   /**
-   * `Ready` as a child is: once a Deployment, StatefulSet or DaemonSet has rolled out its latest spec, and for any other kind
-   * when its own `Ready` condition is true. Pass what `ctx.apply` returns, and name the kind in `.owns()`, so that its progress triggers a reconcile.
+   * `Ready` once all children are ready; otherwise the message names the first one that is not. A workload is ready when it has rolled
+   * out, a Job when it is complete, a PersistentVolumeClaim when it is bound, and a custom resource when its own `Ready` is true. Pass the
+   * results of `ctx.apply`, and declare the kinds in `.owns()` so that their progress triggers a reconcile. With
+   * `.uses(Pod, ['list'])` the message adds why pods do not run.
    */
-  readyAs(child: KubeObject): Condition;
+  readyAs(this: void, ...children: readonly KubeObject[]): Condition;
+  readyAs(this: void, child: KubeObject): Condition;
   available(state: State, reason: string, message?: string): Condition;
   progressing(state: State, reason: string, message?: string): Condition;
   custom(type: string, state: State, reason: string, message?: string): Condition;
 } = {
   ready: (state, reason, message) => Condition.custom('Ready', state, reason, message),
-  readyAs(child) {
-    const { ready, reason, message } = readinessOf(child);
-    return Condition.ready(ready, reason, message);
-  },
+  // `children.map(Condition.readyAs)` passes an index as the second argument.
+  readyAs: (...children: readonly KubeObject[]) =>
+    readyConditionOf(typeof children[1] === 'number' ? children.slice(0, 1) : children),
   available: (state, reason, message) => Condition.custom('Available', state, reason, message),
   progressing: (state, reason, message) => Condition.custom('Progressing', state, reason, message),
   custom: (type, state, reason, message = '') => ({ type, status: statusOf(state), reason, message }),

@@ -4,9 +4,9 @@
  */
 import { isRuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
-import type { ConditionInput, StoredCondition } from '../../object/conditions.ts';
+import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
 import { fitText } from '../../object/fitted-text.ts';
-import { asJson, type KubeObject } from '../../object/kube-object.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ContextEnvironment } from '../context/reconcile-context.ts';
@@ -102,8 +102,6 @@ export class DegradedCondition {
 
 /** The condition while it is `True`. */
 function degradedOf(object: KubeObject): StoredCondition | undefined {
-  const { conditions } = Object(asJson(object)['status']) as { readonly conditions?: unknown };
-  const list = Array.isArray(conditions) ? (conditions as readonly (StoredCondition | null)[]) : [];
-  const found = list.find((condition) => condition?.type === TYPE && condition.status === 'True');
+  const found = conditionsOf(object).find((condition) => condition.type === TYPE && condition.status === 'True');
   return found ? { ...found, message: String(found.message) } : undefined;
 }

@@ -27,6 +27,8 @@ export interface StatusWriterOptions<T extends KubeObject> {
   readonly exists: () => Promise<boolean>;
   readonly fieldManager: string;
   readonly write: WriteOptions;
+  /** Adds details to a condition before it is written. Never rejects. */
+  readonly explain?: (condition: ConditionInput) => Promise<ConditionInput>;
   /** Told of fields of other managers before the run takes them. */
   readonly onTaken: (conflicts: readonly FieldConflict[]) => void;
   /** Told of the field manager that had undone what an earlier run stated. */
@@ -101,7 +103,9 @@ export class StatusWriter<T extends KubeObject> {
   }
 
   /** What the server refuses is forgotten: repeated, it would have later writes refused, too, such as the condition that tells of it. */
-  async #write(changes: readonly ConditionInput[], fields = this.#fields): Promise<void> {
+  async #write(given: readonly ConditionInput[], fields = this.#fields): Promise<void> {
+    const { explain } = this.#options;
+    const changes = explain === undefined ? given : await Promise.all(given.map(explain));
     const before = [this.#fields, this.#conditions, this.#set] as const;
     this.#fields = fields;
     this.#state(changes);

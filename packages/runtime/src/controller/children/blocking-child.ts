@@ -1,0 +1,121 @@
+/**
+ * Adds to the result of `Condition.readyAs` what needs a client or a clock: why the pods of the blocking child do not run, and that a
+ * child will never report readiness.
+ */
+import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf } from '../../object/object-key.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
+import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
+import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
+import type { Clock } from '../../clock.ts';
+import type { Logger } from '../../logger.ts';
+import type { ObjectReader } from '../context/object-reader.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import type { ReconcileFacts } from '../context/reconcile-facts.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { type Blocker, blockerOf } from './child-readiness.ts';
+
+interface Ports {
+  readonly spec: ControllerSpec;
+  readonly reader: Pick<ObjectReader, 'list'>;
+  readonly queue: Pick<WorkQueue, 'add'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly advice: Advice;
+}
+
+type Facts = Pick<ReconcileFacts, 'object' | 'active'>;
+
+const POD: ResourceKind<V1Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
+/** A child's own controller has this long to add a `Ready` condition. */
+const SILENCE_LIMIT_MS = 60_000;
+/** A failing pod does not change its workload, so no event would show it. */
+const POD_CHECK_MS = { min: 5_000, max: 300_000 };
+const NORMAL_WAITS = ['ContainerCreating', 'PodInitializing'];
+
+/** `condition` itself unless `Condition.readyAs` made it for a child that is not ready. Never rejects. */
+export async function explainBlocker(ports: Ports, facts: Facts, condition: ConditionInput): Promise<ConditionInput> {
+  const blocker = blockerOf(condition);
+  if (blocker === undefined) return condition;
+  return blocker.waitsFor === 'pods'
+    ? await withPodProblem(ports, facts, condition, blocker)
+    : unlessSilent(ports, facts, condition, blocker);
+}
+
+function unlessSilent(ports: Ports, facts: Facts, condition: ConditionInput, { child }: Blocker): ConditionInput {
+  const { clock, advice, logger } = ports;
+  const leftMs = Date.parse(child.metadata.creationTimestamp ?? '') + SILENCE_LIMIT_MS - clock.wallMs();
+  if (leftMs > 0) {
+    checkAgain(ports, facts, leftMs + 1_000);
+    return condition;
+  }
+  if (advice.begins(`readiness ${child.apiVersion} ${child.kind}`)) {
+    const remedy = 'check that its controller runs, or judge it yourself with Condition.ready()';
+    logger.warn('Condition.readyAs cannot judge a child without a Ready condition', {
+      kind: child.kind,
+      object: keyTextOf(child),
+      remedy,
+    });
+  }
+  const message = `cannot judge ${child.kind} ${child.metadata.name}: it has no Ready condition`;
+  return { ...condition, status: 'Unknown', reason: 'NoReadyCondition', message };
+}
+
+async function withPodProblem(
+  ports: Ports,
+  facts: Facts,
+  condition: ConditionInput,
+  { child }: Blocker,
+): Promise<ConditionInput> {
+  const { spec, reader, clock } = ports;
+  const labels = selectorOf(child);
+  if (labels === '' || !mayListPods(spec)) return condition;
+  const since = conditionsOf(facts.object).find(({ type, status }) => type === condition.type && status === 'False');
+  const waitedMs = clock.wallMs() - Date.parse(since?.lastTransitionTime ?? '') || 0;
+  checkAgain(ports, facts, Math.min(Math.max(waitedMs / 2, POD_CHECK_MS.min), POD_CHECK_MS.max));
+  const query = { namespace: child.metadata.namespace, labels, signal: facts.active.signal };
+  const pods = await reader.list(POD, query).catch(() => []); // the condition is true without the detail
+  const [problem] = pods.flatMap((pod) => problemOf(pod) ?? []).sort();
+  return problem === undefined ? condition : { ...condition, message: `${condition.message} (${problem})` };
+}
+
+function checkAgain({ queue }: Ports, { object }: Facts, afterMs: number): void {
+  queue.add(keyTextOf(object), { trigger: { reason: 'requeue' }, afterMs, priority: BACKGROUND_PRIORITY });
+}
+
+function mayListPods({ owns, watches, extraRequests = [] }: ControllerSpec): boolean {
+  const lists = extraRequests.filter(({ verbs, subresource }) => verbs.includes('list') && subresource === undefined);
+  return [...owns, ...watches, ...lists].some(({ kind }) => isSameKind(kind, POD));
+}
+
+function selectorOf(child: KubeObject): string {
+  const { selector } = Object(asJson(child)['spec']) as { readonly selector?: V1LabelSelector };
+  const labels = Object.entries(selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
+  const expressions = (selector?.matchExpressions ?? []).map(({ key, operator, values = [] }) =>
+    values.length > 0
+      ? `${key} ${operator.toLowerCase()} (${values.join()})`
+      : `${operator === 'Exists' ? '' : '!'}${key}`,
+  );
+  return [...labels, ...expressions].join();
+}
+
+/** A termination message is the program's own output and may hold secrets, so only its reason is used. */
+function problemOf({ metadata, status = {} }: V1Pod): string | undefined {
+  if (metadata.deletionTimestamp !== undefined) return undefined;
+  const unscheduled = status.conditions?.find(
+    ({ type, status: state }) => type === 'PodScheduled' && state === 'False',
+  );
+  if (unscheduled !== undefined) return `${unscheduled.reason}: ${unscheduled.message}`;
+  for (const { name, state } of [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]) {
+    const { waiting, terminated } = state ?? {};
+    if (waiting?.reason !== undefined && !NORMAL_WAITS.includes(waiting.reason)) {
+      return waiting.message === undefined ? waiting.reason : `${waiting.reason}: ${waiting.message}`;
+    }
+    if (terminated !== undefined && terminated.exitCode !== 0) {
+      return `${terminated.reason ?? 'Error'}: container ${name} exited with ${terminated.exitCode}`;
+    }
+  }
+  return undefined;
+}
