@@ -7,7 +7,7 @@ import { Links } from './links.ts';
 import { paths } from './test-cluster.ts';
 
 describe('a leader that the API server does not answer', () => {
-  it('offers its place, round and round until a replica has it that is answered', async () => {
+  it('stays while no replica reaches it, then transfers leadership until a replica leads that does', async () => {
     await using cluster = await HaCluster.start({ storage: 'memory' });
     const text = cluster.kube.api.kubeconfig();
     const port = Number(/127\.0\.0\.1:(\d+)/.exec(text)?.[1]);
@@ -15,17 +15,19 @@ describe('a leader that the API server does not answer', () => {
     for (const ordinal of [0, 1, 2]) {
       const kubeconfig = join(cluster.directory, `kubeconfig-${ordinal}`);
       await writeFile(kubeconfig, text.replaceAll(`:${port}`, `:${links.port(ordinal, ordinal)}`));
-      cluster.runWith(ordinal, { KUBECONFIG: kubeconfig });
+      cluster.runWith(ordinal, { KUBECONFIG: kubeconfig, K8SOP_LOG_LEVEL: 'debug' });
     }
     await cluster.voters(3);
     await cluster.written(1);
     const first = await cluster.leader();
     const answered = (first + 2) % 3; // the last in turn
     const { token } = cluster.writes.at(-1) as Write;
-    links.cut(first);
-    links.cut((first + 1) % 3);
+    for (const ordinal of [0, 1, 2]) links.cut(ordinal);
+    await cluster.replica(first).logged(({ msg }) => msg === 'raft: no voter reaches the API server; leader stays');
+    expect(await cluster.leader()).toBe(first);
+    links.heal(answered);
     await cluster.kube.patch(`${paths.webapps}/busy`, { spec: { image: 'nginx:2' } });
-    await cluster.kube.until(paths.configmaps, () => cluster.writes.some((write) => write.token > token), 60_000);
+    await cluster.kube.until(paths.configmaps, () => cluster.writes.some((write) => write.token > token), 90_000);
     expect(await cluster.replica(answered).logged(({ msg }) => msg === 'controller leads')).toBeDefined();
     expect(cluster.overlaps).toEqual([]);
   }, 180_000);

@@ -37,6 +37,11 @@ export class Links implements AsyncDisposable {
     for (const { from, to, socket } of this.#sockets) if (from === ordinal || to === ordinal) socket.destroy();
   }
 
+  /** Undoes `cut`. */
+  heal(ordinal: number): void {
+    this.#cut.delete(ordinal);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const { socket } of this.#sockets) socket.destroy();
     const closed = [...this.#proxies.values()].map((proxy) => once(proxy, 'close'));

@@ -16,6 +16,7 @@ export function identifyResponse(answer: IdentifyAnswer, addresses: readonly Nod
     leaderSeenMsAgo: answer.leaderSeenMsAgo,
     lastIndex: BigInt(answer.lastIndex),
     commit: BigInt(answer.commit),
+    cannotWork: answer.cannotWork ?? false,
     ...(electorate && {
       electorate: { ...electorate, voters: electorate.voters.map(BigInt), outgoing: electorate.outgoing.map(BigInt) },
     }),
@@ -31,6 +32,7 @@ export function identifyAnswer(response: wire.IdentifyResponse): IdentifyAnswer 
     leaderSeenMsAgo: response.leaderSeenMsAgo,
     lastIndex: count(response.lastIndex, 'last_index'),
     commit: count(response.commit, 'commit'),
+    ...(response.cannotWork && { cannotWork: true }),
     ...(response.electorate && { electorate: electorateOf(response.electorate) }),
   };
 }

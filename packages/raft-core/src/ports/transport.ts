@@ -87,6 +87,8 @@ export interface IdentifyAnswer {
   readonly commit: LogIndex;
   /** Absent where the node or the transport does not report it. */
   readonly electorate?: Electorate;
+  /** Set by the application: as leader, this node could not do its work now. Raft itself ignores it. @default false */
+  readonly cannotWork?: boolean;
 }
 
 /** Whose votes a node needs, by the configuration that it has applied. */

@@ -2,12 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { ApiSilence } from './api-silence.ts';
 
 /** Seconds at which the place is offered, with a request every five that is answered only at the given seconds. */
-function offers(answeredAt: readonly number[], untilS: number): readonly number[] {
+function offers(
+  answeredAt: readonly number[],
+  untilS: number,
+  canOthersWork = (_second: number): boolean => true,
+): readonly number[] {
   const silence = new ApiSilence(0);
   const found: number[] = [];
   for (let second = 5; second <= untilS; second += 5) {
     if (answeredAt.includes(second)) silence.end(second * 1_000);
-    else if (silence.isTooLong(second * 1_000)) found.push(second);
+    else if (silence.shouldTransfer(second * 1_000, { canOthersWork: canOthersWork(second) })) found.push(second);
   }
   return found;
 }
@@ -27,5 +31,13 @@ describe('a leader whom the API server does not answer', () => {
     { why: 'is as patient as at first once it was answered', answeredAt: [40], offered: [10, 30, 50, 70, 110] },
   ])('$why', ({ answeredAt, offered }) => {
     expect(offers(answeredAt, 150)).toEqual(offered);
+  });
+
+  it.each([
+    { why: 'keeps leadership while no replica reaches it', workingAt: [], offered: [] },
+    { why: 'keeps it when the others notice the outage later, or its end sooner', workingAt: [5, 100], offered: [] },
+    { why: 'transfers it once another replica has recovered', workingAt: [100, 105], offered: [105] },
+  ])('$why', ({ workingAt, offered }) => {
+    expect(offers([], 150, (second) => new Set<number>(workingAt).has(second))).toEqual(offered);
   });
 });

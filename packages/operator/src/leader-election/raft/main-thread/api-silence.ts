@@ -1,9 +1,8 @@
 /**
- * When a leader that gets no answer from the API server should offer its place: it can do no work, and another replica may still
- * reach the server. Pure.
+ * When a leader that gets no response from the API server should transfer leadership: it cannot work, and another voter can. Pure.
  *
- * Ten seconds after the last answer, and after each offer twice as long as before: when no replica is answered, leadership does not go
- * round in circles.
+ * It waits ten seconds after the last response, and twice as long after each transfer. Another voter must have reported that it reaches
+ * the API server twice in a row: replicas notice the start and the end of an outage a few seconds apart.
  */
 const firstPatienceMs = 10_000;
 const longestPatienceMs = 300_000;
@@ -11,20 +10,24 @@ const longestPatienceMs = 300_000;
 export class ApiSilence {
   #sinceMs: number;
   #patienceMs = firstPatienceMs;
+  #couldOthersWork = false;
 
   constructor(nowMs: number) {
     this.#sinceMs = nowMs;
   }
 
-  /** The API server has answered. */
+  /** The API server has responded. */
   end(nowMs: number): void {
     this.#sinceMs = nowMs;
     this.#patienceMs = firstPatienceMs;
+    this.#couldOthersWork = false;
   }
 
-  /** Asked after a request without an answer. True: offer it now. */
-  isTooLong(nowMs: number): boolean {
-    if (nowMs - this.#sinceMs < this.#patienceMs) return false;
+  /** Asked after a request without a response. True: transfer now. */
+  shouldTransfer(nowMs: number, { canOthersWork }: { readonly canOthersWork: boolean }): boolean {
+    const isOnlyHere = canOthersWork && this.#couldOthersWork;
+    this.#couldOthersWork = canOthersWork;
+    if (!isOnlyHere || nowMs - this.#sinceMs < this.#patienceMs) return false;
     this.#sinceMs = nowMs;
     this.#patienceMs = Math.min(2 * this.#patienceMs, longestPatienceMs);
     return true;

@@ -33,6 +33,8 @@ import { withinLimit } from '../../within-limit.ts';
 const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };
 /** How long it waits to learn whether it was scaled away. */
 const wantedLimitMs = 1_000;
+/** How long a leader waits to learn whether a peer reaches the API server. */
+const identifyLimitMs = 1_000;
 /** The successor's first writes come first: on one host, the work of ending this process would take the processor from them. */
 const successorsTurnMs = 50;
 /** A consensus thread that hangs for this long needs a new process. */
@@ -236,17 +238,26 @@ class RaftElection implements OpenElection {
 
   /** The API server was asked for the StatefulSet, as it is every few seconds. */
   #apiRead(reading: ReplicaReading | Error): void {
-    const nowMs = this.#ports.clock.nowMs();
+    this.#thread?.setCannotWork(reading instanceof Error);
     if (reading instanceof Error) {
-      if (this.#view?.role !== 'leader' || !this.#silence.isTooLong(nowMs)) return;
-      this.#logger.warn('raft: no usable answer from the API server; leadership is offered to another replica', {
-        error: reading.message,
-      });
-      void this.#thread?.transfer({ work: 'ends' }).catch(() => {}); // the node has ended, and says so itself
+      void this.#transferIfCutOff(reading).catch(() => {}); // a failed node reports that itself
       return;
     }
-    this.#silence.end(nowMs);
+    this.#silence.end(this.#ports.clock.nowMs());
     this.#othersWait = typeof reading === 'object' && reading.waits;
+  }
+
+  /** An outage that hits all voters leaves leadership where it is. */
+  async #transferIfCutOff({ message }: Error): Promise<void> {
+    const thread = this.#started;
+    const { role, ordinal: own, members } = await thread.report();
+    const others = members.filter((member) => role === 'leader' && member.role === 'voter' && member.ordinal !== own);
+    const peers = await Promise.all(others.map(({ ordinal }) => thread.identify(ordinal + 1, identifyLimitMs)));
+    const canOthersWork = peers.some((peer) => peer !== undefined && peer.cannotWork !== true);
+    if (others.length > 0 && !canOthersWork) this.#logger.debug('raft: no voter reaches the API server; leader stays');
+    if (!this.#silence.shouldTransfer(this.#ports.clock.nowMs(), { canOthersWork })) return;
+    this.#logger.warn('raft: no usable response from the API server; transferring leadership', { error: message });
+    await thread.transfer({ work: 'ends' });
   }
 
   #warn(problem: string): void {

@@ -155,6 +155,10 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     this.#send({ type: 'stopped', term, grant: this.#grant });
   }
 
+  setCannotWork(cannotWork: boolean): void {
+    this.#send({ type: 'cannotWork', cannotWork });
+  }
+
   setReplicas(replicas: WantedReplicas): void {
     this.#send({ type: 'replicas', replicas });
   }

@@ -86,6 +86,8 @@ export type ToThread =
   | { readonly type: 'stopped'; readonly term: number; readonly grant: number }
   /** Leave for good, within the limit; answers false when that was not possible. */
   | { readonly type: 'leave'; readonly request: number; readonly limitMs: number }
+  /** Whether the last request to the API server failed. Peers learn it through Identify. */
+  | { readonly type: 'cannotWork'; readonly cannotWork: boolean }
   | { readonly type: 'replicas'; readonly replicas: WantedReplicas }
   | {
       readonly type: 'recorded';

@@ -37,6 +37,7 @@ import { isWanted, type WantedReplicas } from './membership-plan.ts';
 import type { OpenedStorage, Standing } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
 import { Presence } from './presence.ts';
+import { withHandler } from './with-handler.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { staticDiscovery } from '../protocol/static-discovery.ts';
 import { type TransferRequest, LeadershipTransfer } from './leadership-transfer.ts';
@@ -63,6 +64,7 @@ export class RaftNode implements AsyncDisposable {
   #store: LogStore;
   #storage: OpenedStorage;
   #cloned = false;
+  #cannotWork = false;
   /** When a full disk was last told of. */
   #toldFullMs = Number.NEGATIVE_INFINITY;
   #initialState: readonly Uint8Array[] | undefined;
@@ -125,7 +127,9 @@ export class RaftNode implements AsyncDisposable {
     const driver = await startRaftDriver({
       id,
       store: this.#store,
-      transport: presence.watch(this.#transport),
+      transport: withHandler(presence.watch(this.#transport), (handler) => ({
+        identify: () => ({ ...handler.identify(), cannotWork: this.#cannotWork }),
+      })),
       stateMachine,
       clock: monotonicClock,
       seed: randomInt(2 ** 47),
@@ -207,6 +211,11 @@ export class RaftNode implements AsyncDisposable {
   /** Wanted replicas, as the StatefulSet says. */
   setReplicas(replicas: WantedReplicas): void {
     this.#replicas = replicas;
+  }
+
+  /** What peers learn through Identify. */
+  setCannotWork(cannotWork: boolean): void {
+    this.#cannotWork = cannotWork;
   }
 
   /** @throws `RAFT_STOPPED` before `start`. */

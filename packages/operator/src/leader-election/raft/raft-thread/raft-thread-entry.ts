@@ -84,6 +84,9 @@ async function receive(message: ToThread): Promise<void> {
     case 'stopped':
       grants.acknowledge(message);
       return;
+    case 'cannotWork':
+      node.setCannotWork(message.cannotWork);
+      return;
     case 'replicas':
       node.setReplicas(message.replicas);
       return;

@@ -837,6 +837,13 @@ export declare type IdentifyResponse = Message<"k8sop.raft.v1.IdentifyResponse">
    * @generated from field: k8sop.raft.v1.Electorate electorate = 8;
    */
   electorate?: Electorate | undefined;
+
+  /**
+   * The node could not do a leader's work now. False from versions that don't know the field.
+   *
+   * @generated from field: bool cannot_work = 9;
+   */
+  cannotWork: boolean;
 };
 
 /**
