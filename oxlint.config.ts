@@ -63,7 +63,7 @@ const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/apiserver/src/**', apiserver],
   ['packages/operator/src/**', operator],
   ['packages/operator/src/leader-election/raft/{protocol,raft-thread}/**', operator, ['main-thread']],
-  ['packages/operator/src/testing/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
+  ['packages/operator/src/{plan,testing}/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
   ['apps/*/src/**', ['node:*', 'typebox', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it
   ['apps/replicated-kv/src/**', ['node:*', '@k8sop/raft-core', '@k8sop/raft-level']],

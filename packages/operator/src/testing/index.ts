@@ -1,5 +1,7 @@
 /** Entry `@k8sop/operator/testing`: an operator and an API server for it, inside a test. Needs `@k8sop/apiserver`. */
 export { checkConversions, type ConversionCheckOptions } from './check-conversions.ts';
+export { type PlanOptions, planUpdate } from '../plan/plan-update.ts';
+export type { FieldChange, Finding, Plan, PlanAction, PlanSubject } from '../plan/plan.ts';
 export type { RightsReport } from './rbac-report.ts';
 export type { ObjectOptions, WaitOptions } from './test-objects.ts';
 export { type OperatorTest, testOperator, type TestOptions } from './test-operator.ts';

@@ -28,6 +28,8 @@ export interface Credentials {
 }
 
 export interface ClusterAuth {
+  /** The name of the cluster in the kubeconfig, for messages. */
+  readonly clusterName?: string;
   /** Current credentials; cheap, because it is asked before every request. */
   credentials(options: { readonly signal: AbortSignal }): Promise<Credentials>;
   /**

@@ -33,6 +33,7 @@ export interface KubeconfigAuthOptions extends KubeconfigChoice {
 
 /** What the files say, without what a plugin adds. */
 interface Stated {
+  readonly clusterName: string;
   readonly credentials: Credentials;
   readonly issuer: CredentialIssuer | undefined;
   /** The same text means the same issuer. */
@@ -65,6 +66,10 @@ export class KubeconfigAuth implements ClusterAuth {
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
     return new KubeconfigAuth(options, clock, await readStated(options, clock));
+  }
+
+  get clusterName(): string {
+    return this.#stated.clusterName;
   }
 
   async credentials({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Credentials> {
@@ -174,6 +179,7 @@ async function readStated(options: KubeconfigAuthOptions, clock: Clock): Promise
   const stated = token === undefined ? basic : `Bearer ${token.value}`;
   const authorization = sendsCredentials ? stated : undefined;
   return {
+    clusterName: context.clusterName,
     credentials: {
       server: server.value.replace(/\/+$/, ''),
       tls,

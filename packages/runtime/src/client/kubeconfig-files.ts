@@ -15,6 +15,7 @@ export interface KubeconfigChoice {
 }
 
 export interface ChosenContext {
+  readonly clusterName: string;
   readonly cluster: KubeconfigFields;
   /** Undefined for a context without user. */
   readonly user: KubeconfigFields | undefined;
@@ -47,6 +48,7 @@ export async function readContext({ files, context }: KubeconfigChoice): Promise
   const chosen = find(context === undefined ? 'current-context' : 'the requested context', 'contexts', name);
   const user = chosen.text('user');
   return {
+    clusterName: chosen.text('cluster'),
     cluster: find(`${chosen.path}.cluster`, 'clusters', chosen.text('cluster')),
     user: user === '' ? undefined : find(`${chosen.path}.user`, 'users', user),
   };

@@ -1,0 +1,45 @@
+/** The last step of every finding: masks Secret values, and only then describes the fields, so that no summary shows a part of one. */
+import type { KubeObject } from '@k8sop/runtime';
+import { isSecret } from '../input/snapshot.ts';
+import type { FieldChange, Finding } from '../plan.ts';
+import { describeFields } from './field-changes.ts';
+import { MASKED, type SecretMask } from './secret-mask.ts';
+
+/** A finding whose values are not masked yet. */
+export interface DraftFinding extends Omit<Finding, 'summary'> {
+  /** A function receives the description of the fields. */
+  readonly summary: string | ((fields: string) => string);
+}
+
+/** Moves a finding to `unknown`, because the reconcile that caused it cannot be predicted. */
+export function uncertain(draft: DraftFinding): DraftFinding {
+  const verb = { status: 'change status', 'scales-down': 'scale down', restarts: 'restart pods' }[
+    draft.action as string
+  ];
+  const summary = (fields: string): string =>
+    [`may ${verb ?? draft.action.slice(0, -1)}`, summaryOf(draft, fields)].filter(Boolean).join(': ');
+  return { ...draft, action: 'unknown', summary };
+}
+
+export function maskedFinding(draft: DraftFinding, mask: SecretMask): Finding {
+  const { object, ...rest } = draft;
+  const holdsSecrets = draft.subject !== undefined && isSecret({ ...draft.subject, metadata: {} });
+  const fields = draft.fields.map(({ path, ...values }): FieldChange => {
+    const isData = holdsSecrets && /^data\b|last-applied-configuration/.test(path);
+    const masked = Object.entries(values).map(([side, value]) => [side, isData ? MASKED : mask.json(value)]);
+    return { path: mask.name(path), ...Object.fromEntries(masked) };
+  });
+  const summary = typeof draft.summary === 'string' ? mask.text(draft.summary) : draft.summary(describeFields(fields));
+  return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
+}
+
+function summaryOf({ summary }: DraftFinding, fields: string): string {
+  return typeof summary === 'string' ? summary : summary(fields);
+}
+
+/** The object keeps its identity, even if a Secret holds its name. */
+function maskedObject({ apiVersion, kind, metadata, ...content }: KubeObject, mask: SecretMask): KubeObject {
+  const { name = '', namespace, ...rest } = metadata;
+  const identity = namespace === undefined ? { name } : { name, namespace };
+  return { apiVersion, kind, metadata: { ...identity, ...mask.json(rest) }, ...mask.json(content) };
+}

@@ -1,0 +1,109 @@
+/** The differences between two objects, field by field, and their description in a few words. */
+import { sameJson } from '@k8sop/builders/syntax';
+import type { FieldChange } from '../plan.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The first of these that identifies every item of a list names the items in paths. */
+const listKeys = ['name', 'type', 'mountPath', 'containerPort', 'port'];
+/** Maps whose entries are reported one by one, even if the map itself is new. */
+const openedMap = /(?:^|\.)(?:metadata|labels|annotations|data|status)$/;
+const SHOWN_FIELDS = 3;
+const SHOWN_CHARACTERS = 40;
+
+export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
+  if (sameJson(before, after)) return [];
+  const opens = (value: unknown): boolean => isMap(value) || (value === undefined && openedMap.test(path));
+  if (opens(before) && opens(after)) {
+    const [one = {}, other = {}] = [before, after] as (Fields | undefined)[];
+    const own = (map: Fields, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
+    return Object.keys({ ...one, ...other })
+      .sort()
+      .flatMap((key) => fieldChanges(own(one, key), own(other, key), pathTo(path, key)));
+  }
+  return itemChanges(before ?? [], after ?? [], path) ?? [change(path, before, after)];
+}
+
+/** Undefined unless both are lists whose items have keys. */
+function itemChanges(before: unknown, after: unknown, path: string): FieldChange[] | undefined {
+  if (!Array.isArray(before) || !Array.isArray(after) || before.length + after.length === 0) return undefined;
+  const keyers = path.endsWith('finalizers')
+    ? [(item: unknown) => item]
+    : listKeys.map((key) => (item: unknown) => (isMap(item) ? item[key] : undefined));
+  for (const keyOf of keyers) {
+    const [one, other] = [before, after].map((list) => new Map(list.map((item) => [keyOf(item), item as unknown])));
+    if (one?.size !== before.length || other?.size !== after.length) continue;
+    const keys = [...new Set([...one.keys(), ...other.keys()])];
+    if (keys.some((key) => typeof key !== 'string' && typeof key !== 'number')) continue;
+    const changes = keys.flatMap((key) => fieldChanges(one.get(key), other.get(key), `${path}[${String(key)}]`));
+    const orders = [[...one.keys()].filter((key) => other.has(key)), [...other.keys()].filter((key) => one.has(key))];
+    return sameJson(orders[0], orders[1]) ? changes : [...changes, change(`${path} (order)`, orders[0], orders[1])];
+  }
+  return undefined;
+}
+
+function change(path: string, before: unknown, after: unknown): FieldChange {
+  return { path, ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) };
+}
+
+function pathTo(path: string, key: string): string {
+  if (!/^[\w-]+$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
+  return path === '' ? key : `${path}.${key}`;
+}
+
+function isMap(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** How people refer to fields, applied in this order. */
+const shortNames: readonly (readonly [RegExp, string])[] = [
+  [
+    /^spec\.(?:jobTemplate\.spec\.)?template\.spec\.(?:initC|c)ontainers\[[^\]]*\]\.env\[([^\]]*)\](?:\.value$)?/,
+    'env $1',
+  ],
+  [/^spec\.(?:jobTemplate\.spec\.)?template\.spec\.(?:initC|c)ontainers\[[^\]]*\]\./, ''],
+  [/^spec\.template\.spec\./, ''],
+  [/^spec\.template\.metadata\.(label|annotation)s(?:\.(.*)|\["(.*)"\])$/, 'pod $1 $2$3'],
+  [/^metadata\.(label|annotation)s(?:\.(.*)|\["(.*)"\])$/, '$1 $2$3'],
+  [/^metadata\.finalizers\[(.*)\]$/, 'finalizer $1'],
+  [/^status\.conditions\[([^\]]*)\](?:\.status$)?/, 'condition $1'],
+  [/^spec\.replicas$/, 'replicas'],
+  [/^spec\.versions\[([^\]]*)\]\.schema\.openAPIV3Schema\./, '$1 '],
+  [/^spec\.versions\[([^\]]*)\]/, 'version $1'],
+  [/(?<=^v\w+ (?:.*\.)?)properties\./g, ''],
+];
+
+/** Such as `env REGISTRY_URL added, image: shop:1 → shop:2`. Without `values`, objects with different values get the same text. */
+export function describeFields(
+  fields: readonly FieldChange[],
+  { values = true }: { readonly values?: boolean } = {},
+): string {
+  const phrases = [...new Set(fields.map((field) => describeField(field, values)))];
+  const more = phrases.length - SHOWN_FIELDS;
+  return phrases.slice(0, SHOWN_FIELDS).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+function describeField({ path, before, after }: FieldChange, values: boolean): string {
+  const name = shortNames.reduce((text, [pattern, short]) => text.replace(pattern, short), path);
+  if (before === undefined) return `${name} added`;
+  if (after === undefined) return `${name} removed`;
+  const [from, to] = withoutCommonPath(before, after).map(shortValue);
+  return values && from !== undefined && to !== undefined && from !== to
+    ? `${name}: ${from} → ${to}`
+    : `${name} changed`;
+}
+
+/** `…/db:1` and `…/db:2` for two images of one registry. */
+function withoutCommonPath(before: unknown, after: unknown): readonly unknown[] {
+  if (typeof before !== 'string' || typeof after !== 'string') return [before, after];
+  const common = before.slice(0, before.lastIndexOf('/') + 1);
+  const isShared = common.length > 1 && after.startsWith(common);
+  return isShared ? [before, after].map((value) => `…/${value.slice(common.length)}`) : [before, after];
+}
+
+/** Undefined for a value that does not fit into a summary. */
+function shortValue(value: unknown): string | undefined {
+  const text = JSON.stringify(value);
+  if (typeof value === 'object' || text.length > SHOWN_CHARACTERS) return undefined;
+  return /^"[^\s"\\]+"$/.test(text) ? text.slice(1, -1) : text;
+}

@@ -1,0 +1,107 @@
+/** Classifies what happened to one object during a plan. */
+import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
+import type { KubeObject } from '@k8sop/runtime';
+import { groupKind } from '../identity.ts';
+import { LAST_APPLIED } from '../input/snapshot.ts';
+import { type FieldChange, type PlanAction, subjectOf } from '../plan.ts';
+import type { ObjectHistory, WrittenObject } from '../simulation/change-log.ts';
+import type { DraftFinding } from './draft-finding.ts';
+import { fieldChanges } from './field-changes.ts';
+
+const rolling = new Set(['Deployment.apps', 'StatefulSet.apps', 'DaemonSet.apps']);
+/** These change with every write or every new leader. */
+const bookkeeping =
+  /\.lastTransitionTime$|^metadata\.annotations\["k8sop\.dev\/fence"\]$|^status.*\.observedGeneration$/;
+
+const described = (fields: string): string => fields;
+
+/** Returns undefined if nothing worth reporting happened. */
+export function objectFinding(history: ObjectHistory, written: WrittenObject | undefined): DraftFinding | undefined {
+  const { before, last, exists } = history;
+  const finding = (
+    action: PlanAction,
+    summary: DraftFinding['summary'],
+    fields: readonly FieldChange[] = [],
+  ): DraftFinding => ({
+    action,
+    subject: subjectOf(last),
+    summary,
+    fields,
+    ...(exists ? { object: withoutBookkeeping(last) } : {}),
+  });
+  const wasTerminating = before?.metadata.deletionTimestamp !== undefined;
+  if (written === undefined && (wasTerminating || before === undefined)) return undefined;
+  if (before === undefined) return finding('creates', exists ? '' : 'and deletes it again', contentChanges({}, last));
+  if (!exists) {
+    const summary = wasTerminating ? 'completes a deletion that had begun' : '';
+    return finding('deletes', written === undefined ? 'with its owner' : summary);
+  }
+  if (!wasTerminating && last.metadata.deletionTimestamp !== undefined) {
+    return finding('deletes', `waits for the finalizer ${last.metadata.finalizers?.join(', ')}`);
+  }
+  if (written === undefined) return undefined;
+  const fields = contentChanges(before, last);
+  if (before.metadata.uid !== last.metadata.uid) {
+    // A Job has its own UID in its selector and labels.
+    const isGenerated = ({ after }: FieldChange): boolean => after === last.metadata.uid;
+    return finding(
+      'replaces',
+      described,
+      fields.filter((field) => !isGenerated(field)),
+    );
+  }
+  // The status of a built-in kind belongs to its own controller.
+  const ownsStatus = [...written.resources].some((resource) => resource.endsWith('/status')) || isCustom(last);
+  const status = ownsStatus ? statusChanges(before, last) : [];
+  const all = [...fields, ...status];
+  if (restartsPods(history)) {
+    const inTemplate = ({ path }: FieldChange): number => Number(path.startsWith('spec.template.'));
+    const cause = all.some(inTemplate) ? described : () => 'the pod template changes and changes back';
+    const times = history.templateChanges > 1 ? ` (${history.templateChanges} times)` : '';
+    return finding(
+      'restarts',
+      (text) => cause(text) + times,
+      all.toSorted((a, b) => inTemplate(b) - inTemplate(a)),
+    );
+  }
+  const [replicas = 0, finalReplicas] = [before, last].map((object) => (object as V1Deployment).spec?.replicas);
+  if (rolling.has(groupKind(last)) && history.fewestReplicas < replicas) {
+    const isTemporary = history.fewestReplicas !== finalReplicas;
+    return finding('scales-down', isTemporary ? `to ${history.fewestReplicas} for a while` : described, all);
+  }
+  if (all.length === 0) return undefined;
+  return finding(fields.length === 0 ? 'status' : 'changes', described, all);
+}
+
+function isCustom({ apiVersion }: KubeObject): boolean {
+  return /\..*\//.test(apiVersion) && !apiVersion.includes('.k8s.io/');
+}
+
+function restartsPods({ before, last, templateChanges }: ObjectHistory): boolean {
+  const { spec } = last as V1Deployment | V1StatefulSet;
+  const isHeld = Object(spec).paused === true || Object(spec).updateStrategy?.type === 'OnDelete';
+  const hasPods = (before as V1Deployment).spec?.replicas !== 0 && spec?.replicas !== 0;
+  return rolling.has(groupKind(last)) && templateChanges > 0 && hasPods && !isHeld;
+}
+
+function contentChanges(before: Partial<KubeObject>, after: KubeObject): readonly FieldChange[] {
+  const [one, other] = [before, after].map((object) => {
+    const { apiVersion: _, kind: __, status: ___, metadata, ...content } = object as KubeObject & { status?: unknown };
+    const { labels, annotations, finalizers, ownerReferences } = metadata ?? {};
+    return { ...content, metadata: { labels, annotations, finalizers, ownerReferences } };
+  });
+  return fieldChanges(one, other).filter(({ path }) => !bookkeeping.test(path));
+}
+
+function statusChanges(before: KubeObject, after: KubeObject): readonly FieldChange[] {
+  return fieldChanges(Object(before).status, Object(after).status, 'status').filter(
+    ({ path }) => !bookkeeping.test(path),
+  );
+}
+
+function withoutBookkeeping(object: KubeObject): KubeObject {
+  const { managedFields: _, resourceVersion: __, ...metadata } = object.metadata;
+  if (metadata.annotations?.[LAST_APPLIED] === undefined) return { ...object, metadata };
+  const { [LAST_APPLIED]: ___, ...annotations } = metadata.annotations;
+  return { ...object, metadata: { ...metadata, annotations } };
+}

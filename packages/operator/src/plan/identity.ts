@@ -1,0 +1,27 @@
+/** Names of kinds and objects that are the same in every API version. */
+import type { KubeObject } from '@k8sop/runtime';
+
+interface Typed {
+  readonly apiVersion: string;
+  readonly kind: string;
+}
+
+export function apiGroup({ apiVersion }: Pick<Typed, 'apiVersion'>): string {
+  return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
+}
+
+/** `Deployment.apps`, `Service`. */
+export function groupKind(typed: Typed): string {
+  const group = apiGroup(typed);
+  return group === '' ? typed.kind : `${typed.kind}.${group}`;
+}
+
+/** `deployments.apps`, `services`. For a custom resource, this is also the name of its CRD. */
+export function resourceName(kind: { readonly apiVersion: string; readonly plural: string }): string {
+  const group = apiGroup(kind);
+  return group === '' ? kind.plural : `${kind.plural}.${group}`;
+}
+
+export function objectId(object: KubeObject): string {
+  return `${groupKind(object)} ${object.metadata.namespace ?? ''}/${object.metadata.name}`;
+}

@@ -1,0 +1,13 @@
+/** Entry `@k8sop/operator/plan`: the parts of the command `k8sop plan`. Tests use `planUpdate` of `@k8sop/operator/testing`. */
+export { openDefaultLogger } from '../default-logger.ts';
+export { readEnvironment } from '../env.ts';
+export { describeFields } from './findings/field-changes.ts';
+export { SecretMask } from './findings/secret-mask.ts';
+export { ClusterReader } from './input/cluster-reader.ts';
+export { type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
+export { type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
+export { distinct, readSnapshot, saveSnapshot } from './input/snapshot-file.ts';
+export type { Snapshot } from './input/snapshot.ts';
+export { type FieldChange, type Finding, isDisruptive, note, type Plan, type PlanAction, pluralOf } from './plan.ts';
+export { simulate } from './simulation/simulate.ts';
+export { Unknowns } from './simulation/unknowns.ts';

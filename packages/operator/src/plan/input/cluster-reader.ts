@@ -1,0 +1,138 @@
+/** Copies what an operator needs from a cluster. This is the only code of a plan that talks to the cluster, and it can only list. */
+import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+import { CustomResourceDefinition, kindOf, Namespace } from '@k8sop/builders/kinds';
+import { isStatusError, type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
+import { admissionKinds } from '../findings/foreign-admission.ts';
+import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import type { NeededKind, OperatorNeeds } from './operator-needs.ts';
+import type { Finder } from './pod-environment.ts';
+import { distinct } from './snapshot-file.ts';
+import type { Coverage, Snapshot } from './snapshot.ts';
+
+const PAGE_SIZE = 500;
+
+type ReadOnlyClient = Pick<KubeClient, 'listPage' | 'get' | 'servedVersions'>;
+type Scope = Pick<Coverage, 'namespaces' | 'names'>;
+
+export interface ClusterReaderOptions {
+  /** Such as `cluster prod`. */
+  readonly source: string;
+  readonly signal: AbortSignal;
+  /** Called after each page, with the number of objects of that kind so far. */
+  readonly onPage?: (kind: string, count: number) => void;
+}
+
+interface Copy {
+  readonly objects: readonly KubeObject[];
+  readonly coverage: Coverage;
+}
+
+const everything: Scope = { namespaces: [], names: [] };
+
+export class ClusterReader {
+  readonly #client: ReadOnlyClient;
+  readonly #options: ClusterReaderOptions;
+
+  constructor(client: ReadOnlyClient, options: ClusterReaderOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** Returns no objects where reading is forbidden. */
+  readonly find: Finder = async (kind, name, namespace) =>
+    (await this.#copy(kind, { namespaces: namespace === undefined ? [] : [namespace], names: [name] })).objects;
+
+  /**
+   * Records the kinds that it may not read, and continues.
+   * @throws RuntimeError `PLAN_FAILED` if it may read none of the kinds that the operator reconciles.
+   */
+  async snapshot({ kinds }: OperatorNeeds): Promise<Snapshot> {
+    const { source } = this.#options;
+    const custom = kinds.filter(({ apiVersion, kind }) => kindOf(apiVersion, kind) === undefined);
+    const copies: Copy[] = [];
+    if (custom.length > 0) {
+      copies.push(await this.#copy(CustomResourceDefinition, { namespaces: [], names: custom.map(resourceName) }));
+    }
+    const crds = (copies[0]?.objects ?? []) as readonly V1CustomResourceDefinition[];
+    const copyKind = async (kind: NeededKind): Promise<Copy> => {
+      const apiVersion = custom.includes(kind) ? await this.#versionToRead(kind, crds) : kind.apiVersion;
+      const copy = await this.#copy({ ...kind, apiVersion }, kind);
+      copies.push(copy);
+      return copy;
+    };
+    const primaries = kinds.filter(({ primary }) => primary);
+    const own = await Promise.all(primaries.map(copyKind));
+    if (own.every(({ coverage }) => coverage.result === 'forbidden')) {
+      const resources = primaries.map(resourceName).join(', ');
+      throw new RuntimeError(
+        'PLAN_FAILED',
+        `cannot list ${resources} in ${source} (forbidden); use a context with permission to list them, or --from`,
+      );
+    }
+    for (const kind of kinds) if (!kind.primary) await copyKind(kind);
+    for (const kind of [Namespace, ...admissionKinds]) copies.push(await this.#copy(kind, everything));
+    return {
+      source,
+      objects: distinct(copies.flatMap(({ objects }) => objects)),
+      coverage: copies.map(({ coverage }) => coverage),
+    };
+  }
+
+  /** The operator's own kinds are read as they are stored, so that the new version's conversion runs on them. */
+  async #versionToRead(kind: NeededKind, crds: readonly V1CustomResourceDefinition[]): Promise<string> {
+    const crd = crds.find(({ metadata }) => metadata.name === resourceName(kind));
+    const served = crd?.spec.versions
+      .filter((version) => version.served)
+      .toSorted((a, b) => Number(b.storage) - Number(a.storage))
+      .map(({ name }) => `${apiGroup(kind)}/${name}`);
+    const versions = served ?? (await this.#client.servedVersions?.(kind, this.#options)) ?? [];
+    const prefersStored = kind.ownCrd && crd !== undefined;
+    return !prefersStored && versions.includes(kind.apiVersion) ? kind.apiVersion : (versions[0] ?? kind.apiVersion);
+  }
+
+  async #copy(kind: ResourceKind, { namespaces, names }: Scope): Promise<Copy> {
+    const objects: KubeObject[] = [];
+    let result: Coverage['result'] = 'copied';
+    for (const namespace of namespaces.length === 0 ? [undefined] : namespaces) {
+      for (const name of names.length === 0 ? [undefined] : names) {
+        try {
+          for (const object of await this.#read(kind, namespace, name)) objects.push(object);
+        } catch (error) {
+          if (isStatusError(error, 403)) result = 'forbidden';
+          else if (isStatusError(error, 404) || isStatusError(error, 405)) result = 'absent';
+          else throw this.#failure(kind, error);
+        }
+      }
+    }
+    return { objects, coverage: { kind: groupKind(kind), namespaces, names, result } };
+  }
+
+  async #read(kind: ResourceKind, namespace: string | undefined, name: string | undefined): Promise<KubeObject[]> {
+    const { signal, onPage } = this.#options;
+    const scope = namespace === undefined ? {} : { namespace };
+    if (name !== undefined && (namespace !== undefined || !kind.namespaced)) {
+      const found = await this.#client.get(kind, { ...scope, name }, { signal });
+      return found === undefined ? [] : [found];
+    }
+    const selector = name === undefined ? {} : { fieldSelector: `metadata.name=${name}` };
+    const objects: KubeObject[] = [];
+    let next = {};
+    for (;;) {
+      const page = await this.#client.listPage(kind, { ...scope, ...selector, ...next, limit: PAGE_SIZE, signal });
+      objects.push(...page.items);
+      onPage?.(kind.kind, objects.length);
+      if (page.continue === undefined || page.continue === '') return objects;
+      next = { continue: page.continue };
+    }
+  }
+
+  #failure(kind: ResourceKind, cause: unknown): unknown {
+    const { source, signal } = this.#options;
+    if (signal.aborted) return signal.reason;
+    const reason = isStatusError(cause, 401) ? 'it rejects the credentials' : (cause as Error).message;
+    const fix = isStatusError(cause, 410) ? 'try again' : 'check the kubeconfig and context, or use --from';
+    return new RuntimeError('PLAN_FAILED', `cannot read ${resourceName(kind)} from ${source}: ${reason}; ${fix}`, {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,86 @@
+/** What a plan must copy for an operator, as plain data that can cross a process boundary. */
+import type { Manifests } from '@k8sop/builders';
+import type { AnyKind, ResourceKind } from '@k8sop/runtime';
+import type { DeployOptions } from '../../deploy/deploy-options.ts';
+import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
+import { groupKind, resourceName } from '../identity.ts';
+
+/** An `Operator` with a reconcile function, or a `Manager`. */
+export interface PlannedOperator {
+  manifests(options?: DeployOptions): Promise<Manifests>;
+}
+
+/** The objects of one kind that a controller can read or write. */
+export interface NeededKind extends ResourceKind {
+  /** Empty: all namespaces. */
+  readonly namespaces: readonly string[];
+  /** Empty: all names. */
+  readonly names: readonly string[];
+  /** A controller reconciles this kind. */
+  readonly primary: boolean;
+  /** The operator does not become ready without this kind. */
+  readonly required: boolean;
+  /** The operator's manifests include the CRD. */
+  readonly ownCrd: boolean;
+}
+
+export interface OperatorNeeds {
+  readonly kinds: readonly NeededKind[];
+  /** The Deployment or StatefulSet of the operator in its manifests. */
+  readonly workload: { readonly name: string; readonly namespace: string };
+}
+
+/** Requests that look like objects, but are not stored. Events are stored, but do not affect a plan. */
+const neverCopied = /^Event$|Review$|^Binding$|^Eviction$|^TokenRequest$/;
+
+export async function operatorNeeds(operator: PlannedOperator, options: DeployOptions = {}): Promise<OperatorNeeds> {
+  const specs: readonly DeployedSpec[] = partsOf(operator).controllers.map(({ spec }) => spec);
+  const { objects } = await operator.manifests(options);
+  const crds = objects.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ metadata }) => metadata.name);
+  const { name = '', namespace = '' } =
+    objects.find(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet')?.metadata ?? {};
+  const declared = specs.flatMap(needsOf).filter((kind) => kind.primary || !isNeverCopied(kind));
+  const kinds = [...Map.groupBy(declared, groupKind).values()].map((same) => same.reduce(merged));
+  return {
+    kinds: kinds.map((kind) => ({ ...kind, ownCrd: crds.includes(resourceName(kind)) })),
+    workload: { name, namespace },
+  };
+}
+
+function isNeverCopied({ apiVersion, kind }: ResourceKind): boolean {
+  return neverCopied.test(kind) && /^v1$|\.k8s\.io\//.test(apiVersion);
+}
+
+/** Selectors are ignored: an object that a new selector excludes may still hold the operator's finalizer. */
+function needsOf(spec: DeployedSpec): readonly NeededKind[] {
+  const { namespaces: watched, earlier, owns, watches, uses = [] } = spec;
+  const namespaces = watched.length === 0 ? [] : [...watched, ...(earlier?.namespaces ?? [])];
+  const need = ({ apiVersion, kind, plural, namespaced }: AnyKind, more: Partial<NeededKind>): NeededKind => ({
+    apiVersion,
+    kind,
+    plural,
+    namespaced,
+    namespaces: namespaced ? namespaces : [],
+    names: [],
+    primary: false,
+    required: false,
+    ownCrd: false,
+    ...more,
+  });
+  return [
+    need(spec.kind, { primary: true, required: true }),
+    ...[...owns, ...watches].map(({ kind, optional }) => need(kind, { required: optional !== true })),
+    ...uses.map(({ kind, names = [] }) => need(kind, { names })),
+  ];
+}
+
+function merged(a: NeededKind, b: NeededKind): NeededKind {
+  const union = (one: readonly string[], other: readonly string[]): readonly string[] =>
+    one.length === 0 || other.length === 0 ? [] : [...new Set([...one, ...other])];
+  return {
+    ...(b.primary && !a.primary ? b : a),
+    namespaces: union(a.namespaces, b.namespaces),
+    names: union(a.names, b.names),
+    required: a.required || b.required,
+  };
+}

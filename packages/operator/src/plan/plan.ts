@@ -1,0 +1,121 @@
+/** The result of a plan: what a new version of an operator would do to the objects of a cluster. */
+import type { KubeObject } from '@k8sop/runtime';
+
+export type PlanAction =
+  /** The pod template of a Deployment, StatefulSet or DaemonSet changes. */
+  | 'restarts'
+  /** The object is deleted and created again. */
+  | 'replaces'
+  | 'deletes'
+  /** A workload gets fewer replicas. */
+  | 'scales-down'
+  /** The new CRD rejects a stored object, or the API server rejects the new CRD. */
+  | 'rejects'
+  /** The new CRD prunes fields of a stored object. */
+  | 'drops'
+  /** The object's last reconcile failed. */
+  | 'fails'
+  /** The object's reconciles write again and again without time passing. */
+  | 'loops'
+  | 'creates'
+  | 'changes'
+  /** Only the status changes. */
+  | 'status'
+  /** The plan cannot predict this. */
+  | 'unknown';
+
+/** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
+export interface FieldChange {
+  /** Such as `spec.template.spec.containers[app].image`. */
+  readonly path: string;
+  readonly before?: unknown;
+  readonly after?: unknown;
+}
+
+/** Names an object. */
+export interface PlanSubject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+/** One effect on one object. Secret values are masked. */
+export interface Finding {
+  readonly action: PlanAction;
+  /** Absent if the finding is about the whole plan. */
+  readonly subject?: PlanSubject;
+  /** Such as `env REGISTRY_URL added`. Empty if the action says it all. */
+  readonly summary: string;
+  readonly fields: readonly FieldChange[];
+  /** The object at the end of the plan, without managedFields, if the operator wrote it. */
+  readonly object?: KubeObject;
+}
+
+export interface Plan {
+  /** Such as `cluster prod`, or the path of a snapshot. */
+  readonly source: string;
+  /** How many objects were read: the operator's own by kind, their children, and all others. */
+  readonly read: {
+    readonly primaries: Readonly<Record<string, number>>;
+    readonly children: number;
+    readonly others: number;
+  };
+  /** Simulated time, in milliseconds. */
+  readonly horizonMs: number;
+  /** Disruptive findings come first and `unknown` ones last. Empty if the upgrade changes nothing. */
+  readonly findings: readonly Finding[];
+  /** Whether a finding has an action other than `creates`, `changes`, `status` and `unknown`. */
+  readonly disruptive: boolean;
+  /** Whether a finding has the action `unknown`. */
+  readonly unknown: boolean;
+}
+
+const disruptiveActions: readonly PlanAction[] = [
+  'restarts',
+  'replaces',
+  'deletes',
+  'scales-down',
+  'rejects',
+  'drops',
+  'fails',
+  'loops',
+];
+const order: readonly PlanAction[] = [...disruptiveActions, 'creates', 'changes', 'status', 'unknown'];
+
+export function isDisruptive(action: PlanAction): boolean {
+  return disruptiveActions.includes(action);
+}
+
+/** Sorts the findings, so that two plans of one snapshot can be compared line by line. */
+export function planOf(facts: Pick<Plan, 'source' | 'read' | 'horizonMs'>, findings: readonly Finding[]): Plan {
+  const sorted = findings
+    .map((finding) => {
+      const { action, subject, summary } = finding;
+      const rank = order.indexOf(action).toString(36);
+      return { finding, key: [rank, subject?.kind, subject?.namespace, subject?.name, summary].join(' ') };
+    })
+    .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .map(({ finding }) => finding);
+  return {
+    ...facts,
+    disruptive: findings.some(({ action }) => isDisruptive(action)),
+    unknown: findings.some(({ action }) => action === 'unknown'),
+    findings: sorted,
+  };
+}
+
+export function subjectOf({ apiVersion, kind, metadata: { namespace, name = '' } }: KubeObject): PlanSubject {
+  return { apiVersion, kind, ...(namespace === undefined ? {} : { namespace }), name };
+}
+
+/** A finding without fields. */
+export function note(action: PlanAction, summary: string, subject?: PlanSubject): Finding {
+  return { action, ...(subject === undefined ? {} : { subject }), summary, fields: [] };
+}
+
+/** `NetworkPolicies` for `NetworkPolicy`. */
+export function pluralOf(kind: string): string {
+  if (kind === 'Endpoints') return kind;
+  return kind.replace(/(?<=[^aeiou])y$/, 'ie').replace(/(?:s|x|ch|sh)$/, '$&e') + 's';
+}

@@ -1,0 +1,59 @@
+/** The operator's access to the copy: a client that reports each write, and a context that reports reads of missing data. */
+import {
+  type AnyKind,
+  type Context,
+  type Handler,
+  HttpKubeClient,
+  type KubeObject,
+  type ObjectKey,
+  type ResourceKind,
+} from '@k8sop/runtime';
+
+export interface SentWrite {
+  readonly kind: ResourceKind;
+  readonly key: ObjectKey;
+  readonly subresource: string | undefined;
+}
+
+/** Returns a client class that calls `onWrite` after each successful write, in the context of the reconcile that sent it. */
+export function reportingClient(onWrite: (write: SentWrite) => void): typeof HttpKubeClient {
+  class ReportingClient extends HttpKubeClient {}
+  for (const verb of ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const) {
+    // Each of these methods has the arguments (kind, object or key, …, options).
+    async function write(this: HttpKubeClient, ...args: [ResourceKind, KubeObject | ObjectKey, ...object[]]) {
+      const result = await Reflect.apply(HttpKubeClient.prototype[verb], this, args);
+      const { object, outcome } = result as { readonly object?: KubeObject; readonly outcome?: string };
+      const { subresource, dryRun } = args.at(-1) as { readonly subresource?: string; readonly dryRun?: boolean };
+      const [kind, target] = args;
+      const named = 'metadata' in target ? target.metadata : target;
+      const key = { ...named, name: named.name ?? object?.metadata.name ?? '' };
+      if (dryRun !== true && outcome !== 'absent' && kind.kind !== 'Event') onWrite({ kind, key, subresource });
+      return result;
+    }
+    Object.defineProperty(ReportingClient.prototype, verb, { value: write });
+  }
+  return ReportingClient;
+}
+
+/** Receives each read of a handler, with the objects that it returned. */
+export type ReadListener = (kind: ResourceKind, objects: readonly KubeObject[]) => void;
+
+/** Reports `ctx.get`, `ctx.list` and the reads of `ctx.client`. The runtime's own reads are not reported. */
+export function reportingReads(handler: Handler<AnyKind>, onRead: ReadListener): Handler<AnyKind> {
+  const reporting = <T extends object>(target: T): T =>
+    new Proxy(target, {
+      get(_, name) {
+        const member: unknown = Reflect.get(target, name);
+        if (name === 'client') return reporting(member as Context['client']);
+        if (typeof member !== 'function') return member;
+        if (name !== 'get' && name !== 'list' && name !== 'listPage') return member.bind(target);
+        return async (kind: ResourceKind, ...rest: unknown[]) => {
+          const result: unknown = await member.call(target, kind, ...rest);
+          const found = name === 'listPage' ? Object(result).items : (result ?? []);
+          onRead(kind, [found].flat());
+          return result;
+        };
+      },
+    });
+  return (ctx) => handler(reporting(ctx));
+}

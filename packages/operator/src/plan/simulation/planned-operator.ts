@@ -1,0 +1,50 @@
+/** Runs an operator's controllers against the copy: without election, probes or outside triggers, and with every handler observed. */
+import {
+  type AnyKind,
+  type Clock,
+  type ControllerSpec,
+  type Handler,
+  type LeadershipGate,
+  type Logger,
+  openGate,
+} from '@k8sop/runtime';
+import { partsOf } from '../../operator-settings.ts';
+import { type Connection, runControllers } from '../../run-controllers.ts';
+import type { PlannedOperator } from '../input/operator-needs.ts';
+
+export interface OperatorRunOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly connection: Connection;
+  /** Wraps each handler. */
+  readonly observed: (handler: Handler<AnyKind>) => Handler<AnyKind>;
+  /** Called when the caches have synced. No reconcile starts before it resolves. */
+  readonly beforeReconciles: () => Promise<void>;
+  readonly signal: AbortSignal;
+}
+
+/** Resolves after `signal` has aborted and the controllers have stopped. */
+export function runPlanned(operator: PlannedOperator, options: OperatorRunOptions): Promise<void> {
+  const { clock, logger, connection, observed, beforeReconciles, signal } = options;
+  const { controllers, settings } = partsOf(operator);
+  const planned = ({ reconcile, onDelete, ...spec }: ControllerSpec): ControllerSpec => ({
+    ...spec,
+    planning: true,
+    reconcile: observed(reconcile),
+    ...(onDelete === undefined ? {} : { onDelete: observed(onDelete) }),
+  });
+  const election: LeadershipGate = {
+    ...openGate,
+    async run(lead, stop) {
+      await beforeReconciles();
+      await openGate.run(lead, stop);
+    },
+  };
+  return runControllers(
+    controllers.map(({ spec }) => ({ spec: planned(spec) })),
+    { name: settings.name, election, logger, probes: false, drainTimeoutMs: 0 },
+    { signal },
+    clock,
+    connection,
+  );
+}

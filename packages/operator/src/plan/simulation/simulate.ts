@@ -1,0 +1,264 @@
+/**
+ * The core of a plan: loads a snapshot into an embedded API server, installs the new version there, runs it until the horizon, and
+ * reports what changed. It performs no I/O except on loopback.
+ */
+import { kindOf } from '@k8sop/builders/kinds';
+import {
+  currentReconcile,
+  type KubeObject,
+  type Logger,
+  RequeueError,
+  type ResourceKind,
+  silentLogger,
+} from '@k8sop/runtime';
+import { ManualClock } from '@k8sop/runtime/testing';
+import type { DeployOptions } from '../../deploy/deploy-options.ts';
+import { partsOf } from '../../operator-settings.ts';
+import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-finding.ts';
+import { foreignAdmission, type PlannedWrite } from '../findings/foreign-admission.ts';
+import { InputGaps } from '../findings/input-gaps.ts';
+import { objectFinding } from '../findings/object-findings.ts';
+import { SecretMask } from '../findings/secret-mask.ts';
+import { groupKind, objectId } from '../identity.ts';
+import { type NeededKind, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
+import { lacksSecretData, OMITTED_VALUE, type Snapshot } from '../input/snapshot.ts';
+import { type Finding, note, type Plan, planOf, type PlanSubject, pluralOf } from '../plan.ts';
+import { ChangeLog } from './change-log.ts';
+import { ClusterCopy } from './cluster-copy.ts';
+import { reportingClient, reportingReads } from './observed-access.ts';
+import { runPlanned } from './planned-operator.ts';
+import { ReconcileMonitor } from './reconcile-monitor.ts';
+import { Rollouts } from './rollouts.ts';
+import { inRealTime, runToHorizon } from './simulated-time.ts';
+import { scopeId, Unknowns } from './unknowns.ts';
+
+const HUNG_AFTER_MS = 10_000;
+const RECONCILES_PER_OBJECT = 50;
+
+export interface SimulateOptions {
+  readonly horizonMs: number;
+  /** The name and namespace of the installation. */
+  readonly deploy?: DeployOptions;
+  /** What is known before the simulation, such as an unresolved environment variable. */
+  readonly findings?: readonly Finding[];
+  /** Pass one to add blocked calls to it. */
+  readonly unknowns?: Unknowns;
+  /** Pass one to mask logs with it. It receives all Secrets, including those that the operator writes. */
+  readonly mask?: SecretMask;
+  readonly logger?: Logger;
+  readonly onProgress?: (progress: { readonly reconciles: number; readonly elapsedMs: number }) => void;
+}
+
+export async function simulate(operator: PlannedOperator, snapshot: Snapshot, options: SimulateOptions): Promise<Plan> {
+  const { kinds } = await operatorNeeds(operator, options.deploy);
+  const { objects: manifests } = await operator.manifests(options.deploy);
+  return new Simulation({ operator, snapshot, kinds, manifests }, options).run();
+}
+
+interface Subject {
+  readonly operator: PlannedOperator;
+  readonly snapshot: Snapshot;
+  readonly kinds: readonly NeededKind[];
+  readonly manifests: readonly KubeObject[];
+}
+
+class Simulation {
+  readonly #subject: Subject;
+  readonly #options: SimulateOptions;
+  readonly #clock = new ManualClock(Date.now());
+  readonly #changes = new ChangeLog();
+  readonly #rollouts = new Rollouts(this.#clock);
+  readonly #unknowns: Unknowns;
+  readonly #mask: SecretMask;
+  readonly #monitor: ReconcileMonitor;
+  readonly #gaps: InputGaps;
+  /** IDs of the Secrets whose data the snapshot omits. */
+  readonly #omitted: ReadonlySet<string>;
+  #isRecording = false;
+  #elapsedMs = 0;
+
+  constructor(subject: Subject, options: SimulateOptions) {
+    const { snapshot, kinds } = subject;
+    this.#subject = subject;
+    this.#options = options;
+    this.#unknowns = options.unknowns ?? new Unknowns();
+    this.#mask = options.mask ?? new SecretMask();
+    this.#monitor = new ReconcileMonitor(this.#unknowns);
+    this.#gaps = new InputGaps(snapshot, kinds);
+    this.#omitted = new Set(snapshot.objects.filter(lacksSecretData).map(objectId));
+    for (const object of snapshot.objects) this.#mask.addObject(object);
+  }
+
+  async run(): Promise<Plan> {
+    const { snapshot, kinds, manifests } = this.#subject;
+    const { horizonMs, findings: known = [] } = this.#options;
+    const stop = new AbortController();
+    await using copy = await ClusterCopy.start({
+      objects: snapshot.objects,
+      kinds,
+      gaps: this.#gaps,
+      manifests,
+      clock: this.#clock,
+      signal: stop.signal,
+      onChange: (before, after) => this.#commit(before, after),
+    });
+    const ofCrds = await copy.install();
+    const synced = Promise.withResolvers<void>();
+    const running = this.#runOperator(copy, stop.signal, async () => synced.resolve());
+    // A manager that fails must end every wait.
+    running.catch((error: unknown) => stop.abort(error));
+    try {
+      await inRealTime(this.#clock, Promise.race([synced.promise, running]));
+      const endedEarly = await this.#runToHorizon(copy, stop.signal);
+      const drafts = [
+        ...known,
+        ...this.#gaps.findings,
+        ...ofCrds,
+        ...this.#objectFindings(),
+        ...this.#reconcileFindings(),
+        ...(endedEarly === undefined ? [] : [note('unknown', `the plan ended early: ${endedEarly}`)]),
+      ];
+      const facts = { source: snapshot.source, read: countObjects(snapshot.objects, kinds), horizonMs };
+      return planOf(
+        facts,
+        drafts.map((draft) => maskedFinding(draft, this.#mask)),
+      );
+    } finally {
+      this.#isRecording = false;
+      stop.abort(new Error('the plan has ended'));
+      this.#monitor.abandonAll('the plan has ended');
+      await inRealTime(this.#clock, running);
+    }
+  }
+
+  #commit(before: KubeObject | undefined, after: KubeObject | undefined): void {
+    if (!this.#isRecording) return;
+    this.#changes.commit(before, after);
+    this.#rollouts.commit(before, after);
+    if (after !== undefined) this.#mask.addObject(after);
+  }
+
+  #runOperator(copy: ClusterCopy, signal: AbortSignal, onSynced: () => Promise<void>): Promise<void> {
+    const Client = reportingClient((write) => {
+      this.#monitor.noteWrite();
+      const isUncertain = currentReconcile() !== undefined && this.#unknowns.has(scopeId(currentReconcile()));
+      this.#changes.write(write, isUncertain);
+    });
+    const lacksData = this.#gaps.hasUnread || this.#omitted.size > 0;
+    const run = (): Promise<void> =>
+      runPlanned(this.#subject.operator, {
+        clock: this.#clock,
+        logger: this.#options.logger ?? silentLogger,
+        connection: { auth: copy.operatorAuth, Client },
+        observed: (handler) =>
+          this.#monitor.guard(lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler),
+        beforeReconciles: async () => {
+          await onSynced();
+          this.#isRecording = true;
+        },
+        signal,
+      });
+    return this.#monitor.observe(run, () => this.#reportProgress());
+  }
+
+  #noteRead(kind: ResourceKind, objects: readonly KubeObject[]): void {
+    if (this.#gaps.isUnread(kind)) this.#unknowns.add(`reads ${pluralOf(kind.kind)}, which were not copied`);
+    if (objects.some((object) => this.#omitted.has(objectId(object)))) {
+      this.#unknowns.add('reads a Secret whose data the snapshot omits');
+    }
+  }
+
+  #runToHorizon(copy: ClusterCopy, signal: AbortSignal): Promise<string | undefined> {
+    const { operator, snapshot } = this.#subject;
+    const timeoutsMs = partsOf(operator).controllers.map(({ spec }) => spec.timeoutMs);
+    return runToHorizon({
+      clock: this.#clock,
+      monitor: this.#monitor,
+      changes: this.#changes,
+      horizonMs: this.#options.horizonMs,
+      hungAfterMs: Math.min(HUNG_AFTER_MS, Math.max(...timeoutsMs)),
+      maxReconciles: RECONCILES_PER_OBJECT * (snapshot.objects.length + 20) * timeoutsMs.length,
+      onStep: async (elapsedMs) => {
+        this.#elapsedMs = elapsedMs;
+        this.#reportProgress();
+        await this.#rollouts.finishDue(copy.admin, signal);
+      },
+      signal,
+    });
+  }
+
+  #reportProgress(): void {
+    this.#options.onProgress?.({ reconciles: this.#monitor.total, elapsedMs: this.#elapsedMs });
+  }
+
+  #objectFindings(): readonly DraftFinding[] {
+    const { snapshot, kinds, manifests } = this.#subject;
+    const findings: DraftFinding[] = [];
+    const writes: PlannedWrite[] = [];
+    const foreignKinds = new Set<string>();
+    for (const [id, history] of this.#changes.histories) {
+      const written = this.#changes.written.get(id);
+      const finding = objectFinding(history, written);
+      if (finding === undefined) continue;
+      const { before, last, exists } = history;
+      const lacksData = this.#gaps.isUnread(last) || this.#omitted.has(id) || hasPlaceholder(finding);
+      findings.push(lacksData || written?.isUncertain === true ? uncertain(finding) : finding);
+      const isReplaced = before !== undefined && before.metadata.uid !== last.metadata.uid;
+      const operation = before === undefined || isReplaced ? 'CREATE' : exists ? 'UPDATE' : 'DELETE';
+      for (const resource of written?.resources ?? []) writes.push({ object: last, resource, operation });
+      const isOwn = kinds.some((kind) => kind.primary && groupKind(kind) === groupKind(last));
+      if (!isOwn && kindOf(last.apiVersion, last.kind) === undefined) foreignKinds.add(pluralOf(last.kind));
+    }
+    const readsPods = this.#rollouts.hasChangedPods && kinds.some((kind) => groupKind(kind) === 'Pod');
+    return [
+      ...findings,
+      ...foreignAdmission(snapshot, manifests, writes),
+      ...[...foreignKinds].map((plural) => note('unknown', `how the controller of ${plural} reacts; it does not run`)),
+      ...(readsPods ? [note('unknown', 'how the operator reacts to new Pods; they are not simulated')] : []),
+    ];
+  }
+
+  #reconcileFindings(): readonly Finding[] {
+    const specs = partsOf(this.#subject.operator).controllers.map(({ spec }) => spec);
+    const subjectOf = (id: string): PlanSubject | undefined => {
+      const [controller, key = ''] = id.split(' ');
+      const kind = specs.find(({ name }) => name === controller)?.kind;
+      const [name = '', namespace] = key.split('/').reverse();
+      return kind && { apiVersion: kind.apiVersion, kind: kind.kind, ...(namespace ? { namespace } : {}), name };
+    };
+    const findings = [...this.#unknowns.entries()].flatMap(([id, reasons]) =>
+      [...reasons].map((reason) =>
+        note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id)),
+      ),
+    );
+    for (const [id, { error, stopped, hasWritten }] of this.#monitor.records) {
+      if (stopped === 'loops')
+        findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
+      if (error === undefined || stopped !== undefined || this.#unknowns.has(id)) continue;
+      const message = error instanceof Error ? error.message : String(error as string);
+      if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
+      else if (hasWritten) findings.push(note('unknown', `still waiting at the horizon: ${message}`, subjectOf(id)));
+    }
+    return findings;
+  }
+}
+
+/** An environment variable from an omitted Secret has reached the object. */
+function hasPlaceholder({ fields }: DraftFinding): boolean {
+  const text = JSON.stringify(fields.map(({ after }) => after));
+  return text.includes(OMITTED_VALUE) || text.includes(Buffer.from(OMITTED_VALUE).toString('base64'));
+}
+
+function countObjects(objects: readonly KubeObject[], kinds: readonly NeededKind[]): Plan['read'] {
+  const byKind = Map.groupBy(objects, groupKind);
+  const objectsOf = (kind: NeededKind): readonly KubeObject[] => byKind.get(groupKind(kind)) ?? [];
+  const primaries = kinds.filter(({ primary }) => primary);
+  const owners = new Set(primaries.flatMap(objectsOf).map(({ metadata }) => metadata.uid));
+  const rest = kinds.filter(({ primary }) => !primary).flatMap(objectsOf);
+  const children = rest.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => owners.has(uid))).length;
+  return {
+    primaries: Object.fromEntries(primaries.map((kind) => [kind.kind, objectsOf(kind).length])),
+    children,
+    others: rest.length - children,
+  };
+}
