@@ -9,8 +9,8 @@ export interface Output {
 export interface Command {
   /** The text of `--help`. */
   readonly usage: string;
-  /** @throws UsageError for a wrong command line; any other Error when it fails */
-  run(args: readonly string[], output: Output): Promise<void>;
+  /** Resolves with the exit code, or with nothing for 0. @throws UsageError for a wrong command line; any other Error when it fails */
+  run(args: readonly string[], output: Output): Promise<number | void>;
 }
 
 /** The command line is wrong: exit code 2. */
@@ -42,4 +42,14 @@ export function onlyOne(files: readonly string[], what: string): string {
   if (file === undefined) throw new UsageError(`name ${what}`);
   if (more.length > 0) throw new UsageError(`${more.join(' ')}: one is enough; name ${what}`);
   return file;
+}
+
+/** Reads `NAME=VALUE` arguments. The message does not quote the argument, which may be a secret value. */
+export function pairsOf(args: readonly string[], flag: string, example: string): Record<string, string> {
+  const pairs = args.map((arg, index) => {
+    const at = arg.indexOf('=');
+    if (at < 1) throw new UsageError(`${flag} number ${index + 1} must be NAME=VALUE, as in ${flag} ${example}`);
+    return [arg.slice(0, at), arg.slice(at + 1)] as const;
+  });
+  return Object.fromEntries(pairs);
 }

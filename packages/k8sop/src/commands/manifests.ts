@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import type { Manifests } from '@k8sop/builders';
 import { loadOperator, printManifests } from '@k8sop/builders/command';
 import type { DeployOptions } from '@k8sop/operator';
-import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
+import { type Command, onlyOne, type Output, pairsOf, readArguments, UsageError } from './command.ts';
 import { isWorkload, releaseNamespace } from './helm/chart-template.ts';
 import { writeChart } from './helm/write-chart.ts';
 
@@ -88,16 +88,6 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     remind(bundle, image, output);
   },
 };
-
-/** The message does not quote the argument, which may be a secret value. */
-function pairsOf(args: readonly string[], flag: string, example: string): Record<string, string> {
-  const pairs = args.map((arg, index) => {
-    const at = arg.indexOf('=');
-    if (at < 1) throw new UsageError(`${flag} number ${index + 1} must be NAME=VALUE, as in ${flag} ${example}`);
-    return [arg.slice(0, at), arg.slice(at + 1)] as const;
-  });
-  return Object.fromEntries(pairs);
-}
 
 function sourceOf(arg: string): NonNullable<DeployOptions['envFrom']>[number] {
   const [, kind, name] = /^(secret|configmap)\/(.+)$/i.exec(arg) ?? [];

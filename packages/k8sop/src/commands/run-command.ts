@@ -7,6 +7,8 @@ const commands: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./dev.ts')).devCommand,
   operate: async () => (await import('./dev-operator.ts')).operateCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
+  plan: async () => (await import('./plan/plan-command.ts')).planCommand,
+  'plan-handlers': async () => (await import('./plan/handler-process-main.ts')).planHandlersCommand, // started by plan
 };
 
 const usage = `Usage: k8sop COMMAND [options]
@@ -14,6 +16,7 @@ const usage = `Usage: k8sop COMMAND [options]
   new FOLDER        write a small operator to start from, with its test
   dev FILE          run an operator and a cluster on this machine, and restart it on each save
   manifests FILE    print everything that deploys an operator
+  plan FILE         show what a new version of an operator would do to the cluster
 
 k8sop COMMAND --help explains a command; k8sop --version prints the version.
 
@@ -23,7 +26,7 @@ Installed beside it; each explains itself with --help:
   k8sop-raft        inspects a cluster of replicas, and recovers its data
 `;
 
-export async function runCommand([name, ...args]: readonly string[], output: Output): Promise<0 | 1 | 2> {
+export async function runCommand([name, ...args]: readonly string[], output: Output): Promise<number> {
   if (name === undefined || name === '--help' || name === '-h') {
     output.out(usage);
     return 0;
@@ -44,8 +47,7 @@ export async function runCommand([name, ...args]: readonly string[], output: Out
     return 0;
   }
   try {
-    await command.run(args, output);
-    return 0;
+    return (await command.run(args, output)) ?? 0;
   } catch (error) {
     const isUsage = error instanceof UsageError;
     const message = (error instanceof Error ? error.message : String(error)).replace(new RegExp(`^${name}: `), '');

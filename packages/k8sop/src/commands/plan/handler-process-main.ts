@@ -1,0 +1,134 @@
+/** The program of the guarded process: loads the user's module, reports what it needs, and simulates the objects that it receives. */
+import { subscribe } from 'node:diagnostics_channel';
+import { on } from 'node:events';
+import { loadOperator, stopInterceptingRuns } from '@k8sop/builders/command';
+import type { DeployOptions } from '@k8sop/operator';
+import {
+  type Finding,
+  openDefaultLogger,
+  type OperatorNeeds,
+  operatorNeeds,
+  type Plan,
+  SecretMask,
+  simulate,
+  type Snapshot,
+  Unknowns,
+} from '@k8sop/operator/plan';
+import type { KubeObject } from '@k8sop/runtime';
+import type { Command } from '../command.ts';
+import { guardNetwork, isBlockedCall } from './network-guard.ts';
+
+export interface LoadRequest {
+  readonly file: string;
+  readonly env: Readonly<Record<string, string>>;
+  readonly deploy: DeployOptions;
+}
+
+export interface SimulateRequest extends Omit<Snapshot, 'objects'> {
+  readonly horizonMs: number;
+  readonly findings: readonly Finding[];
+  readonly logs: boolean;
+}
+
+export interface Progress {
+  readonly reconciles: number;
+  readonly elapsedMs: number;
+}
+
+/** In this order. */
+export type Request =
+  | { readonly load: LoadRequest }
+  | { readonly objects: readonly KubeObject[] }
+  | { readonly simulate: SimulateRequest };
+
+export type Reply =
+  | { readonly needs: OperatorNeeds }
+  /** Also shows that the process is alive. */
+  | { readonly progress: Progress }
+  /** The values of the Secrets that the operator wrote, in base64. */
+  | { readonly secrets: readonly string[] }
+  | { readonly plan: Plan }
+  | { readonly failed: string };
+
+const PROGRESS_EVERY_MS = 100;
+const deniedCalls: Readonly<Record<string, string>> = {
+  FileSystemWrite: 'writing',
+  FileSystemRead: 'reading',
+  ChildProcess: 'starting',
+  WorkerThreads: 'a worker thread',
+};
+/** Module resolution and k8sop itself look for these files and do without them. */
+const optionalFile = /node_modules|package\.json$|^\/etc\/resolv\.conf$|serviceaccount\/namespace$/;
+
+export const planHandlersCommand: Command = {
+  usage: 'A part of k8sop plan.\n',
+  async run() {
+    const requests = on(process, 'message');
+    const next = async (): Promise<Request> => (await requests.next()).value?.[0] as Request;
+    const reply = (message: Reply): void => void process.send?.(message);
+    process.once('disconnect', () => process.exit(1)); // the command was killed
+    const unknowns = guardProcess();
+    const mask = new SecretMask();
+    try {
+      const { load } = (await next()) as { readonly load: LoadRequest };
+      Object.assign(process.env, load.env);
+      const operator = await loadOperator(load.file);
+      stopInterceptingRuns();
+      // A socket without an error listener must not end the plan.
+      process.on('uncaughtException', (error) => {
+        if (!isBlockedCall(error)) unknowns.add(`uncaught exception, which would end the operator: ${String(error)}`);
+      });
+      reply({ needs: await operatorNeeds(operator, load.deploy) });
+
+      const objects: KubeObject[] = [];
+      let request = await next();
+      for (; 'objects' in request; request = await next()) objects.push(...request.objects);
+      const { source, coverage, horizonMs, findings, logs } = (request as { simulate: SimulateRequest }).simulate;
+      for (const object of objects) mask.addObject(object);
+      const knownSecrets = mask.values.length;
+      const plan = await simulate(
+        operator,
+        { source, coverage, objects },
+        {
+          horizonMs,
+          findings,
+          unknowns,
+          mask,
+          deploy: load.deploy,
+          ...(logs ? { logger: openDefaultLogger(load.env['K8SOP_LOG_LEVEL'] ?? 'info') } : {}),
+          onProgress: throttled((progress) => reply({ progress })),
+        },
+      ).finally(() => reply({ secrets: mask.values.slice(knownSecrets) }));
+      await new Promise((flushed) => process.stdout.write('', flushed));
+      reply({ plan });
+    } catch (error) {
+      reply({ failed: error instanceof Error ? error.message : String(error) });
+    }
+    await next(); // the command ends this process when it has received everything
+  },
+};
+
+function guardProcess(): Unknowns {
+  const unknowns = new Unknowns();
+  guardNetwork((call) => unknowns.add(`blocked: ${call}`));
+  for (const scope of ['fs', 'child', 'worker', 'addon']) {
+    subscribe(`node:permission-model:${scope}`, (message) => {
+      const { permission = '', resource = '' } = message as {
+        readonly permission?: string;
+        readonly resource?: string;
+      };
+      if (permission === 'FileSystemRead' && optionalFile.test(resource)) return;
+      unknowns.add(`blocked: ${deniedCalls[permission] ?? permission} ${resource}`.trim());
+    });
+  }
+  return unknowns;
+}
+
+function throttled(report: (progress: Progress) => void): (progress: Progress) => void {
+  let nextMs = 0;
+  return (progress) => {
+    if (performance.now() < nextMs) return;
+    nextMs = performance.now() + PROGRESS_EVERY_MS;
+    report(progress);
+  };
+}

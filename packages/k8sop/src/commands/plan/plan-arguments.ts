@@ -1,0 +1,104 @@
+/** The command line of `k8sop plan`. */
+import type { DeployOptions } from '@k8sop/operator';
+import { type Duration, parseDuration } from '@k8sop/runtime';
+import { onlyOne, pairsOf, readArguments, UsageError } from '../command.ts';
+
+export const planUsage = `Usage: k8sop plan FILE [options]
+
+Shows what the operator in FILE would do to the cluster if you deployed it now. The command copies the objects that the
+operator reads into an embedded API server, runs the operator there, and prints what it wrote. It only reads the cluster.
+
+The handlers run without your kubeconfig, shell environment and network. That prevents accidents; it is not a sandbox.
+
+Input
+  --kubeconfig FILE   default: $KUBECONFIG, or ~/.kube/config
+  --context NAME      default: the current context
+  --from FILE|DIR     read a snapshot, or the output of kubectl get -o yaml --show-managed-fields, and not a cluster
+  --save FILE         also write a snapshot, without the data of Secrets
+  --save-secrets      keep the data of Secrets in that snapshot
+
+The operator
+  --name NAME         its installed Deployment or StatefulSet, whose environment variables the handlers get
+  --namespace NAME    where that is installed (default for both: as in k8sop manifests, else any namespace)
+  --env NAME=VALUE    add or replace an environment variable; repeatable
+  --allow-read PATH   let the handlers read a file or directory outside the project; repeatable
+  --for DURATION      how much time to simulate (default: 10m)
+
+Output
+  --diff              also print each changed field
+  --json              print the plan as JSON
+  --markdown          print the plan as Markdown, for a pull request
+  --logs              print the operator's log to stderr, with Secret values masked
+  --exit-code         exit with 3 if something is disruptive, 4 if something is unknown, and 5 if both
+`;
+
+export interface PlanArguments {
+  readonly file: string;
+  readonly kubeconfig: string | undefined;
+  readonly context: string | undefined;
+  readonly from: string | undefined;
+  readonly save: string | undefined;
+  readonly saveSecrets: boolean;
+  readonly deploy: Pick<DeployOptions, 'name' | 'namespace'>;
+  readonly env: Readonly<Record<string, string>>;
+  readonly allowRead: readonly string[];
+  readonly horizonMs: number;
+  readonly format: 'text' | 'json' | 'markdown';
+  readonly diff: boolean;
+  readonly logs: boolean;
+  readonly exitCode: boolean;
+}
+
+/** @throws UsageError */
+export function readPlanArguments(args: readonly string[]): PlanArguments {
+  const string = { type: 'string' } as const;
+  const flag = { type: 'boolean', default: false } as const;
+  const list = { type: 'string', multiple: true } as const;
+  const { values, positionals } = readArguments(args, {
+    kubeconfig: string,
+    context: string,
+    from: string,
+    save: string,
+    'save-secrets': flag,
+    name: string,
+    namespace: string,
+    env: list,
+    'allow-read': list,
+    for: string,
+    diff: flag,
+    json: flag,
+    markdown: flag,
+    logs: flag,
+    'exit-code': flag,
+  });
+  const { kubeconfig, context, from, save, name, namespace, json, markdown, diff, logs } = values;
+  if (json && markdown) throw new UsageError('--json and --markdown exclude each other');
+  if (from !== undefined && (kubeconfig ?? context) !== undefined) {
+    throw new UsageError('--from reads no cluster; leave out --kubeconfig and --context');
+  }
+  if (values['save-secrets'] && save === undefined) throw new UsageError('--save-secrets needs --save FILE');
+  return {
+    file: onlyOne(positionals, 'the FILE of the new version of the operator, such as src/operator.ts'),
+    kubeconfig,
+    context,
+    from,
+    save,
+    saveSecrets: values['save-secrets'],
+    deploy: { ...(name === undefined ? {} : { name }), ...(namespace === undefined ? {} : { namespace }) },
+    env: pairsOf(values.env ?? [], '--env', 'LOG_FORMAT=json'),
+    allowRead: values['allow-read'] ?? [],
+    horizonMs: horizonOf(values.for ?? '10m'),
+    format: json ? 'json' : markdown ? 'markdown' : 'text',
+    diff,
+    logs,
+    exitCode: values['exit-code'],
+  };
+}
+
+function horizonOf(duration: string): number {
+  try {
+    return parseDuration(duration as Duration, '--for');
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+}

@@ -1,0 +1,45 @@
+/** Where a plan gets its objects: the cluster of a kubeconfig, or a snapshot. */
+import {
+  ClusterReader,
+  type Finder,
+  findIn,
+  type OperatorNeeds,
+  readEnvironment,
+  readSnapshot,
+  type Snapshot,
+} from '@k8sop/operator/plan';
+import { HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+
+export interface PlanSource extends AsyncDisposable {
+  readonly find: Finder;
+  snapshot(needs: OperatorNeeds): Promise<Snapshot>;
+}
+
+export interface SourceOptions {
+  readonly from?: string | undefined;
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly onPage: (kind: string, count: number) => void;
+  readonly signal: AbortSignal;
+}
+
+export async function openSource({ from, kubeconfig, context, onPage, signal }: SourceOptions): Promise<PlanSource> {
+  if (from !== undefined) {
+    let snapshot = await readSnapshot(from);
+    return {
+      find: (...query) => findIn(snapshot)(...query),
+      snapshot: async () => snapshot,
+      [Symbol.asyncDispose]: async () => void (snapshot = { ...snapshot, objects: [] }),
+    };
+  }
+  const { cluster } = readEnvironment();
+  const auth = await openClusterAuth({ ...cluster, context, kubeconfig: kubeconfig ?? cluster.kubeconfig });
+  const source = `cluster ${auth.clusterName ?? (await auth.credentials({ signal })).server}`;
+  const client = new HttpKubeClient({ auth, userAgent: 'k8sop-plan' });
+  const reader = new ClusterReader(client, { source, onPage, signal });
+  return {
+    find: reader.find,
+    snapshot: (needs) => reader.snapshot(needs),
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+  };
+}

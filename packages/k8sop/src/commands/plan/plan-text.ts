@@ -1,0 +1,70 @@
+/** A plan for a terminal: one aligned row for each group of findings. */
+import { styleText } from 'node:util';
+import { isDisruptive, type Plan, type PlanAction } from '@k8sop/operator/plan';
+import { actionWords, diffLines, headline, namesText, numberText, planRows, printable, verdict } from './plan-rows.ts';
+
+export interface TextOptions {
+  readonly diff: boolean;
+  readonly colour: boolean;
+  /** Names move to a line of their own if the row would be longer. */
+  readonly columns: number;
+}
+
+type Style = Parameters<typeof styleText>[0];
+
+/** Longer summaries do not widen their column. */
+const MAX_SUMMARY_WIDTH = 44;
+const MAX_SUMMARY_CHARACTERS = 300;
+
+export function planText(plan: Plan, { diff, colour, columns }: TextOptions): string {
+  const paint = (style: Style, text: string): string =>
+    colour ? styleText(style, text, { validateStream: false }) : text;
+  const rows = planRows(plan).map((row) => ({
+    ...row,
+    words: actionWords[row.action],
+    number: row.count === undefined ? '' : numberText(row.count),
+    kind: printable(row.kind),
+    summary: shortened(printable(row.summary)),
+  }));
+  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
+  const [words, number, kind] = (['words', 'number', 'kind'] as const).map((column) =>
+    widest(rows.map((row) => row[column])),
+  );
+  const summaryWidth = widest(
+    rows
+      .flatMap(({ count, summary }) => (count === undefined ? [] : [summary]))
+      .filter(({ length }) => length <= MAX_SUMMARY_WIDTH),
+  );
+  const table = rows.flatMap((row) => {
+    const action = `  ${paint(styleOf(row.action), row.words.padEnd(words ?? 0))}  `;
+    if (row.count === undefined) return [action + row.summary];
+    const subject = `${row.number.padStart(number ?? 0)} ${row.kind.padEnd(kind ?? 0)}  `;
+    const indent = (words ?? 0) + 4 + subject.length;
+    const names = namesText(row.names, printable);
+    if (row.summary === '') return [action + subject + paint('dim', names)];
+    const summary = row.summary.padEnd(summaryWidth);
+    if (indent + summary.length + 2 + names.length <= columns)
+      return [`${action}${subject}${summary}  ${paint('dim', names)}`];
+    return [action + subject + row.summary, ' '.repeat(indent) + paint('dim', names)];
+  });
+  const styles: Readonly<Record<string, Style>> = { '#': 'bold', '+': 'green', '-': 'red' };
+  const details = diff ? diffLines(plan).map((line) => paint(styles[line.charAt(0)] ?? 'reset', printable(line))) : [];
+  const hint = plan.findings.length === 0 || diff ? '' : paint('dim', ' Details: --diff, --json');
+  return [
+    headline(plan, printable),
+    ...details,
+    ...(table.length === 0 ? [] : ['', ...table]),
+    '',
+    paint('bold', verdict(plan)) + hint,
+    '',
+  ].join('\n');
+}
+
+function styleOf(action: PlanAction): Style {
+  if (isDisruptive(action)) return ['red', 'bold'];
+  return action === 'unknown' ? 'yellow' : action === 'creates' ? 'green' : 'cyan';
+}
+
+function shortened(text: string): string {
+  return text.length <= MAX_SUMMARY_CHARACTERS ? text : `${text.slice(0, MAX_SUMMARY_CHARACTERS - 1)}…`;
+}
