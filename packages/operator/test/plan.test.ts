@@ -139,7 +139,7 @@ describe('objects', () => {
     ['changes Service a label version removed', (ctx) => ctx.apply(service(ctx))],
     ['creates ConfigMap a', (ctx) => ctx.apply(new ConfigMap(ctx.name).data('mode', 'fast'))],
     ['deletes Service a', (ctx) => ctx.prune(Service)],
-    ['scales-down Deployment a replicas: 2 → 1', (ctx) => ctx.apply(deployment(ctx).replicas(1))],
+    ['scales-down Deployment a spec.replicas: 2 → 1', (ctx) => ctx.apply(deployment(ctx).replicas(1))],
     [
       'replaces Job a image: migrate:1 → migrate:2',
       (ctx) => ctx.apply(job(ctx, 'migrate:2'), { onImmutable: 'replace' }),
@@ -242,6 +242,7 @@ describe('CRDs', () => {
     );
     expect(lines(plan)).toEqual([
       'rejects CustomResourceDefinition shops.example.com v1 is removed but still in status.storedVersions; keep it until k8sop migrate has run',
+      'unknown shops.example.com reconciled none of the Shops; see --logs',
     ]);
   });
 
@@ -253,6 +254,54 @@ describe('CRDs', () => {
       'fails the cluster does not serve issuers.certs.example.com, which the operator needs',
       'creates CustomResourceDefinition carts.example.com not installed yet, so there are no Carts',
     ]);
+  });
+});
+
+describe('versions', () => {
+  const v2 = { ...names, version: 'v2', spec: Type.Object({ size: Type.Integer() }), status } as const;
+  const v1 = { spec: Type.Object({ replicas: Type.Integer(), legacy: Type.Optional(Type.Boolean()) }), status };
+
+  it("runs the new version's conversion and admission webhooks", async () => {
+    const Converted = customResource({
+      ...v2,
+      versions: {
+        v1: {
+          ...v1,
+          up: ({ spec }) => ({ spec: { size: Number(BigInt(4) / BigInt(spec.replicas)) } }),
+          down: ({ spec }) => ({ spec: { replicas: 4 / spec.size } }),
+        },
+      },
+    });
+    const next = new Operator(Converted)
+      .validate(({ object }) => ({ field: 'spec.size', message: `${object.spec.size} is too large` }))
+      .uses(Converted, ['patch'])
+      .reconcile(async (ctx) => {
+        await ctx.setStatus({ count: ctx.resource.spec.size });
+        await ctx.client.mergePatch(Converted, ctx, { spec: { size: 4 } }, { signal: ctx.signal });
+      });
+    expect(lines(await planUpdate(next, { from: t }))).toEqual([
+      'rejects Shop b cannot convert Shop from v1 to example.com/v2: Division by zero',
+      expect.stringMatching(/^fails Shop a .*spec.size: 4 is too large/),
+      expect.stringMatching(/^changes CustomResourceDefinition shops.example.com spec.conversion: None → Webhook/),
+      'status Shop a status.count added',
+    ]);
+  });
+
+  it('reports the fields that a new version loses without a conversion', async () => {
+    const Unconverted = customResource({ ...v2, versions: { v1 } });
+    expect(
+      lines(
+        await planUpdate(
+          new Operator(Unconverted).reconcile(async () => {}),
+          { from: t },
+        ),
+      ),
+    ).toEqual(
+      expect.arrayContaining([
+        'rejects Shop a spec.size: Required value',
+        'drops Shop a spec.replicas removed in example.com/v2, for lack of a conversion',
+      ]),
+    );
   });
 });
 

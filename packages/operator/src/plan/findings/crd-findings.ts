@@ -2,7 +2,9 @@
 import { schemaReader } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { KubeObject } from '@k8sop/runtime';
-import { type FieldChange, type Finding, note, pluralOf, subjectOf } from '../plan.ts';
+import { conversionFailureOf } from '../../webhooks/conversion/conversion-marks.ts';
+import { type FieldChange, type Finding, note, type PlanAction, pluralOf, subjectOf } from '../plan.ts';
+import type { OwnVersions } from '../simulation/own-versions.ts';
 import type { DraftFinding } from './draft-finding.ts';
 import { fieldChanges } from './field-changes.ts';
 
@@ -14,51 +16,90 @@ export interface CrdUpdate {
   /** Whether the CRD is known not to be installed. */
   readonly isNew: boolean;
   readonly objects: readonly KubeObject[];
+  /** The version that the operator reads. */
+  readonly apiVersion: string;
+  readonly versions: OwnVersions;
 }
 
 /** The fields in which two CRDs differ. The address and CA of a conversion webhook belong to the installation and are left out. */
-export function crdChanges(installed: Crd, applied: Crd): readonly FieldChange[] {
+function crdChanges(installed: Crd, applied: Crd): readonly FieldChange[] {
   const [before, after] = [installed, applied].map(({ spec }) => ({
     spec: { ...spec, conversion: spec.conversion?.strategy ?? 'None' },
   }));
   return fieldChanges(before, after);
 }
 
-export function crdFindings({ installed, applied, isNew, objects }: CrdUpdate): readonly DraftFinding[] {
+export function crdFindings({
+  installed,
+  applied,
+  isNew,
+  objects,
+  apiVersion,
+  versions,
+}: CrdUpdate): readonly DraftFinding[] {
   const subject = subjectOf(applied);
-  if (isNew)
-    return [note('creates', `not installed yet, so there are no ${pluralOf(applied.spec.names.kind)}`, subject)];
+  const plural = pluralOf(applied.spec.names.kind);
+  if (isNew) return [note('creates', `not installed yet, so there are no ${plural}`, subject)];
   const fields = installed === undefined ? [] : crdChanges(installed, applied);
-  if (installed !== undefined && fields.length === 0) return [];
+  const isUnchanged = installed !== undefined && fields.length === 0;
   const readBefore = installed === undefined ? undefined : schemaReader(installed);
   const readAfter = schemaReader(applied);
-  const findings = objects.flatMap((stored): DraftFinding[] => {
+
+  const findingsOf = (stored: KubeObject): DraftFinding[] => {
     const before = readBefore?.(stored) ?? { object: stored, errors: [] };
     const after = readAfter(stored);
     if (after === undefined) return [];
+    const errors = after.errors.filter((error) => !before.errors.includes(error));
     const changes = fieldChanges(before.object, after.object);
-    const about = (action: 'drops' | 'changes', why: string, changed: readonly FieldChange[]): DraftFinding[] =>
-      changed.length === 0
-        ? []
-        : [{ action, subject: subjectOf(stored), summary: (text) => `${text} ${why}`, fields: changed }];
-    const defaulted = changes.filter((field) => 'after' in field);
-    const dropped = changes.filter((field) => !('after' in field));
+    const findings = [
+      ...withFields('drops', stored, removed(changes), 'by the new schema, permanently on the next write'),
+      ...withFields(
+        'changes',
+        stored,
+        changes.filter((field) => 'after' in field),
+        'by a new default',
+      ),
+    ];
+    if (stored.apiVersion === apiVersion || errors.length > 0) return [...rejection(stored, errors), ...findings];
+    // Without `up` and `down`, the API server only changes `apiVersion`.
+    const converted = { ...versions.convert(after.object), apiVersion };
+    const failure = conversionFailureOf(converted);
+    if (failure !== undefined) return [note('rejects', failure, subjectOf(stored)), ...findings];
+    const own = readAfter(converted) ?? { object: converted, errors: [] };
+    const lost = removed(fieldChanges(converted, own.object));
     return [
       ...rejection(
         stored,
-        after.errors.filter((error) => !before.errors.includes(error)),
+        own.errors.filter((error) => !before.errors.includes(error)),
       ),
-      ...about('drops', 'by the new schema, permanently on the next write', dropped),
-      ...about('changes', 'by a new default', defaulted),
+      ...withFields('drops', stored, lost, `in ${apiVersion}, for lack of a conversion`),
+      ...findings,
     ];
-  });
+  };
+  // The conversion may have changed even if the CRD has not.
+  const findings = objects.filter((one) => !isUnchanged || one.apiVersion !== apiVersion).flatMap(findingsOf);
   return fields.length === 0
     ? findings
     : [{ action: 'changes', subject, summary: (text) => text, fields }, ...findings];
 }
 
+function removed(fields: readonly FieldChange[]): readonly FieldChange[] {
+  return fields.filter((field) => !('after' in field));
+}
+
+function withFields(
+  action: PlanAction,
+  object: KubeObject,
+  fields: readonly FieldChange[],
+  why: string,
+): DraftFinding[] {
+  return fields.length === 0
+    ? []
+    : [{ action, subject: subjectOf(object), summary: (text) => `${text} ${why}`, fields }];
+}
+
 /** Shortens `spec.replicas: Invalid value: 0: spec.replicas in body should be …` to `spec.replicas should be … (is 0)`. */
-export function rejection(object: KubeObject, errors: readonly string[]): Finding[] {
+function rejection(object: KubeObject, errors: readonly string[]): Finding[] {
   const short = errors.map((error) => error.replace(/^(\S+): Invalid value: (.*): \1 in body (.*)$/, '$1 $3 (is $2)'));
   return short.length === 0 ? [] : [note('rejects', short.join('; '), subjectOf(object))];
 }
@@ -66,10 +107,10 @@ export function rejection(object: KubeObject, errors: readonly string[]): Findin
 /** Explains why the API server rejects a new CRD. */
 export function crdRejection(installed: Crd | undefined, manifest: Crd, message: string): Finding {
   const kept = manifest.spec.versions.map(({ name }) => name);
-  const removed = (installed?.status?.storedVersions ?? []).filter((version) => !kept.includes(version));
+  const stillStored = (installed?.status?.storedVersions ?? []).filter((version) => !kept.includes(version));
   const summary =
-    removed.length === 0
+    stillStored.length === 0
       ? message.replace(/^.*? is invalid: /, '')
-      : `${removed.join(', ')} is removed but still in status.storedVersions; keep it until k8sop migrate has run`;
+      : `${stillStored.join(', ')} is removed but still in status.storedVersions; keep it until k8sop migrate has run`;
   return note('rejects', summary, subjectOf(manifest));
 }

@@ -67,7 +67,6 @@ const shortNames: readonly (readonly [RegExp, string])[] = [
   [/^metadata\.(label|annotation)s(?:\.(.*)|\["(.*)"\])$/, '$1 $2$3'],
   [/^metadata\.finalizers\[(.*)\]$/, 'finalizer $1'],
   [/^status\.conditions\[([^\]]*)\](?:\.status$)?/, 'condition $1'],
-  [/^spec\.replicas$/, 'replicas'],
   [/^spec\.versions\[([^\]]*)\]\.schema\.openAPIV3Schema\./, '$1 '],
   [/^spec\.versions\[([^\]]*)\]/, 'version $1'],
   [/(?<=^v\w+ (?:.*\.)?)properties\./g, ''],

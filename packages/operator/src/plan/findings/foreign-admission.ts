@@ -38,10 +38,10 @@ export interface PlannedWrite {
 
 type Matcher = Pick<V1ValidatingWebhook, 'rules' | 'namespaceSelector' | 'objectSelector'>;
 
-/** `own`: the operator's manifests. Its own webhooks do run. */
+/** The operator's own webhooks do run. Their configurations have the name of its installation. */
 export function foreignAdmission(
   { objects, coverage = [] }: Snapshot,
-  own: readonly KubeObject[],
+  installation: string,
   writes: readonly PlannedWrite[],
 ): readonly Finding[] {
   if (writes.length === 0) return [];
@@ -51,10 +51,9 @@ export function foreignAdmission(
   const namespaces = new Map(
     objects.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => [metadata.name, metadata.labels ?? {}]),
   );
-  const isOwn = ({ kind, metadata }: KubeObject): boolean =>
-    own.some((manifest) => manifest.kind === kind && manifest.metadata.name === metadata.name);
+  const own = new Set<string | undefined>([installation, 'k8sop-local']);
   const findings = objects
-    .filter((object) => isAdmissionKind(object) && !isOwn(object))
+    .filter((object) => isAdmissionKind(object) && !own.has(object.metadata.name))
     .flatMap((configuration) => {
       const matchers = matchersOf(configuration);
       const seen = writes.filter((write) => matchers.some((matcher) => matches(matcher, write, namespaces)));

@@ -19,6 +19,7 @@ import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
 import { withPlaceholders } from '../input/snapshot.ts';
 import { note, subjectOf } from '../plan.ts';
+import type { OwnVersions } from './own-versions.ts';
 
 export interface ClusterCopyOptions {
   readonly objects: readonly KubeObject[];
@@ -26,6 +27,9 @@ export interface ClusterCopyOptions {
   readonly gaps: InputGaps;
   /** Of the new version. */
   readonly manifests: readonly KubeObject[];
+  /** The CRDs and admission configurations that lead to the operator's webhooks in this process. */
+  readonly webhooks: readonly KubeObject[];
+  readonly versions: OwnVersions;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onChange: (before: KubeObject | undefined, after: KubeObject | undefined) => void;
@@ -67,14 +71,18 @@ export class ClusterCopy implements AsyncDisposable {
     return new ClusterCopy(api, options);
   }
 
-  /** Applies the CRDs and RBAC of the new version. Like `kubectl apply`, it continues after a rejected CRD. */
+  /** Applies the CRDs, RBAC and webhooks of the new version. Like `kubectl apply`, it continues after a rejected CRD. */
   async install(): Promise<readonly DraftFinding[]> {
-    const findings: DraftFinding[][] = [];
-    for (const manifest of this.#options.manifests) {
-      if (isCrd(manifest)) findings.push([...(await this.#installCrd(manifest))]);
-      else if (manifest.kind.endsWith('RoleBinding')) await this.#apply({ ...manifest, subjects: [operatorUser] });
+    const { manifests, webhooks } = this.#options;
+    const findings: (readonly DraftFinding[])[] = [];
+    for (const manifest of manifests) {
+      if (isCrd(manifest)) {
+        const converting = webhooks.filter(isCrd).find(({ metadata }) => metadata.name === manifest.metadata.name);
+        findings.push(await this.#installCrd(converting ?? manifest));
+      } else if (manifest.kind.endsWith('RoleBinding')) await this.#apply({ ...manifest, subjects: [operatorUser] });
       else if (manifest.kind.endsWith('Role')) await this.#apply(manifest);
     }
+    for (const configuration of webhooks) if (!isCrd(configuration)) await this.#apply(configuration);
     return findings.flat();
   }
 
@@ -84,14 +92,15 @@ export class ClusterCopy implements AsyncDisposable {
   }
 
   async #installCrd(manifest: Crd): Promise<readonly DraftFinding[]> {
-    const { objects, kinds, gaps } = this.#options;
+    const { objects, kinds, gaps, versions } = this.#options;
     const installed = objects.filter(isCrd).find(({ metadata }) => metadata.name === manifest.metadata.name);
     const kind = kinds.find((one) => resourceName(one) === manifest.metadata.name);
     if (kind === undefined) return [];
     try {
       const applied = await this.#apply(manifest);
       const stored = objects.filter((object) => groupKind(object) === groupKind(kind));
-      const findings = crdFindings({ installed, applied, isNew: gaps.isAbsent(kind), objects: stored });
+      const [isNew, { apiVersion }] = [gaps.isAbsent(kind), kind];
+      const findings = crdFindings({ installed, applied, isNew, objects: stored, apiVersion, versions });
       const losesConversion = convertsByWebhook(installed) && !convertsByWebhook(manifest);
       if (!losesConversion || manifest.spec.versions.length === 1) return findings;
       return [...findings, note('unknown', 'the installed conversion webhook did not run', subjectOf(manifest))];

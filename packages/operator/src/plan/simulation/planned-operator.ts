@@ -10,22 +10,24 @@ import {
 } from '@k8sop/runtime';
 import { partsOf } from '../../operator-settings.ts';
 import { type Connection, runControllers } from '../../run-controllers.ts';
+import type { RunningWebhooks } from '../../webhooks/webhook-needs.ts';
 import type { PlannedOperator } from '../input/operator-needs.ts';
 
 export interface OperatorRunOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly connection: Connection;
+  readonly webhooks: RunningWebhooks | undefined;
   /** Wraps each handler. */
   readonly observed: (handler: Handler<AnyKind>) => Handler<AnyKind>;
-  /** Called when the caches have synced. No reconcile starts before it resolves. */
-  readonly beforeReconciles: () => Promise<void>;
+  /** Called when the caches have synced, before the first reconcile. */
+  readonly onSynced: () => void;
   readonly signal: AbortSignal;
 }
 
 /** Resolves after `signal` has aborted and the controllers have stopped. */
 export function runPlanned(operator: PlannedOperator, options: OperatorRunOptions): Promise<void> {
-  const { clock, logger, connection, observed, beforeReconciles, signal } = options;
+  const { clock, logger, connection, webhooks, observed, onSynced, signal } = options;
   const { controllers, settings } = partsOf(operator);
   const planned = ({ reconcile, onDelete, ...spec }: ControllerSpec): ControllerSpec => ({
     ...spec,
@@ -36,13 +38,13 @@ export function runPlanned(operator: PlannedOperator, options: OperatorRunOption
   const election: LeadershipGate = {
     ...openGate,
     async run(lead, stop) {
-      await beforeReconciles();
+      onSynced();
       await openGate.run(lead, stop);
     },
   };
   return runControllers(
     controllers.map(({ spec }) => ({ spec: planned(spec) })),
-    { name: settings.name, election, logger, probes: false, drainTimeoutMs: 0 },
+    { name: settings.name, election, logger, webhooks, probes: false, drainTimeoutMs: 0 },
     { signal },
     clock,
     connection,

@@ -47,6 +47,8 @@ export class ReconcileMonitor {
   active = 0;
   /** Reconciles that have started. */
   total = 0;
+  /** Requests to the operator's webhooks. A watch event may be waiting for its conversion. */
+  webhookCalls = 0;
   readonly #unknowns: Unknowns;
   readonly #abandon = new Map<string, (reason: Error) => void>();
   #instant = 0;

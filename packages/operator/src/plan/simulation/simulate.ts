@@ -4,29 +4,34 @@
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import {
+  type ControllerSpec,
   currentReconcile,
   type KubeObject,
   type Logger,
-  RequeueError,
+  noMetrics,
   type ResourceKind,
   silentLogger,
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import type { DeployOptions } from '../../deploy/deploy-options.ts';
 import { partsOf } from '../../operator-settings.ts';
+import type { LocalWebhooks } from '../../webhooks/local-webhooks.ts';
+import { hasWebhooks } from '../../webhooks/webhook-needs.ts';
 import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-finding.ts';
 import { foreignAdmission, type PlannedWrite } from '../findings/foreign-admission.ts';
 import { InputGaps } from '../findings/input-gaps.ts';
 import { objectFinding } from '../findings/object-findings.ts';
+import { reconcileFindings } from '../findings/reconcile-findings.ts';
 import { SecretMask } from '../findings/secret-mask.ts';
 import { groupKind, objectId } from '../identity.ts';
 import { type NeededKind, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
 import { lacksSecretData, OMITTED_VALUE, type Snapshot } from '../input/snapshot.ts';
-import { type Finding, note, type Plan, planOf, type PlanSubject, pluralOf } from '../plan.ts';
+import { type Finding, note, type Plan, planOf, pluralOf } from '../plan.ts';
 import { ChangeLog } from './change-log.ts';
 import { ClusterCopy } from './cluster-copy.ts';
 import { reportingClient, reportingReads } from './observed-access.ts';
-import { runPlanned } from './planned-operator.ts';
+import { OwnVersions } from './own-versions.ts';
+import { type OperatorRunOptions, runPlanned } from './planned-operator.ts';
 import { ReconcileMonitor } from './reconcile-monitor.ts';
 import { Rollouts } from './rollouts.ts';
 import { inRealTime, runToHorizon } from './simulated-time.ts';
@@ -50,16 +55,24 @@ export interface SimulateOptions {
 }
 
 export async function simulate(operator: PlannedOperator, snapshot: Snapshot, options: SimulateOptions): Promise<Plan> {
-  const { kinds } = await operatorNeeds(operator, options.deploy);
+  const { kinds, workload } = await operatorNeeds(operator, options.deploy);
   const { objects: manifests } = await operator.manifests(options.deploy);
-  return new Simulation({ operator, snapshot, kinds, manifests }, options).run();
+  const specs = partsOf(operator).controllers.map(({ spec }) => spec);
+  return new Simulation({ operator, specs, snapshot, kinds, manifests, name: workload.name }, options).run();
 }
 
 interface Subject {
   readonly operator: PlannedOperator;
+  /** Of its installation. */
+  readonly name: string;
+  readonly specs: readonly ControllerSpec[];
   readonly snapshot: Snapshot;
   readonly kinds: readonly NeededKind[];
   readonly manifests: readonly KubeObject[];
+}
+
+interface OperatorStart extends Pick<OperatorRunOptions, 'webhooks' | 'onSynced' | 'signal'> {
+  readonly copy: ClusterCopy;
 }
 
 class Simulation {
@@ -72,6 +85,7 @@ class Simulation {
   readonly #mask: SecretMask;
   readonly #monitor: ReconcileMonitor;
   readonly #gaps: InputGaps;
+  readonly #versions: OwnVersions;
   /** IDs of the Secrets whose data the snapshot omits. */
   readonly #omitted: ReadonlySet<string>;
   #isRecording = false;
@@ -85,26 +99,30 @@ class Simulation {
     this.#mask = options.mask ?? new SecretMask();
     this.#monitor = new ReconcileMonitor(this.#unknowns);
     this.#gaps = new InputGaps(snapshot, kinds);
+    this.#versions = new OwnVersions(subject.specs);
     this.#omitted = new Set(snapshot.objects.filter(lacksSecretData).map(objectId));
     for (const object of snapshot.objects) this.#mask.addObject(object);
   }
 
   async run(): Promise<Plan> {
-    const { snapshot, kinds, manifests } = this.#subject;
+    const { snapshot, specs, kinds, manifests } = this.#subject;
     const { horizonMs, findings: known = [] } = this.#options;
     const stop = new AbortController();
+    await using webhooks = await this.#serveWebhooks();
     await using copy = await ClusterCopy.start({
       objects: snapshot.objects,
       kinds,
       gaps: this.#gaps,
       manifests,
+      webhooks: webhooks?.manifests ?? [],
+      versions: this.#versions,
       clock: this.#clock,
       signal: stop.signal,
       onChange: (before, after) => this.#commit(before, after),
     });
     const ofCrds = await copy.install();
     const synced = Promise.withResolvers<void>();
-    const running = this.#runOperator(copy, stop.signal, async () => synced.resolve());
+    const running = this.#runOperator({ copy, webhooks, onSynced: synced.resolve, signal: stop.signal });
     // A manager that fails must end every wait.
     running.catch((error: unknown) => stop.abort(error));
     try {
@@ -115,7 +133,12 @@ class Simulation {
         ...this.#gaps.findings,
         ...ofCrds,
         ...this.#objectFindings(),
-        ...this.#reconcileFindings(),
+        ...reconcileFindings({
+          specs,
+          objects: snapshot.objects,
+          records: this.#monitor.records,
+          unknowns: this.#unknowns,
+        }),
         ...(endedEarly === undefined ? [] : [note('unknown', `the plan ended early: ${endedEarly}`)]),
       ];
       const facts = { source: snapshot.source, read: countObjects(snapshot.objects, kinds), horizonMs };
@@ -138,7 +161,15 @@ class Simulation {
     if (after !== undefined) this.#mask.addObject(after);
   }
 
-  #runOperator(copy: ClusterCopy, signal: AbortSignal, onSynced: () => Promise<void>): Promise<void> {
+  async #serveWebhooks(): Promise<LocalWebhooks | undefined> {
+    const { specs } = this.#subject;
+    if (!hasWebhooks(specs)) return undefined;
+    const { serveWebhooksLocally } = await import('../../webhooks/local-webhooks.ts');
+    const metrics = { ...noMetrics, counter: () => ({ inc: () => void this.#monitor.webhookCalls++ }) };
+    return serveWebhooksLocally(specs, { logger: this.#options.logger ?? silentLogger, metrics });
+  }
+
+  #runOperator({ copy, webhooks, onSynced, signal }: OperatorStart): Promise<void> {
     const Client = reportingClient((write) => {
       this.#monitor.noteWrite();
       const isUncertain = currentReconcile() !== undefined && this.#unknowns.has(scopeId(currentReconcile()));
@@ -152,9 +183,10 @@ class Simulation {
         connection: { auth: copy.operatorAuth, Client },
         observed: (handler) =>
           this.#monitor.guard(lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler),
-        beforeReconciles: async () => {
-          await onSynced();
+        webhooks,
+        onSynced: () => {
           this.#isRecording = true;
+          onSynced();
         },
         signal,
       });
@@ -169,15 +201,14 @@ class Simulation {
   }
 
   #runToHorizon(copy: ClusterCopy, signal: AbortSignal): Promise<string | undefined> {
-    const { operator, snapshot } = this.#subject;
-    const timeoutsMs = partsOf(operator).controllers.map(({ spec }) => spec.timeoutMs);
+    const { specs, snapshot } = this.#subject;
     return runToHorizon({
       clock: this.#clock,
       monitor: this.#monitor,
       changes: this.#changes,
       horizonMs: this.#options.horizonMs,
-      hungAfterMs: Math.min(HUNG_AFTER_MS, Math.max(...timeoutsMs)),
-      maxReconciles: RECONCILES_PER_OBJECT * (snapshot.objects.length + 20) * timeoutsMs.length,
+      hungAfterMs: Math.min(HUNG_AFTER_MS, Math.max(...specs.map(({ timeoutMs }) => timeoutMs))),
+      maxReconciles: RECONCILES_PER_OBJECT * (snapshot.objects.length + 20) * specs.length,
       onStep: async (elapsedMs) => {
         this.#elapsedMs = elapsedMs;
         this.#reportProgress();
@@ -192,15 +223,19 @@ class Simulation {
   }
 
   #objectFindings(): readonly DraftFinding[] {
-    const { snapshot, kinds, manifests } = this.#subject;
+    const { snapshot, kinds, name } = this.#subject;
     const findings: DraftFinding[] = [];
     const writes: PlannedWrite[] = [];
     const foreignKinds = new Set<string>();
     for (const [id, history] of this.#changes.histories) {
       const written = this.#changes.written.get(id);
-      const finding = objectFinding(history, written);
+      const { exists } = history;
+      const [before, last] = [
+        history.before && this.#versions.convert(history.before),
+        this.#versions.convert(history.last),
+      ];
+      const finding = objectFinding({ ...history, before, last }, written);
       if (finding === undefined) continue;
-      const { before, last, exists } = history;
       const lacksData = this.#gaps.isUnread(last) || this.#omitted.has(id) || hasPlaceholder(finding);
       findings.push(lacksData || written?.isUncertain === true ? uncertain(finding) : finding);
       const isReplaced = before !== undefined && before.metadata.uid !== last.metadata.uid;
@@ -212,34 +247,10 @@ class Simulation {
     const readsPods = this.#rollouts.hasChangedPods && kinds.some((kind) => groupKind(kind) === 'Pod');
     return [
       ...findings,
-      ...foreignAdmission(snapshot, manifests, writes),
+      ...foreignAdmission(snapshot, name, writes),
       ...[...foreignKinds].map((plural) => note('unknown', `how the controller of ${plural} reacts; it does not run`)),
       ...(readsPods ? [note('unknown', 'how the operator reacts to new Pods; they are not simulated')] : []),
     ];
-  }
-
-  #reconcileFindings(): readonly Finding[] {
-    const specs = partsOf(this.#subject.operator).controllers.map(({ spec }) => spec);
-    const subjectOf = (id: string): PlanSubject | undefined => {
-      const [controller, key = ''] = id.split(' ');
-      const kind = specs.find(({ name }) => name === controller)?.kind;
-      const [name = '', namespace] = key.split('/').reverse();
-      return kind && { apiVersion: kind.apiVersion, kind: kind.kind, ...(namespace ? { namespace } : {}), name };
-    };
-    const findings = [...this.#unknowns.entries()].flatMap(([id, reasons]) =>
-      [...reasons].map((reason) =>
-        note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id)),
-      ),
-    );
-    for (const [id, { error, stopped, hasWritten }] of this.#monitor.records) {
-      if (stopped === 'loops')
-        findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
-      if (error === undefined || stopped !== undefined || this.#unknowns.has(id)) continue;
-      const message = error instanceof Error ? error.message : String(error as string);
-      if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
-      else if (hasWritten) findings.push(note('unknown', `still waiting at the horizon: ${message}`, subjectOf(id)));
-    }
-    return findings;
   }
 }
 

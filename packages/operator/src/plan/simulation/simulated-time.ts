@@ -42,7 +42,7 @@ export async function runToHorizon(options: SimulatedTimeOptions): Promise<strin
     while (looks < quietLooks || monitor.active > 0) {
       await delay(1, undefined, { signal });
       for (let turn = 0; turn < 3; turn++) await nextTurn();
-      const now = `${monitor.total} ${monitor.active} ${changes.commits}`;
+      const now = `${monitor.total} ${monitor.active} ${monitor.webhookCalls} ${changes.commits}`;
       if (now === activity) looks++;
       else [activity, sinceMs, looks] = [now, performance.now(), 0];
       if (monitor.total - firstReconcile > maxReconciles) return 'reconciles kept starting without time passing';

@@ -1,0 +1,45 @@
+/** Findings about reconciles rather than objects: failures, loops, and the reasons why a reconcile cannot be predicted. */
+import { type ControllerSpec, type KubeObject, RequeueError } from '@k8sop/runtime';
+import { groupKind } from '../identity.ts';
+import { type Finding, note, type PlanSubject, pluralOf } from '../plan.ts';
+import type { ObjectRecord } from '../simulation/reconcile-monitor.ts';
+import type { Unknowns } from '../simulation/unknowns.ts';
+
+export interface Reconciles {
+  readonly specs: readonly ControllerSpec[];
+  /** As they were copied. */
+  readonly objects: readonly KubeObject[];
+  /** By `scopeId`. */
+  readonly records: ReadonlyMap<string, ObjectRecord>;
+  readonly unknowns: Unknowns;
+}
+
+export function reconcileFindings({ specs, objects, records, unknowns }: Reconciles): readonly Finding[] {
+  const subjectOf = (id: string): PlanSubject | undefined => {
+    const [controller, key = ''] = id.split(' ');
+    const kind = specs.find(({ name }) => name === controller)?.kind;
+    const [name = '', namespace] = key.split('/').reverse();
+    return kind && { apiVersion: kind.apiVersion, kind: kind.kind, ...(namespace ? { namespace } : {}), name };
+  };
+  const findings = [...unknowns.entries()].flatMap(([id, reasons]) =>
+    [...reasons].map((reason) => note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id))),
+  );
+  for (const [id, { error, stopped, hasWritten }] of records) {
+    if (stopped === 'loops') findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
+    if (error === undefined || stopped !== undefined || unknowns.has(id)) continue;
+    const message = error instanceof Error ? error.message : String(error as string);
+    if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
+    else if (hasWritten) findings.push(note('unknown', `still waiting at the horizon: ${message}`, subjectOf(id)));
+  }
+  // A controller that could not start must not look like one that changes nothing.
+  const active = new Set([...records.keys()].map((id) => id.split(' ', 1)[0]));
+  const idle = specs.filter(
+    ({ name, kind }) => !active.has(name) && objects.some((one) => groupKind(one) === groupKind(kind)),
+  );
+  return [
+    ...findings,
+    ...idle.map(({ name, kind }) =>
+      note('unknown', `${name} reconciled none of the ${pluralOf(kind.kind)}; see --logs`),
+    ),
+  ];
+}
