@@ -32,7 +32,9 @@ export {
   PodTemplate,
   Quantity,
   Raw,
+  withRules,
 } from '@k8sop/builders/crd';
+export { Duration } from './duration.ts';
 export {
   Action,
   type AnyKind,
@@ -43,7 +45,6 @@ export {
   type Context,
   desiredStateChanged,
   type DeleteOptions,
-  type Duration,
   type EarlierVersions,
   type FieldConflict,
   type Handler,
