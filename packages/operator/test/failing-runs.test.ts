@@ -93,7 +93,9 @@ it('what a run waits for is one line in the log, however often it looks', async 
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   await attempts.atLeast(5);
-  expect(running.log.lines.filter(({ msg }) => msg === 'reconcile asked for a requeue')).toHaveLength(1);
+  const waits = running.log.lines.filter(({ msg }) => msg === 'reconcile asked for a requeue');
+  expect(waits).toHaveLength(1);
+  expect(waits[0]).toHaveProperty('err', { type: 'RequeueError', message: expect.any(String) }); // no stack trace
 }, 30_000);
 
 it('a kind that the server lacks is not a mere 404', async () => {

@@ -95,9 +95,10 @@ export class FailureReport {
       logger.debug('reconcile failed as before', fields);
     else if (isTerminating && isDeleted) logger.error('onDelete blocks a terminating namespace', fields);
     else if (isTerminating) logger.warn('a namespace is terminating; its objects are not reconciled', fields);
-    else if (failure.type === 'requeueError')
-      logger.info('reconcile asked for a requeue', { ...fields, afterMs: failure.error.afterMs });
-    else if (type === 'terminal') logger.error('reconcile failed; not retried until something changes', fields);
+    else if (failure.type === 'requeueError') {
+      const err = { type: 'RequeueError', message: messageWithCauses(error) }; // a planned wait needs no stack trace
+      logger.info('reconcile asked for a requeue', { ...fields, err, afterMs: failure.error.afterMs });
+    } else if (type === 'terminal') logger.error('reconcile failed; not retried until something changes', fields);
     else logger.error('reconcile failed', fields);
   }
 
