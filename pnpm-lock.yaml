@@ -170,6 +170,12 @@ importers:
       '@k8sop/apiserver':
         specifier: workspace:*
         version: link:../../packages/apiserver
+      undici:
+        specifier: 8.12.4
+        version: 8.12.4
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   apps/replicated-kv:
     dependencies:

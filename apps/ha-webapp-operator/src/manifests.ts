@@ -2,8 +2,7 @@
  * Everything that `kubectl apply` needs to run the operator in high availability.
  *
  * The README says how to apply it. Two things come from outside: the image, built with the Containerfile, and the Secret
- * `webapp-operator-tls` with `tls.crt`, `tls.key` and `ca.crt`, whose certificate names every pod (see `certificateNames` and
- * docs/how-to/certificates.md).
+ * `webapp-operator-tls` with `tls.crt`, `tls.key` and `ca.crt`, whose certificate names every pod: see `certificateNames`.
  */
 import type { Manifests } from '@k8sop/builders';
 import { operatorName as name, peerServiceName } from './names.ts';

@@ -2,7 +2,7 @@ import { Container, Deployment, Selector, Service } from '@k8sop/builders';
 import { Action, Conditions, type Context, customResource } from '@k8sop/operator';
 import { Type } from 'typebox';
 
-/** The custom resource: a container image to run, and how many copies. The same as in webapp-operator, so that both may be installed. */
+/** The custom resource: a container image to run, and how many copies. */
 export const WebApp = customResource({
   group: 'example.com',
   version: 'v1',

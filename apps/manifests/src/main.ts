@@ -1,5 +1,5 @@
 /**
- * A realistic stack with builders only: web application, worker, nightly job and database, with access rights and
+ * A realistic stack with builders only: web application, worker, nightly job and database, with RBAC and
  * network policies. The README says how to apply it.
  */
 import { manifests } from '@k8sop/builders';

@@ -10,7 +10,7 @@ export class FramedSocket {
   constructor(socket: Socket, onFrame: (frame: unknown) => void) {
     this.#socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (bytes) => this.#read(bytes, onFrame));
+    socket.on('data', (bytes: Buffer) => this.#read(bytes, onFrame));
     socket.on('error', () => {}); // followed by 'close', which all users listen to
   }
 

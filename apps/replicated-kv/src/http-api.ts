@@ -1,5 +1,5 @@
 /**
- * What clients use. Writes and reads are linearizable and answered by the leader; any other node redirects to it.
+ * The HTTP API for clients. Writes and reads are linearizable and served by the leader; any other node redirects to it.
  *
  *     PUT /kv/KEY            body: the value
  *     GET /kv/KEY            404 when there is none

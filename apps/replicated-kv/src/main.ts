@@ -15,8 +15,8 @@ import { type NodeOptions, readOptions } from './options.ts';
 import { TcpTransport } from './tcp-transport.ts';
 
 const options = parse();
-const { id, dataDir, addresses, founders } = options;
-// A node's identity is its id here, so that founders know each other without asking; a wiped disk needs a new id.
+const { id, dataDir, addresses, initialMembers } = options;
+// A node's identity is its id here, so that the initial members know each other's identities. A wiped disk needs a new id.
 const store = await openLevelLogStore({ directory: dataDir, newUuid: () => `node-${id}` });
 const transport = new TcpTransport(id, addresses);
 const kv = new KvStore();
@@ -26,12 +26,12 @@ const driver = await startRaftDriver({
   transport,
   stateMachine: kv,
   ...nodeDefaults(),
-  ...(founders.length === 0 ? {} : { bootstrap: foundation(founders) }),
+  ...(initialMembers.length === 0 ? {} : { bootstrap: bootstrapOf(initialMembers) }),
 });
 const http = createHttpApi({ driver, store: kv, addresses });
 const { host, httpPort } = addresses.get(id) ?? { host: '127.0.0.1', httpPort: 0 };
-http.listen(httpPort, host, () => console.log(`node ${id} answers at http://${host}:${httpPort}`));
-if (founders.length === 0 && driver.identity.clusterId === '') await join(driver, options);
+http.listen(httpPort, host, () => console.log(`node ${id} listens at http://${host}:${httpPort}`));
+if (initialMembers.length === 0 && driver.identity.clusterId === '') await join(driver, options);
 
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => void stop());
 void driver.closed.then(() => {
@@ -57,8 +57,8 @@ function parse(): NodeOptions {
   }
 }
 
-/** Every founder passes the same values; a storage that has seen a cluster ignores them. */
-function foundation(ids: readonly NodeId[]): BootstrapOptions {
+/** Every initial member passes the same values. A node whose storage already belongs to a cluster ignores them. */
+function bootstrapOf(ids: readonly NodeId[]): BootstrapOptions {
   const voters = ids.map((member) => ({ id: member, uuid: `node-${member}` }));
   return { clusterId: 'replicated-kv', generation: 1, configuration: configurationOf(voters) };
 }
@@ -72,7 +72,7 @@ async function join(node: RaftDriver, { addresses: book, id: own }: NodeOptions)
       throw error;
     });
     if (answer?.type === 'joined') return console.log(`node ${own} joined as a learner`);
-    if (answer?.type === 'refused') console.error(`node ${contact} refused: ${answer.reason}`);
+    if (answer?.type === 'refused') console.error(`node ${contact} rejected the join: ${answer.reason}`);
     const named = answer?.type === 'notLeader' ? answer.leaderId : 0;
     contact = named !== 0 && named !== own ? named : others[attempt % others.length];
     await sleep(100);

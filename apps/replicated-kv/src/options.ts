@@ -14,11 +14,11 @@ export interface NodeOptions {
   readonly dataDir: string;
   /** All nodes that may ever be members, this node included. */
   readonly addresses: ReadonlyMap<NodeId, NodeAddress>;
-  /** The founding voters; the same on every founder. Empty for a node that joins. */
-  readonly founders: readonly NodeId[];
+  /** The initial members; each of them gets the same list. Empty for a node that joins. */
+  readonly initialMembers: readonly NodeId[];
 }
 
-const usage = 'usage: main.ts --id N --nodes 1=HOST:RAFT/HTTP,2=… --data DIR (--founders 1,2,3 | --join)';
+const usage = 'usage: main.ts --id N --nodes 1=HOST:RAFT/HTTP,2=… --data DIR (--bootstrap 1,2,3 | --join)';
 
 /** @throws Error that names argument, value and fix. */
 export function readOptions(args: readonly string[]): NodeOptions {
@@ -27,7 +27,8 @@ export function readOptions(args: readonly string[]): NodeOptions {
     options: {
       id: { type: 'string' },
       nodes: { type: 'string' },
-      founders: { type: 'string' },
+      bootstrap: { type: 'string' },
+      founders: { type: 'string' }, // the former name of --bootstrap
       join: { type: 'boolean' },
       data: { type: 'string' },
     },
@@ -35,13 +36,15 @@ export function readOptions(args: readonly string[]): NodeOptions {
   const id = parseId(values.id, '--id');
   const addresses = parseAddresses(values.nodes);
   if (!addresses.has(id)) throw new Error(`--nodes has no address of node ${id}; ${usage}`);
-  const founders = values.founders?.split(',').map((text) => parseId(text, '--founders')) ?? [];
-  if ((founders.length === 0) === (values.join !== true)) throw new Error(`give either --founders or --join; ${usage}`);
-  for (const founder of founders) {
-    if (!addresses.has(founder)) throw new Error(`--founders names node ${founder}, which --nodes does not; ${usage}`);
+  const initialMembers =
+    (values.bootstrap ?? values.founders)?.split(',').map((text) => parseId(text, '--bootstrap')) ?? [];
+  if ((initialMembers.length === 0) === (values.join !== true))
+    throw new Error(`give either --bootstrap or --join; ${usage}`);
+  for (const member of initialMembers) {
+    if (!addresses.has(member)) throw new Error(`--bootstrap names node ${member}, which --nodes does not; ${usage}`);
   }
   if (values.data === undefined) throw new Error(`--data is missing: a node must not forget its votes; ${usage}`);
-  return { id, dataDir: values.data, addresses, founders };
+  return { id, dataDir: values.data, addresses, initialMembers };
 }
 
 function parseId(text: string | undefined, field: string): NodeId {

@@ -1,31 +1,21 @@
 /** The tutorial, run as a reader would: every `sh` block in one shell, and each `# => text` is what was printed before it. */
 import { spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { isFree } from '../../../packages/raft-grpc/test/free-ports.ts';
+import { freeBase } from './free-ports.ts';
 
 const folder = dirname(import.meta.dirname);
 const readme = readFileSync(`${folder}/README.md`, 'utf8');
 const script = [...readme.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, code]) => code).join('\n');
 const expected = [...script.matchAll(/^# => (.*)$/gm)].map(([, text]) => text);
 
-/** A base with four free ports for Raft and four, a hundred further, for HTTP: the tutorial's one-digit ends work for any. */
-async function freePorts(): Promise<number> {
-  for (let base = 20_010 + 10 * randomInt(1_000); base < 60_000; base += 10) {
-    const opened = await Promise.all([1, 2, 3, 4, 101, 102, 103, 104].map((end) => isFree(base + end)));
-    if (opened.every(Boolean)) return base;
-  }
-  throw new Error('no four free ports in a row');
-}
-
 describe('the tutorial', () => {
   it('does what it says', { timeout: 120_000 }, async ({ onTestFailed }) => {
-    const raft = await freePorts();
+    const raft = await freeBase(); // the tutorial's ports differ only in their last digit
     const http = raft + 100;
     const withPorts = script
       .replaceAll('127.0.0.1:700', `127.0.0.1:${raft / 10}`)

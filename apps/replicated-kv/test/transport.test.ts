@@ -2,15 +2,15 @@
 import { setImmediate } from 'node:timers/promises';
 import { transportSuite } from '@k8sop/raft-core/testing';
 import { describe, expect, it } from 'vitest';
-import { freePorts } from '../../../packages/raft-grpc/test/free-ports.ts';
 import type { NodeAddress } from '../src/options.ts';
 import { TcpTransport } from '../src/tcp-transport.ts';
+import { freeBase } from './free-ports.ts';
 
 transportSuite({ describe, it, expect }, () => {
   const addresses = new Map<number, NodeAddress>();
   return {
     create: async (id) => {
-      const [raftPort = 0] = await freePorts(1); // a node keeps its own while it is down
+      const raftPort = (await freeBase()) + 1; // a node keeps its port while it is down
       if (!addresses.has(id)) addresses.set(id, { host: '127.0.0.1', raftPort, httpPort: 0 });
       return new TcpTransport(id, addresses);
     },

@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { operator, WebApp } from '../src/operator.ts';
 
 const shop = (replicas: number) => WebApp.manifest('shop', { spec: { image: 'nginx:1', replicas } });
-// No more rights than k8sop manifests grants; pods become ready on a simulated node.
+// The operator gets only the RBAC permissions of its manifests. Pods become ready on a simulated node.
 const options = { within: '10s', rights: 'manifests', workloads: true } as const;
 
-it('turns a WebApp into a Deployment and a Service, and follows its edits', async () => {
+it('turns a WebApp into a Deployment and a Service, and applies its edits', async () => {
   await using t = await testOperator(operator, options);
   await t.apply(shop(2));
   await t.until(Deployment, 'shop', ({ spec }) => spec?.replicas === 2);
@@ -18,7 +18,7 @@ it('turns a WebApp into a Deployment and a Service, and follows its edits', asyn
   await t.until(Deployment, 'shop', ({ spec }) => spec?.replicas === 5);
 });
 
-it('brings back a deleted Deployment, and lets a deleted WebApp go', async () => {
+it('recreates a deleted Deployment, and finalizes a deleted WebApp', async () => {
   await using t = await testOperator(operator, options);
   await t.apply(shop(2));
   const { metadata } = await t.until(Deployment, 'shop');

@@ -127,8 +127,11 @@ describe('k8sop manifests', () => {
 
 it.each([
   [['new', 'FOLDER/out'], 2, ' exists; choose another name, or remove it'],
-  [['new', 'FOLDER/My Operator'], 2, '"My Operator" names the operator, too'],
-  [['new'], 2, 'name the FOLDER to make'],
+  [['new', 'FOLDER/My Operator'], 2, '"My Operator" is also the project\'s name'],
+  [['new', 'FOLDER/a', '--sample', 'constructor'], 2, 'does not exist; use one of webapp-operator, ha-webapp-operator'],
+  [['new', 'FOLDER/a', '--sample', 'manifests', '--ha'], 2, '--ha applies only to the sample webapp-operator'],
+  [['dev', 'a.ts', '--timeout', '0'], 2, '--timeout 0 must be a whole number of seconds'],
+  [['new'], 2, 'name the FOLDER to create'],
   [['new', ''], 2, 'an argument is empty'],
   [['dev', 'gone.ts'], 1, 'gone.ts does not exist'],
   [['dev', 'FOLDER'], 1, ' is a directory; name the module in it'],

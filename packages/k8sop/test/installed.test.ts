@@ -1,14 +1,15 @@
 /** The packed package `k8sop` in an empty project: what a user gets from `npm install ./k8sop-X.tgz`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { copyFile, cp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync } from 'node:fs';
+import { copyFile, cp, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { whyNo } from '../../apiserver/test/kubectl-binary.ts';
 import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
-import { checkout, EmptyProject, mustRun, pnpm } from './empty-project.ts';
+import { DevSession } from './dev-session.ts';
+import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from './empty-project.ts';
 import { check, deploy, deployed, fromRoot, shellBlock, sound } from './new-operator.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
@@ -178,28 +179,26 @@ describe('the installed package k8sop', () => {
       expect(await readdir(folder())).toContain(dependencies.k8sop?.slice('file:'.length));
     });
 
-    it('starts again on each save, waits while it is broken, and leaves nothing behind', async () => {
-      const file = join(folder(), 'src/operator.ts');
-      const text = await readFile(file, 'utf8');
-      const bin = join(project.folder, 'node_modules/k8sop/dist/bin/k8sop.js');
-      const child = spawn(process.execPath, [bin, 'dev', file], { cwd: folder(), stdio: ['ignore', 'pipe', 'pipe'] });
-      let said = '';
-      for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => void (said += String(chunk)));
-      const says = (what: RegExp): Promise<void> => expect.poll(() => said, { timeout: 30_000 }).toMatch(what);
-      await says(/controller leads/);
-      await writeFile(file, `${text}\nthrow new Error('half done');\n`);
-      await says(/operator\.ts:\d+: half done; the operator restarts when you save/);
-      await writeFile(file, text);
-      await says(/half done[^]*controller leads/);
-      const ended = once(child, 'exit');
-      child.kill('SIGINT');
-      expect(await ended).toEqual([0, null]);
-      expect(said).not.toContain('manager stops');
-      const kubeconfig = said.match(/(?<=KUBECONFIG=).*/)?.[0];
-      expect(existsSync(dirname(`${kubeconfig}`))).toBe(false);
+    it('packs the installed package again if no project declares it, instead of naming a registry', async () => {
+      await using global = await EmptyProject.create();
+      const installed = join(global.folder, 'node_modules/k8sop');
+      await cp(join(project.folder, 'node_modules/k8sop'), installed, { recursive: true, dereference: true });
+      await mustRun(global.folder, process.execPath, join(installed, 'dist/bin/k8sop.js'), 'new', 'a');
+      const { dependencies } = JSON.parse(await readFile(join(global.folder, 'a/package.json'), 'utf8')) as Manifest;
+      expect(dependencies).toEqual({ k8sop: `file:${packed}` });
+      expect(await mustRun(global.folder, 'tar', 'tzf', `a/${packed}`)).toContain('package/dist/bin/k8sop.js');
     });
 
-    it('leaves nothing behind either when npm is killed, as by a script that started `npm run dev` in the background', async () => {
+    it('prints one sentence for `npm start` without a kubeconfig', async () => {
+      const unset = ['-u', 'KUBECONFIG', '-u', 'KUBERNETES_SERVICE_HOST', `HOME=${folder()}`];
+      const { code, stderr } = await run(folder(), 'env', ...unset, 'npm', 'start', '--silent');
+      expect({ code, stderr }).toEqual({
+        code: 1,
+        stderr: expect.stringMatching(/^[^\n]*kubeconfig[^\n]*"npm run dev"\n$/),
+      });
+    });
+
+    it('leaves nothing behind when npm is killed, as by a script that started `npm run dev` in the background', async () => {
       const npm = spawn('npm', ['run', 'dev'], { cwd: folder(), stdio: ['ignore', 'pipe', 'ignore'] });
       let said = '';
       npm.stdout.on('data', (chunk) => void (said += String(chunk)));
@@ -210,7 +209,85 @@ describe('the installed package k8sop', () => {
     });
   });
 
-  describe('the quick start of the README', () => {
+  it.each(readdirSync(join(checkout, 'apps')).filter((sample) => sample !== 'webapp-operator'))(
+    'k8sop new --sample %s writes a project that installs, compiles and passes its tests',
+    { timeout: 300_000 },
+    async (sample) => {
+      await using outside = await EmptyProject.create();
+      const folder = join(outside.folder, 'mine');
+      await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder, '--sample', sample);
+      expect(await readFile(join(folder, 'README.md'), 'utf8')).not.toMatch(/\.\.\/|apps\/|pnpm|@k8sop\/source/);
+      await mustRun(folder, 'npm', 'install', '--prefer-offline', '--no-audit');
+      await mustRun(folder, 'npm', 'run', 'typecheck');
+      expect(await mustRun(folder, 'npm', 'test')).toMatch(/Tests.*\d passed/);
+    },
+  );
+
+  describe('k8sop dev --once', () => {
+    const thing = '{ apiVersion: example.com/v1, kind: Thing, metadata: { name: a }, spec: {} }';
+
+    async function devOnce(handler: string, sample: string, ...options: string[]): Promise<Outcome> {
+      await project.write('sample.yaml', sample);
+      await project.write(
+        'things.mjs',
+        `import { Condition, Conditions, customResource, Operator, RequeueError, Type } from 'k8sop';
+        import { Container, Job } from 'k8sop/builders';
+        const status = Type.Object({ conditions: Type.Optional(Conditions()) });
+        const Thing = customResource({ group: 'example.com', version: 'v1', kind: 'Thing', spec: Type.Object({}), status });
+        let count = 0;
+        export const operator = new Operator(Thing).owns(Job).uses(Job, ['delete']).reconcile(async (ctx) => { ${handler} });`,
+      );
+      return project.run(
+        'node_modules/.bin/k8sop',
+        'dev',
+        'things.mjs',
+        '--once',
+        '--samples',
+        'sample.yaml',
+        ...options,
+      );
+    }
+
+    it.each([
+      { when: 'there is no sample', sample: '' },
+      { when: 'no sample is of its kind', sample: '{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }' },
+    ])('exits with 0 without waiting if $when', async ({ sample }) => {
+      const outcome = await devOnce('', sample, '--timeout', '9999');
+      expect(outcome).toEqual({ ...passed, stdout: expect.stringContaining('has no sample to reconcile') });
+    });
+
+    it('waits for the replacement of a Job, and prints no stack trace for it', async () => {
+      const handler = `const job = (image) => new Job('a').container(new Container('app', image));
+        if (count++ === 0) await ctx.apply(job('one'));
+        await ctx.apply(job('two'), { onImmutable: 'replace' });`;
+      const { stdout, ...rest } = await devOnce(handler, thing);
+      expect(rest).toEqual(passed);
+      expect(stdout).toMatch(/default\/a waits: Job default\/a [^]*reconciled in \d+ ms: 1 Job created[^]*└─ Job a/);
+      expect(stdout).not.toMatch(/^ +at /m);
+    });
+
+    it.each([
+      { when: 'a reconcile fails', handler: "throw new Error('no')", sample: thing, error: 'a reconcile failed' },
+      {
+        when: 'a sample is stale',
+        handler: '',
+        sample: thing.replace('Thing', 'Old'),
+        error: 'sample.yaml: Old a is skipped',
+      },
+    ])('exits with 1 if $when', async ({ handler, sample, error }) => {
+      expect(await devOnce(handler, sample)).toMatchObject({ code: 1, stderr: expect.stringContaining(error) });
+    });
+
+    it.each([
+      { when: 'stays not ready', handler: "await ctx.setCondition(Condition.ready(false, 'NoDatabase'))" },
+      { when: 'keeps waiting', handler: "throw new RequeueError('NoDatabase', { after: '1h' })" },
+    ])('exits with 1 after --timeout if a sample $when', async ({ handler }) => {
+      const stderr = expect.stringMatching(/have not settled after 1 s: .*default\/a.*NoDatabase/) as string;
+      expect(await devOnce(handler, thing, '--timeout', '1')).toMatchObject({ code: 1, stderr });
+    });
+  });
+
+  describe('the first hour, from the packed file', () => {
     let started: EmptyProject;
     const folder = (): string => join(started.folder, 'my-operator');
 
@@ -230,7 +307,40 @@ describe('the installed package k8sop', () => {
       expect(stdout).toContain('patch deployments.apps default/shop');
     }, 300_000);
 
-    it.skipIf(noKubectl !== undefined)(`deploys it with the rights that it needs${note}`, async () => {
+    it('goes on under k8sop dev: rename the kind, break it, fix it, test it', async () => {
+      await using dev = new DevSession(folder());
+      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment created, 1 Service created, status changed/);
+
+      await dev.save('src/operator.ts', 'WebApp', 'Shop');
+      await dev.prints(/controller leads.*kind=Shop/);
+      await dev.prints(/^k8sop dev: samples\/shop\.yaml: WebApp shop is skipped: .*example\.com\/v1 Shop/m);
+      await dev.save('samples/shop.yaml', 'WebApp', 'Shop');
+      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment created/);
+
+      await dev.save('src/operator.ts', 'export const operator', "throw new Error('half done'); export const operator");
+      await dev.prints(/operator\.ts:\d+: half done; the operator restarts when you save/);
+      await dev.save('src/operator.ts', "throw new Error('half done'); ", '');
+      await dev.prints(/default\/shop reconciled/);
+      await dev.save('src/operator.ts', 'ctx.resource.spec;', 'ctx.resource.spec.typo;');
+      await dev.prints(/shop failed in \d+ ms\n {2}TypeError.*\n {2}at .*src\/operator\.ts:\d+[^]*shop failed again/);
+      await dev.save('src/operator.ts', 'spec.typo;', 'spec;');
+      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment unchanged, 1 Service unchanged/);
+
+      await dev.save('test/operator.test.ts', 'WebApp', 'Shop');
+      expect(await dev.interrupt()).toEqual([0, null]);
+      expect(dev.output).not.toContain('manager stops');
+      expect(existsSync(dirname(`${dev.output.match(/(?<=KUBECONFIG=).*/)?.[0]}`))).toBe(false);
+      expect(await mustRun(folder(), 'npm', 'test')).toMatch(/Tests.*2 passed/);
+    }, 300_000);
+
+    it("prints manifests under the project's name", async () => {
+      const manifests = await mustRun(folder(), 'npm', 'run', '--silent', 'manifests');
+      expect(manifests).toContain('name: shops.example.com');
+      expect(manifests).toContain('image: my-operator:latest');
+      expect(manifests).not.toMatch(/(webapp|shop)-operator/);
+    });
+
+    it.skipIf(noKubectl !== undefined)(`deploys it with the RBAC permissions that it needs${note}`, async () => {
       expect(await deploy(folder())).toEqual(deployed);
     });
   });

@@ -65,7 +65,7 @@ export async function deploy(folder: string): Promise<Deployment> {
   const applied = await kubectl.run(apply.split(' '), manifests);
   const dryRun = await kubectl.run([...apply.split(' '), '--dry-run=server'], manifests);
 
-  await writeFile(join(folder, 'account'), api.kubeconfig('system:serviceaccount:webapp-operator:webapp-operator'));
+  await writeFile(join(folder, 'account'), api.kubeconfig('system:serviceaccount:my-operator:my-operator'));
   const env = { ...process.env, KUBECONFIG: 'account', K8SOP_PROBE_PORT: '0' };
   await build(folder);
   const operator = spawn(process.execPath, ['image/dist/main.js'], { cwd: folder, env, stdio: 'ignore' });

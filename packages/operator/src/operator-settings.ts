@@ -96,6 +96,8 @@ export interface Identity {
   /** `true`: the one that derives. */
   readonly finalizer?: string | true;
   readonly fieldManager?: string;
+  /** The default of `DeployOptions.name`. */
+  readonly deployAs?: string;
 }
 
 type Derived = 'reconcile' | 'name' | 'label' | 'finalizer' | 'fieldManager';

@@ -316,6 +316,15 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#withIdentity({ fieldManager: name });
   }
 
+  /**
+   * The name of the workload, its namespace, service account and roles in `manifests()`, unless the option `name` gives one. A deployed
+   * operator that gets a new name is deployed a second time, beside the first. A `Manager` uses its own name.
+   * @default the election's name, else such as 'webapp-operator'
+   */
+  deployAs(name: string): this {
+    return this.#withIdentity({ deployAs: name });
+  }
+
   /** The probe server, or false for none. `K8SOP_PROBE_PORT` wins over `port`. @default port 8081 */
   probes(options: ProbeOptions | false): this {
     return this.#withProcess({ probes: options });
@@ -359,7 +368,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   async manifests(this: Operator<K, never>, options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
-    return operatorManifests([completeSpec(this.#settings)], this.#settings.process, options);
+    const { deployAs } = this.#settings.identity;
+    const named = deployAs === undefined ? options : { name: deployAs, ...options };
+    return operatorManifests([completeSpec(this.#settings)], this.#settings.process, named);
   }
 
   /**

@@ -244,3 +244,23 @@ it.each<{ what: string; operator: { manifests(): Promise<Manifests> }; seconds: 
 ])('the pods of $what get $seconds s to terminate with a drain timeout of 2m', async ({ operator, seconds }) => {
   expect((await operator.manifests()).toYAML()).toContain(`terminationGracePeriodSeconds: ${seconds}\n`);
 });
+
+it.each([
+  { from: 'its kind', operator: sites, options: {}, name: 'site-operator' },
+  { from: '.deployAs()', operator: sites.deployAs('shop'), options: {}, name: 'shop' },
+  {
+    from: '.deployAs() before the election',
+    operator: sites.withLeaderElection(new LeaseElection('lock')).deployAs('shop'),
+    options: {},
+    name: 'shop',
+  },
+  {
+    from: 'the option before .deployAs()',
+    operator: sites.deployAs('shop'),
+    options: { name: 'other' },
+    name: 'other',
+  },
+])('the name of the deployed operator comes from $from', async ({ operator, options, name }) => {
+  const { objects } = await operator.manifests(options);
+  expect(objects.find(({ kind }) => kind === 'Deployment')?.metadata).toMatchObject({ name, namespace: name });
+});

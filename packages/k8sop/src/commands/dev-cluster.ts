@@ -5,13 +5,12 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
-import { type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
 import * as builtIn from '@k8sop/builders/kinds';
 import { type AnyKind, controllerName, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
-import { titleOf } from './object-tree.ts';
 
 const { CustomResourceDefinition, kindOf } = builtIn;
 const callLimitMs = 10_000;
+const removeLimitMs = 60_000;
 const operatorUser = { kind: 'User', name: 'operator', apiGroup: 'rbac.authorization.k8s.io' };
 
 interface Definition {
@@ -19,12 +18,19 @@ interface Definition {
     readonly group: string;
     readonly scope: string;
     readonly names: { readonly kind: string; readonly plural: string };
-    readonly versions: readonly {
-      readonly name: string;
-      readonly storage: boolean;
-      readonly schema?: { readonly openAPIV3Schema?: StructuralSchema };
-    }[];
+    readonly versions: readonly { readonly name: string; readonly storage: boolean }[];
   };
+}
+
+/** The kind in each version of a CRD. */
+function kindsOf(crd: KubeObject): readonly (AnyKind & { readonly storage: boolean })[] {
+  const { group, scope, names, versions } = (crd as unknown as Definition).spec;
+  const namespaced = scope === 'Namespaced';
+  return versions.map(({ name, storage }) => ({ apiVersion: `${group}/${name}`, ...names, namespaced, storage }));
+}
+
+function identityOf({ apiVersion, kind, plural, namespaced }: AnyKind): string {
+  return [apiVersion, kind, plural, namespaced].join();
 }
 
 export class DevCluster implements AsyncDisposable {
@@ -35,9 +41,11 @@ export class DevCluster implements AsyncDisposable {
   readonly #client: HttpKubeClient;
   readonly #folder: string;
   readonly #kinds: Map<string, AnyKind> = new Map();
-  /** By the name of the CRD: the kind in its storage version, and that version's schema. */
-  readonly #stored: Map<string, { readonly kind: AnyKind; readonly schema: StructuralSchema | undefined }> = new Map();
+  /** By the name of the CRD: the kind in its storage version. */
+  readonly #stored: Map<string, AnyKind> = new Map();
   readonly #applied: Set<string> = new Set();
+  /** The names of the CRDs in the operator's last manifests. */
+  #ownCrds: readonly string[] = [];
 
   private constructor(api: ApiServer, client: HttpKubeClient, folder: string) {
     this.#api = api;
@@ -68,6 +76,41 @@ export class DevCluster implements AsyncDisposable {
     }
   }
 
+  /**
+   * Deletes each CRD of the previous operator that `crds` cannot update, because its group, kind, scope or storage version is gone. Its
+   * objects would otherwise keep owning the children that the renamed kind needs. Returns the deleted kinds.
+   */
+  async removeReplacedKinds(crds: readonly KubeObject[]): Promise<readonly AnyKind[]> {
+    const kept = crds.flatMap(kindsOf).map(identityOf);
+    const previous = this.#ownCrds.flatMap((name) => this.#stored.get(name) ?? []);
+    const replaced = previous.filter((kind) => !kept.includes(identityOf(kind)));
+    for (const kind of replaced) await this.#remove(kind);
+    this.#ownCrds = crds.map(({ metadata }) => metadata.name ?? '');
+    return replaced;
+  }
+
+  async #remove(kind: AnyKind): Promise<void> {
+    const signal = AbortSignal.timeout(removeLimitMs);
+    for (const { metadata } of await this.#list([kind])) {
+      // No operator is left to finalize the object. Foreground deletion keeps it until its children are gone.
+      const { namespace, name = '' } = metadata;
+      const key = namespace === undefined ? { name } : { namespace, name };
+      await this.#client.mergePatch(
+        kind,
+        key,
+        { metadata: { finalizers: null } },
+        { fieldManager: 'k8sop-dev', signal },
+      );
+      await this.#client.delete(kind, key, { propagationPolicy: 'Foreground', signal });
+    }
+    const name = controllerName(kind);
+    await this.#client.delete(CustomResourceDefinition, { name }, { signal });
+    while (await this.#client.get(CustomResourceDefinition, { name }, { signal }))
+      await delay(10, undefined, { signal });
+    this.#stored.delete(name);
+    for (const [id, known] of this.#kinds) if (controllerName(known) === name) this.#kinds.delete(id);
+  }
+
   /** Applies a sample, and notes its resource. */
   async applySample(object: KubeObject): Promise<void> {
     await this.apply(object);
@@ -95,26 +138,13 @@ export class DevCluster implements AsyncDisposable {
 
   /** All objects of the kinds that CRDs define. */
   customResources(): Promise<readonly KubeObject[]> {
-    return this.#list([...this.#stored.values()].map(({ kind }) => kind));
+    return this.#list([...this.#stored.values()]);
   }
 
   /** All objects of built-in kinds, except events. */
   async builtInObjects(): Promise<readonly KubeObject[]> {
     const tokens = Object.entries(builtIn).filter(([name, value]) => 'plural' in value && value.kind === name);
     return this.#list(tokens.map(([, token]) => token as AnyKind).filter(({ kind }) => kind !== 'Event'));
-  }
-
-  /** One message for each stored custom resource that its changed schema would reject. */
-  async schemaViolations(): Promise<readonly string[]> {
-    const found: string[] = [];
-    for (const { kind, schema = {} } of this.#stored.values()) {
-      for (const object of await this.#list([kind])) {
-        const problem = valueProblem(object, schema);
-        if (problem !== undefined)
-          found.push(`${titleOf(object)} no longer matches its schema: ${problem.replace(/^\./, '')}`);
-      }
-    }
-    return found;
   }
 
   /** Skips the kinds that cannot be listed, such as TokenReview or a CRD that the user deleted. */
@@ -161,12 +191,9 @@ export class DevCluster implements AsyncDisposable {
   }
 
   async #learn(definition: KubeObject): Promise<void> {
-    const { group, scope, names, versions } = (definition as unknown as Definition).spec;
-    for (const { name: version, storage, schema } of versions) {
-      const apiVersion = `${group}/${version}`;
-      const kind = { apiVersion, ...names, namespaced: scope === 'Namespaced' };
-      this.#kinds.set(`${apiVersion} ${names.kind}`, kind);
-      if (storage) this.#stored.set(controllerName(kind), { kind, schema: schema?.openAPIV3Schema });
+    for (const kind of kindsOf(definition)) {
+      this.#kinds.set(`${kind.apiVersion} ${kind.kind}`, kind);
+      if (kind.storage) this.#stored.set(controllerName(kind), kind);
     }
     const signal = AbortSignal.timeout(callLimitMs);
     const key = { name: definition.metadata.name ?? '' };

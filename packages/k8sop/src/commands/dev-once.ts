@@ -4,6 +4,8 @@ import type { DevCluster } from './dev-cluster.ts';
 import type { OperatorProcess } from './dev-operator.ts';
 import { readinessOf, titleOf } from './object-tree.ts';
 
+/** A shorter limit counts from the first reconcile, so that a slow start does not use it up. */
+const startLimitMs = 60_000;
 const pollMs = 200;
 const requestLimitMs = 10_000;
 
@@ -26,11 +28,12 @@ export type Settled = 'settled' | 'idle' | 'failed';
  */
 export async function untilSettled(settling: Settling): Promise<Settled> {
   const { operator, limitMs, signal } = settling;
-  const endMs = performance.now() + limitMs;
+  let endMs = performance.now() + Math.max(limitMs, startLimitMs);
   let quietAt: number | undefined;
   for (;;) {
     const { count } = operator.log;
     const state = await look(settling);
+    if (count > 0) endMs = Math.min(endMs, performance.now() + limitMs);
     if (state === 'failed' || state === 'idle') return state;
     if (state === 'settled' && quietAt === operator.log.count) return state;
     quietAt = state === 'settled' ? count : undefined;

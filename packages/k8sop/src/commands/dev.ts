@@ -65,10 +65,13 @@ RBAC permissions that k8sop manifests would grant.
       print: output.out,
       prepare: async (manifests: Parameters<DevCluster['prepare']>[0]) => {
         for (const sample of await samples.files()) sources.add(sample);
-        await cluster.prepare(manifests);
         const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
+        for (const { apiVersion, kind } of await cluster.removeReplacedKinds(crds)) {
+          output.out(`the operator no longer defines ${apiVersion} ${kind}; deleted its CRD and objects\n`);
+        }
+        await cluster.prepare(manifests);
         skipped = await samples.apply(crds, (object) => cluster.applySample(object));
-        for (const problem of [...skipped, ...(await cluster.schemaViolations())]) warn(problem);
+        for (const problem of skipped) warn(problem);
       },
     };
 

@@ -1,112 +1,146 @@
-/** `k8sop new`: a project of one's own from `apps/webapp-operator`, which the package carries as it is. */
+/** `k8sop new`: writes a project from one of the samples in `apps/`, which the package carries. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { copyFile, cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
+import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
-interface Manifest {
-  readonly name?: string;
-  readonly version?: string;
-  readonly description?: string;
-  readonly license?: string;
-  readonly dependencies?: Readonly<Record<string, string>>;
-  readonly devDependencies?: Readonly<Record<string, string>>;
+interface Sample {
+  /** An operator also gets the template's Containerfile, `samples` and scripts. */
+  readonly start: 'operator' | { readonly script: string };
+  /** The last step of the printed instructions. */
+  readonly next: string;
 }
 
+/** The default sample. All projects get its TypeScript and test configuration. */
+const template = 'webapp-operator';
+const samples: Readonly<Record<string, Sample>> = {
+  [template]: { start: 'operator', next: 'npm run dev' },
+  'ha-webapp-operator': { start: 'operator', next: 'npm run dev' },
+  manifests: { start: { script: 'k8sop-manifests src/main.ts' }, next: 'npm start' },
+  'replicated-kv': { start: { script: 'node src/main.ts' }, next: 'cat README.md' },
+};
+
 export const newCommand: Command = {
-  usage: `Usage: k8sop new FOLDER [--ha]
+  usage: `Usage: k8sop new FOLDER [--ha | --sample NAME]
 
-Writes a small operator into a new folder, with its test, samples and a Containerfile. It is yours: nothing in it is
-generated again.
+Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
+folder's name.
 
-  --ha    three replicas, which elect their leader among themselves
+  --ha             add Raft leader election to the default sample: three replicas
+  --sample NAME    webapp-operator      an operator with status, events and a finalizer (the default)
+                   ha-webapp-operator   an operator with Raft leader election, and its manifests as code
+                   manifests            an application's manifests, written with the builders only
+                   replicated-kv        a key-value store on raft-core, without Kubernetes
 `,
   async run(args, output) {
-    const { values, positionals } = readArguments(args, { ha: { type: 'boolean', default: false } });
-    const folder = onlyOne(positionals, 'the FOLDER to make, such as my-operator');
+    const { values, positionals } = readArguments(args, {
+      ha: { type: 'boolean', default: false },
+      sample: { type: 'string', default: template },
+    });
+    const folder = onlyOne(positionals, 'the FOLDER to create, such as my-operator');
+    const sample = Object.hasOwn(samples, values.sample) ? samples[values.sample] : undefined;
+    if (sample === undefined) {
+      throw new UsageError(`--sample ${values.sample} does not exist; use one of ${Object.keys(samples).join(', ')}`);
+    }
+    if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
     const name = basename(resolve(folder));
     if (!/^[a-z]([-a-z0-9]{0,40}[a-z0-9])?$/.test(name)) {
       throw new UsageError(
-        `${JSON.stringify(name)} names the operator, too: use at most 42 of a-z, 0-9 and "-", beginning with a letter`,
+        `${JSON.stringify(name)} is also the project's name: use at most 42 of a-z, 0-9 and "-", beginning with a letter`,
       );
     }
     if (existsSync(folder)) throw new UsageError(`${folder} exists; choose another name, or remove it`);
-    // Whole or not at all.
+    // The project appears completely or not at all.
     const scratch = `${resolve(folder)}-${randomUUID()}`;
     await mkdir(scratch, { recursive: true });
     try {
-      await writeProject(scratch, name, values.ha);
+      await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha });
       await rename(scratch, folder);
     } finally {
       await rm(scratch, { recursive: true, force: true });
     }
-    output.out(`${folder} is there. Next:\n\n  cd ${folder}\n  npm install\n  npm test\n  npm run dev\n`);
+    output.out(`Created ${folder}. Next:\n\n  cd ${folder}\n  npm install\n  npm test\n  ${sample.next}\n`);
   },
 };
 
-async function writeProject(folder: string, name: string, ha: boolean): Promise<void> {
+interface Project extends Sample {
+  readonly name: string;
+  /** The sample's name. */
+  readonly from: string;
+  readonly ha: boolean;
+}
+
+async function writeProject(folder: string, project: Project): Promise<void> {
+  const { name, from, start } = project;
   const root = packageRoot();
-  const template = join(root, 'apps/webapp-operator');
-  for (const part of ['src', 'test', 'samples', 'Containerfile', 'README.md', 'tsconfig.json', 'vitest.config.ts']) {
-    await cp(join(template, part), join(folder, part), { recursive: true });
-  }
-  if (ha) await change(join(folder, 'src/operator.ts'), (text) => withElection(text, name));
-  for (const file of ['README.md', 'Containerfile']) {
-    await change(join(folder, file), (text) => text.replaceAll('webapp-operator', name));
-  }
-  const { description: _, license: __, ...manifest } = readManifest(template);
-  const own = { ...manifest, name, dependencies: { ...manifest.dependencies, k8sop: await sourceOf(root, folder) } };
-  await writeFile(join(folder, 'package.json'), `${JSON.stringify(own, undefined, 2)}\n`);
+  const copy = async (sample: string, ...parts: readonly string[]): Promise<void> => {
+    const source = join(root, 'apps', sample);
+    for (const file of await filesOf(source, parts)) {
+      await mkdir(dirname(join(folder, file)), { recursive: true });
+      await writeFile(join(folder, file), adapted(file, await readFile(join(source, file), 'utf8'), project));
+    }
+  };
+  await copy(from, 'src', 'test', 'README.md');
+  await copy(
+    template,
+    'tsconfig.json',
+    'vitest.config.ts',
+    ...(start === 'operator' ? ['samples', 'Containerfile'] : []),
+  );
+
+  const { description: _, license: __, ...base } = readManifest(join(root, 'apps', template));
+  const { test, typecheck } = base.scripts ?? {};
+  const tools = Object.entries(readManifest(join(root, 'apps', from)).devDependencies ?? {});
+  const manifest = {
+    ...base,
+    name,
+    scripts: start === 'operator' ? base.scripts : { start: start.script, test, typecheck },
+    dependencies: { k8sop: await dependencyOn(root, folder) },
+    devDependencies: {
+      ...base.devDependencies,
+      ...Object.fromEntries(tools.filter(([tool]) => !tool.startsWith('@k8sop/'))),
+    },
+  };
+  await writeFile(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   await writeFile(join(folder, '.gitignore'), 'node_modules/\n');
 }
 
-async function change(file: string, edit: (text: string) => string): Promise<void> {
-  await writeFile(file, edit(await readFile(file, 'utf8')));
+/** The files among and below `parts`, relative to `folder`. */
+async function filesOf(folder: string, parts: readonly string[]): Promise<readonly string[]> {
+  const found = parts.map(async (part) => {
+    if ((await stat(join(folder, part))).isFile()) return [part];
+    return filesOf(
+      folder,
+      (await readdir(join(folder, part))).map((entry) => join(part, entry)),
+    );
+  });
+  return (await Promise.all(found)).flat();
 }
 
-function withElection(text: string, name: string): string {
-  return text
-    .replace("Operator, Type } from 'k8sop';", "Operator, RaftConfig, Type } from 'k8sop';")
-    .replace(/^export const operator = (.*);$/m, (line) => {
-      const calls = line.slice(0, -1).replaceAll(').', ')\n  .');
-      return `${calls}\n  .withLeaderElection(new RaftConfig('${name}').serviceName('${name}-peers'));`;
-    });
-}
-
-/** Where the package `k8sop` is that this file belongs to. */
-function packageRoot(): string {
-  const root = ancestors(import.meta.dirname).find((folder) => readManifest(folder).name === 'k8sop');
-  if (root === undefined) throw new Error('the package k8sop is incomplete; install it again');
-  return root;
-}
-
-/**
- * What the new project installs as `k8sop`: the same as the project in which this command is installed. A packed file is copied, so that
- * the new project has all that it needs.
- */
-async function sourceOf(root: string, folder: string): Promise<string> {
-  if (!root.split(sep).includes('node_modules')) return `file:${root}`; // a checkout
-  for (const project of ancestors(dirname(root))) {
-    const { dependencies, devDependencies } = readManifest(project);
-    const source = dependencies?.['k8sop'] ?? devDependencies?.['k8sop'];
-    if (source === undefined) continue;
-    const [, path] = /^(?:file:|(?=\.{0,2}\/))(.*)$/.exec(source) ?? [];
-    if (path === undefined) return source;
-    const file = resolve(project, path);
-    if (!file.endsWith('.tgz')) return `file:${file}`;
-    await copyFile(file, join(folder, basename(file)));
-    return `file:${basename(file)}`;
+/** A sample's file as it must be outside this repository, where the one package `k8sop` stands for all others. */
+function adapted(file: string, original: string, { name, from, ha }: Project): string {
+  const text = original
+    .replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop')
+    .replaceAll("from '@k8sop/", "from 'k8sop/")
+    .replaceAll(/(ha-)?webapp-operator/g, name);
+  if (file === 'README.md') {
+    return text
+      .replace(/\n## In this repository\n[^]*/, '')
+      .replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1')
+      .replaceAll(' --conditions=@k8sop/source', '');
   }
-  return `^${readManifest(root).version}`;
+  return from === template && basename(file) === 'operator.ts' ? withOwnName(text, name, ha) : text;
 }
 
-function ancestors(folder: string): readonly string[] {
-  const above = dirname(folder);
-  return above === folder ? [folder] : [folder, ...ancestors(above)];
-}
-
-function readManifest(folder: string): Manifest {
-  const file = join(folder, 'package.json');
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Manifest) : {};
+/** Without a name of its own, an operator is deployed under the name of its kind. */
+function withOwnName(text: string, name: string, ha: boolean): string {
+  const calls = [
+    `.deployAs('${name}')`,
+    ...(ha ? [`.withLeaderElection(new RaftConfig('${name}').serviceName('${name}-peers'))`] : []),
+  ];
+  return text
+    .replace(/ Operator,(?=[^;]* from 'k8sop';)/, ha ? ' Operator, RaftConfig,' : '$&')
+    .replace(/^export const operator = [^;]*/m, (chain) => [chain.replaceAll(').', ')\n  .'), ...calls].join('\n  '));
 }
