@@ -31,8 +31,16 @@ export function map(name: string, metadata: object = {}): KubeObject {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ...metadata } };
 }
 
+/** UID and generation of each Site whose reconcile has begun. */
+const begun = new Set<string>();
+const versionOf = ({ metadata }: KubeObject): string => `${metadata.uid} ${metadata.generation}`;
+
 export function sites(handler: (ctx: Ctx) => Promise<void>): Operator<typeof Site, never> {
-  return new Operator(Site).reconcile(handler).owns({ kind: ConfigMap, deletable: true }).probes(false);
+  const reconcile = (ctx: Ctx): Promise<void> => {
+    begun.add(versionOf(ctx.resource));
+    return handler(ctx);
+  };
+  return new Operator(Site).reconcile(reconcile).owns({ kind: ConfigMap, deletable: true }).probes(false);
 }
 
 export async function applyPages(ctx: Ctx): Promise<void> {
@@ -44,7 +52,8 @@ export async function applyPages(ctx: Ctx): Promise<void> {
 
 /** The ConfigMaps that are left once the operator has reconciled `change`. */
 export async function after(t: OperatorTest, change: KubeObject, namespace = 'default'): Promise<readonly string[]> {
-  await t.apply(change);
+  const applied = await t.apply(change);
+  await expect.poll(() => applied.kind !== Site.kind || begun.has(versionOf(applied)), { timeout: 30_000 }).toBe(true);
   await t.idle();
   const names = (await t.list(ConfigMap, { namespace })).map(({ metadata }) => metadata.name ?? '');
   return names.filter((name) => name !== 'kube-root-ca.crt');

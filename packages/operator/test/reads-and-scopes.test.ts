@@ -161,6 +161,13 @@ describe('reads', () => {
   it.each([
     { reader: 'handlers', operator: webApps(async () => {}).owns(ConfigMap), told: [] },
     { reader: 'map functions', operator: webApps(async () => {}).watches(ConfigMap, () => []), told: ['ConfigMap'] },
+    {
+      reader: 'authors who declared .uses()',
+      operator: webApps(async () => {})
+        .watches(ConfigMap, () => [])
+        .uses(ConfigMap, ['get']),
+      told: [],
+    },
   ])('of data that the cache lacks are told at the start where $reader may miss it', async ({ operator, told }) => {
     await using running = await RunningOperator.start(cluster, operator);
     const lines = running.log.lines.filter(({ msg }) => msg.includes('metadata only'));

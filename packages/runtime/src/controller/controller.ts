@@ -26,6 +26,7 @@ import { controllerMetrics } from './diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from './controller-spec.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { FailureReport } from './diagnostics/failure-report.ts';
+import { OrphanDeletions } from './finalizers/orphan-deletion.ts';
 import type { KindRegistry } from './context/kind-registry.ts';
 import { ObjectReader } from './context/object-reader.ts';
 import { Reconciler } from './loop/reconciler.ts';
@@ -62,9 +63,11 @@ export class Controller {
   readonly #sources: Sources;
   readonly #workers: Workers;
   readonly #recorder: EventRecorder;
+  readonly #orphans: OrphanDeletions;
   readonly #closing: AbortController = new AbortController();
   #eventTimer: Timer | undefined;
   #endListening: (() => void) | undefined;
+  #endObserving: (() => void) | undefined;
   /** Whether a leadership has begun before: the first one finds the queue filled. */
   #hasLed = false;
   /** Calls of `lead` whose workers run. */
@@ -107,6 +110,7 @@ export class Controller {
       ended: (key) => this.#workers.endWithObject(key),
       observed: (change) => pause.observe(change),
     });
+    this.#orphans = new OrphanDeletions(ports, spec);
     const advice = new Advice(logger);
     const environment = {
       ...parts,
@@ -115,6 +119,7 @@ export class Controller {
       recorder: this.#recorder,
       replacement: new ChildReplacement(ports),
       cleanedUp: new Set<string>(),
+      orphans: this.#orphans,
     };
     const pause: Pause = new Pause(environment);
     const failures = new FailureReport({ ...environment, sources: this.#sources });
@@ -131,6 +136,7 @@ export class Controller {
     const { kind, owns, watches } = this.spec;
     for (const declared of [{ kind }, ...owns, ...watches]) this.#kinds.add(declared.kind);
     this.#sources.start();
+    this.#endObserving = this.#sources.informers[0]?.addHandler((change) => this.#orphans.observe(change));
     this.#endListening = this.#informers.onServerBack?.(() => this.#queue.retryFailed());
     this.#armEventFlush();
   }
@@ -237,6 +243,7 @@ export class Controller {
     this.closeQueue();
     this.#eventTimer?.cancel();
     this.#endListening?.();
+    this.#endObserving?.();
     this.#sources.stop();
   }
 

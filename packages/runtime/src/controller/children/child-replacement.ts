@@ -10,11 +10,12 @@ import { isServerStatus } from '../../client/status-error.ts';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, objectId } from '../../object/object-key.ts';
+import { isOwnedBy } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
-import { holdersOf } from './child-ownership.ts';
+import { deleteIf } from './child-deletion.ts';
 import type { OnImmutable } from '../context/context.ts';
 
 /** How long a child is left alone after its first replacement; each further one in a row doubles it. */
@@ -33,7 +34,7 @@ export function isImmutable(refusal: unknown): boolean {
 }
 
 export interface ChildReplacementPorts {
-  readonly client: Pick<KubeClient, 'create'>;
+  readonly client: Pick<KubeClient, 'create' | 'get'>;
   readonly writer: Pick<ObjectWriter, 'delete'>;
   readonly clock: Clock;
 }
@@ -94,8 +95,14 @@ export class ChildReplacement {
    */
   async replace(change: RefusedChange, write: WriteOptions): Promise<never> {
     const { kind, desired, present, owner, onImmutable, refusal } = change;
-    const isOurs = present !== undefined && holdersOf(present, kind).some(({ uid }) => uid === owner.metadata.uid);
-    if (!isServerStatus(refusal, 422) || !isOurs || !(await this.#isAcceptedAsNew(kind, desired, write))) throw refusal;
+    const isOurs = (object: KubeObject): boolean => isOwnedBy(object, owner.metadata.uid ?? '');
+    if (
+      !isServerStatus(refusal, 422) ||
+      present === undefined ||
+      !isOurs(present) ||
+      !(await this.#isAcceptedAsNew(kind, desired, write))
+    )
+      throw refusal;
     const key = keyOf(desired);
     const child = `${kind.kind} ${formatKey(key)}`;
     const pauseMs = this.#pauseMs(objectId(desired), owner.metadata.generation);
@@ -103,10 +110,9 @@ export class ChildReplacement {
       const message = `${child} was replaced a moment ago and would have to be replaced again, although ${owner.kind} ${owner.metadata.name} has not changed; apply the same child for the same spec`;
       throw new RequeueError(message, { after: `${Math.ceil(pauseMs)}ms`, cause: refusal });
     }
-    const { uid } = present.metadata;
     this.#noteReplicas(present);
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
-    await this.#ports.writer.delete(kind, key, { ...write, propagationPolicy, ...(uid === undefined ? {} : { uid }) });
+    await deleteIf(this.#ports, { kind, seen: present }, isOurs, { ...write, propagationPolicy });
     throw new RequeueError(`${child} is replaced: what changed is immutable`, { after: LOOK_EVERY, cause: refusal });
   }
 

@@ -1,49 +1,47 @@
 /**
- * Deletes the children that garbage collection does not know: those outside the scope of their owner, which carry its UID as a label.
+ * Finalizes the children that the garbage collector does not know: those outside the scope of their owner, which carry its UID as a
+ * label. They are deleted, or lose their marks after an orphan deletion.
  *
- * Once the owner is gone they are never looked for again. So the cache answers only while it is up to date; otherwise the server does,
- * and a refusal proves nothing: a kind may be forbidden, or served at another version, and its objects exist all the same.
+ * Once the owner is gone nobody looks for them again. So the cache is used only while it is up to date, and whatever the owner's
+ * inventory lists beyond it is looked up on the server. A failed list proves nothing: a kind may be forbidden, or served at another
+ * version, and its objects exist all the same.
  */
 import type { Informer } from '../../cache/informer.ts';
-import type { KubeClient } from '../../client/kube-client.ts';
+import type { JsonPatchOperation, KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
-import { isStatusError, type StatusError } from '../../client/status-error.ts';
-import { RuntimeError } from '../../errors.ts';
+import { isServerStatus, isStatusError, type StatusError } from '../../client/status-error.ts';
+import { isRuntimeError, RuntimeError } from '../../errors.ts';
+import { pointerTo } from '../../object/json-pointer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyOf } from '../../object/object-key.ts';
-import { OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { keyTextOf, parseKey } from '../../object/object-key.ts';
+import {
+  CHILD_LABEL,
+  isOwnedBy,
+  labelledOwnerUid,
+  OWNER_NAME_ANNOTATION,
+  OWNER_UID_LABEL,
+  refersToKind,
+} from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
-import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { ObjectWriter } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { patchUntilSettled } from '../finalizers/finalizer.ts';
+import { orphansChildren } from '../finalizers/orphan-deletion.ts';
+import { deleteIf, type Parent } from './child-deletion.ts';
+import { cachedChildren, canReference, isChildOf, isManagedBy } from './child-ownership.ts';
+import { ANY, inventoryAnnotation, type ListedChildren, parseInventory } from './inventory.ts';
 
-export interface MarkedChildrenPorts {
+export interface LabelledChildrenPorts {
+  readonly spec: ControllerSpec;
   readonly client: KubeClient;
-  readonly writer: Pick<ObjectWriter, 'delete'>;
+  readonly writer: Pick<ObjectWriter, 'delete' | 'jsonPatch'>;
 }
 
-/**
- * The children that still exist afterwards, because finalizers or their grace period keep them.
- * @throws RuntimeError `CHILDREN_UNREACHABLE` when it cannot be known whether some exist.
- */
-export async function deleteLabelledChildren(
-  { client, writer }: MarkedChildrenPorts,
-  owned: readonly Informer<KubeObject>[],
-  ownerUid: string,
-  write: WriteOptions,
-): Promise<readonly KubeObject[]> {
-  const remaining: KubeObject[] = [];
-  for (const informer of owned) {
-    const { kind, children } = await markedChildren(client, informer, ownerUid, write.signal);
-    for (const child of children) {
-      const { uid, deletionTimestamp } = child.metadata;
-      if (deletionTimestamp !== undefined) {
-        remaining.push(child);
-        continue;
-      }
-      const { outcome } = await writer.delete(kind, keyOf(child), { ...write, ...(uid === undefined ? {} : { uid }) });
-      if (outcome === 'terminating') remaining.push(child);
-    }
-  }
-  return remaining;
+export interface FinalizedChildren {
+  /** Watched children that are still terminating. */
+  readonly terminating: readonly KubeObject[];
+  /** Children in the inventory that the operator cannot reach any more. */
+  readonly stranded: readonly ListedChildren[];
 }
 
 interface Found {
@@ -52,42 +50,143 @@ interface Found {
   readonly children: readonly KubeObject[];
 }
 
-async function markedChildren(
-  client: KubeClient,
-  informer: Informer<KubeObject>,
-  ownerUid: string,
-  signal: AbortSignal,
-): Promise<Found> {
-  const { kind, state } = informer;
-  const isMarked = ({ metadata }: KubeObject): boolean => metadata.labels?.[OWNER_UID_LABEL] === ownerUid;
-  const remembered = informer.byIndex('owner', ownerUid).filter(isMarked);
-  if (state.phase === 'synced' && state.lastError === undefined) return { kind, children: remembered };
-  try {
-    return await listMarked(client, informer, kind, ownerUid, signal);
-  } catch (error) {
-    if (isStatusError(error, 403)) throw unreachable(kind, 'grant list', error);
-    if (!isStatusError(error, 404)) throw error;
-    const [apiVersion] = (await client.servedVersions?.(kind, { signal })) ?? [];
-    if (apiVersion !== undefined) return listMarked(client, informer, { ...kind, apiVersion }, ownerUid, signal);
-    // A definition that is deleted takes its objects along, and the watch showed how they went.
-    if (remembered.length === 0 || (await isDefinitionGone(client, kind, signal))) return { kind, children: [] };
-    throw unreachable(kind, 'serve one of its versions', error);
+/** @throws RuntimeError `CHILDREN_UNREACHABLE` when a declared kind cannot be listed. */
+export async function finalizeLabelledChildren(
+  ports: LabelledChildrenPorts,
+  parent: Parent,
+  owned: readonly Informer<KubeObject>[],
+): Promise<FinalizedChildren> {
+  const { owner } = parent;
+  const watched: KubeObject[] = [];
+  const terminating: KubeObject[] = [];
+  for (const informer of owned) {
+    const found = await findWatched(ports.client, parent, informer);
+    watched.push(...found.children);
+    terminating.push(...(await finalize(ports, parent, found)));
   }
+  const stranded: ListedChildren[] = [];
+  for (const listed of parseInventory(owner.metadata.annotations?.[inventoryAnnotation(ports.spec)]).children) {
+    const known = new Set(watched.filter((child) => refersToKind(child, listed)).map(keyTextOf));
+    const unseen = listed.keys.filter((key) => !known.has(key));
+    for (const [namespace, keys] of groupByNamespace(unseen)) {
+      try {
+        await finalize(
+          ports,
+          parent,
+          await findOnServer(ports.client, parent, listed, { namespaces: [namespace], mayExist: true }),
+        );
+      } catch (error) {
+        if (!isServerStatus(error, 403) && !isRuntimeError(error, 'CHILDREN_UNREACHABLE')) throw error;
+        stranded.push({ ...listed, keys });
+      }
+    }
+  }
+  return { terminating, stranded };
 }
 
-async function listMarked(
-  client: KubeClient,
-  informer: Informer<KubeObject>,
-  kind: ResourceKind,
-  ownerUid: string,
-  signal: AbortSignal,
-): Promise<Found> {
-  const { namespaces = [undefined] } = informer;
-  const labelSelector = `${OWNER_UID_LABEL}=${ownerUid}`;
-  const found = namespaces.map((namespace) =>
-    listLive(client, kind, { labelSelector, signal, ...(namespace === undefined ? {} : { namespace }) }),
+/** A lookup in all namespaces covers every key. */
+function groupByNamespace(keys: readonly string[]): ReadonlyMap<string | undefined, readonly string[]> {
+  const groups = new Map<string | undefined, readonly string[]>();
+  for (const key of keys) {
+    const { namespace } = parseKey(keys.includes(ANY) ? ANY : key);
+    groups.set(namespace, [...(groups.get(namespace) ?? []), key]);
+  }
+  return groups;
+}
+
+/** Returns the children that are still terminating. */
+async function finalize(
+  ports: LabelledChildrenPorts,
+  parent: Parent,
+  { kind, children }: Found,
+): Promise<readonly KubeObject[]> {
+  const { owner, existence, write } = parent;
+  const isChild = (object: KubeObject): boolean => isLabelledChild(object, owner);
+  if (children.some((child) => !isOwnedBy(child, owner.metadata.uid ?? ''))) await existence.confirm();
+  const terminating: KubeObject[] = [];
+  for (const seen of withoutOldCopies(children, owner, ports.spec)) {
+    if (orphansChildren(owner)) {
+      const build = (child: KubeObject) => (isChild(child) ? unmarkingPatch(child) : undefined);
+      await patchUntilSettled(ports, kind, seen, { what: OWNER_UID_LABEL, options: write, build, onlyLiving: false });
+    } else if ((await deleteIf(ports, { kind, seen }, isChild, write)) === 'terminating') {
+      terminating.push(seen);
+    }
+  }
+  return terminating;
+}
+
+function isLabelledChild(object: KubeObject, owner: KubeObject): boolean {
+  return (
+    !canReference(owner, object.metadata.namespace) &&
+    labelledOwnerUid(object) !== undefined &&
+    isChildOf(object, owner)
   );
-  return { kind, children: (await Promise.all(found)).flat() };
+}
+
+/**
+ * The marks of the first release do not identify their object. Such an object counts as a copy if our field manager never wrote it,
+ * unless there is no better evidence at all: no child that is proven, and no inventory.
+ */
+function withoutOldCopies(
+  children: readonly KubeObject[],
+  owner: KubeObject,
+  spec: ControllerSpec,
+): readonly KubeObject[] {
+  const proven = children.filter(
+    (child) => child.metadata.labels?.[CHILD_LABEL] !== undefined || isManagedBy(child, spec),
+  );
+  return proven.length > 0 || owner.metadata.annotations?.[inventoryAnnotation(spec)] !== undefined ? proven : children;
+}
+
+function unmarkingPatch({ metadata }: KubeObject): readonly JsonPatchOperation[] {
+  const marks = [
+    ['labels', OWNER_UID_LABEL],
+    ['labels', CHILD_LABEL],
+    ['annotations', OWNER_NAME_ANNOTATION],
+  ] as const;
+  return [
+    { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
+    ...marks
+      .filter(([map, name]) => metadata[map]?.[name] !== undefined)
+      .map((mark) => ({ op: 'remove', path: pointerTo(['metadata', ...mark]) }) as const),
+  ];
+}
+
+async function findWatched(client: KubeClient, parent: Parent, informer: Informer<KubeObject>): Promise<Found> {
+  const { kind, state, namespaces = [undefined] } = informer;
+  const cached = cachedChildren(informer, parent.owner).filter((child) => isLabelledChild(child, parent.owner));
+  if (state.phase === 'synced' && state.lastError === undefined) return { kind, children: cached };
+  // Deleting a CRD deletes its objects, and the watch has shown that.
+  return findOnServer(client, parent, kind, { namespaces, mayExist: cached.length > 0 });
+}
+
+/** `mayExist`: whether children may exist although no version of the kind is served. */
+async function findOnServer(
+  client: KubeClient,
+  { owner, write: { signal } }: Parent,
+  kind: ResourceKind,
+  { namespaces, mayExist }: { readonly namespaces: readonly (string | undefined)[]; readonly mayExist: boolean },
+): Promise<Found> {
+  const list = async (served: ResourceKind): Promise<Found> => {
+    const query = { labelSelector: `${OWNER_UID_LABEL}=${owner.metadata.uid}`, metadataOnly: true, signal };
+    const lists = namespaces.map((namespace) =>
+      listLive(client, served, namespace === undefined ? query : { ...query, namespace }),
+    );
+    return {
+      kind: served,
+      children: (await Promise.all(lists)).flat().filter((child) => isLabelledChild(child, owner)),
+    };
+  };
+  try {
+    return await list(kind);
+  } catch (error) {
+    if (isStatusError(error, 403)) throw unreachable(kind, 'grant the service account list on them', error);
+    if (!isStatusError(error, 404)) throw error;
+    const [apiVersion] = (await client.servedVersions?.(kind, { signal })) ?? [];
+    if (apiVersion !== undefined) return list({ ...kind, apiVersion });
+    if (!mayExist || (await isDefinitionGone(client, kind, signal))) return { kind, children: [] };
+    throw unreachable(kind, 'serve one of its versions', error);
+  }
 }
 
 const DEFINITION_KIND: ResourceKind = {
@@ -110,7 +209,7 @@ async function isDefinitionGone(client: KubeClient, kind: ResourceKind, signal: 
 function unreachable(kind: ResourceKind, remedy: string, cause: StatusError): RuntimeError {
   return new RuntimeError(
     'CHILDREN_UNREACHABLE',
-    `the object is kept: it may have children among ${resourceName(kind)}, which cannot be listed (${cause.message}); ${remedy}`,
+    `the finalizer stays: the object may have children among ${resourceName(kind)}, which cannot be listed (${cause.message}); ${remedy}`,
     { cause },
   );
 }

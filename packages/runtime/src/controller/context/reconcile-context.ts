@@ -39,6 +39,9 @@ import type {
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
+import { type OrphanDeletions, orphansChildren } from '../finalizers/orphan-deletion.ts';
+import { inventoryAnnotation } from '../children/inventory.ts';
+import { InventoryWriter } from '../children/inventory-writer.ts';
 import type { KindRegistry } from './kind-registry.ts';
 import { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
@@ -66,6 +69,7 @@ export interface ContextEnvironment {
   readonly advice: Advice;
   /** UIDs of deleted objects for which `onDelete` has done its work, and which wait for their children. */
   readonly cleanedUp: Set<string>;
+  readonly orphans: OrphanDeletions;
 }
 
 type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
@@ -92,6 +96,7 @@ export class ReconcileContext implements Context<AnyKind> {
   readonly #applied: AppliedManifests = new AppliedManifests();
   /** The error of an apply whose manifest could not be read: prune cannot know which child to keep for it. */
   #unreadable: { readonly error: unknown } | undefined;
+  #inventory: InventoryWriter | undefined;
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -190,6 +195,9 @@ export class ReconcileContext implements Context<AnyKind> {
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
     const marked = withOwner(target.desired, this.#object, spec);
     const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
+    const { namespace } = desired.metadata;
+    const inventory = canReference(this.#object, namespace) ? undefined : this.#inventoryWriter();
+    const key = keyOf(desired);
     let met: KubeObject | undefined;
     let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
@@ -197,6 +205,7 @@ export class ReconcileContext implements Context<AnyKind> {
       if (present?.metadata.uid !== met?.metadata.uid) takeover = undefined;
       met = present;
       takeover = (await this.#claim.admit(kind, present, adoptExisting)) ?? takeover;
+      await inventory?.add(kind, key);
     };
     const isOwn = (present: KubeObject): boolean => this.#claim.isOwn(present);
     let object: KubeObject;
@@ -216,8 +225,9 @@ export class ReconcileContext implements Context<AnyKind> {
     if (onImmutable !== 'fail') replacement.created(object);
     if (takeover !== undefined) await this.#reportTakeover(object, takeover);
     this.#advice.onChild(kind);
-    const { namespace } = desired.metadata;
-    if (!canReference(this.#object, namespace)) await this.#advice.onChildElsewhere(kind, namespace);
+    if (inventory === undefined) return object;
+    await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
+    await this.#advice.onChildElsewhere(kind, namespace);
     return object;
   }
 
@@ -275,7 +285,10 @@ export class ReconcileContext implements Context<AnyKind> {
     const { writer, informers } = this.#environment;
     const { namespace, owned, ...rest } = options;
     const key = this.#key(kind, name, namespace);
-    if (owned === true) return deleteChild(this.#environment, this.#parent, { kind, key }, rest);
+    if (owned === true) {
+      if (!orphansChildren(this.#object)) await deleteChild(this.#environment, this.#parent, { kind, key }, rest);
+      return;
+    }
     if (this.#isSelf(kind, key)) {
       this.#active.outliveObject();
       const { uid = '' } = this.#object.metadata; // a successor of the same name stays
@@ -290,6 +303,7 @@ export class ReconcileContext implements Context<AnyKind> {
   async prune(...kinds: readonly AnyKind[]): Promise<void> {
     this.#advice.onWrite();
     if (this.#unreadable !== undefined) throw this.#unreadable.error;
+    if (orphansChildren(this.#object)) return;
     const deleted = await pruneChildren(this.#environment, this.#parent, kinds, (child) => this.#applied.has(child));
     for (const child of deleted) this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) });
   }
@@ -335,6 +349,19 @@ export class ReconcileContext implements Context<AnyKind> {
   /** The handler has returned. @throws StatusError for a status that stayed incomplete. */
   end(): void {
     this.#status?.assertWritten();
+  }
+
+  /** The handler has returned or thrown. Undefined when the object has no inventory to update. */
+  settleInventory(): Promise<void> | undefined {
+    const hasInventory =
+      this.#inventory !== undefined ||
+      this.#object.metadata.annotations?.[inventoryAnnotation(this.#environment.spec)] !== undefined;
+    return hasInventory && !this.signal.aborted ? this.#inventoryWriter().settle() : undefined;
+  }
+
+  #inventoryWriter(): InventoryWriter {
+    this.#inventory ??= new InventoryWriter(this.#environment, this.#parent);
+    return this.#inventory;
   }
 
   #record(type: 'Normal' | 'Warning', reason: string, message: string): Promise<void> {
@@ -463,8 +490,15 @@ export async function callHandler(
   handler: Handler<AnyKind>,
 ): Promise<Action | void> {
   const context = new ReconcileContext(environment, facts);
-  const action = await handler(context);
-  context.end();
+  let action: Action | void;
+  try {
+    action = await handler(context);
+    context.end();
+  } catch (error) {
+    await context.settleInventory()?.catch(() => undefined); // the handler's error is the one to report
+    throw error;
+  }
+  await context.settleInventory();
   return action;
 }
 

@@ -1,5 +1,5 @@
 /** What the author or the installer of an operator can do about an error. A remedy is given only where the error proves it. Pure. */
-import { isDenied, isObjectMissing, isServerStatus, isStatusError } from '../../client/status-error.ts';
+import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';
@@ -15,10 +15,10 @@ export function remedyOf(error: Error, spec: Declarations): string | undefined {
   if (lacksStatusFields(error)) {
     return 'set them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the CRD';
   }
-  if (isServerStatus(error, 404) && !isObjectMissing(error)) {
+  if (isStatusError(error, 404) && !isObjectMissing(error)) {
     return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists and is Established';
   }
-  if (isServerStatus(error, 401)) {
+  if (isStatusError(error, 401)) {
     return 'the API server no longer accepts the credentials of this process; if its ServiceAccount was recreated, restart the pod';
   }
   return isStatusError(error, 403) ? rbacRemedy(error.message, spec) : undefined;

@@ -24,7 +24,13 @@ export function logBlockingFinalizers(
   const waitMs = isLeftOver(spec, finalizers) ? 0 : Date.parse(deletionTimestamp) + PATIENCE_MS - clock.wallMs();
   if (waitMs > 0) return { type: 'requeue', afterMs: Math.min(waitMs, PATIENCE_MS), exact: true };
   const names = finalizers.join(', ');
-  const remedy = 'if an earlier version of this operator set one, name it in .adoptFrom({ finalizers })';
+  const selector = finalizers.includes(spec.finalizer ?? '')
+    ? object.metadata.annotations?.[spec.finalizer ?? '']
+    : undefined;
+  const remedy =
+    selector === undefined
+      ? 'if an earlier version of this operator set one, name it in .adoptFrom({ finalizers })'
+      : `if an earlier version of this operator had the selector, add .adoptFrom({ selectors: [${JSON.stringify(selector)}] })`;
   logger.warn('deleted object is held back by finalizers', { key: formatKey(keyOf(object)), finalizers, remedy });
   const message = `deleted, and held back by ${names}; ${remedy}`;
   void recorder.record(

@@ -15,6 +15,8 @@ import { ownFinalizers } from './own-finalizers.ts';
 
 /** How often all objects are listed. */
 const INTERVAL_MS = 600_000;
+/** Objects named in one warning. */
+const MAX_NAMED = 20;
 /** After a list that failed. */
 const RETRY_MS = 10_000;
 
@@ -32,10 +34,11 @@ export interface DeselectedOptions {
 /** Looks for them at once and from time to time, until the signal aborts. */
 export async function followDeselected(options: DeselectedOptions): Promise<void> {
   const { spec, clock, random, logger, signal } = options;
+  const reported = new Set<string | undefined>();
   while (mayHoldUnseen(spec) && !signal.aborted) {
     let waitMs = INTERVAL_MS;
     try {
-      await lookOnce(options);
+      reportUnclaimed(await lookOnce(options), reported, options);
     } catch (error) {
       waitMs = RETRY_MS;
       if (!signal.aborted) logger.debug('objects outside the selector cannot be listed; retrying', { err: error });
@@ -44,36 +47,57 @@ export async function followDeselected(options: DeselectedOptions): Promise<void
   }
 }
 
-/** Lists all objects, without a selector. Namespaces that may not be listed are left out. */
-async function lookOnce(options: DeselectedOptions): Promise<void> {
-  const { spec, client, signal } = options;
+/**
+ * Lists all objects without a selector, except in namespaces where that is forbidden.
+ * @returns the objects that hold our finalizer for another selector: that of another controller, or of an earlier version of this one
+ */
+async function lookOnce(options: DeselectedOptions): Promise<readonly KubeObject[]> {
+  const { spec, client, signal, isCached, found } = options;
+  const unclaimed: KubeObject[] = [];
   const { namespaces } = namespacesOf(spec, spec.kind);
   const all = namespaces === undefined ? [undefined] : [...namespaces, ...(spec.earlier?.namespaces ?? [])];
   for (const namespace of all) {
     const scope = { metadataOnly: true, ...(namespace === undefined ? {} : { namespace }) };
     try {
       for await (const page of livePages(client, spec.kind, { ...scope, signal })) {
-        for (const object of page) if (!options.isCached(keyOf(object))) judge(object, options);
+        for (const object of page.filter((one) => !isCached(keyOf(one)))) {
+          if (ownFinalizers(spec, object, false).length > 0) found(object);
+          else if (object.metadata.finalizers?.includes(spec.finalizer ?? '')) unclaimed.push(object);
+        }
       }
     } catch (error) {
       if (!isStatusError(error, 403)) throw error;
     }
   }
+  return unclaimed;
 }
 
-function judge(object: KubeObject, { spec, logger, found }: DeselectedOptions): void {
-  if (ownFinalizers(spec, object, false).length > 0) found(object);
-  else tellUnclaimed(object, spec, logger);
-}
-
-/** Our finalizer keeps a deleted object, and another selection marked it, or none: an earlier version of this program may have. */
-function tellUnclaimed(object: KubeObject, { finalizer = '' }: ControllerSpec, logger: Logger): void {
-  const { finalizers = [], deletionTimestamp, annotations } = object.metadata;
-  if (deletionTimestamp === undefined || !finalizers.includes(finalizer)) return;
-  logger.warn('deleted object outside the selector is held back', {
-    key: keyTextOf(object),
+/** Names each deleted object at every look, and the others once for each selector that marked them. */
+function reportUnclaimed(
+  objects: readonly KubeObject[],
+  reported: Set<string | undefined>,
+  { spec, logger }: DeselectedOptions,
+): void {
+  const { finalizer = '' } = spec;
+  const markOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[finalizer];
+  const fieldsFor = (mark: string | undefined) => ({
     finalizer,
-    markedBy: annotations?.[finalizer] ?? null,
-    remedy: 'when no other controller selects it, name the earlier selector in .adoptFrom({ selectors })',
+    markedBy: mark ?? null,
+    remedy: `unless another controller selects it, add .adoptFrom({ selectors: [${JSON.stringify(mark ?? '')}] })`,
   });
+  const living = new Map<string | undefined, string[]>();
+  for (const object of objects) {
+    const mark = markOf(object);
+    if (object.metadata.deletionTimestamp !== undefined) {
+      logger.warn('deleted object outside the selector is held back', { key: keyTextOf(object), ...fieldsFor(mark) });
+    } else if (!reported.has(mark)) {
+      if (!living.has(mark)) living.set(mark, []);
+      living.get(mark)?.push(keyTextOf(object));
+    }
+  }
+  for (const [mark, keys] of living) {
+    reported.add(mark);
+    const fields = { keys: keys.slice(0, MAX_NAMED), count: keys.length, ...fieldsFor(mark) };
+    logger.warn('objects outside the selector hold our finalizer, and would stay Terminating when deleted', fields);
+  }
 }

@@ -5,10 +5,15 @@
 
 import type { Informer } from '../../cache/informer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyOf } from '../../object/object-key.ts';
+import { keyTextOf } from '../../object/object-key.ts';
+import { OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { resourceName } from '../../object/resource-kind.ts';
 import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
-import { deleteLabelledChildren } from '../children/labelled-children.ts';
+import { orphansChildren } from './orphan-deletion.ts';
+import { inventoryAnnotation, type ListedChildren, parseInventory } from '../children/inventory.ts';
+import { finalizeLabelledChildren } from '../children/labelled-children.ts';
+import { ObjectExistence } from '../context/object-existence.ts';
 import { callHandler, type ContextEnvironment, writeOptions } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import { checkAction } from '../loop/reconcile-outcome.ts';
@@ -26,24 +31,61 @@ export async function finalizeObject(
   owned: readonly Informer<KubeObject>[],
   finalizers: readonly string[],
 ): Promise<Finalized> {
-  const { spec } = environment;
-  const { object } = facts;
-  if (finalizers.length === 0) return { left: object };
-  const { uid = '' } = object.metadata;
-  if (!environment.cleanedUp.has(uid)) {
-    const action = spec.onDelete === undefined ? undefined : await callHandler(environment, facts, spec.onDelete);
+  const { spec, orphans, cleanedUp, logger } = environment;
+  if (finalizers.length === 0) return { left: facts.object };
+  const write = writeOptions(spec, facts);
+  const { uid = '' } = facts.object.metadata;
+  let object = await orphans.annotate(facts.object, write);
+  if (object !== undefined && spec.onDelete !== undefined && !cleanedUp.has(uid)) {
+    const action = await callHandler(environment, { ...facts, object }, spec.onDelete);
     checkAction(action); // before the finalizer is removed
     if (action?.type === 'requeue') return { action };
-    facts.active.signal.throwIfAborted();
+    object = await orphans.annotate(object, write); // a second deletion may have asked for it meanwhile
   }
-  const write = writeOptions(spec, facts);
-  const remaining = await deleteLabelledChildren(environment, owned, uid, write);
-  if (remaining.length > 0) {
-    environment.cleanedUp.add(uid);
-    const children = remaining.map((child) => `${child.kind} ${formatKey(keyOf(child))}`);
-    environment.logger.info('deleted object waits for its children', { key: formatKey(keyOf(object)), children });
-    return { action: { type: 'requeue', afterMs: CHILD_CHECK_MS, exact: false } }; // the end of a child runs its owner earlier
+  if (object === undefined) return { left: undefined };
+  facts.active.signal.throwIfAborted();
+  const parent = { owner: object, existence: new ObjectExistence(environment, spec.kind, facts), write };
+  const { terminating, stranded } = await finalizeLabelledChildren(environment, parent, owned);
+  if (terminating.length > 0) {
+    cleanedUp.add(uid);
+    const children = terminating.map((child) => `${child.kind} ${keyTextOf(child)}`);
+    logger.info('deleted object waits for its children', { key: keyTextOf(object), children });
+    return { action: { type: 'requeue', afterMs: CHILD_CHECK_MS, exact: false } }; // a child's deletion requeues its owner earlier
   }
-  environment.cleanedUp.delete(uid);
+  cleanedUp.delete(uid);
+  if (orphansChildren(object))
+    logger.info('object was deleted with --cascade=orphan; its children stay', { key: keyTextOf(object) });
+  else
+    await reportStranded(
+      environment,
+      facts,
+      stranded,
+      'the operator no longer declares their kind or namespace, and cannot list or delete them',
+    );
   return { left: await releaseFinalizers(environment, spec.kind, object, finalizers, write) };
+}
+
+/** This version of the operator holds no finalizer, and is about to remove that of an earlier one. */
+export function reportUnfinalizedChildren(environment: ContextEnvironment, facts: ReconcileFacts): Promise<void> {
+  const { children } = parseInventory(facts.object.metadata.annotations?.[inventoryAnnotation(environment.spec)]);
+  return reportStranded(environment, facts, children, 'the operator no longer holds a finalizer');
+}
+
+async function reportStranded(
+  { logger, recorder }: ContextEnvironment,
+  { object, active, leadership }: ReconcileFacts,
+  stranded: readonly ListedChildren[],
+  reason: string,
+): Promise<void> {
+  if (stranded.length === 0) return;
+  const children = stranded.flatMap(({ kind, keys }) => keys.map((key) => `${kind} ${key}`));
+  const resources = [...new Set(stranded.map(resourceName))].join();
+  const remedy = `find them with kubectl get ${resources} --all-namespaces --selector ${OWNER_UID_LABEL}=${object.metadata.uid}`;
+  logger.warn('children are not deleted with their owner', { key: keyTextOf(object), children, reason, remedy });
+  const message = `children are not deleted with this object, because ${reason}; ${remedy}: ${children.join(', ')}`;
+  await recorder.record(
+    object,
+    { type: 'Warning', reason: 'ChildrenLeftBehind', message },
+    { signal: active.signal, fence: leadership },
+  );
 }

@@ -1,5 +1,5 @@
 /**
- * JSON patches that add or remove one entry of `metadata.finalizers`, with its mark, and nothing else. Pure.
+ * JSON patches that add or remove one finalizer or one annotation, and nothing else. Pure.
  *
  * Each begins with a `test`, so the patch fails instead of overwriting what another writer did between our read and
  * our write. A missing list or map is guarded by the resourceVersion, because RFC 6902 forbids `test` on a missing path.
@@ -46,6 +46,21 @@ export function removeFinalizerPatch(object: KubeObject, name: string): readonly
     { op: 'remove', path },
     ...(annotations?.[name] === undefined ? [] : [{ op: 'remove', path: pathOfMark(name) } as const]),
   ];
+}
+
+/** The patch that sets an annotation, or removes it for `undefined`, on this very version; undefined when nothing would change. */
+export function annotationPatch(
+  object: KubeObject,
+  name: string,
+  value: string | undefined,
+): readonly JsonPatchOperation[] | undefined {
+  const { annotations } = object.metadata;
+  if (annotations?.[name] === value) return undefined;
+  const change: JsonPatchOperation =
+    value === undefined
+      ? { op: 'remove', path: pathOfMark(name) }
+      : markAddition(name, value, annotations === undefined);
+  return [versionTest(object), change];
 }
 
 function versionTest({ metadata }: KubeObject): JsonPatchOperation {

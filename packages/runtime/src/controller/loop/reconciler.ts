@@ -9,7 +9,7 @@ import type { WriteOptions } from '../../write/object-writer.ts';
 import type { Action } from './action.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import { mayHoldUnseen } from '../controller-spec.ts';
-import { finalizeObject } from '../finalizers/finalization.ts';
+import { finalizeObject, reportUnfinalizedChildren } from '../finalizers/finalization.ts';
 import { ensureFinalizer, releaseFinalizers } from '../finalizers/finalizer.ts';
 import { logBlockingFinalizers } from '../finalizers/blocking-finalizers.ts';
 import { ownFinalizers, selectionMark } from '../finalizers/own-finalizers.ts';
@@ -55,6 +55,8 @@ export class Reconciler {
     }
     const paused = pauseReason(object);
     if (paused !== undefined) return this.#pause.show(facts, paused).then(() => 'gone');
+    if (spec.finalizer === undefined && finalizers.length > 0)
+      await reportUnfinalizedChildren(this.#environment, facts);
     const resumed = this.#pause.isShownOn(object) ? await this.#resume(facts) : object;
     const held = resumed === undefined ? undefined : await this.#hold(resumed, finalizers, write);
     return held === undefined ? 'gone' : this.#handle({ ...facts, object: held });

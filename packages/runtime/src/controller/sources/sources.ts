@@ -283,7 +283,12 @@ export class Sources {
     );
     const isRead = 'map' in declared || where !== undefined || isIndexed;
     if (metadataOnly !== undefined || !informer.metadataOnly || !isRead) return;
-    this.#options.logger.info('the cache holds metadata only, no data', { kind: kind.kind, remedy: dataRemedy(kind) });
+    const { spec, logger } = this.#options;
+    if (spec.readsLive?.some((used) => isSameKind(used, kind))) return; // .uses() shows that the author knows
+    const isOwned = spec.owns.some((owned) => isSameKind(owned.kind, kind));
+    const forbidden = isOwned ? '' : `, and ctx.get is forbidden without .uses(${kind.kind}, ['get'])`;
+    const effect = `map functions, predicates and indexes see no data${forbidden}`;
+    logger.info('the cache holds metadata only, no data', { kind: kind.kind, effect, remedy: dataRemedy(kind) });
   }
 
   #subscribe(lease: InformerLease<KubeObject>, handler: AttributedHandler<KubeObject>, need: Need): void {

@@ -1,0 +1,117 @@
+/**
+ * Keeps the inventory of one owner up to date during one reconcile. A child is listed before it is created, so that a crash in between
+ * leaves nothing unlisted. An owner whose children all have owner references gets no annotation and causes no work here.
+ */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import { isDenied, isServerStatus } from '../../client/status-error.ts';
+import type { Logger } from '../../logger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
+import { findControllerRef } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import { annotationPatch } from '../finalizers/finalizer-patch.ts';
+import { type FinalizerPorts, patchUntilSettled } from '../finalizers/finalizer.ts';
+import type { Parent } from './child-deletion.ts';
+import { cachedChildren, isChildOf, isManagedBy } from './child-ownership.ts';
+import {
+  ANY,
+  formatInventory,
+  type Inventory,
+  inventoryAnnotation,
+  parseInventory,
+  withChild,
+  type Witness,
+  witnessOf,
+} from './inventory.ts';
+
+export interface InventoryPorts extends FinalizerPorts {
+  readonly spec: ControllerSpec;
+  readonly informers: Pick<InformerRegistry, 'all' | 'find' | 'locate'>;
+  readonly logger: Logger;
+  readonly advice: Advice;
+}
+
+export class InventoryWriter {
+  readonly #ports: InventoryPorts;
+  readonly #parent: Parent;
+  /** The owner after the last write; writes follow one another. */
+  #owner: Promise<KubeObject>;
+  /** `Kind key` of the children that this reconcile applies. */
+  readonly #applied = new Set<string>();
+
+  constructor(ports: InventoryPorts, parent: Parent) {
+    this.#ports = ports;
+    this.#parent = parent;
+    this.#owner = Promise.resolve(parent.owner);
+  }
+
+  /** Lists a child outside the owner's namespace. Sends nothing if it is listed. */
+  add(kind: ResourceKind, key: ObjectKey): Promise<void> {
+    this.#applied.add(`${kind.kind} ${formatKey(key)}`);
+    return this.#update((inventory) => withChild(inventory, kind, key, this.#ports.spec));
+  }
+
+  /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. */
+  settle(): Promise<void> {
+    return this.#update((inventory, owner) => {
+      if (owner.metadata.deletionTimestamp !== undefined) return inventory; // finalization needs it as it is
+      const children = inventory.children.map((listed) => ({
+        ...listed,
+        keys: listed.keys.filter((key) => !this.#isGone(listed, key)),
+      }));
+      return { children, witness: this.#witness(inventory.witness) };
+    });
+  }
+
+  #isGone(kind: ResourceKind, keyText: string): boolean {
+    const key = parseKey(keyText);
+    if (key.name === ANY || this.#applied.has(`${kind.kind} ${keyText}`)) return false;
+    const informer = this.#ports.informers.find(kind, { namespace: key.namespace, metadataOnly: true });
+    if (informer?.state.phase !== 'synced') return false;
+    const object = informer.get(key);
+    return object === undefined || !isChildOf(object, this.#parent.owner);
+  }
+
+  #witness(present: Witness | undefined): Witness | undefined {
+    const { spec, informers } = this.#ports;
+    const { owner } = this.#parent;
+    const { uid = '' } = owner.metadata;
+    const candidates = spec.owns.flatMap(({ kind }) =>
+      informers
+        .all(kind)
+        .flatMap((informer) => cachedChildren(informer, owner))
+        .filter((child) => findControllerRef(child)?.uid === uid && isManagedBy(child, spec))
+        .map((child) => witnessOf(kind, child, uid)),
+    );
+    return candidates.find((candidate) => candidate.uid === present?.uid) ?? candidates[0];
+  }
+
+  async #update(change: (inventory: Inventory, owner: KubeObject) => Inventory): Promise<void> {
+    const before = this.#owner;
+    const written = before.then((owner) => this.#write(owner, change));
+    this.#owner = written.catch(() => before);
+    await written;
+  }
+
+  async #write(known: KubeObject, change: (inventory: Inventory, owner: KubeObject) => Inventory): Promise<KubeObject> {
+    const { spec, informers, logger, advice } = this.#ports;
+    const { write, existence } = this.#parent;
+    const name = inventoryAnnotation(spec);
+    const build = (owner: KubeObject) =>
+      annotationPatch(owner, name, formatInventory(change(parseInventory(owner.metadata.annotations?.[name]), owner)));
+    const cached = informers.locate(spec.kind, keyOf(known))?.get(keyOf(known)); // has the version after our status writes
+    const latest = cached !== undefined && cached.metadata.uid === known.metadata.uid ? cached : known;
+    try {
+      const options = { what: name, options: write, build, onlyLiving: false };
+      return (await patchUntilSettled(this.#ports, spec.kind, latest, options)) ?? (await existence.confirm());
+    } catch (error) {
+      // An owner that cannot be changed still gets its children. They are found as long as their kind is declared.
+      if (!isDenied(error) && !isServerStatus(error, 403) && !isServerStatus(error, 422)) throw error;
+      const fields = { key: formatKey(keyOf(known)), annotation: name, err: error };
+      if (advice.begins('inventory')) logger.warn('cannot list the children outside its namespace on an owner', fields);
+      return known;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * The annotation in which an owner lists its children outside its namespace. Pure.
+ *
+ * The garbage collector does not know these children, and a later version of the operator may no longer watch their kind or namespace.
+ * The annotation outlives both. Users can edit it, so it only says where to look: the labels of an object decide whether it is a child.
+ */
+import { fitName } from '../../object/fitted-text.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, type ObjectKey } from '../../object/object-key.ts';
+import { refersToKind } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+
+/** In place of a name: any number of children, in one namespace (`shop/*`) or anywhere (`*`). */
+export const ANY = '*';
+/** Children of one kind that are listed by name. */
+const MAX_NAMED = 20;
+
+export interface ListedChildren extends ResourceKind {
+  /** `namespace/name`, or `name` for a cluster-scoped kind. */
+  readonly keys: readonly string[];
+}
+
+/** A child with an owner reference. If it has lost that reference when its owner is deleted, the deletion was an orphan deletion. */
+export interface Witness extends ResourceKind {
+  readonly name: string;
+  readonly uid: string;
+  /** Tells the owner from its copies and restored versions, which carry the same annotation. */
+  readonly ownerUid: string;
+}
+
+export interface Inventory {
+  readonly children: readonly ListedChildren[];
+  readonly witness?: Witness | undefined;
+}
+
+/** Each controller of an owner has its own annotation, such as `children.k8sop.dev/webapps.example.com`. */
+export function inventoryAnnotation({ name }: Pick<ControllerSpec, 'name'>): string {
+  return `children.k8sop.dev/${fitName(name, 63)}`;
+}
+
+/** Leaves out whatever is malformed. */
+export function parseInventory(text: string | undefined): Inventory {
+  try {
+    const { children, witness } = JSON.parse(text ?? '{}') as Partial<Inventory>;
+    const isListed = (listed: ListedChildren): boolean =>
+      isKind(listed) && listed.keys.every((key) => matches(key, KEY));
+    const isWitness = witness !== undefined && isKind(witness) && matches(witness.name, KEY);
+    return { children: children?.filter(isListed) ?? [], witness: isWitness ? witness : undefined };
+  } catch {
+    return { children: [] };
+  }
+}
+
+/** Undefined for an inventory without children, which needs no annotation. */
+export function formatInventory({ children, witness }: Inventory): string | undefined {
+  const listed = children.filter(({ keys }) => keys.length > 0);
+  return listed.length === 0 ? undefined : JSON.stringify({ children: listed, witness });
+}
+
+/** `inventory` with this child. Beyond 20 children it lists the scope that the controller watches instead of a name. */
+export function withChild(
+  inventory: Inventory,
+  kind: ResourceKind,
+  key: ObjectKey,
+  { namespaces }: Pick<ControllerSpec, 'namespaces'>,
+): Inventory {
+  const before = inventory.children.find((listed) => refersToKind(listed, kind));
+  const keys = before?.keys ?? [];
+  const wildcard = namespaces.length === 0 ? ANY : formatKey({ ...key, name: ANY });
+  if (keys.includes(formatKey(key)) || keys.includes(wildcard)) return inventory;
+  const after = { ...plainKind(kind), keys: [...keys, keys.length < MAX_NAMED ? formatKey(key) : wildcard] };
+  return { ...inventory, children: [...inventory.children.filter((listed) => listed !== before), after] };
+}
+
+export function witnessOf(
+  kind: ResourceKind,
+  { metadata: { name = '', uid = '' } }: KubeObject,
+  ownerUid: string,
+): Witness {
+  return { ...plainKind(kind), name, uid, ownerUid };
+}
+
+/** A kind token may be a class, or hold a schema. */
+function plainKind({ apiVersion, kind, plural, namespaced }: ResourceKind): ResourceKind {
+  return { apiVersion, kind, plural, namespaced };
+}
+
+/** Kinds and keys become URL paths. */
+const KEY = /^([a-z0-9-]+\/)?(?!\.\.?$)[^/%]+$/;
+
+function isKind({ apiVersion, kind, plural }: ResourceKind): boolean {
+  return (
+    matches(apiVersion, /^([a-z0-9][a-z0-9.-]*\/)?[a-z0-9-]+$/) &&
+    matches(kind, /^[\w-]+$/) &&
+    matches(plural, /^[a-z0-9-]+$/)
+  );
+}
+
+function matches(value: unknown, pattern: RegExp): boolean {
+  return typeof value === 'string' && pattern.test(value);
+}

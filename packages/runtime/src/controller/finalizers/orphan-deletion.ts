@@ -1,0 +1,81 @@
+/**
+ * Whether an object was deleted with `--cascade=orphan`, so that its children must stay.
+ *
+ * The API server marks such a deletion with the finalizer `orphan`. The garbage collector removes the owner references from the children
+ * and then that finalizer, usually before a reconcile starts. Three kinds of evidence survive:
+ *
+ * 1. The watch of this process has shown the finalizer.
+ * 2. The witness in the owner's inventory has lost its owner reference.
+ * 3. An earlier reconcile found 1 or 2, and annotated the owner.
+ */
+import type { Change } from '../../cache/informer.ts';
+import { isStatusError } from '../../client/status-error.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf } from '../../object/object-key.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
+import { inventoryAnnotation, parseInventory } from '../children/inventory.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { annotationPatch } from './finalizer-patch.ts';
+import { type FinalizerPorts, patchUntilSettled } from './finalizer.ts';
+
+/** Holds the UID of the annotated object, so that it means nothing on a copy. */
+const ORPHAN_ANNOTATION = 'k8sop.dev/orphan-children';
+
+/** Whether `object` has been annotated as deleted with its children orphaned. */
+export function orphansChildren({ metadata }: KubeObject): boolean {
+  return metadata.deletionTimestamp !== undefined && metadata.annotations?.[ORPHAN_ANNOTATION] === metadata.uid;
+}
+
+export class OrphanDeletions {
+  readonly #ports: FinalizerPorts;
+  readonly #spec: ControllerSpec;
+  /** UIDs of the objects that the watch has shown with the finalizer, until they are gone. */
+  readonly #seen = new Set<string | undefined>();
+
+  constructor(ports: FinalizerPorts, spec: ControllerSpec) {
+    this.#ports = ports;
+    this.#spec = spec;
+  }
+
+  /** Takes every change of the controller's own kind, on a standby too. */
+  observe({ type, object }: Change<KubeObject>): void {
+    if (type === 'deleted') this.#seen.delete(object.metadata.uid);
+    else if (hasOrphanFinalizer(object)) this.#seen.add(object.metadata.uid);
+  }
+
+  /** The deleted `object`, annotated if there is evidence of an orphan deletion; undefined when it vanished. */
+  async annotate(object: KubeObject, write: WriteOptions): Promise<KubeObject | undefined> {
+    const { uid } = object.metadata;
+    if (orphansChildren(object)) return object;
+    if (!hasOrphanFinalizer(object) && !this.#seen.has(uid) && !(await this.#isWitnessOrphaned(object, write)))
+      return object;
+    const build = (present: KubeObject) => annotationPatch(present, ORPHAN_ANNOTATION, uid);
+    return patchUntilSettled(this.#ports, this.#spec.kind, object, {
+      what: ORPHAN_ANNOTATION,
+      options: write,
+      build,
+      onlyLiving: false,
+    });
+  }
+
+  /** Reads from the server: the cache of the witness's kind may be behind that of the owner. */
+  async #isWitnessOrphaned(owner: KubeObject, { signal }: WriteOptions): Promise<boolean> {
+    const { uid, annotations } = owner.metadata;
+    const { witness } = parseInventory(annotations?.[inventoryAnnotation(this.#spec)]);
+    if (witness === undefined || witness.ownerUid !== uid) return false;
+    try {
+      const { metadata } =
+        (await this.#ports.client.get(witness, { ...keyOf(owner), name: witness.name }, { signal })) ?? {};
+      return (
+        metadata?.uid === witness.uid && !(metadata.ownerReferences ?? []).some((reference) => reference.uid === uid)
+      );
+    } catch (error) {
+      if (isStatusError(error, 403) || isStatusError(error, 404)) return false; // its kind is no longer declared, or served
+      throw error;
+    }
+  }
+}
+
+function hasOrphanFinalizer({ metadata }: KubeObject): boolean {
+  return metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes('orphan') === true;
+}
