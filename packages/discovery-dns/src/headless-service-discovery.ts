@@ -1,7 +1,7 @@
 /**
  * Addresses of the pods behind a headless Service: one DNS name per ordinal, a port from SRV records where present.
  *
- * DNS is an address book and nothing else: a failed, empty, shorter or reordered answer changes no address, and who is
+ * DNS is an address book and nothing else: a failed, empty, shorter or reordered response changes no address, and who is
  * a member is decided by consensus.
  *
  * @see https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
@@ -27,7 +27,7 @@ export interface HeadlessServiceDiscoveryOptions extends HeadlessService {
   readonly portName?: string;
   /** Wait between two lookups of one peer, in ms; reconnecting peers ask more often than that. @default 250 */
   readonly minLookupIntervalMs?: number;
-  /** Wait for a fresh answer while a last good address is known, in ms; then that one is used. @default 300 */
+  /** Wait for a fresh DNS response while a last good address is known, in ms; then that one is used. @default 300 */
   readonly freshAnswerMs?: number;
   /** @default `dnsResolver()`, the servers of `resolv.conf` */
   readonly resolver?: Resolver;
@@ -48,7 +48,7 @@ interface Peer {
 }
 
 /**
- * Guarantees: the last good address of a peer stays in force through errors, timeouts and empty answers; lookups of one
+ * Guarantees: the last good address of a peer stays in force through errors, timeouts and empty responses; lookups of one
  * peer never overlap and never follow each other faster than `minLookupIntervalMs`.
  */
 export class HeadlessServiceDiscovery implements PeerDiscovery {

@@ -13,7 +13,7 @@ export interface Resolver {
 }
 
 export interface DnsResolverOptions {
-  /** Wait for one answer, in ms, before the query is sent again. @default 1000 */
+  /** Wait for one response, in ms, before the query is sent again. @default 1000 */
   readonly timeoutMs?: number;
   /** Queries sent before a lookup fails. @default 2 */
   readonly tries?: number;

@@ -23,7 +23,7 @@ describe('a configuration that cannot work says what to change', () => {
     {
       what: 'an even number of voters',
       attempt: () => config.maxVoters(4),
-      says: 'maxVoters 4 is not 1, 3, 5 or 7: an even number needs more agreement and survives no more',
+      says: 'maxVoters 4 is not 1, 3, 5 or 7: an even number needs a larger quorum and tolerates no more failures',
     },
     {
       what: 'an election timeout below the heartbeat',
@@ -43,7 +43,7 @@ describe('a configuration that cannot work says what to change', () => {
     ...[99, 155, 20_000].map((timeoutMs) => ({
       what: `an election timeout of ${timeoutMs} ms`,
       attempt: () => config.electionTimeout(`${timeoutMs}ms`).heartbeat('20ms').settings(),
-      says: `electionTimeout ${timeoutMs} ms is not one of 100 ms, 110 ms … 10 s: take the nearest`,
+      says: `electionTimeout ${timeoutMs} ms is not one of 100 ms, 110 ms … 10 s: use the nearest`,
     })),
     {
       what: 'an ordinal that is none',

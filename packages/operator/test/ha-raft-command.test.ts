@@ -20,9 +20,9 @@ describe('k8sop-raft called wrongly', () => {
   it.each([
     [[], /a command is missing/],
     [['stat'], /unknown command stat/],
-    [['inspect'], /inspect takes exactly one directory/],
-    [['recover'], /recover takes exactly one cluster name/],
-    [['recover', 'a', 'b'], /recover takes exactly one cluster name/],
+    [['inspect'], /inspect needs exactly one directory/],
+    [['recover'], /recover needs exactly one cluster name/],
+    [['recover', 'a', 'b'], /recover needs exactly one cluster name/],
     [['status', '--wait', '5s'], /--wait belongs to recover/],
     [['recover', 'a', '--withdraw', '--accept-data-loss'], /contradict each other/],
     [['recover', 'a', '--wait', 'soon'], /--wait/],
@@ -99,7 +99,7 @@ describe('k8sop-raft on a cluster on disk', () => {
     }, patience);
     await cluster.kill(follower);
     const gone = await command.run(['status', ...urls]);
-    expect(gone).toMatchObject({ code: 1, err: expect.stringContaining('does not answer') });
+    expect(gone).toMatchObject({ code: 1, err: expect.stringContaining('does not respond') });
     const stored = await command.run(['status', cluster.dataDir(follower), '--json']);
     expect(stored.code).toBe(0);
     expect(JSON.parse(stored.out)).toMatchObject({
@@ -136,7 +136,7 @@ describe('k8sop-raft on a cluster on disk', () => {
     const recover = ['recover', 'ha', '--kubeconfig', cluster.kube.kubeconfig];
     const asked = await command.run(recover);
     expect(asked).toMatchObject({ code: 1, out: expect.stringContaining('everything in ctx.replicated is lost') });
-    expect(asked.err).toContain('nothing was changed; repeat with --accept-data-loss');
+    expect(asked.err).toContain('nothing was changed; run it again with --accept-data-loss');
     expect((await cluster.record(() => true)).generation).toBe(1);
     const agreed = await command.run([...recover, '--accept-data-loss', '--json']);
     expect(agreed.code).toBe(0);

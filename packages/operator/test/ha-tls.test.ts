@@ -40,14 +40,12 @@ describe('a node that is not who it should be stays out until it is put right', 
     {
       fault: 'of another authority',
       secret: () => ({ ...good(), signer: theirs, trusts: [theirs] }),
-      says: [
-        [2, /^nodes-[01] shows a certificate of an authority that we do not trust: put its authority into caFile/],
-      ],
+      says: [[2, /^nodes-[01] presents a certificate from an untrusted CA: add its CA to caFile/]],
     },
     {
       fault: 'that trusts us, signed by another authority',
       secret: () => ({ ...good(), signer: theirs }),
-      says: [[0, /the client at 127\.0\.0\.1 shows a certificate of an authority that we do not trust/]],
+      says: [[0, /the client at 127\.0\.0\.1 presents a certificate from an untrusted CA/]],
     },
     {
       fault: 'with the certificate of another pod',
@@ -55,9 +53,12 @@ describe('a node that is not who it should be stays out until it is put right', 
       says: [
         [
           0,
-          /^nodes-2 must show a certificate for nodes-2\.\S+, and shows one for DNS:nodes-7\.\S+: issue one for that name/,
+          /^nodes-2 must present a certificate for nodes-2\.\S+, and presents one for DNS:nodes-7\.\S+: issue one for that name/,
         ],
-        [2, /^nodes-0 refused us: nodes-2 must show a certificate for nodes-2\.nodes-raft\.prod\.svc\.cluster\.local/],
+        [
+          2,
+          /^nodes-0 rejected this node: nodes-2 must present a certificate for nodes-2\.nodes-raft\.prod\.svc\.cluster\.local/,
+        ],
       ],
     },
   ])(
@@ -90,7 +91,7 @@ describe('a node that is not who it should be stays out until it is put right', 
     const outsider = await nodes.open(2, TlsConfig.disabled());
     const joining = outsider.bootstrapOrJoin({ signal: stop.signal }).catch((error: Error) => error.message);
     const says =
-      /the client at 127\.0\.0\.1 speaks plain text and we speak TLS: configure the same TLS mode on every node/;
+      /the client at 127\.0\.0\.1 uses plaintext and this node uses TLS: configure the same TLS mode on every node/;
     await nodes.told(0, says);
     await nodes.leader.propose(Buffer.from('command'));
     stop.abort(new Error('seen enough'));

@@ -1,10 +1,10 @@
-/** What PEM files say of certificates: who issued them, and when they end, for an alert long before. Pure. */
+/** What PEM files say of certificates: who issued them, and when they expire, for an alert long before. Pure. */
 import { X509Certificate } from 'node:crypto';
 
 export interface CertificateExpiry {
-  /** The first end among the node's own certificate and the intermediates below it, in ms since 1970. */
+  /** The earliest expiry of the node's certificate and its intermediates, as Unix time in ms. */
   readonly certExpiresAtMs: number;
-  /** The end of the authority that issued it. Others in the same file, of a rotation begun or forgotten, do not count. */
+  /** The expiry of the CA that issued it. Other CAs in the same file, such as those of a rotation, do not count. */
   readonly caExpiresAtMs: number;
 }
 
@@ -16,7 +16,7 @@ export function certificatesIn(pem: Buffer): readonly X509Certificate[] {
   return (blocks ?? []).map((block) => new X509Certificate(block));
 }
 
-/** Whether one of the authorities signed the certificate, or an intermediate below it. */
+/** Whether one of the CAs signed the certificate, or an intermediate below it. */
 export function isIssuedBy(cert: Buffer, ca: Buffer): boolean {
   const authorities = certificatesIn(ca);
   return certificatesIn(cert).some((member) => authorities.some(({ publicKey }) => member.verify(publicKey)));

@@ -8,7 +8,7 @@ export interface DialerOptions {
   readonly addresses: PeerAddresses;
   /** Undefined: plain text. */
   readonly certificates: CertificateFiles | undefined;
-  /** Whether this side shows a certificate too. */
+  /** Whether this side presents a certificate too. */
   readonly mutual: boolean;
   /** The name that a peer's certificate must carry. */
   readonly peerName: ((id: NodeId) => string) | undefined;

@@ -31,13 +31,13 @@ export function errorOf(peer: string, error: unknown): RaftError {
   const { code, details, message } = error as Partial<ServiceError>;
   const text = details || message || String(error);
   if (code === status.FAILED_PRECONDITION) {
-    return new RaftError('RAFT_WRONG_CLUSTER', `${peer} refused us: ${text}`, { cause: error });
+    return new RaftError('RAFT_WRONG_CLUSTER', `${peer} rejected this node: ${text}`, { cause: error });
   }
   if (code === status.ALREADY_EXISTS) {
-    return new RaftError('RAFT_STORAGE_CLONED', `${peer} refused us: ${text}`, { cause: error });
+    return new RaftError('RAFT_STORAGE_CLONED', `${peer} rejected this node: ${text}`, { cause: error });
   }
   if (code === status.PERMISSION_DENIED) {
-    return new RaftError('RAFT_PEER_UNTRUSTED', `${peer} refused us: ${text}`, { cause: error });
+    return new RaftError('RAFT_PEER_UNTRUSTED', `${peer} rejected this node: ${text}`, { cause: error });
   }
   const untrusted = code === status.UNAVAILABLE ? diallingProblem(text) : undefined;
   if (untrusted !== undefined) return new RaftError('RAFT_PEER_UNTRUSTED', `${peer} ${untrusted}`, { cause: error });

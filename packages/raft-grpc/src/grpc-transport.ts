@@ -50,12 +50,12 @@ export interface GrpcTransportOptions {
   /** Addresses of peers. */
   readonly discovery: PeerDiscovery;
   /**
-   * Whether addresses that peers tell go before those of `discovery`, which may lag behind. False where nodes are reached at other
+   * Whether addresses that peers report take precedence over those of `discovery`, which may lag behind. False where nodes are reached at other
    * addresses than their own, as behind forwarded ports. @default true
    */
   readonly learnAddresses?: boolean;
   /**
-   * Where peers were when this node last ran, as `onAddresses` told it. They are tried first: after a rolling update discovery may
+   * Where peers were when this node last ran, as `onAddresses` reported it. They are tried first: after a rolling update discovery may
    * still name the former address of every peer. @default []
    */
   readonly knownAddresses?: readonly NodeAddress[];
@@ -82,16 +82,16 @@ export interface GrpcTransportOptions {
   /** Spreads reconnects; in [0, 1). @default `Math.random` */
   readonly random?: () => number;
   /**
-   * Called with each problem that a person has to solve: refused hellos, handshakes that fail, certificates that turned bad. The same sentence comes
+   * Called with each problem that a person has to solve: rejected hellos, failed handshakes, invalid certificates. The same message comes
    * once a minute at most.
    */
   readonly onProblem?: (message: string) => void;
-  /** Told when the certificates in use end: at the start, and after each change of the files. */
+  /** Called with the expiry of the certificates in use: at the start, and after each change of the files. */
   readonly onCertificates?: (expiry: CertificateExpiry) => void;
-  /** Told where peers are, each time that one of them has said something new. */
+  /** Called with the peers' addresses whenever a peer reports a new one. */
   readonly onAddresses?: (addresses: readonly NodeAddress[]) => void;
   /**
-   * A peer has refused us because a process on a copy of our storage takes our place. This node should end: it is refused
+   * A peer has rejected this node because another process runs on a copy of its storage. This node should exit: it is rejected
    * until its process has started again. May be called more than once.
    */
   readonly onCloned?: (error: RaftError) => void;
@@ -341,7 +341,7 @@ export class GrpcTransport implements Transport {
   /** An address may outlive its node, and serve another one by now. */
   #assertIs(id: NodeId, hello: Hello, code: RaftErrorCode): void {
     if (hello.id === id) return;
-    throw new RaftError(code, `the address of ${this.#nodeName(id)} answers as ${this.#nodeName(hello.id)}`);
+    throw new RaftError(code, `the address of ${this.#nodeName(id)} responds as ${this.#nodeName(hello.id)}`);
   }
 
   async #ask<T>(to: NodeId, signal: AbortSignal, question: (client: Client) => Promise<T>): Promise<T> {

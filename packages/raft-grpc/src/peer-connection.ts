@@ -91,7 +91,7 @@ export class PeerConnection {
       client.close();
       if (signal.aborted) throw signal.reason;
       if (timeout.aborted) {
-        throw new RaftError('RAFT_PEER_UNREACHABLE', `${name} did not answer within ${options.connectTimeoutMs} ms`);
+        throw new RaftError('RAFT_PEER_UNREACHABLE', `${name} did not respond within ${options.connectTimeoutMs} ms`);
       }
       throw errorOf(name, error);
     }

@@ -12,7 +12,7 @@ import { handshakeProblem } from './tls-problem.ts';
 export interface PeerListenerOptions {
   /** Undefined: plain text. */
   readonly certificates: CertificateFiles | undefined;
-  /** Clients must show a certificate of our authority. */
+  /** Clients must present a certificate of our authority. */
   readonly mutual: boolean;
   /** Receives each new connection. */
   readonly strangers: Strangers;

@@ -160,7 +160,7 @@ function read(
   try {
     return decode({ from: id, to: handler.hello().id });
   } catch (error) {
-    problem(`what ${nodeName(id)} sends cannot be read: ${(error as Error).message}`);
+    problem(`cannot decode a message from ${nodeName(id)}: ${(error as Error).message}`);
     throw error;
   }
 }
@@ -188,11 +188,12 @@ function assertCertificate({ certificateName, nodeName }: PeerServiceOptions, ca
   const name = certificateName(id);
   const certificate = call.getAuthContext()?.sslPeerCertificate as PeerCertificate | undefined;
   const mismatch = certificate === undefined || checkServerIdentity(name, certificate);
-  const shown = certificate === undefined ? 'shows none' : `shows one for ${certificate.subjectaltname ?? 'no name'}`;
+  const shown =
+    certificate === undefined ? 'presents none' : `presents one for ${certificate.subjectaltname ?? 'no name'}`;
   if (mismatch !== undefined) {
     throw new RaftError(
       'RAFT_PEER_UNTRUSTED',
-      `${nodeName(id)} must show a certificate for ${name}, and ${shown}: issue one for that name`,
+      `${nodeName(id)} must present a certificate for ${name}, and ${shown}: issue one for that name`,
     );
   }
 }

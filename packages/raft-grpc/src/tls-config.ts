@@ -7,14 +7,14 @@ export interface TlsFiles {
   readonly certFile: string;
   /** PEM private key of that certificate. */
   readonly keyFile: string;
-  /** PEM certificates of the authority that signs all nodes. */
+  /** PEM certificates of the CA that signs all nodes. */
   readonly caFile: string;
 }
 
 export interface TlsReload {
   /**
    * How often the files are read again, in ms; mounted Secrets change in place. New certificates are used for new
-   * connections at once, and connections of our own are renewed with the new one open before the old closes.
+   * connections immediately, and outgoing connections are renewed with the new one open before the old closes.
    * @default 10000
    */
   readonly reloadMs?: number;

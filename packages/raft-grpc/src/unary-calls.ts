@@ -52,8 +52,8 @@ function call<I, O>(
       clearTimeout(limit);
       signal.removeEventListener('abort', cancel);
       if (signal.aborted) reject(signal.reason);
-      else if (late) reject(errorOf(peer, new Error(`no answer within ${deadlineMs / 1_000} s`)));
-      else if (error !== null || value === undefined) reject(errorOf(peer, error ?? new Error('no answer')));
+      else if (late) reject(errorOf(peer, new Error(`no response within ${deadlineMs / 1_000} s`)));
+      else if (error !== null || value === undefined) reject(errorOf(peer, error ?? new Error('no response')));
       else resolve(value);
     });
     signal.addEventListener('abort', cancel, { once: true });

@@ -291,7 +291,7 @@ export function offerMessage(offer: wire.SnapshotOffer, ends: Ends): SnapshotOff
 
 function snapshotRef(ref: wire.SnapshotRef | undefined): SnapshotRef {
   const configuration = ref && decodeConfiguration(ref.configuration);
-  if (ref === undefined || configuration === undefined) throw malformed('snapshot without a sound configuration');
+  if (ref === undefined || configuration === undefined) throw malformed('snapshot without a valid configuration');
   const { timing } = ref;
   return {
     index: count(ref.index, 'index'),

@@ -125,7 +125,7 @@ describe('a copied data directory', () => {
     await expect(cloned.promise).resolves.toMatchObject({
       code: 'RAFT_STORAGE_CLONED',
       message: expect.stringContaining(
-        'node 2 refused us: node 1 runs start 1 of uuid uuid-1, as another process does',
+        'node 2 rejected this node: node 1 runs start 1 of uuid uuid-1, as another process does',
       ),
     });
     await linked(a, b); // the first goes on
@@ -185,7 +185,7 @@ describe('a lost peer', () => {
     book.set(2, c.transport.port);
     a.transport.setPeers([2]);
     await a.until(() => a.problems.length > 0);
-    expect(a.problems[0]).toContain('answers as node 3');
+    expect(a.problems[0]).toContain('responds as node 3');
     expect(c.received).toEqual([]);
   });
 });
@@ -394,7 +394,7 @@ describe('questions', () => {
     book.set(2, c.transport.port);
     await expect(a.transport.identify(2, { signal })).rejects.toMatchObject({
       code: 'RAFT_PEER_UNREACHABLE',
-      message: 'the address of node 2 answers as node 3',
+      message: 'the address of node 2 responds as node 3',
     });
     expect(stale).toEqual([2]);
   });

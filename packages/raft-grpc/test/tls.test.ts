@@ -73,7 +73,7 @@ describe('mutual TLS', () => {
     await using b = await secured(2, book, await filesFor(2));
     a.transport.setPeers([2]);
     await b.until(() => b.problems.length > 0);
-    expect(b.problems[0]).toContain('node 1 must show a certificate for op-0.op');
+    expect(b.problems[0]).toContain('node 1 must present a certificate for op-0.op');
     expect(b.received).toEqual([]);
   });
 
@@ -85,7 +85,7 @@ describe('mutual TLS', () => {
     await a.until(() => a.problems.length > 0);
     expect(b.received).toEqual([]);
     expect(a.problems[0]).toBe(
-      'node 2 shows a certificate for DNS:op-2.op.prod.svc.cluster.local: issue one for op-1.op.prod.svc.cluster.local',
+      'node 2 presents a certificate for DNS:op-2.op.prod.svc.cluster.local: issue one for op-1.op.prod.svc.cluster.local',
     );
   });
 
@@ -97,8 +97,8 @@ describe('mutual TLS', () => {
     b.transport.setPeers([1]);
     await Promise.all([a.until(() => a.problems.length > 0), b.until(() => b.problems.length > 0)]);
     expect([a.received, b.received]).toEqual([[], []]);
-    expect(a.problems[0]).toMatch(/node 2 shows a certificate of an authority that we do not trust: put its authority/);
-    expect(b.problems[0]).toMatch(/node 1 shows a certificate of an authority that we do not trust: put its authority/);
+    expect(a.problems[0]).toMatch(/node 2 presents a certificate from an untrusted CA: add its CA/);
+    expect(b.problems[0]).toMatch(/node 1 presents a certificate from an untrusted CA: add its CA/);
     await expect(a.transport.identify(2, { signal })).rejects.toMatchObject({ code: 'RAFT_PEER_UNTRUSTED' });
   });
 
@@ -109,13 +109,13 @@ describe('mutual TLS', () => {
     await using b = await secured(2, book, stranger);
     b.transport.setPeers([1]);
     await a.until(() => a.problems.length > 0);
-    expect(a.problems[0]).toMatch(
-      /^the client at 127\.0\.0\.1 shows a certificate of an authority that we do not trust/,
-    );
+    expect(a.problems[0]).toMatch(/^the client at 127\.0\.0\.1 presents a certificate from an untrusted CA/);
     await using plain = await TestNode.start(3, book);
     plain.transport.setPeers([1]);
     await a.until(() => a.problems.length > 1);
-    expect(a.problems[1]).toMatch(/^the client at 127\.0\.0\.1 speaks plain text and we speak TLS: configure the same/);
+    expect(a.problems[1]).toMatch(
+      /^the client at 127\.0\.0\.1 uses plaintext and this node uses TLS: configure the same/,
+    );
     expect([a.received, a.connected]).toEqual([[], []]);
   });
 
@@ -133,8 +133,8 @@ describe('mutual TLS', () => {
     b.transport.setPeers([1]);
     await b.until(() => b.problems.length > 1);
     expect(b.problems).toEqual([
-      'the client at 127.0.0.1 shows a certificate that has expired: renew it there',
-      'node 1 shows a certificate that has expired: renew it there',
+      'the client at 127.0.0.1 presents a certificate that has expired: renew it there',
+      'node 1 presents a certificate that has expired: renew it there',
     ]);
     expect(b.received).toEqual([]);
   });
@@ -186,11 +186,11 @@ describe('TLS of the accepting side alone', () => {
   });
 
   it.each([
-    { who: 'of another name', files: () => filesFor(3), says: 'node 2 shows a certificate for DNS:op-2.op' },
+    { who: 'of another name', files: () => filesFor(3), says: 'node 2 presents a certificate for DNS:op-2.op' },
     {
       who: 'of another authority',
       files: () => filesFor(2, { signer: theirs }),
-      says: 'node 2 shows a certificate of an authority that we do not trust',
+      says: 'node 2 presents a certificate from an untrusted CA',
     },
   ])('does not talk to a server $who', async ({ files, says }) => {
     const book: AddressBook = new Map();
@@ -208,7 +208,7 @@ describe('TLS of the accepting side alone', () => {
     await using plain = await TestNode.start(3, book);
     plain.transport.setPeers([1]);
     await a.until(() => a.problems.length > 0);
-    expect(a.problems[0]).toMatch(/speaks plain text and we speak TLS: configure the same TLS mode on every node/);
+    expect(a.problems[0]).toMatch(/uses plaintext and this node uses TLS: configure the same TLS mode on every node/);
     expect(a.connected).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * The file `FORMAT` says which version wrote a data directory. A newer format is refused, a directory of something else
+ * The file `FORMAT` says which version wrote a data directory. A newer format is rejected, a directory of something else
  * too; nothing in it is touched.
  */
 import { readdir, readFile, writeFile } from 'node:fs/promises';

@@ -1,5 +1,5 @@
 /**
- * Describes a data directory without changing a byte of it, damaged or not: what can still be read is told, what cannot is
+ * Describes a data directory without changing a byte of it, even a corrupt one: what can still be read is reported, and what cannot is
  * named. LevelDB writes on open, so the log is read from a temporary copy.
  */
 import { cp, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
@@ -20,14 +20,14 @@ export interface DataDirectoryReport {
   readonly directory: string;
   /** Content of `FORMAT`, undefined when it is missing. */
   readonly format: string | undefined;
-  /** Both copies of the hard state; `undefined` is missing or damaged. */
+  /** Both copies of the hard state; `undefined` is missing or corrupt. */
   readonly slots: readonly [Meta | undefined, Meta | undefined];
   readonly watermark: Watermark | 'absent' | 'damaged';
   readonly generation: number | undefined;
   /** Readable entries, at most `maxEntries`, the newest. */
   readonly entries: readonly Entry[];
   readonly entryCount: number;
-  /** Indexes whose record is damaged, at most 100. */
+  /** Indexes whose record is corrupt, at most 100. */
   readonly damaged: readonly number[];
   /** Stretches of missing indexes, at most 100. */
   readonly gaps: readonly { readonly from: number; readonly to: number }[];
@@ -62,7 +62,7 @@ export async function inspectDataDirectory(
   );
   const snapshots = await attempt('snapshots', () => listSnapshots(join(root, 'snapshots')), []);
   const verdict = await attempt('condemned', () => readCondemned(root), undefined);
-  if (verdict !== undefined) problems.push(`condemned: ${verdict}`);
+  if (verdict !== undefined) problems.push(`marked as corrupt: ${verdict}`);
   const log = await attempt('log', () => inspectLog(root, options.maxEntries ?? 100), emptyLog);
   const { refusal, ...found } = log;
   if (refusal !== undefined && verdict === undefined) problems.push(refusal);
@@ -128,7 +128,7 @@ async function temporaryDirectory(): Promise<string> {
   }
   throw new RaftError(
     'STORAGE_FAILED',
-    `it is read from a copy, and neither ${places.join(' nor ')} takes one; set TMPDIR to a directory that can be written`,
+    `it is read from a copy, and neither ${places.join(' nor ')} is writable; set TMPDIR to a writable directory`,
   );
 }
 

@@ -234,7 +234,7 @@ export class LevelLogStore implements LogStore {
     this.#assertOpen(signal);
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#writing) {
-      throw new RaftError('STORAGE_BUSY', 'a write is under way; await it before the next (one write at a time)');
+      throw new RaftError('STORAGE_BUSY', 'a write is in progress; await it before the next (one write at a time)');
     }
     this.#writing = true;
     try {

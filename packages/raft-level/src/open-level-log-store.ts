@@ -1,5 +1,5 @@
 /**
- * Opens a data directory and holds it to its own word: everything acknowledged is there, or the directory is refused as
+ * Opens a data directory and verifies it: everything acknowledged is there, or the directory is rejected as
  * `STORAGE_CORRUPT`. Nothing is deleted but what was never acknowledged.
  */
 import { randomUUID } from 'node:crypto';

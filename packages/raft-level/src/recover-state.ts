@@ -57,7 +57,7 @@ export async function recoverState(parts: StateParts): Promise<RecoveredState> {
     await snapshots.verify(meta.snapshot).catch((error: unknown) => {
       const isLost = isRaftError(error, 'STORAGE_CORRUPT') || isRaftError(error, 'STORAGE_OUT_OF_RANGE');
       if (!isLost) throw storageError(directory, 'reading the snapshot', error); // it may be sound: try again
-      throw corrupt(directory, `the snapshot of ${meta.snapshot?.index} is missing or damaged`, error);
+      throw corrupt(directory, `the snapshot of ${meta.snapshot?.index} is missing or corrupt`, error);
     });
   return { found, log: recovery.log, generation: current };
 }
@@ -75,7 +75,7 @@ async function readMeta({ directory, database, newUuid }: StateParts): Promise<F
     const nothing = { metaSeq: 0, generation: 0, lastIndex: 0, commit: 0 };
     return { meta: newStorage(newUuid()), newest, watermark: nothing };
   }
-  if (meta === undefined) throw corrupt(directory, 'both copies of the hard state are missing or damaged');
+  if (meta === undefined) throw corrupt(directory, 'both copies of the hard state are missing or corrupt');
   if (watermark === 'absent') throw corrupt(directory, 'the watermark is missing');
   if (meta.seq < watermark.metaSeq) {
     throw corrupt(directory, `the hard state found is number ${meta.seq}, ${watermark.metaSeq} was acknowledged`);

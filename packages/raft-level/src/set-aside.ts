@@ -1,5 +1,5 @@
 /**
- * Moves a damaged data directory's files out of the way, so that the node can start empty and rejoin as a new member.
+ * Quarantines the files of a corrupt data directory, so that the node can start empty and rejoin as a new member.
  * Nothing is deleted: the files stay in a folder `corrupt-<n>` inside, because the directory itself is often a mount.
  */
 import { mkdir, readdir, rename } from 'node:fs/promises';

@@ -209,7 +209,7 @@ export class FileSource implements SnapshotSource {
     const content = await readChunk(this.#handle, Math.floor(offset / chunkBytes));
     const within = offset % chunkBytes;
     if (content === undefined || content.byteLength <= within) {
-      throw corrupt(this.#directory, `${snapshotFileName(this.snapshot)} is damaged at ${offset} B`);
+      throw corrupt(this.#directory, `${snapshotFileName(this.snapshot)} is corrupt at ${offset} B`);
     }
     return content.subarray(within, within + maxBytes);
   }

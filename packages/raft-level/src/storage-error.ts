@@ -5,7 +5,7 @@ import { RaftError } from '@k8sop/raft-core';
 export function corrupt(directory: string, what: string, cause?: unknown): RaftError {
   return new RaftError(
     'STORAGE_CORRUPT',
-    `data directory ${directory} is damaged: ${what}; set it aside (its files are kept) and let the node rejoin as a new member`,
+    `data directory ${directory} is corrupt: ${what}; quarantine it (its files are kept) and let the node rejoin as a new member`,
     { cause },
   );
 }

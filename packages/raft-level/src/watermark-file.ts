@@ -68,7 +68,7 @@ export class WatermarkFile {
     [metaSeq, generation, lastIndex, commit].forEach((value, i) => view.setBigUint64(4 + 8 * i, BigInt(value)));
     view.setUint32(0, crc32(this.#record.subarray(4)));
     const written = writeSync(this.#handle.fd, this.#record, 0, recordBytes, 0);
-    if (written !== recordBytes) throw new Error(`the watermark took ${written} of ${recordBytes} B`);
+    if (written !== recordBytes) throw new Error(`only ${written} of the watermark's ${recordBytes} B were written`);
   }
 
   async close(): Promise<void> {

@@ -495,9 +495,11 @@ describe('bad directories', () => {
     await store[Symbol.asyncDispose]();
     await expect(openStore(directory)).rejects.toMatchObject({
       code: 'STORAGE_CORRUPT',
-      message: expect.stringContaining('entry 5 was acknowledged here; set it aside'),
+      message: expect.stringContaining('entry 5 was acknowledged here; quarantine it'),
     });
-    expect((await inspectDataDirectory(directory)).problems).toEqual(['condemned: entry 5 was acknowledged here']);
+    expect((await inspectDataDirectory(directory)).problems).toEqual([
+      'marked as corrupt: entry 5 was acknowledged here',
+    ]);
     await setAsideDataDirectory(directory);
     expect(await reopen(directory)).toMatchObject({ state: { lastIndex: 0 } });
   });
@@ -594,7 +596,7 @@ describe('inspection', () => {
   it.each([
     ['FORMAT', 'x', /FORMAT is unreadable/],
     ['log/*.log', '', /the truncation generation is missing/],
-    ['snapshots/*.snap', 'x', /the snapshot of 2 is missing or damaged/],
+    ['snapshots/*.snap', 'x', /the snapshot of 2 is missing or corrupt/],
     ['meta/watermark', 'x', /the watermark has a bad checksum/],
   ])('tells why a node would not start: %s is damaged', async (pattern, content, why) => {
     const directory = newDirectory();
@@ -605,7 +607,7 @@ describe('inspection', () => {
     for (const path of globSync(pattern, { cwd: directory })) writeFileSync(join(directory, path), content);
     const { problems } = await inspectDataDirectory(directory);
     expect(problems).toEqual([expect.stringMatching(why)]);
-    expect(problems[0]).toContain(`data directory ${directory} is damaged`);
+    expect(problems[0]).toContain(`data directory ${directory} is corrupt`);
     await expect(openStore(directory)).rejects.toThrow(why);
   });
 });

@@ -36,11 +36,11 @@ function textOf(report: DataDirectoryReport): string {
     `format      ${report.format ?? 'missing'}`,
     `cluster     ${identity?.clusterId || 'none'}`,
     `uuid        ${identity?.uuid ?? 'unknown'}`,
-    `hard state  ${hardState === undefined ? 'damaged: both copies' : inspect(hardState, { breakLength: Infinity })}`,
+    `hard state  ${hardState === undefined ? 'corrupt: both copies' : inspect(hardState, { breakLength: Infinity })}`,
     `entries     ${entryCount}${entries.length === 0 ? '' : `, up to index ${entries.at(-1)?.index} of term ${entries.at(-1)?.term}`}`,
     `watermark   ${inspect(report.watermark, { breakLength: Infinity })}`,
     `snapshots   ${snapshots.map(({ name, sizeBytes }) => `${name} (${sizeBytes} B)`).join(', ') || 'none'}`,
-    ...damaged.map((index) => `damaged     entry ${index}`),
+    ...damaged.map((index) => `corrupt     entry ${index}`),
     ...gaps.map(({ from, to }) => `missing     entries ${from} to ${to}`),
     ...problems.map((problem) => `problem     ${problem}`),
   ];

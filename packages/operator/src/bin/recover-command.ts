@@ -1,7 +1,7 @@
 /**
- * `k8sop-raft recover`: a person agrees that a generation may be given up. The command founds nothing: it marks the record, and a
- * node founds the next generation once it has proven, from inside the network, that the majority is lost for good. Where the
- * record was deleted and no node is left to write it again, an empty node founds the cluster once a user agrees.
+ * `k8sop-raft recover`: a person confirms that a generation may be abandoned. The command only marks the membership ConfigMap. A
+ * node bootstraps the next generation once it has proven, from inside the network, that the majority is permanently lost. If the
+ * ConfigMap is missing, the confirmation lets an empty node bootstrap without waiting for the silent replicas.
  */
 import {
   HttpKubeClient,
@@ -36,7 +36,7 @@ export interface RecoverOptions {
 
 const pollMs = 500;
 
-/** @returns 0 once the next generation is founded, or the agreement taken back; 1 otherwise. */
+/** @returns 0 once the next generation is bootstrapped, or the confirmation withdrawn; 1 otherwise. */
 export async function recoverCommand(options: RecoverOptions, output: RaftCommandOutput): Promise<number> {
   const { clusterName, kubeconfig } = options;
   const namespace = options.namespace ?? readRaftEnvironment().namespace;
@@ -58,25 +58,25 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
   }
   if (!options.acceptDataLoss) {
     tell('refused', textOf(clusterName, record));
-    output.err('k8sop-raft: nothing was changed; repeat with --accept-data-loss to agree\n');
+    output.err('k8sop-raft: nothing was changed; run it again with --accept-data-loss to confirm\n');
     return 1;
   }
   await mark(configMap, record, signal);
   const next = await awaitRecord(configMap, (now) => now.generation > record.generation, options.waitMs, signal);
   if (next === undefined) {
     output.err(
-      `k8sop-raft: agreed, but no node has found the majority lost within ${options.waitMs} ms. The agreement stays until ` +
-        `--withdraw. 'k8sop-raft status' on each pod says what it waits for; a pod that does not answer is not lost\n`,
+      `k8sop-raft: confirmed, but no node has found the majority lost within ${options.waitMs} ms. The confirmation stays until ` +
+        `--withdraw. 'k8sop-raft status' on each pod prints what it waits for; an unreachable pod does not count as lost\n`,
     );
     return 1;
   }
   const founder = next.founder.id - 1;
-  const text = `cluster ${clusterName}: ${founder} founded generation ${next.generation}; the others join it by themselves\n`;
+  const text = `cluster ${clusterName}: ${founder} bootstrapped generation ${next.generation}; the others join it automatically\n`;
   output.out(options.json ? `${JSON.stringify({ ...summary(next), type: 'recovered' })}\n` : text);
   return 0;
 }
 
-/** The record is gone, and a person says that so is the cluster: an empty node may found one. */
+/** The ConfigMap is missing, and a person confirms that no cluster is left: an empty node may bootstrap. */
 async function bootstrapAgain(
   configMap: MembershipConfigMap,
   { clusterName, waitMs, json }: RecoverOptions,
@@ -87,8 +87,8 @@ async function bootstrapAgain(
   const found = await awaitRecord(configMap, () => true, waitMs, signal);
   if (found === undefined) {
     output.err(
-      `k8sop-raft: agreed in ConfigMap ${configMap.name}, but no empty node has founded a cluster within ${waitMs} ms. ` +
-        `'k8sop-raft status' on each pod says what it waits for; to take it back, delete the ConfigMap\n`,
+      `k8sop-raft: confirmed in ConfigMap ${configMap.name}, but no empty node has bootstrapped a cluster within ${waitMs} ms. ` +
+        `'k8sop-raft status' on each pod prints what it waits for; to withdraw the confirmation, delete the ConfigMap\n`,
     );
     return 1;
   }
@@ -105,8 +105,8 @@ function missing(configMap: MembershipConfigMap): never {
   throw new RaftError(
     'RAFT_INVALID_INPUT',
     `there is no ConfigMap ${configMap.name}: check the cluster's name, as given to RaftConfig, and --namespace. If it was deleted, ` +
-      `a leader writes it again within 30 s. If all members of the cluster and their disks are lost, repeat with ` +
-      `--accept-data-loss: then an empty pod founds a new cluster`,
+      `a leader recreates it within 10 s. If no member of an earlier cluster can come back, run this again with ` +
+      `--accept-data-loss: then an empty pod bootstraps a new cluster`,
   );
 }
 
@@ -149,8 +149,8 @@ function textOf(clusterName: string, { clusterId, generation, voters }: Membersh
   const ordinals = voters.map(({ id }) => id - 1).join(', ');
   return (
     `cluster ${clusterName} (${clusterId}), generation ${generation}, voters ${ordinals}\n` +
-    `To recover means to give up this generation: everything in ctx.replicated is lost, and data directories that still\n` +
-    `hold it are set aside (corrupt-<n>), not deleted. Your custom resources are not touched.\n` +
-    `It happens only if a majority of the voters' pods answer with empty storage. Restore their volumes instead if you can.\n`
+    `Recovery abandons this generation: everything in ctx.replicated is lost, and data directories that still\n` +
+    `hold it are quarantined (corrupt-<n>), not deleted. Your custom resources are not touched.\n` +
+    `It happens only if a majority of the voters' pods respond with empty storage. Restore their volumes instead if you can.\n`
   );
 }

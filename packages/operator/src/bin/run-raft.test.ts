@@ -38,7 +38,7 @@ describe('k8sop-raft inspect', () => {
     await (await openLevelLogStore({ directory }))[Symbol.asyncDispose]();
     for (const slot of ['slot-a', 'slot-b']) await writeFile(join(directory, 'meta', slot), 'garbage');
     const { code, out } = await run('inspect', directory);
-    expect([code, out]).toEqual([1, expect.stringContaining('damaged: both copies')]);
+    expect([code, out]).toEqual([1, expect.stringContaining('corrupt: both copies')]);
   });
 
   it('names a directory that is not there, and explains itself when called wrongly', async () => {

@@ -1,7 +1,7 @@
 /**
- * The command `k8sop-raft`: looks at nodes from outside, and says yes to a recovery.
+ * The command `k8sop-raft`: inspects nodes from outside, and confirms a recovery.
  *
- * Exit codes: 0 sound, healthy, done; 1 damaged, not healthy, not done; 2 called wrongly.
+ * Exit codes: 0 healthy or done; 1 unhealthy, corrupt or not done; 2 usage error.
  */
 import { parseArgs } from 'node:util';
 import { parseDuration } from '@k8sop/runtime';
@@ -13,21 +13,22 @@ import { statusCommand } from './status-command.ts';
 
 const usage = `usage: k8sop-raft COMMAND
 
-  status [TARGET…] [--json]      who leads, term and generation, members, lease, health
+  status [TARGET…] [--json]      print the leader, term, generation, members, lease and health
       TARGET is the URL of a probe port, or a data directory; default http://127.0.0.1:<K8SOP_PROBE_PORT or 8081>
       in a cluster: kubectl exec my-operator-0 -- node node_modules/@k8sop/operator/dist/bin/k8sop-raft.js status
 
-  inspect DIR [--json]           what a data directory holds; changes nothing, damaged or not
+  inspect DIR [--json]           print what a data directory holds, even a corrupt one; read-only
 
-  recover CLUSTER [options]      give up a cluster whose majority of disks is lost for good, or whose record is gone with it
-      --accept-data-loss         agree; without it the command only says what would be lost
-      --withdraw                 take the agreement back
+  recover CLUSTER [options]      allow a new bootstrap: after a majority of the disks is permanently lost, or when the
+                                 membership ConfigMap is missing and the unreachable replicas hold no cluster
+      --accept-data-loss         confirm; without it the command only prints what would be lost
+      --withdraw                 withdraw the confirmation
       --namespace NAME           of the ConfigMap raft-CLUSTER
       --kubeconfig FILE          default: KUBECONFIG, the pod's service account, ~/.kube/config
       --wait DURATION            for the next generation, default 60s
       --json
 
-exit codes: 0 healthy, sound, done; 1 not; 2 called wrongly
+exit codes: 0 healthy or done; 1 unhealthy, corrupt or not done; 2 usage error
 `;
 
 /** @returns the exit code. */
@@ -73,7 +74,7 @@ function callOf(args: readonly string[], output: RaftCommandOutput): (() => Prom
   if (foreign !== undefined) throw new TypeError(`--${foreign} belongs to recover`);
   const only = (what: string): string => {
     const [name, ...more] = names;
-    if (name === undefined || more.length > 0) throw new TypeError(`${command} takes exactly one ${what}`);
+    if (name === undefined || more.length > 0) throw new TypeError(`${command} needs exactly one ${what}`);
     return name;
   };
   switch (command) {

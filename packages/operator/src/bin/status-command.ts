@@ -50,7 +50,7 @@ async function askReplica(target: string): Promise<TargetReport> {
     const why = ((cause as Error).cause as Error | undefined)?.message ?? (cause as Error).message;
     throw new RaftError(
       'RAFT_PEER_UNREACHABLE',
-      `${url} does not answer (${why}): is the operator running, and is this its probe port?`,
+      `${url} does not respond (${why}): is the operator running, and is this its probe port?`,
       { cause },
     );
   });
@@ -58,7 +58,7 @@ async function askReplica(target: string): Promise<TargetReport> {
   if (answer.status === 404) {
     throw new RaftError(
       'RAFT_PEER_UNREACHABLE',
-      `${url}: this operator elects no leader by Raft; it needs .withLeaderElection(new RaftConfig(…))`,
+      `${url}: this operator does not use Raft for leader election; it needs .withLeaderElection(new RaftConfig(…))`,
     );
   }
   if (!answer.ok) throw new RaftError('RAFT_PEER_UNREACHABLE', `${url}: ${answer.status} ${text.trim()}`);
@@ -90,12 +90,12 @@ async function readDirectory(target: string): Promise<TargetReport> {
     term: meta?.hardState.term ?? 0,
     lastIndex: report.entries.at(-1)?.index ?? meta?.snapshot?.index ?? 0,
     members: [...as('voter', voters), ...as('learner', learners)],
-    health: sound ? { ok: true } : { ok: false, detail: `damaged; see k8sop-raft inspect ${target}` },
+    health: sound ? { ok: true } : { ok: false, detail: `corrupt; see k8sop-raft inspect ${target}` },
   };
 }
 
 function textOf(report: TargetReport): string {
-  if (report.from === 'nothing') return `${report.target}\n  ${row('health', 'does not answer')}`;
+  if (report.from === 'nothing') return `${report.target}\n  ${row('health', 'does not respond')}`;
   const { target, clusterId, generation, uuid, term, members, health } = report;
   const node = report.from === 'replica' ? nodeRows(report) : [row('last index', String(report.lastIndex))];
   const rows = [

@@ -1,6 +1,6 @@
 /**
- * The membership of a cluster. Members join by themselves and become voters when they have caught up; it shrinks by an explicit
- * removal or with the wanted replicas, never because a member does not answer.
+ * The membership of a cluster. Members join automatically and become voters when they have caught up; it shrinks by an explicit
+ * removal or with the wanted replicas, never because a member is unreachable.
  */
 import { nodeIdOf, ordinalOf, RaftError, type RaftStatus } from '@k8sop/raft-core';
 import type { RaftNode } from './raft-thread/raft-node.ts';
@@ -20,7 +20,7 @@ export class ClusterManager {
   readonly #node: ManagedNode;
   readonly #onLeave: () => void;
 
-  /** @param onLeave called before the node leaves: from then on it must not ask to be let in again. */
+  /** @param onLeave called before the node leaves: from then on it must not ask to join again. */
   constructor(node: ManagedNode, onLeave: () => void = () => {}) {
     this.#node = node;
     this.#onLeave = onLeave;
@@ -46,7 +46,7 @@ export class ClusterManager {
   }
 
   /**
-   * Removes a member. Stop its node first, or tell `followReplicas`: one that still runs asks to be let in again.
+   * Removes a member. Stop its node first, or call `followReplicas`: a node that still runs asks to join again.
    * @throws `RAFT_NOT_LEADER`; `RAFT_CHANGE_REFUSED` for the leader itself, which leaves instead.
    */
   async remove(ordinal: number): Promise<void> {
@@ -54,14 +54,14 @@ export class ClusterManager {
     if (id === this.#status.id) {
       throw new RaftError(
         'RAFT_CHANGE_REFUSED',
-        `${ordinal} leads: call leave() first, then remove it on the new leader`,
+        `${ordinal} is the leader: call leave() first, then remove it on the new leader`,
       );
     }
     await this.#node.changeMembership({ transition: 'auto', steps: [{ type: 'remove', id }] });
   }
 
   /**
-   * Removes this node from its cluster for good: gives leadership away first, and resolves once the new leader has removed it.
+   * Removes this node from its cluster permanently: transfers leadership first, and resolves once the new leader has removed it.
    * Shut the node down afterwards. @throws `RAFT_CHANGE_REFUSED` when the others would have no live majority, or none of them can lead.
    */
   async leave({ signal = new AbortController().signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {

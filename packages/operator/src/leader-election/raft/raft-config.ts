@@ -34,7 +34,7 @@ interface Choices {
 export class RaftConfig implements Election {
   readonly #choices: Choices;
 
-  /** @param clusterName names the cluster's record, the ConfigMap `raft-<clusterName>`. */
+  /** @param clusterName names the membership ConfigMap, `raft-<clusterName>`. */
   constructor(clusterName: string, choices: Omit<Choices, 'clusterName'> = {}) {
     if (!/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(clusterName) || clusterName.length > 200) {
       throw invalid(`clusterName "${clusterName}" is not a valid name: use at most 200 of a-z, 0-9, "-" and "."`);
@@ -54,7 +54,7 @@ export class RaftConfig implements Election {
     return this.#with({ serviceName });
   }
 
-  /** Where the Service and the cluster's record are. @default `POD_NAMESPACE`, else the service account's namespace, else 'default' */
+  /** Namespace of the Service and the membership ConfigMap. @default `POD_NAMESPACE`, else the service account's namespace, else 'default' */
   namespace(namespace: string): RaftConfig {
     return this.#with({ namespace });
   }
@@ -74,13 +74,13 @@ export class RaftConfig implements Election {
     return this.#with({ dataDir });
   }
 
-  /** What a damaged directory leads to: set it aside and rejoin as a new member, or stop. @default 'rejoin' */
+  /** What to do with a corrupt data directory: quarantine it and rejoin as a new member, or stop. @default 'rejoin' */
   onCorruptStorage(action: 'rejoin' | 'stop'): RaftConfig {
     return this.#with({ onCorruptStorage: action });
   }
 
   /**
-   * How peers prove who they are.
+   * How peers authenticate each other.
    * @default mTLS with the files in `K8SOP_RAFT_TLS_DIR`, as the production manifests set it, else `TlsConfig.disabled()`
    */
   tls(tls: TlsConfig): RaftConfig {
@@ -88,14 +88,14 @@ export class RaftConfig implements Election {
   }
 
   /**
-   * How long the others wait for a silent leader before they may elect another. 100 ms to 10 s, in steps of 10 ms. Shorter: a successor
-   * comes sooner after a crash, but slow disks or networks cause more elections. @default '150ms'
+   * How long the others wait for a silent leader before they may elect another. 100 ms to 10 s, in steps of 10 ms. A shorter timeout
+   * makes failover faster, but slow disks or networks cause more elections. @default '150ms'
    */
   electionTimeout(timeout: Duration): RaftConfig {
     return this.#with({ electionTimeoutMs: parseDuration(timeout, '.electionTimeout()') });
   }
 
-  /** How often the leader tells the others that it is there. At least 20 ms, at most a quarter of the election timeout. @default '30ms' */
+  /** How often the leader sends a heartbeat. At least 20 ms, at most a quarter of the election timeout. @default '30ms' */
   heartbeat(interval: Duration): RaftConfig {
     return this.#with({ heartbeatMs: parseDuration(interval, '.heartbeat()') });
   }
@@ -108,10 +108,12 @@ export class RaftConfig implements Election {
     return this.#with({ takeoverGraceMs: parseDuration(grace, '.takeoverGrace()') });
   }
 
-  /** How many replicas vote at most: 1, 3, 5 or 7. Further ones follow the log and can replace a voter. @default 5 */
+  /** How many replicas vote at most: 1, 3, 5 or 7. Further replicas are learners, which can replace a voter. @default 5 */
   maxVoters(count: number): RaftConfig {
     if (!Number.isInteger(count) || count < 1 || count > 7 || count % 2 === 0) {
-      throw invalid(`maxVoters ${count} is not 1, 3, 5 or 7: an even number needs more agreement and survives no more`);
+      throw invalid(
+        `maxVoters ${count} is not 1, 3, 5 or 7: an even number needs a larger quorum and tolerates no more failures`,
+      );
     }
     return this.#with({ maxVoters: count });
   }
@@ -124,14 +126,14 @@ export class RaftConfig implements Election {
     return this.#with({ clusterDomain: domain });
   }
 
-  /** Ordinal → host:port instead of DNS, for development and tests. `K8SOP_RAFT_PEERS` wins. */
+  /** Ordinal → host:port instead of DNS, for development and tests. `K8SOP_RAFT_PEERS` takes precedence. */
   peers(peers: Readonly<Record<number, string>>): RaftConfig {
     return this.#with({ peers });
   }
 
   /**
-   * Who founds the cluster of a `RaftNodeManager`. `record`: the node that creates the cluster's record in Kubernetes. `expect`: the
-   * lowest node, once all peers have said that they are empty; for development and outside of Kubernetes, because a cluster
+   * Which `RaftNodeManager` bootstraps the cluster. `record`: the node that creates the membership ConfigMap. `expect`: the
+   * lowest node, once all peers have reported that they are empty; for development and outside of Kubernetes, because a cluster
    * that lost everything begins again with the first generation. @default 'record'
    */
   bootstrap(by: 'record' | 'expect'): RaftConfig {
@@ -198,7 +200,7 @@ export class RaftConfig implements Election {
   }
 }
 
-/** The files of a Secret of type `kubernetes.io/tls`, with the authority beside them. */
+/** The files of a Secret of type `kubernetes.io/tls`, with the CA beside them. */
 function tlsIn(directory: string | undefined): TlsConfig {
   if (directory === undefined) return TlsConfig.disabled();
   const file = (name: string): string => join(directory, name);

@@ -20,17 +20,17 @@ import { LeaderElection, rejected } from '../leader-election.ts';
 import type { RaftConfig } from './raft-config.ts';
 
 export interface RaftNodeOptions {
-  /** What committed commands are applied to. @default none: commands are ordered and replicated, and answer nothing */
+  /** What committed commands are applied to. @default none: commands are ordered and replicated, and return nothing */
   readonly stateMachine?: StateMachine;
   /** Called with each problem that a person has to solve. */
   readonly onProblem?: (message: string) => void;
-  /** The node has ended by itself: a storage that failed, or a copy of it in use elsewhere. */
+  /** Called when the node has stopped because its storage failed, or because a copy of the storage is in use elsewhere. */
   readonly onFailure?: (error: Error) => void;
 }
 
 export interface BeginNodeOptions {
   readonly signal?: AbortSignal;
-  /** Where the cluster's record is kept. Without one the node needs `.bootstrap('expect')`. */
+  /** Client for the membership ConfigMap; an only voter leads only while it can read it. Without a client the node needs `.bootstrap('expect')`. */
   readonly client?: KubeClient;
 }
 
@@ -85,19 +85,19 @@ export class RaftNodeManager implements AsyncDisposable {
   }
 
   /**
-   * Takes part: as the member that the storage knows, as the founder, or by joining. Resolves once it is a member.
-   * @throws `RAFT_INVALID_OPTION` when nothing says who founds the cluster, or the signal's reason.
+   * Resumes as the member that the storage knows, bootstraps the cluster, or joins it. Resolves once the node is a member.
+   * @throws `RAFT_INVALID_OPTION` when no bootstrap method is configured, or the signal's reason.
    */
   async bootstrapOrJoin({ signal, client }: BeginNodeOptions = {}): Promise<void> {
     const ended = signal === undefined ? this.#stop.signal : AbortSignal.any([signal, this.#stop.signal]);
     const { identity, lastIndex } = this.#opened.storage;
-    const mayBootstrap = lastIndex === 0 && this.#settings.bootstrap === 'expect'; // a crash may have cut its founding short
+    const mayBootstrap = lastIndex === 0 && this.#settings.bootstrap === 'expect'; // a crash may have interrupted its bootstrap
     if (client !== undefined) await this.#beginByRecord(client, ended);
     else if (identity.clusterId !== '' && !mayBootstrap) await this.#opened.start(undefined);
     else await this.#beginAmongPeers(ended);
   }
 
-  /** Resolves with the state machine's answer once the command is committed. @throws `RAFT_NOT_LEADER` and as the driver. */
+  /** Resolves with the state machine's result once the command is committed. @throws `RAFT_NOT_LEADER` and as the driver. */
   async propose(command: Uint8Array, options: { readonly signal?: AbortSignal } = {}): Promise<Uint8Array> {
     const { result } = await this.#opened.driver.propose(command, options);
     return result;
@@ -108,7 +108,7 @@ export class RaftNodeManager implements AsyncDisposable {
     return this.#opened.driver.status();
   }
 
-  /** Port that peers connect to, once it takes part. */
+  /** Port that peers connect to, after `bootstrapOrJoin`. */
   get port(): number {
     return this.#node?.port ?? 0;
   }
@@ -120,7 +120,7 @@ export class RaftNodeManager implements AsyncDisposable {
     );
   }
 
-  /** Stops the leader's work, hands leadership over, and closes everything. Idempotent. */
+  /** Stops the leader's work, transfers leadership, and closes everything. Idempotent. */
   async shutdown(): Promise<void> {
     if (this.#stop.signal.aborted) return;
     this.#stop.abort(new RaftError('RAFT_STOPPED', 'the node was shut down'));
@@ -177,7 +177,7 @@ export class RaftNodeManager implements AsyncDisposable {
     this.#gate.grant({ clusterId, generation, term, remainingMs });
   }
 
-  /** Goes on caring for the node's place in the background, until the node is shut down. */
+  /** Keeps the node in its cluster in the background, until the node is shut down. */
   async #beginByRecord(client: KubeClient, signal: AbortSignal): Promise<void> {
     const node = this.#opened;
     const refused = new AbortController(); // the caller gave up before this node was a member
@@ -210,7 +210,7 @@ export class RaftNodeManager implements AsyncDisposable {
         signOfLife: (record) => participation.signOfLife(record),
       });
     this.#participating = participation.run().catch((error: unknown) => {
-      this.#options.onProblem?.(`the node can no longer take part: ${(error as Error).message}`);
+      this.#options.onProblem?.(`the node can no longer participate in the cluster: ${(error as Error).message}`);
     });
     try {
       await Promise.race([participation.joined, rejected(signal)]);
@@ -220,13 +220,13 @@ export class RaftNodeManager implements AsyncDisposable {
     }
   }
 
-  /** The lowest node founds the cluster once every other one says that it is empty too; all others join. */
+  /** The lowest node bootstraps the cluster once every other one reports that it is empty too; all others join. */
   async #beginAmongPeers(signal: AbortSignal): Promise<void> {
     const { peers, bootstrap, id } = this.#settings;
     if (bootstrap !== 'expect' || peers === undefined) {
       throw new RaftError(
         'RAFT_INVALID_OPTION',
-        "nothing says who founds the cluster: pass a client to bootstrapOrJoin, or configure .peers(…) and .bootstrap('expect')",
+        "no bootstrap method is configured: pass a client to bootstrapOrJoin, or configure .peers(…) and .bootstrap('expect')",
       );
     }
     const others = Object.keys(peers)

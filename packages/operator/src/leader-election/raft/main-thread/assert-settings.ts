@@ -1,6 +1,6 @@
 /**
- * Checks the settings of a node before it opens a directory, asks the API server or founds anything. A mistake that is found later
- * would leave a record behind that names a founder which never starts.
+ * Checks the settings of a node before it opens a directory, asks the API server or bootstraps. A mistake that is found later
+ * would leave a membership ConfigMap behind that names an initial member which never starts.
  */
 import { assertHeadlessService } from '@k8sop/discovery-dns';
 import { ordinalOf, RaftError } from '@k8sop/raft-core';
@@ -20,7 +20,7 @@ export function assertSettings(settings: RaftSettings): void {
 
 function timingProblem({ electionTimeoutMs, heartbeatMs }: RaftSettings): string | undefined {
   if (electionTimeoutMs < 100 || electionTimeoutMs > 10_000 || electionTimeoutMs % tickMs !== 0) {
-    return `electionTimeout ${electionTimeoutMs} ms is not one of 100 ms, 110 ms … 10 s: take the nearest`;
+    return `electionTimeout ${electionTimeoutMs} ms is not one of 100 ms, 110 ms … 10 s: use the nearest`;
   }
   if (heartbeatMs < 2 * tickMs) return `heartbeat ${heartbeatMs} ms is below ${2 * tickMs} ms: raise it`;
   if (heartbeatMs * 4 > electionTimeoutMs) {

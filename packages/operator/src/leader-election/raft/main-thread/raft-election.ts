@@ -75,12 +75,12 @@ class RaftElection implements OpenElection {
     this.#silence = new ApiSilence(ports.clock.nowMs());
     this.#problems = ports.metrics.counter({
       name: 'k8sop_raft_problems_total',
-      help: 'Warnings that need a person, such as refused peers and certificates that cannot be used.',
+      help: 'Warnings that need an administrator, such as rejected peers and unusable certificates.',
       labels: [],
     });
     this.#expiry = ports.metrics.gauge({
       name: 'k8sop_raft_certificate_expiry_timestamp_seconds',
-      help: 'When the certificate that peers see, and the authority that issued it, end; in seconds since 1970.',
+      help: 'When the peer certificate and the CA that issued it expire, as Unix time in seconds.',
       labels: ['file'],
     });
     this.#configMap = new MembershipConfigMap(ports.client, settings);
@@ -140,7 +140,7 @@ class RaftElection implements OpenElection {
     });
     this.#thread = thread;
     if (storage.setAside !== undefined) {
-      this.#logger.error('raft: damaged data directory set aside; rejoining as a new member', {
+      this.#logger.error('raft: corrupt data directory quarantined; rejoining as a new member', {
         kept: storage.setAside,
       });
     }
@@ -154,7 +154,7 @@ class RaftElection implements OpenElection {
     const thread = this.#thread;
     if (this.#stop.signal.aborted || thread === undefined) return;
     if (this.#failure === undefined) {
-      // A second time: another one that stops, too, may have handed over to this process meanwhile.
+      // A second time: another one that stops, too, may have transferred leadership to this process meanwhile.
       const transferred =
         (await this.#transferOnce('ends')) && (await thread.transfer({ work: 'over' }).catch(() => false));
       this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // no longer asks to be let in
@@ -213,7 +213,7 @@ class RaftElection implements OpenElection {
       read: (reading) => this.#apiRead(reading),
       denied: () =>
         this.#warn(
-          `StatefulSet ${namespace}/${set} may not be read: who is scaled away stays a member; grant get on it`,
+          `cannot get StatefulSet ${namespace}/${set} (forbidden), so replicas removed by a scale-down stay Raft members; grant the service account get on it`,
         ),
     });
   }

@@ -23,7 +23,7 @@ export function raftReadiness(view: NodeView | undefined, { doing, othersWait }:
       : { ok: false, detail: why };
   }
   if (view.displaced) return { ok: false, detail: 'stopped writing: the membership ConfigMap named another cluster' };
-  if (!view.caughtUp) return { ok: false, detail: 'is catching up' };
-  if (view.promotionDue) return { ok: false, detail: 'learns, and waits to be made a voter' };
+  if (!view.caughtUp) return { ok: false, detail: 'catching up with the leader' };
+  if (view.promotionDue) return { ok: false, detail: 'learner, waiting for promotion to voter' };
   return { ok: true, detail: `${view.role} of term ${view.term}, leader ${view.leaderId - 1}` };
 }

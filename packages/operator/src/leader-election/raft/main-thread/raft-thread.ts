@@ -35,7 +35,7 @@ export interface RaftThreadListener {
   view(view: NodeView, changes: readonly RoleChange[]): void;
   problem(message: string): void;
   certificates(expiry: CertificateExpiry): void;
-  /** Change the cluster's record; rejects when it cannot be done now. */
+  /** Changes the membership ConfigMap; rejects when it cannot be done now. */
   record(change: VotersChange): Promise<RecordOutcome | undefined>;
 }
 
@@ -82,7 +82,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
       ),
     );
     this.#worker.on('exit', () =>
-      this.#end(this.#closing ? undefined : new RaftError('RAFT_STOPPED', 'the consensus thread ended')),
+      this.#end(this.#closing ? undefined : new RaftError('RAFT_STOPPED', 'the consensus thread exited')),
     );
   }
 

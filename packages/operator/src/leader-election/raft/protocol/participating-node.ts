@@ -1,4 +1,4 @@
-/** A consensus node as the rules of founding and joining see it, whichever thread it runs in. Its values cross threads. */
+/** A consensus node as the rules of bootstrap and joining see it, whichever thread it runs in. Its values cross threads. */
 import type {
   BootstrapOptions,
   ClusterName,
@@ -15,7 +15,7 @@ export interface OpenedStorage {
   readonly id: NodeId;
   /** No cluster, no vote, no entry. */
   readonly empty: boolean;
-  /** 0 even where founding or joining was cut short. */
+  /** 0 even where bootstrap or joining was interrupted. */
   readonly lastIndex: LogIndex;
   /** Where a damaged directory's files were put; undefined when it was sound. */
   readonly setAside: string | undefined;

@@ -21,7 +21,7 @@ export interface RaftSettings {
   readonly heartbeatMs: number;
   readonly takeoverGraceMs: number;
   readonly maxVoters: number;
-  /** Who founds the cluster: the record's creator, or without Kubernetes the lowest node once all are there. */
+  /** Who bootstraps: the creator of the membership ConfigMap, or without Kubernetes the lowest node once all respond. */
   readonly bootstrap: 'record' | 'expect';
   /** Ordinal → host:port; replaces DNS. */
   readonly peers: Readonly<Record<number, string>> | undefined;

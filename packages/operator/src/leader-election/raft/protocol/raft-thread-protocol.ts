@@ -67,7 +67,7 @@ export type ToMain =
 
 export type ToThread =
   | { readonly type: 'start'; readonly request: number; readonly bootstrap: BootstrapOptions | undefined }
-  /** Found a cluster after all, on the storage that is empty still. */
+  /** Bootstrap a cluster after all, on the storage that is empty still. */
   | { readonly type: 'restart'; readonly request: number; readonly bootstrap: BootstrapOptions }
   /** Forget the cluster, and open an empty storage. */
   | { readonly type: 'discard'; readonly request: number }

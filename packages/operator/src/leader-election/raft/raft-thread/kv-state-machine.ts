@@ -59,7 +59,8 @@ export class KvStateMachine implements StateMachine {
     while (!reader.atEnd) {
       const key = reader.next();
       const value = reader.next();
-      if (key === undefined || value === undefined) throw new Error('the image of the replicated map is malformed');
+      if (key === undefined || value === undefined)
+        throw new RaftError('RAFT_INVALID_INPUT', 'the snapshot of the replicated map is malformed');
       map.set(Buffer.from(key).toString(), Uint8Array.from(value));
       sizeBytes += key.byteLength + value.byteLength;
     }
@@ -83,7 +84,7 @@ export class KvStateMachine implements StateMachine {
 }
 
 function laterVersion(what: string): RaftError {
-  const problem = `replicated map: ${what} is of a later version: run that version on this node, too`;
+  const problem = `replicated map: ${what} was written by a later version: run that version on this node, too`;
   return new RaftError('STORAGE_FORMAT_NEWER', problem);
 }
 

@@ -1,5 +1,5 @@
 /**
- * How a leader hands over: who takes its place, and how long it stays for that.
+ * Leadership transfer: which member succeeds a leader, and how long the leader waits for that.
  */
 import { monotonicClock } from '@k8sop/discovery-dns';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +14,7 @@ import {
 import type { Presence } from './presence.ts';
 
 export interface TransferRequest {
-  /** `over`: nothing acts on the lease any more. `ends`: the hand-over revokes it, and waits until nothing does. */
+  /** `over`: nothing acts on the lease any more. `ends`: the transfer revokes it, and waits until nothing does. */
   readonly work: 'over' | 'ends';
   /** This node does not come back: where it is the only voter, the best learner is made a voter first. @default false */
   readonly forGood?: boolean;
@@ -41,7 +41,7 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Hands leadership over; resolves once another node leads, or with false when none takes it within four election timeouts,
+   * Transfers leadership; resolves once another node leads, or with false when none takes it within four election timeouts,
    * at once when no other voter is connected: replicas that all stop at the same time do not wait for each other.
    */
   async transferLeadership({ work, forGood = false }: TransferRequest): Promise<boolean> {
@@ -115,7 +115,9 @@ export class LeadershipTransfer {
     if (best === undefined) return;
     const change: ConfigurationChange = { transition: 'auto', steps: [{ type: 'addVoter', member: best.member }] };
     const changed = this.#options.changeMembership(change).catch((error: Error) => {
-      this.#options.problem(`this node is stopping, and no member can take over from it: ${error.message}`);
+      this.#options.problem(
+        `this node is stopping, and there is no member to transfer leadership to: ${error.message}`,
+      );
     });
     await Promise.race([changed, sleep(promotionLimitMs, undefined, { ref: false })]);
   }

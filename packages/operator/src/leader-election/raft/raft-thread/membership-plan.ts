@@ -98,7 +98,7 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
   return step(
     'auto',
     chosen.map((member) => ({ type: 'addVoter' as const, member })),
-    `${names} caught up: votes from now on`,
+    `${names} caught up: promoted to voter`,
   );
 }
 
@@ -108,7 +108,11 @@ function demotion({ configuration, selfId, maxVoters, kept }: MembershipView): P
   const surplus = configuration.voters.length - voterTarget(members, maxVoters);
   const last = configuration.voters.filter(({ id }) => id !== selfId).at(-1);
   if (surplus < 1 || last === undefined) return undefined;
-  return step('auto', [{ type: 'addLearner', member: last }], `an odd number of voters: ${last.id - 1} only learns`);
+  return step(
+    'auto',
+    [{ type: 'addLearner', member: last }],
+    `an odd number of voters: ${last.id - 1} is demoted to learner`,
+  );
 }
 
 function step(

@@ -60,7 +60,7 @@ export async function joinAny(
     const answer = await askToJoin(driver, contact, options);
     if (answer?.type === 'joined') return;
     if (answer?.type === 'notLeader' && answer.leaderId !== 0 && answer.leaderId !== own) next = answer.leaderId;
-    if (answer?.type === 'refused') problem(`${nameOf(contact)} does not admit us: ${answer.reason}`);
+    if (answer?.type === 'refused') problem(`${nameOf(contact)} rejected the join request: ${answer.reason}`);
     if (next === undefined) await sleep(Math.min(2_000, 100 * (attempt + 1)), undefined, { signal }).catch(() => {}); // aborted: the loop ends
   }
   throw signal.reason;

@@ -47,12 +47,12 @@ export interface RaftNodePorts {
   readonly leadership: LeadershipListener;
   /** Called with each problem that a person has to solve. */
   readonly problem: (message: string) => void;
-  /** Told when the certificates in use end, at the start and after each change. */
+  /** Called with the expiry of the certificates in use, at the start and after each change. */
   readonly certificates?: (expiry: CertificateExpiry) => void;
   /** The node has stopped by itself and can no longer take part. Called once per start. */
   readonly failed: (error: Error) => void;
   readonly trace?: (event: TraceEvent) => void;
-  /** Keeps the cluster's record beside its membership. */
+  /** Keeps the membership ConfigMap up to date. */
   readonly record: RecordVoters;
 }
 
@@ -100,7 +100,7 @@ export class RaftNode implements AsyncDisposable {
     return this.#storage;
   }
 
-  /** Listens and takes part. With `bootstrap` an empty storage founds the cluster. */
+  /** Listens and takes part. With `bootstrap` an empty storage creates the cluster. */
   async start(bootstrap: BootstrapOptions | undefined): Promise<void> {
     const { id, dataDir, port, host, tls, electionTimeoutMs, heartbeatMs, maxVoters } = this.#settings;
     const { stateMachine, leadership, problem, certificates, trace, record } = this.#ports;
@@ -240,7 +240,7 @@ export class RaftNode implements AsyncDisposable {
     await leaveCluster(this.driver, { limitMs, signal });
   }
 
-  /** Ends what `start` began, and founds a cluster on the storage, which must be empty still. @throws as `start`. */
+  /** Ends what `start` began, and bootstraps a cluster on the storage, which must be empty still. @throws as `start`. */
   async restart(bootstrap: BootstrapOptions): Promise<void> {
     await this.#stop();
     await this.start(bootstrap);
@@ -273,7 +273,7 @@ export class RaftNode implements AsyncDisposable {
     await this.#membership.change(change);
   }
 
-  /** Hands leadership over, as `LeadershipTransfer` does. @throws `RAFT_STOPPED` before `start`. */
+  /** Transfers leadership, as `LeadershipTransfer` does. @throws `RAFT_STOPPED` before `start`. */
   async transferLeadership(way: TransferRequest): Promise<boolean> {
     if (this.#transfer === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
     return await this.#transfer.transferLeadership(way);
@@ -309,7 +309,7 @@ export class RaftNode implements AsyncDisposable {
     if (!isLive && member.id !== this.#settings.id) return undefined;
     return (
       `ordinal ${ordinalOf(member.id)} is in use by a process with another storage (${twin?.uuid ?? this.driver.status().uuid}): ` +
-      `do two pods have one name or nodeId? A replaced disk is let in ${twinLiveMs} ms after its predecessor fell silent`
+      `do two pods have one name or nodeId? A replaced disk is admitted ${twinLiveMs} ms after its predecessor stopped responding`
     );
   }
 }

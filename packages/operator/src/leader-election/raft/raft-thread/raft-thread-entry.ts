@@ -191,7 +191,7 @@ function watchMain(): void {
   if (grants.end()) {
     say({
       type: 'problem',
-      message: `the main thread has been blocked for over ${beatLimitMs / 1_000} s: leadership is handed over`,
+      message: `the main thread has been blocked for over ${beatLimitMs / 1_000} s: transferring leadership`,
     });
   }
   const refused = (): void => {}; // no replica could take it, and the lease is not renewed
