@@ -1,6 +1,6 @@
 /** Errors for the program that starts a server. Clients of the server see HTTP statuses instead. */
 export type ApiServerErrorCode =
-  | 'APISERVER_OPTION_INVALID' // an option of startApiServer can't be used as given
+  | 'APISERVER_OPTION_INVALID' // an option of startApiServer is invalid
   | 'APISERVER_LISTEN_FAILED' // the server can't listen on the port; `cause` is the system's error
   | 'APISERVER_USER_UNKNOWN'; // no token belongs to that user
 

@@ -17,7 +17,7 @@ export interface TokenUserOptions {
   readonly groups?: readonly string[];
   /** Shown by `kubectl auth whoami` and the like. @default none */
   readonly uid?: string;
-  /** What this user may not do in either mode. `api.deny` changes it later. @default [] */
+  /** Requests that are forbidden to this user, in either `auth` mode. `api.deny` changes it later. @default [] */
   readonly deny?: readonly DenyRule[];
 }
 
@@ -38,16 +38,16 @@ export type ControllerName =
   | 'policies';
 
 export interface ApiServerOptions {
-  /** TCP port on loopback; 0 takes a free one. @default 0 */
+  /** TCP port on loopback; 0 picks a free port. @default 0 */
   readonly port?: number;
   /** Address to listen on. @default '127.0.0.1' */
   readonly host?: string;
-  /** HTTPS with a generated authority (HTTP/2 and HTTP/1.1), or plain HTTP/1.1. @default true */
+  /** HTTPS with a generated CA (HTTP/2 and HTTP/1.1), or plain HTTP/1.1. @default true */
   readonly tls?: boolean;
-  /** Authority to issue certificates from, for a server that replaces an earlier one. @default a new one */
+  /** The CA that issues certificates. Pass an earlier server's `api.authority` to replace that server. @default a new CA */
   readonly authority?: CertificateAuthority | undefined;
   /**
-   * `allow`: every authenticated user may do everything. `rbac`: what roles allow, starting with the default ones of a
+   * `allow`: every authenticated user may do everything. `rbac`: RBAC applies, starting with the default roles of a
    * cluster; `system:masters` may do everything. @default 'allow'
    */
   readonly auth?: AuthorizationMode;
@@ -56,22 +56,22 @@ export interface ApiServerOptions {
   /** Controllers that run in the server. CustomResourceDefinitions are always served. @default 'default' (all) */
   readonly controllers?: 'default' | 'none' | readonly ControllerName[];
   /**
-   * Accounts as in a cluster: each namespace has the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`, and pods
-   * of an account that doesn't exist are refused. Secrets of type `kubernetes.io/service-account-token` get their token. With
+   * ServiceAccounts as in a cluster: each namespace has the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`, and pods
+   * whose ServiceAccount does not exist are denied. Secrets of type `kubernetes.io/service-account-token` get their token. With
    * `controllers: 'none'`, all of these have to be created.
    * @default false
    */
   readonly serviceAccounts?: boolean;
   /**
-   * Workloads live: controllers turn Deployments and the like into pods, and simulated nodes run them as far as the API shows
-   * it. `api.simulate` decides what containers do.
+   * Runs the workload controllers, which create pods, and simulated nodes, which report the pods' status. No container
+   * runs. `api.simulate` decides what containers do.
    * @default false
    */
   readonly workloads?: boolean | WorkloadOptions;
   /**
-   * Where webhooks that are Services answer: `{ 'ops/my-webhook': 'https://127.0.0.1:9443' }`. Their certificates are for
+   * The URLs of the Services behind webhooks: `{ 'ops/my-webhook': 'https://127.0.0.1:9443' }`. Their certificates are for
    * `my-webhook.ops.svc`, as in a cluster.
-   * @default none: no Service answers
+   * @default none: no Service has an endpoint
    */
   readonly services?: Readonly<Record<string, string>>;
   /** @default the system's clock */
@@ -89,9 +89,9 @@ export interface ApiServerOptions {
   readonly objects?: readonly object[];
   /** Called synchronously for every commit. It must not throw. @default none */
   readonly onChange?: (change: StoredChange) => void;
-  /** Requests that `api.trace` remembers. Integer ≥ 0. @default 10,000 */
+  /** The number of requests that `api.trace` keeps. Integer ≥ 0. @default 10,000 */
   readonly traceSize?: number;
-  /** Told about defects of the server that no request can be blamed for. @default ignored */
+  /** Called with internal errors that belong to no request. @default ignored */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -167,7 +167,7 @@ function canonicalHost(host: string): string {
   return new URL(text).hostname.replaceAll(/[[\]]/g, '');
 }
 
-/** A mode that doesn't exist would let tests of rights pass. */
+/** A mode that doesn't exist would let RBAC tests pass. */
 function checkAuth(mode: AuthorizationMode): AuthorizationMode {
   if (mode !== 'allow' && mode !== 'rbac') throw optionError('auth', mode, "choose 'allow' or 'rbac'");
   return mode;

@@ -37,7 +37,7 @@ import { WatchHub } from './watch/watch-hub.ts';
 import type { ContainerBehaviour, ContainerMatch, Simulation } from './workloads/node/container-behaviour.ts';
 import type { Workloads } from './workloads/workloads.ts';
 
-/** Which watches `closeWatches` ends; absent parts match all. */
+/** Selects the watches that `closeWatches` closes. An absent field matches everything. */
 export interface WatchFilter {
   /** `pods`, `deployments.apps`. */
   readonly resource?: string;
@@ -49,9 +49,9 @@ export interface ApiServer extends AsyncDisposable {
   /** `https://127.0.0.1:PORT` */
   readonly url: string;
   readonly port: number;
-  /** PEM of the authority that signed the server's certificate; '' without TLS. */
+  /** PEM of the CA that signed the server's certificate; '' without TLS. */
   readonly ca: string;
-  /** Issues certificates; hand it to the server that replaces this one. `undefined` without TLS. */
+  /** The CA, which issues certificates. Pass it to a server that replaces this one. `undefined` without TLS. */
   readonly authority: CertificateAuthority | undefined;
   readonly clock: Clock;
   /** The last requests, oldest first. */
@@ -66,32 +66,32 @@ export interface ApiServer extends AsyncDisposable {
   /** Makes matching requests fail until removed or used up. */
   inject(match: FaultMatch, action: FaultAction): Fault;
   /**
-   * Decides what matching containers do on simulated nodes, until it is removed. Later calls overrule earlier ones.
-   * Throws APISERVER_OPTION_INVALID unless the server was started with `workloads`, and for times that can't be read.
+   * Decides what matching containers do on simulated nodes, until it is removed. Later calls override earlier ones.
+   * Throws APISERVER_OPTION_INVALID unless the server was started with `workloads`, and for malformed durations.
    */
   simulate(match: ContainerMatch, behaviour: ContainerBehaviour): Simulation;
-  /** Replaces what a user may not do; `[]` lifts all denials. */
+  /** Replaces the user's deny rules; `[]` removes them. */
   deny(user: string, rules: readonly DenyRule[]): void;
-  /** Forgets history: older watches and continue tokens get 410. */
+  /** Compacts the history: older watches and continue tokens get 410. */
   compact(): void;
-  /** Ends matching watch streams in order. Returns how many. */
+  /** Closes matching watches cleanly, and returns their number. */
   closeWatches(filter?: WatchFilter): number;
   snapshot(): ServerSnapshot;
-  /** Brings back a snapshot's objects and ends all watches. The revision counter never goes back. */
+  /** Restores a snapshot's objects and closes all watches. The revision counter never goes back. */
   restore(snapshot: ServerSnapshot): void;
   /**
-   * Breaks all connections, stops listening, and listens again on the same port with the same state, like a server
+   * Closes all connections, stops listening, and listens again on the same port with the same state, like a server
    * process that is restarted over the same etcd. `whileDown` runs in between.
    */
   restart(whileDown?: () => Promise<void>): Promise<void>;
-  /** Back to the state of the start: no faults, no denials set later, no trace, the first objects. Ends all watches. */
+  /** Restores the initial objects and deny rules, clears faults and the trace, and closes all watches. */
   reset(): Promise<void>;
-  /** Breaks all connections. Idempotent. */
+  /** Closes all connections. Idempotent. */
   stop(): Promise<void>;
 }
 
 /**
- * Starts a server and resolves once it answers.
+ * Starts a server and resolves once it serves requests.
  *
  * Guarantees: nothing is read from or written to disk, and only `host` is listened on.
  * @throws ApiServerError code APISERVER_OPTION_INVALID or APISERVER_LISTEN_FAILED.
@@ -268,7 +268,7 @@ class RunningServer implements ApiServer {
     if (this.#workloads === undefined) {
       throw new ApiServerError(
         'APISERVER_OPTION_INVALID',
-        'option workloads is false: nothing runs that could be simulated',
+        'option workloads is false: api.simulate() needs a server started with workloads: true',
       );
     }
     try {

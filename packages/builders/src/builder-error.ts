@@ -1,6 +1,6 @@
 /** The one error of this package: everything wrong with an object, in one throw. */
 
-/** What is wrong. Codes are API and change only in majors; messages are not. */
+/** The kind of a problem. Codes are API and change only in majors; messages are not. */
 export type ProblemCode =
   | 'TYPE' // null or a value of the wrong type, as plain JavaScript, casts and files can hold
   | 'MISSING_CALL' // a required call was not made
@@ -15,27 +15,27 @@ export type ProblemCode =
   | 'REFERENCE' // names something that the object does not declare, such as the volume of a mount
   | 'QUANTITY' // not a quantity, negative, or request above limit
   | 'DURATION' // not a whole number of seconds
-  | 'PROBE' // probe that the API refuses
-  | 'CRON' // schedule that the API refuses
-  | 'RESTART_POLICY' // restart policy that the kind refuses
-  | 'SERVICE_TYPE' // fields that the service type refuses
+  | 'PROBE' // a probe that the API server rejects
+  | 'CRON' // a schedule that the API server rejects
+  | 'RESTART_POLICY' // a restart policy that the kind does not allow
+  | 'SERVICE_TYPE' // fields that the Service type does not allow
   | 'CIDR' // not an IP block, or an exception outside of it
-  | 'RULE_EMPTY' // rule that says nothing
+  | 'RULE_EMPTY' // an empty rule
   | 'RANGE' // number out of range
   | 'RESTRICTED' // call that contradicts .restricted()
-  | 'REPLICAS_WITH_AUTOSCALER' // replicas written by two owners
+  | 'REPLICAS_WITH_AUTOSCALER' // replicas set on a workload that an autoscaler scales
   | 'CONFIG_KEY' // not a legal key of a ConfigMap or Secret
   | 'SIZE' // larger than the API accepts
   | 'PATCH' // JSON patch that does not apply
   | 'UNKNOWN_FIELD' // field the API does not have; only ./schema looks for these
-  | `CRD_${string}`; // custom resource definition; see the CRD reference
+  | `CRD_${string}`; // a problem in a CRD; see the CRD codes
 
-/** One thing that is wrong. */
+/** One validation problem. */
 export interface Problem {
   readonly code: ProblemCode;
   /** Where, as `spec.template.spec.containers[0].image`; empty for the object itself. */
   readonly path: string;
-  /** Value, limit and what to do; never the content of a Secret. */
+  /** The value, the limit and the fix; never the content of a Secret. */
   readonly message: string;
 }
 
@@ -43,7 +43,7 @@ export interface Problem {
 export type Report = (code: ProblemCode, path: string, message: string) => void;
 
 /**
- * An object that Kubernetes would refuse. Lists all problems, ordered by path.
+ * Thrown for an object that Kubernetes would reject, and for a wrong argument. Lists all problems, ordered by path.
  *
  *     CronJob "nightly": 2 problems
  *       spec.jobTemplate.spec.template.spec.containers  MISSING_CALL  call .container()

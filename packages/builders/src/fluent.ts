@@ -16,9 +16,9 @@ import { canonical } from './render/canonical.ts';
 /** A step replayed on the plain object; a new root may be returned. */
 type Edit<T> = (draft: T) => T | undefined;
 
-/** Everything a builder remembers. */
+/** The state of a builder. */
 export interface FluentState<T> {
-  /** What typed calls said; never mutated. */
+  /** The fields that typed calls set; never mutated. */
   readonly fields: Partial<T>;
   /** Replayed between derived values and edits. */
   readonly late: readonly ((draft: T, report: Report) => void)[];
@@ -64,8 +64,8 @@ export abstract class Fluent<T extends object, M extends string = never> {
   }
 
   /**
-   * Continues with `f(this)` when `on` is true, unchanged when it is false or undefined; a call made inside does not count as
-   * required.
+   * Returns `f(this)` if `on` is true, and the unchanged builder if it is false or undefined. A required call inside `f` still
+   * counts as missing.
    */
   when(on: boolean | undefined, f: (builder: this) => this): this {
     if (on === undefined) return this;
@@ -76,7 +76,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
     return on ? f(this) : this;
   }
 
-  /** `f(this)`, for functions that take a builder and return one. */
+  /** Returns `f(this)`, so that your own functions fit into a chain of calls. */
   pipe<R>(f: (builder: this) => R): R {
     mustBeFunction(f, '.pipe()');
     return f(this);
@@ -84,7 +84,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
 
   /**
    * Sets the field at a dotted path, checked by the compiler; replayed after all typed calls. Paths stop at lists. An undefined
-   * value says nothing; `.merge()` deletes fields.
+   * value is a no-op; use `.merge()` to delete a field.
    */
   set<const P extends string>(path: P & FieldPath<T, P>, value: FieldAt<T, P> | undefined): this {
     if (path === undefined || (typeof path === 'string' && value === undefined)) return this;
@@ -124,7 +124,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
   }
 
   /**
-   * The object, checked, as a fresh plain value in canonical order.
+   * Validates the object and returns it as a new plain value, with keys in canonical order.
    * @throws BuilderError listing every problem, ordered by path.
    */
   toJSON(): T {
@@ -157,12 +157,12 @@ export abstract class Fluent<T extends object, M extends string = never> {
     throw new BuilderError(this.subject(object), problems);
   }
 
-  /** The object without the checks of `toJSON()`: for building what Kubernetes should refuse, and for inspection. */
+  /** Returns the object without validating it: for inspection, and for tests that need an invalid object. */
   unchecked(): T {
     return this.replay(() => undefined);
   }
 
-  /** Kind and name, such as `Deployment "web"`; never content. */
+  /** Returns the kind and name, such as `Deployment "web"`, and never any content. */
   toString(): string {
     return this.subject(this.unchecked());
   }
@@ -173,13 +173,13 @@ export abstract class Fluent<T extends object, M extends string = never> {
   /** Fills in what follows from the typed calls. */
   protected derive(_draft: T): void {}
 
-  /** Reports everything Kubernetes would refuse. */
+  /** Reports everything that Kubernetes would reject. */
   protected check(_object: T, _report: Report): void {}
 
   /** How error messages call this object. */
   protected abstract subject(object: T): string;
 
-  /** A copy in which `fields` replace those of the same name; undefined ones say nothing. */
+  /** A copy in which `fields` replace those of the same name; undefined ones are ignored. */
   protected with(fields: Optional<T>): this {
     return this.change({ fields: overlay(this.state.fields, fields) });
   }

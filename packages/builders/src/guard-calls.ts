@@ -53,9 +53,9 @@ export function guardCalls(target: BuilderClass): GuardedCalls {
 function guard(method: Method, name: string, needed: number): Method {
   const guarded: Method = function guarded(this: unknown, ...args) {
     const wrong = args.indexOf(null);
-    if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or leave the call out`);
+    if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or omit the call`);
     if (args.length > 0 && args.length < needed && args.every(isThere)) {
-      throw refusal(`.${name}()`, `argument ${args.length + 1} is missing; pass a value, or leave the call out`);
+      throw refusal(`.${name}()`, `argument ${args.length + 1} is missing; pass a value, or omit the call`);
     }
     const isSaid = needed === 1 ? args.length === 0 || args.some(isThere) : args.slice(0, needed).every(isThere);
     if (!isSaid) return this;
@@ -74,7 +74,7 @@ function guard(method: Method, name: string, needed: number): Method {
   });
 }
 
-const advice = 'pass what the declaration of the call asks for; a builder from a plain object is made by from(object)';
+const advice = 'pass the types that the method declares; from(object) turns a plain object into a builder';
 
 /** Runs the body of a static method: what it trips over is an argument that the declaration of `call` doesn't allow. */
 export function attempt<T>(call: string, build: () => T): T {
@@ -89,7 +89,7 @@ export function attempt<T>(call: string, build: () => T): T {
 
 /** The items of a list, as a new one. Text is refused, never cut into letters. */
 export function listOf<T>(values: readonly T[]): T[] {
-  if (typeof values === 'string') throw new ArgumentError('a list', `text is not a list; write ['a', 'b']`);
+  if (typeof values === 'string') throw new ArgumentError('a list', `a string is not a list; write ['a', 'b']`);
   return [...values];
 }
 
@@ -122,7 +122,7 @@ export function refusal(call: string, message: string): BuilderError {
 export function show(value: unknown): string {
   if (value === undefined || value === null || typeof value === 'number' || typeof value === 'boolean')
     return String(value);
-  if (typeof value === 'string') return 'text';
+  if (typeof value === 'string') return 'a string';
   if (Array.isArray(value)) return 'a list';
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
 }

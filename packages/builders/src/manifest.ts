@@ -17,19 +17,19 @@ import { typeOfKind } from './schema/definitions.ts';
 
 export type { Kind, KubeObject, ObjectMeta } from './kinds/kind.ts';
 
-/** Something complete that turns into an object: `'~missing': never` keeps incomplete builders out. */
+/** A complete builder of `T`. `'~missing': never` excludes builders that lack a required call. */
 export interface Manifest<T> {
   readonly '~missing': never;
   toJSON(): T;
 }
 
-/** What can be applied: a plain object with identity, or a complete builder. */
+/** A plain manifest or a complete builder. */
 export type Manifestable<T extends KubeObject> = T | Manifest<T>;
 
 /** The spec of an object type. */
 export type SpecOf<T> = T extends { spec?: infer Spec } ? NonNullable<Spec> : never;
 
-/** An object builder of any kind, as taken where a name is: its name is used. */
+/** A name, or a builder whose object has that name. */
 export type Named = string | { unchecked(): { readonly metadata: ObjectMeta } };
 
 /** Base of builders of cluster-scoped objects. */
@@ -41,7 +41,7 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
     super({ ...fields, metadata: { name } } as unknown as Partial<T>);
   }
 
-  /** A plain object of this kind with apiVersion, kind and `metadata.name` filled in; nothing else is added. */
+  /** Returns a plain object of this kind with apiVersion, kind and `metadata.name` filled in; nothing else is added. */
   static manifest<T extends KubeObject>(this: Kind<T>, name: string, ...body: ManifestBodyArgs<T>): T {
     return manifestOf<T>(this, name, body[0]);
   }
@@ -69,7 +69,7 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
   }
 
   /**
-   * The checked object as one YAML document with a final newline.
+   * Validates the object and returns it as one YAML document with a final newline.
    * @throws BuilderError listing every problem.
    */
   toYAML(): string {
@@ -151,7 +151,7 @@ export function nameOf(named: Named | undefined): string | undefined {
   }
   throw new ArgumentError(
     'a name',
-    `${show(named)} is not a name; write it as text, or pass the builder of the object`,
+    `${show(named)} is not a name; pass a string, or the builder of the object`,
   );
 }
 

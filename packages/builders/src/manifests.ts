@@ -12,13 +12,13 @@ import { canonical } from './render/canonical.ts';
 import { writeManifests } from './render/write-manifests.ts';
 import { toYaml, toYamlDocuments } from './render/yaml.ts';
 
-/** Anything complete that yields one object or a list of objects: builders, plain objects, bundles, lists of those. */
+/** A complete builder, a plain manifest, a bundle, or an array of these. */
 export type ManifestsInput =
   | KubeObject
   | { readonly '~missing': never; toJSON(): KubeObject | ObjectList }
   | readonly ManifestsInput[];
 
-/** A `v1` List, as kubectl takes it. */
+/** A `v1` List, as kubectl accepts it. */
 export interface ObjectList {
   readonly apiVersion: 'v1';
   readonly kind: 'List';
@@ -31,7 +31,7 @@ export interface WriteOptions {
   readonly format?: 'yaml' | 'json';
 }
 
-/** A frozen bundle; made by {@link manifests}. */
+/** An immutable bundle of manifests, created by {@link manifests}. */
 export class Manifests {
   /** A bundle is always complete. */
   declare readonly '~missing': never;
@@ -97,7 +97,7 @@ export class Manifests {
     return writeManifests(directory, format, this.objects, render);
   }
 
-  /** What is wrong between the objects, such as a Service that selects no pod; see {@link LintOptions}. */
+  /** Checks the objects and the references between them. Finds, for example, a Service that selects no pod. */
   lint(options: LintOptions = {}): Finding[] {
     return lintObjects(this.objects, optionsOf(options, '.lint()'));
   }

@@ -34,12 +34,12 @@ const scaler = new HorizontalPodAutoscaler('h').target({ apiVersion: 'apps/v1', 
 
 it.each<[string, { toJSON(): unknown }]>([
   ['a hardened pod where no standard is enforced', web.volume(Volume.hostPath('logs', '/var/log')).restricted()],
-  ["a hardened pod on the node's network", web.hostNetwork().restricted()],
+  ["a hardened pod with hostNetwork", web.hostNetwork().restricted()],
   [
     'a probe of another host',
     new Deployment('w').container(app.livenessProbe(Probe.tcp(80, { host: 'a' }))).restricted(),
   ],
-  ["a sidecar's port on the node's network", web.sidecar(side).hostNetwork()],
+  ["a sidecar's port with hostNetwork", web.sidecar(side).hostNetwork()],
   [
     'an account of a namespace that something else fills in',
     new ClusterRoleBinding('b', 'r').serviceAccount('a', '$B'),

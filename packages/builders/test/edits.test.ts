@@ -140,7 +140,7 @@ describe('escape hatches', () => {
 
     it.each([
       [{ containers: [{ name: 'app', $patch: 'drop' }] }, 'Unknown patch type: "drop"'],
-      [{ containers: [{ image: 'secret' }] }, 'a list item lacks the key by which its list merges'],
+      [{ containers: [{ image: 'secret' }] }, 'a list item lacks its merge key'],
     ])('refuse %j', (patch, message) => {
       expect(() => pod(patch)).toThrow(message);
     });

@@ -115,8 +115,8 @@ describe('k8sop-manifests import', () => {
     const data = 'data:\n  a: "1"\n  b: "2"\n  a: "3"\n';
     const { code, out, err } = await run('import', `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n${data}`);
     expect([code, out]).toEqual([0, expect.stringContaining("new ConfigMap('a').data('a', '3').data('b', '2');")]);
-    expect(err).toContain('input.yaml:7: a is there twice; keep one of them, which is the last for kubectl');
-    await expect(readDocuments(join(directory, 'input.yaml'))).rejects.toThrow('a is there twice'); // without a listener
+    expect(err).toContain('input.yaml:7: a is a duplicate key; kubectl uses the last value');
+    await expect(readDocuments(join(directory, 'input.yaml'))).rejects.toThrow('a is a duplicate key'); // without a listener
   });
 
   const map = (name: string): object => ({
@@ -331,15 +331,15 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     ['a: [', 'input.yaml:1: '],
     ['a: 1', 'input.yaml: document 1 is not a Kubernetes object: it needs apiVersion, kind and metadata'],
     ['apiVersion: v1\nkind: Namespace\nmetadata:', 'document 1 is not a Kubernetes object'],
-    ['# nothing', 'no file holds an object'],
-    ['host: *.example.com', "input.yaml:1: *.example.com is an alias of nothing; as text, write '*.example.com'"],
-    ['a: 1\nb: {{ .Values.b }}', 'input.yaml:2: this is a template; import what it makes, such as the output of helm'],
+    ['# nothing', 'the input contains no Kubernetes object'],
+    ['host: *.example.com', "input.yaml:1: *.example.com is an alias without an anchor; for a string, write '*.example.com'"],
+    ['a: 1\nb: {{ .Values.b }}', 'input.yaml:2: this is a template; import the rendered manifests, such as the output of helm'],
     ['```yaml\na: 1\nb: 2\n```', 'input.yaml:1: this line belongs to the text around the file'],
     ['{"a":"}"}\n{"a":1}\n{"a" 1 "b"}', 'input.yaml:3: '],
     ['a: 1\n{{- if .b }}\nb: 1\n{{- end }}', 'input.yaml:2: this is a template'],
     ['a:\n\u00a0\u00a0b: 1', 'input.yaml:2: this line has a no-break space'],
     ['a:\n  b:\u00a01', 'input.yaml:2: this line has a no-break space'],
-    ['a: { [b]: 1 }', 'input.yaml:1: a key must be text'],
+    ['a: { [b]: 1 }', 'input.yaml:1: a key must be a string'],
     [
       `a: &a [1]\nb: [${'*a,'.repeat(200)}]\nc: &c [${'*a,'.repeat(200)}]\nd: [${'*c,'.repeat(200)}]`,
       'Excessive alias count',
@@ -356,7 +356,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
   });
 
   it.each([
-    ['import', [], 'name at least one FILE'],
+    ['import', [], 'at least one FILE is required'],
     ['types', ['--out', 'x'], 'there is no option --out'],
   ])('%s with %j exits 2', async (command, args, message) => {
     let err = '';
@@ -427,7 +427,7 @@ describe('k8sop-manifests types', () => {
 
   it('says when there is no definition', async () => {
     const { code, err } = await run('types', JSON.stringify(lease));
-    expect([code, err]).toEqual([1, expect.stringContaining('no file holds a CustomResourceDefinition')]);
+    expect([code, err]).toEqual([1, expect.stringContaining('the input contains no CustomResourceDefinition')]);
   });
 
   const crdOf = (kind: string, field: unknown, scope = 'Namespaced'): string => {

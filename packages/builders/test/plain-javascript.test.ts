@@ -218,7 +218,7 @@ describe('text where a list belongs', () => {
     ['.resources()', () => (new builders.PolicyRule() as unknown as Loose)['resources']?.('pods')],
     ['Probe.exec()', () => (Probe as unknown as Loose)['exec']?.('cat /ok')],
   ])('is refused by %s, which names itself', (call, run) => {
-    expect(run).toThrow(`${call}: 1 problem\n  (object)  TYPE  text is not a list`);
+    expect(run).toThrow(`${call}: 1 problem\n  (object)  TYPE  a string is not a list`);
   });
 });
 
@@ -278,23 +278,23 @@ describe('values of a wrong type', () => {
       'text for a number',
       () => web['replicas']?.('3'),
       'spec.replicas',
-      'text is not possible here; give a number, such as 3',
+      'a string is not allowed here; expected a number, such as 3',
     ],
     [
       'a number for text',
       () => (app as unknown as Loose)['workingDir']?.(5),
       'workingDir',
-      '5 is not text; write it in quotes',
+      '5 is not a string; write it in quotes',
     ],
-    ['text for a flag', () => web['paused']?.('yes'), 'spec.paused', 'text is not possible here; give true or false'],
-    ['a number as label', () => web['label']?.('a', 1), 'metadata.labels[a]', '1 is not text; write it in quotes'],
+    ['text for a flag', () => web['paused']?.('yes'), 'spec.paused', 'a string is not allowed here; expected true or false'],
+    ['a number as label', () => web['label']?.('a', 1), 'metadata.labels[a]', '1 is not a string; write it in quotes'],
     [
       'nothing among arguments',
       () => (app as unknown as Loose)['args']?.(['a', null]),
       'args[1]',
-      'null is not possible here; give text',
+      'null is not allowed here; expected a string',
     ],
-    ['not a number', () => web['replicas']?.(Number.NaN), 'spec.replicas', 'NaN is not possible here; give a number'],
+    ['not a number', () => web['replicas']?.(Number.NaN), 'spec.replicas', 'NaN is not allowed here; expected a number'],
   ])('%s', (_what, run, path, message) => {
     const error = outcome(run) as builders.BuilderError;
     expect(error.problems.map(({ code }) => code)).toContain('TYPE');

@@ -456,7 +456,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'PORT',
-    why: "another port of the node on the node's own network",
+    why: "another host port on the node's own network",
     path: 'spec.template.spec.containers[0].ports[0].hostPort',
     wrong: () => web(app.port(80, { hostPort: 81 })).hostNetwork(),
     right: () => web(app.port(80, { hostPort: 80 })).hostNetwork(),

@@ -396,7 +396,7 @@ describe('the installed package k8sop', () => {
 
   it.each([
     ["Promise.reject(new Error('too late')); await new Promise((go) => setTimeout(go, 50));", 'stray.mjs:1: too late'],
-    ['await new Promise(() => {});', 'stray.mjs: waits at its top level for something that never comes'],
+    ['await new Promise(() => {});', 'stray.mjs: has a top-level await that never settles'],
     ['process.exit(0);', 'stray.mjs:1: calls process.exit() while it is loaded'],
   ])('tells in one sentence why %s is refused', async (text, message) => {
     await project.write('stray.mjs', text);

@@ -1,10 +1,5 @@
 #!/usr/bin/env node
-/**
- * `k8sop-apiserver [--port N] [--kubeconfig FILE] [--rbac] [--workloads] [--service NAMESPACE/NAME=URL]…`: a Kubernetes API
- * server on loopback, on request with roles that decide, workloads that live and webhooks behind Services. Prints
- * `KUBECONFIG=FILE` once it answers; SIGTERM, SIGINT and SIGHUP end it with exit code 0. Exit code 1: it couldn't start, with
- * one sentence why.
- */
+/** `k8sop-apiserver`: the embedded API server as a process. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -13,6 +8,17 @@ import { startApiServer } from '../index.ts';
 
 const usage =
   'usage: k8sop-apiserver [--port N] [--kubeconfig FILE] [--rbac] [--workloads] [--service NAMESPACE/NAME=URL]';
+
+const helpText = `${usage}
+
+Runs an in-memory Kubernetes API server on loopback. Prints KUBECONFIG=FILE once it serves requests.
+  --port N                      the port to listen on (default: a free port)
+  --kubeconfig FILE             where to write the administrator's kubeconfig (default: a temporary file)
+  --rbac                        enforce RBAC (default: every authenticated user may do everything)
+  --workloads                   run the workload controllers and a simulated node
+  --service NAMESPACE/NAME=URL  the URL of a Service behind a webhook (repeatable)
+
+Exits with 0 on SIGTERM, SIGINT or SIGHUP, and with 1 if it cannot start.`;
 
 interface Arguments {
   readonly port: number;
@@ -39,7 +45,7 @@ function readArguments(): Arguments {
   if (!/^\d+$/.test(port)) throw new Error(`--port ${port} is not a number`);
   const services = service.map((text): [string, string] => {
     const equals = text.indexOf('=');
-    if (equals === -1) throw new Error(`--service ${text} lacks an address after =`);
+    if (equals === -1) throw new Error(`--service ${text} needs a URL after =`);
     return [text.slice(0, equals), text.slice(equals + 1)];
   });
   return { port: Number(port), kubeconfig, rbac, workloads, services: Object.fromEntries(services), help };
@@ -48,7 +54,7 @@ function readArguments(): Arguments {
 async function main(): Promise<void> {
   const { port, kubeconfig, rbac, workloads, services, help } = readArguments();
   if (help) {
-    console.log(usage);
+    console.log(helpText);
     return;
   }
   const stopping = new Promise<void>((done) => {

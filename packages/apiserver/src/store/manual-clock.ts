@@ -4,7 +4,7 @@ import { parseDuration } from './duration.ts';
 
 export interface ManualClock extends Clock {
   /**
-   * Moves time forward by milliseconds or a text such as `30s`, `5m`, `1h`, `250ms`; timers due on the way fire in
+   * Moves time forward by milliseconds or a string such as `30s`, `5m`, `1h`, `250ms`; timers due on the way fire in
    * order, each followed by a turn of the event loop.
    */
   advance(by: number | string): Promise<void>;

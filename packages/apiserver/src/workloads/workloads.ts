@@ -42,7 +42,7 @@ import { volumes } from './storage/volumes.ts';
 export interface WorkloadOptions {
   /**
    * Nodes that exist from the start. All nodes are simulated, also those that are created later. With 0 there is neither
-   * scheduler nor kubelet: pods wait until a test plays both. Integer ≥ 0. @default 1
+   * scheduler nor kubelet: pods stay pending until the test binds them and writes their status. Integer ≥ 0. @default 1
    */
   readonly nodes?: number;
 }

@@ -22,13 +22,13 @@ export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> exte
     super(name, policy === undefined ? {} : { spec: { policyName: nameOf(policy) } });
   }
 
-  /** Holds only in namespaces with these labels. */
+  /** Applies the policy only in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSpec({ matchResources: { namespaceSelector: selectorOf(selector) } } as never);
   }
 
-  /** Passes an object as `params`; without it, requests are refused unless `missing` allows them. */
+  /** Passes an object as `params`; while that object is absent, requests are denied unless `missing` is `'Allow'`. */
   params(
     name: Named | undefined,
     options: { readonly namespace?: string; readonly missing?: 'Allow' | 'Deny' } = {},
@@ -46,7 +46,7 @@ export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> exte
   protected override check(object: T, report: Report): void {
     super.check(object, report);
     const { policyName, matchResources } = object.spec ?? {};
-    if (!policyName) report('MISSING_CALL', 'spec.policyName', 'name the policy, as the second argument');
+    if (!policyName) report('MISSING_CALL', 'spec.policyName', 'the policy name is required; pass it as the second argument');
     else checkName(policyName, subdomain, 'spec.policyName', report);
     checkSelector(matchResources?.namespaceSelector, 'spec.matchResources.namespaceSelector', report);
     checkSelector(matchResources?.objectSelector, 'spec.matchResources.objectSelector', report);

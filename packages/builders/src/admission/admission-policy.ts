@@ -35,7 +35,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
-  /** Adds operations on resources of a group that the policy is about; `''` is the core group, `'*'` all. */
+  /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */
   rule(
     operations: readonly AdmissionOperation[],
     apiGroup: string,
@@ -49,7 +49,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
     });
   }
 
-  /** Only objects in namespaces with these labels. */
+  /** Matches only objects in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withPolicy({
@@ -63,13 +63,13 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
     return this.withPolicy({ matchConditions: appended(this.policy.matchConditions, { name, expression }) });
   }
 
-  /** Adds a CEL expression that others use as `variables.NAME`. */
+  /** Adds a CEL expression that other expressions use as `variables.NAME`. */
   variable(name: string, expression: string | undefined): this {
     if (expression === undefined) return this;
     return this.withPolicy({ variables: appended(this.policy.variables, { name, expression }) });
   }
 
-  /** `'Ignore'` lets objects through when an expression fails. @default 'Fail' */
+  /** `'Ignore'` admits the request when an expression cannot be evaluated. @default 'Fail' */
   failurePolicy(policy: 'Fail' | 'Ignore' | undefined): this {
     return policy === undefined ? this : this.withPolicy({ failurePolicy: policy });
   }

@@ -3,14 +3,14 @@ import type { Report } from '../builder-error.ts';
 import type { V1RuleWithOperations } from '../gen/admissionregistration.k8s.io/v1.ts';
 import { listOf, optionsOf } from '../guard-calls.ts';
 
-/** What a request does. */
+/** The operation of an admission request. */
 export type AdmissionOperation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT' | '*';
 
 /** Options of a rule. */
 export interface AdmissionRuleOptions {
   /** @default ['*'] */
   readonly apiVersions?: readonly string[];
-  /** Only resources of namespaces, or only others. @default both */
+  /** Matches only namespaced or only cluster-scoped resources. @default both */
   readonly scope?: 'Namespaced' | 'Cluster';
 }
 
@@ -39,7 +39,7 @@ export function checkAdmissionRule(rule: V1RuleWithOperations, path: string, rep
     const values = rule[list] ?? [];
     if (values.length === 0) report('REQUIRED', `${path}.${list}`, "name at least one, or '*' for all");
     if (list !== 'resources' && values.length > 1 && values.includes('*')) {
-      report('CONFLICT', `${path}.${list}`, "'*' stands alone");
+      report('CONFLICT', `${path}.${list}`, "'*' cannot be combined with other values");
     }
   }
 }

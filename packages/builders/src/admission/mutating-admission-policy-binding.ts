@@ -21,7 +21,7 @@ export class MutatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1Mut
     super(name, policy);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1MutatingAdmissionPolicyBinding): MutatingAdmissionPolicyBinding {
     return new MutatingAdmissionPolicyBinding('').lift(object);
   }

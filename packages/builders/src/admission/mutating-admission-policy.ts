@@ -28,17 +28,17 @@ export class MutatingAdmissionPolicy extends AdmissionPolicy<V1MutatingAdmission
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1MutatingAdmissionPolicy): MutatingAdmissionPolicy {
     return new MutatingAdmissionPolicy('').lift(object);
   }
 
-  /** Adds a CEL expression that yields a part of the object, which is applied to it. */
+  /** Adds a CEL expression that returns an apply configuration, which is merged into the object. */
   apply(expression: string | undefined): this {
     return this.withMutation(expression && { patchType: 'ApplyConfiguration', applyConfiguration: { expression } });
   }
 
-  /** Adds a CEL expression that yields a list of JSON patch operations. */
+  /** Adds a CEL expression that returns a list of JSON patch operations. */
   jsonPatch(expression: string | undefined): this {
     return this.withMutation(expression && { patchType: 'JSONPatch', jsonPatch: { expression } });
   }

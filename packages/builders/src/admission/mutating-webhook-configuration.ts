@@ -28,7 +28,7 @@ export class MutatingWebhookConfiguration extends ClusterManifest<V1MutatingWebh
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1MutatingWebhookConfiguration): MutatingWebhookConfiguration {
     return new MutatingWebhookConfiguration('').lift(object);
   }

@@ -7,7 +7,7 @@ import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
 
 /**
- * A ValidatingAdmissionPolicyBinding. It refuses what the policy does not accept unless `.actions()` says otherwise.
+ * A ValidatingAdmissionPolicyBinding. It denies requests that violate the policy; `.actions()` changes that.
  *
  *     new ValidatingAdmissionPolicyBinding('replicas', 'replicas').namespaceSelector({ env: 'production' })
  *
@@ -27,12 +27,12 @@ export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1V
     super(name, policy);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1ValidatingAdmissionPolicyBinding): ValidatingAdmissionPolicyBinding {
     return new ValidatingAdmissionPolicyBinding('').lift(object);
   }
 
-  /** What follows from a violation; replaces. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */
+  /** The actions on a violation. Replaces the earlier value. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */
   actions(...actions: readonly ('Deny' | 'Warn' | 'Audit')[]): this {
     return this.withSpec({ validationActions: [...actions] });
   }

@@ -30,12 +30,12 @@ export class ValidatingAdmissionPolicy extends AdmissionPolicy<V1ValidatingAdmis
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1ValidatingAdmissionPolicy): ValidatingAdmissionPolicy {
     return new ValidatingAdmissionPolicy('').lift(object);
   }
 
-  /** Adds a CEL expression that must be true, and what to say when it is not. */
+  /** Adds a CEL expression that must be true, with the message for a violation. */
   validation(expression: string | undefined, options: Omit<V1Validation, 'expression'> = {}): this {
     if (expression === undefined) return this;
     return this.withSpec({ validations: appended(this.specFields.validations, { expression, ...optionsOf(options) }) });

@@ -1,4 +1,4 @@
-/** ValidatingWebhookConfiguration: webhooks that may refuse objects. */
+/** ValidatingWebhookConfiguration: webhooks that may deny requests. */
 import type { Report } from '../builder-error.ts';
 import { checkDuplicates } from '../check/duplicates.ts';
 import type { V1ValidatingWebhookConfiguration } from '../gen/admissionregistration.k8s.io/v1.ts';
@@ -28,7 +28,7 @@ export class ValidatingWebhookConfiguration extends ClusterManifest<V1Validating
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1ValidatingWebhookConfiguration): ValidatingWebhookConfiguration {
     return new ValidatingWebhookConfiguration('').lift(object);
   }

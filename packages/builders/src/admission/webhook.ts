@@ -1,4 +1,4 @@
-/** One webhook of a configuration: who is asked, about what, and what follows from silence. */
+/** One webhook of a configuration: its endpoint, its rules and its failure policy. */
 import { checkSelector } from '../check/label-syntax.ts';
 import { checkWhole } from '../check/numbers.ts';
 import { checkOneOf } from '../check/one-of.ts';
@@ -27,8 +27,8 @@ export interface WebhookServiceOptions {
 }
 
 /**
- * A webhook that the API server asks before it stores an object. It answers `admission.k8s.io/v1` and has no side effects unless
- * told otherwise.
+ * An admission webhook, which the API server calls before it stores an object. By default it speaks `admission.k8s.io/v1` and
+ * declares no side effects.
  *
  *     new Webhook('replicas.example.com').service('checks', 'operators').caBundle(pem).rule(['CREATE'], 'apps', ['deployments'])
  *
@@ -42,31 +42,31 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
     super({ name });
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(webhook: V1ValidatingWebhook | V1MutatingWebhook): Webhook {
     return new Webhook('').lift(webhook);
   }
 
-  /** Asks a service of the cluster. */
+  /** Calls the webhook through a Service. */
   service(name: string, namespace: string, options: WebhookServiceOptions = {}): this {
     const { url: _url, ...config } = this.state.fields.clientConfig ?? {};
     return this.with({ clientConfig: { ...config, service: { name, namespace, ...optionsOf(options) } } });
   }
 
-  /** Asks an address outside of the cluster, beginning with `https://`. */
+  /** Calls the webhook at an `https://` URL. */
   url(url: string | undefined): this {
     if (url === undefined) return this;
     const { service: _service, ...config } = this.state.fields.clientConfig ?? {};
     return this.with({ clientConfig: { ...config, url } });
   }
 
-  /** Certificates that sign the webhook's own, as PEM. @default those that the API server trusts anyway */
+  /** The CA certificates that verify the webhook, as PEM. @default the API server's trust roots */
   caBundle(pem: string | Uint8Array | undefined): this {
     if (pem === undefined) return this;
     return this.with({ clientConfig: { ...this.state.fields.clientConfig, caBundle: base64(pem) } });
   }
 
-  /** Adds operations on resources of a group that it is asked about; `''` is the core group, `'*'` all. */
+  /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */
   rule(
     operations: readonly AdmissionOperation[],
     apiGroup: string,
@@ -78,38 +78,38 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
     });
   }
 
-  /** `'Ignore'` lets objects through when the webhook does not answer. @default 'Fail' */
+  /** `'Ignore'` admits the request when the call to the webhook fails. @default 'Fail' */
   failurePolicy(policy: 'Fail' | 'Ignore' | undefined): this {
     return this.with({ failurePolicy: policy });
   }
 
-  /** Time to answer, at most 30 s. @default 10 s */
+  /** Timeout of a call, at most 30 s. @default 10 s */
   timeout(time: Duration | undefined): this {
     return this.with({ timeoutSeconds: seconds(time) });
   }
 
-  /** Only objects in namespaces with these labels. */
+  /** Matches only objects in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
     return this.with({ namespaceSelector: selectorOf(selector) });
   }
 
-  /** Only objects with these labels. */
+  /** Matches only objects with these labels. */
   objectSelector(selector: SelectorLike | undefined): this {
     return this.with({ objectSelector: selectorOf(selector) });
   }
 
-  /** Adds a CEL condition over `object`, `oldObject` and `request`; all must hold for the webhook to be asked. */
+  /** Adds a CEL condition over `object`, `oldObject` and `request`; all must hold for the webhook to be called. */
   matchCondition(name: string, expression: string | undefined): this {
     if (expression === undefined) return this;
     return this.with({ matchConditions: appended(this.state.fields.matchConditions, { name, expression }) });
   }
 
-  /** `'NoneOnDryRun'` for a webhook that changes something elsewhere, except in a dry run. @default 'None' */
+  /** `'NoneOnDryRun'` declares that the webhook has side effects, except in a dry run. @default 'None' */
   sideEffects(effects: 'None' | 'NoneOnDryRun' | undefined): this {
     return this.with({ sideEffects: effects });
   }
 
-  /** Asks a mutating webhook again when a later one has changed the object. @default 'Never' */
+  /** Calls a mutating webhook again when a later webhook has changed the object. @default 'Never' */
   reinvocationPolicy(policy: 'Never' | 'IfNeeded' | undefined): this {
     return this.with({ reinvocationPolicy: policy });
   }
@@ -132,11 +132,11 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   }
 }
 
-/** Reports what the API refuses in a webhook; `path` is empty or ends where the webhook is. */
+/** Reports what the API server rejects in a webhook; `path` is empty or ends where the webhook is. */
 export function checkWebhook(webhook: V1ValidatingWebhook, path: string, report: Report): void {
   const at = (field: string): string => (path === '' ? field : `${path}.${field}`);
   if ((webhook.name ?? '').split('.').length < 3) {
-    report('NAME', at('name'), `"${webhook.name}" needs three parts with dots between them, as in check.example.com`);
+    report('NAME', at('name'), `"${webhook.name}" needs at least three dot-separated segments, as in check.example.com`);
   }
   const { url, service } = webhook.clientConfig ?? {};
   if (webhook.clientConfig === undefined) report('MISSING_CALL', at('clientConfig'), 'call .service() or .url()');
@@ -149,7 +149,7 @@ export function checkWebhook(webhook: V1ValidatingWebhook, path: string, report:
     report('NAME', at('clientConfig.service.path'), `"${service.path}" must begin with '/'`);
   }
   if (!webhook.admissionReviewVersions?.some((version) => version === 'v1' || version === 'v1beta1')) {
-    report('VALUE', at('admissionReviewVersions'), 'name v1, the version that API servers send');
+    report('VALUE', at('admissionReviewVersions'), 'must include v1, the version that API servers send');
   }
   checkWhole(webhook.timeoutSeconds, at('timeoutSeconds'), report, 1, 30);
   checkSelector(webhook.namespaceSelector, at('namespaceSelector'), report);

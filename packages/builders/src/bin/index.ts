@@ -1,4 +1,4 @@
-/** Entry `@k8sop/builders/command`: what a command needs that takes its users' modules and YAML files. */
+/** Entry `@k8sop/builders/command`: helpers for commands that load users' modules and YAML files. */
 export { loadOperator } from './load-module.ts';
 export { type RunnableOperator, stopInterceptingRuns, stopInterceptingRuns as stopTaking } from './run-interception.ts';
 export { readDocuments } from './read-documents.ts';

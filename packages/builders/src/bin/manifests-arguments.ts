@@ -9,17 +9,17 @@ export const USAGE = `usage: k8sop-manifests FILE… [options]
        k8sop-manifests types CRDS.yaml…    print types and tokens for other projects' custom resources
                                            ('-' instead of a file reads standard input)
 
-Imports JavaScript or TypeScript modules and prints their exported builders, bundles, plain manifests and the
-definitions of their custom resources, also those in exported objects, arrays, maps, sets and promises.
-For a module with nothing but an operator it prints all that deploys it; 'k8sop manifests' does so for each operator.
+Imports JavaScript or TypeScript modules and prints what they export: builders, bundles, plain manifests and the
+CRDs of custom resources, also inside objects, arrays, maps, sets and promises. For a module that exports only an
+operator, it prints the manifests that deploy it; 'k8sop manifests' does that for any operator.
   --format yaml|json   output format (default: yaml)
   --out DIR            write one file per object into DIR instead of printing
   --only definitions|objects
-                       custom resource definitions alone, or everything else
-  --lint               also check the objects against each other; findings go to stderr
+                       print only the CRDs, or everything else
+  --lint               also check the objects and their references; findings go to stderr
   --rule NAME=LEVEL    set a rule of --lint to off, warn or error (repeatable)
-  --external NAME      a name that exists outside, such as Secret/db or 'Secret/shop-*' (repeatable; for --lint)
-  --help               this text
+  --external NAME      an object outside the bundle, such as Secret/db or 'Secret/shop-*' (repeatable; for --lint)
+  --help               print this help
 `;
 
 /** A checked command line. */
@@ -55,7 +55,7 @@ export function parseArguments(args: readonly string[]): Arguments | string {
     if (only !== undefined && only !== 'definitions' && only !== 'objects') {
       return `--only ${only} must be definitions or objects`;
     }
-    if (positionals.length === 0 && !help) return 'name at least one FILE';
+    if (positionals.length === 0 && !help) return 'at least one FILE is required';
     const rules = parseRules(values.rule);
     if (typeof rules === 'string') return rules;
     return { files: positionals, format, directory: out, only, lint: linted, rules, external, help };

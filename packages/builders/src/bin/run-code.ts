@@ -27,7 +27,7 @@ export async function runCode(
   }
   const option = files.find((file) => /^-./.test(file));
   if (option !== undefined || files.length === 0) {
-    const reason = option === undefined ? 'name at least one FILE' : `there is no option ${option}`;
+    const reason = option === undefined ? 'at least one FILE is required' : `there is no option ${option}`;
     output.err(`k8sop-manifests: ${reason}\n\n${usage}`);
     return 2;
   }
@@ -40,7 +40,7 @@ export async function runCode(
       objects.flatMap(doubtsAbout).forEach(warn);
     }
     if (objects.some(({ kind }) => kind === 'Secret')) {
-      warn('the output holds the content of Secrets; keep it out of version control');
+      warn('the output contains the data of Secrets; keep it out of version control');
     }
     return 0;
   } catch (error) {

@@ -198,7 +198,7 @@ describe('k8sop-manifests', () => {
   });
 
   it.each([
-    [[], 'name at least one FILE'],
+    [[], 'at least one FILE is required'],
     [['a.ts', '--format', 'xml'], '--format xml must be yaml or json'],
     [['a.ts', '--only', 'crds'], '--only crds must be definitions or objects'],
     [['a.ts', '--rule', 'image-tags=off'], 'there is no rule image-tags; did you mean image-tag?'],

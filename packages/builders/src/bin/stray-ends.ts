@@ -9,7 +9,7 @@ export function listenForStrayEnds(): StrayEnds {
   const { promise: failed, reject } = Promise.withResolvers<never>();
   failed.catch(() => {}); // it may come when the import has ended
   const fail = (error: unknown): void => reject(error);
-  const stall = (): void => reject(new Error('waits at its top level for something that never comes'));
+  const stall = (): void => reject(new Error('has a top-level await that never settles'));
   const exit = Object.getOwnPropertyDescriptor(process, 'exit') ?? {};
   process.exit = () => {
     throw new Error('calls process.exit() while it is loaded');

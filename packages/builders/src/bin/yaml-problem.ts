@@ -7,13 +7,13 @@ export interface YamlProblem {
   readonly message: string;
 }
 
-const noBreakSpace = 'this line has a no-break space, as text copied from a page has; write a plain one';
+const noBreakSpace = 'this line has a no-break space, as text copied from a web page often does; replace it with a normal space';
 
 /** What explains a problem better than the parser does, where its line matches. */
 const causes = [
-  [/\{\{/, 'this is a template; import what it makes, such as the output of helm template'],
+  [/\{\{/, 'this is a template; import the rendered manifests, such as the output of helm template'],
   [/\u00a0/, noBreakSpace],
-  [/^\s*```/, 'this line belongs to the text around the file; leave it out'],
+  [/^\s*```/, 'this line is a Markdown code fence; remove it'],
 ] as const;
 
 /** The first problem; undefined if there is none. */
@@ -40,7 +40,7 @@ function isRepeatedKey({ code }: Yaml.YAMLParseError): boolean {
 function syntaxProblem({ code, message, pos: [offset] }: Yaml.YAMLParseError, text: string): YamlProblem {
   if (code !== 'DUPLICATE_KEY') return { offset, message };
   const key = /^[^:\n]*/.exec(text.slice(offset))?.[0] ?? '';
-  return { offset, message: `${key} is there twice; keep one of them, which is the last for kubectl` };
+  return { offset, message: `${key} is a duplicate key; kubectl uses the last value` };
 }
 
 /** What the parser takes although kubectl refuses it. */
@@ -53,11 +53,11 @@ function strangeNode({ isCollection, isNode, visit }: typeof Yaml, document: Yam
   visit(document, {
     Alias: (_, alias) => {
       if (alias.resolve(document) !== undefined) return undefined;
-      return stop(alias, `*${alias.source} is an alias of nothing; as text, write '*${alias.source}'`);
+      return stop(alias, `*${alias.source} is an alias without an anchor; for a string, write '*${alias.source}'`);
     },
     Scalar: (_, scalar) =>
       scalar.type === 'PLAIN' && /^\u00a0|:\u00a0/.test(scalar.source ?? '') ? stop(scalar, noBreakSpace) : undefined,
-    Pair: (_, { key }) => (isNode(key) && isCollection(key) ? stop(key, 'a key must be text') : undefined),
+    Pair: (_, { key }) => (isNode(key) && isCollection(key) ? stop(key, 'a key must be a string') : undefined),
   });
   return found;
 }

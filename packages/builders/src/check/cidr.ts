@@ -5,11 +5,11 @@ import { containsCidr, parseCidr, parseIp } from '../syntax/ip-address.ts';
 /** Reports `CIDR` for ranges that are malformed, and for exceptions that do not lie strictly inside the range. */
 export function checkIpBlock(cidr: string, except: readonly string[], path: string, report: Report): void {
   const range = parseCidr(cidr);
-  if (range === undefined) report('CIDR', `${path}.cidr`, `"${cidr}" is not an address range such as 10.0.0.0/8`);
+  if (range === undefined) report('CIDR', `${path}.cidr`, `"${cidr}" is not a CIDR range such as 10.0.0.0/8`);
   for (const [index, text] of except.entries()) {
     const inner = parseCidr(text);
     const at = `${path}.except[${index}]`;
-    if (inner === undefined) report('CIDR', at, `"${text}" is not an address range such as 10.1.0.0/16`);
+    if (inner === undefined) report('CIDR', at, `"${text}" is not a CIDR range such as 10.1.0.0/16`);
     else if (range !== undefined && !(inner.prefix > range.prefix && containsCidr(range, inner)))
       report('CIDR', at, `${text} is not a part of ${cidr}`);
   }

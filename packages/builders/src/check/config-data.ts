@@ -29,7 +29,7 @@ export function checkConfigData(content: ConfigContent, report: Report): void {
     if (bytes < 0) report('CONFIG_KEY', `${binaryField}.${key}`, 'the value is not base64');
     size += Math.max(bytes, 0);
   }
-  if (size > maxDataBytes) report('SIZE', 'data', `content takes ${size} bytes; at most ${maxDataBytes} are allowed`);
+  if (size > maxDataBytes) report('SIZE', 'data', `the data has ${size} bytes; at most ${maxDataBytes} are allowed`);
 }
 
 /** Reports `CONFIG_KEY` unless `key` can name an entry. */

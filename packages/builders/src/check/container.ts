@@ -29,7 +29,7 @@ export function checkContainer(container: V1Container, path: string, report: Rep
     if (role !== 'readinessProbe') checkSingleSuccess(probe, join(path, role), report);
     else if (probe?.terminationGracePeriodSeconds !== undefined) {
       const at = join(path, 'readinessProbe.terminationGracePeriodSeconds');
-      report('PROBE', at, 'a readiness probe ends no container; leave it out');
+      report('PROBE', at, 'a readiness probe never terminates a container; remove this field');
     }
   }
   checkDuplicates(container.volumeMounts, (mount) => mount.mountPath, 'mount path', join(path, 'volumeMounts'), report);
@@ -55,11 +55,11 @@ function checkPorts({ ports }: V1Container, path: string, report: Report): void 
   checkDuplicates(ports, portKey, 'port', at, report);
 }
 
-/** A port of the node can be taken once. */
+/** A host port can be taken once. */
 function checkHostPorts({ ports }: V1Container, path: string, report: Report): void {
   const keyOf = ({ hostPort, hostIP = '', protocol = 'TCP' }: V1ContainerPort): string | undefined =>
     hostPort ? `${hostIP}:${hostPort}/${protocol}` : undefined;
-  checkDuplicates(ports, keyOf, 'port of the node', join(path, 'ports'), report);
+  checkDuplicates(ports, keyOf, 'host port', join(path, 'ports'), report);
 }
 
 function checkLifecycle({ lifecycle }: V1Container, path: string, report: Report): void {

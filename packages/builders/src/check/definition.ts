@@ -147,8 +147,8 @@ function tell({ steps, report }: Reading, code: ProblemCode, message: string, na
 /** Why no field of this type can hold `value`. */
 function typeProblem(value: unknown, type: string, { example }: Form): string {
   const isScalar = typeof value === 'boolean' || Number.isFinite(value);
-  if (type === 's' && isScalar) return `${show(value)} is not text; write it in quotes`;
-  return `${show(value)} is not possible here; give ${example}`;
+  if (type === 's' && isScalar) return `${show(value)} is not a string; write it in quotes`;
+  return `${show(value)} is not allowed here; expected ${example}`;
 }
 
 interface Form {
@@ -164,8 +164,8 @@ const time: Form = { holds: isText, example: "a time, such as '2030-01-31T12:00:
 
 /** By the first letter of a type in the grammar of `definitions.ts`. */
 const forms: Readonly<Record<string, Form>> = {
-  s: { holds: isText, example: "text, such as 'web'" },
-  y: { holds: isText, example: 'base64 text' },
+  s: { holds: isText, example: "a string, such as 'web'" },
+  y: { holds: isText, example: 'a base64 string' },
   t: time,
   u: time,
   i: number,
@@ -173,7 +173,7 @@ const forms: Readonly<Record<string, Form>> = {
   d: number,
   b: { holds: (value) => typeof value === 'boolean', example: 'true or false' },
   q: { holds: (value) => isText(value) || isNumber(value), example: "a quantity, such as '100m'" },
-  x: { holds: (value) => isText(value) || isNumber(value), example: "a number or text, such as 3 or '25%'" },
+  x: { holds: (value) => isText(value) || isNumber(value), example: "a number or a string, such as 3 or '25%'" },
   '[': { holds: Array.isArray, example: "a list, such as ['a', 'b']" },
   '{': { holds: isObject, example: "a map, such as { app: 'web' }" },
   '@': { holds: isObject, example: 'an object' },
@@ -210,7 +210,7 @@ function visitScalar(value: unknown, type: string, { values, required }: FieldDe
 function visitUnknown(value: unknown, reading: Reading): void {
   const isJson = isNumber(value) || isText(value) || typeof value === 'boolean' || typeof value === 'object';
   if (!isJson || value === null) {
-    tell(reading, 'TYPE', `${show(value)} is not possible here; give a value of JSON`);
+    tell(reading, 'TYPE', `${show(value)} is not allowed here; expected a JSON value`);
   }
 }
 

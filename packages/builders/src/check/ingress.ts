@@ -45,7 +45,7 @@ export function checkIngressRule(rule: V1IngressRule, path: string, report: Repo
 
 function checkRuleHost({ host = '' }: V1IngressRule, path: string, report: Report): void {
   if (host !== '') checkHost(host, join(path, 'host'), report);
-  if (isAddress(host)) report('NAME', join(path, 'host'), `${host} is an address; write a name`);
+  if (isAddress(host)) report('NAME', join(path, 'host'), `${host} is an IP address; use a DNS name`);
 }
 
 function checkHost(host: string, path: string, report: Report): void {
@@ -62,7 +62,7 @@ function checkBackend({ service, resource }: V1IngressBackend, path: string, rep
   if (number !== undefined && name !== undefined) {
     report('CONFLICT', `${path}.service.port`, 'number and name exclude each other');
   }
-  if (number === undefined && name === undefined) report('PORT', `${path}.service.port`, 'name a port of the service');
+  if (number === undefined && name === undefined) report('PORT', `${path}.service.port`, 'a port of the Service is required');
   if (number !== undefined) checkPortNumber(number, `${path}.service.port.number`, report);
   if (name !== undefined) checkPort(name, `${path}.service.port.name`, report);
 }

@@ -21,13 +21,13 @@ export function checkJob(spec: Partial<V1JobSpec>, path: string, report: Report)
   const restarts = spec.template?.spec?.restartPolicy;
   const at = `${path}.template.spec.restartPolicy`;
   if (restarts !== 'Never' && restarts !== 'OnFailure') {
-    report('RESTART_POLICY', at, `${restarts ?? 'Always'}: pods of a job restart Never or OnFailure`);
+    report('RESTART_POLICY', at, `${restarts ?? 'Always'}: the restart policy of a Job must be Never or OnFailure`);
   }
   checkFailurePolicy(spec, path, report);
   if (spec.completionMode === 'Indexed') checkWhole(spec.parallelism, `${path}.parallelism`, report, 0, 100_000);
   if (spec.managedBy !== undefined) checkName(spec.managedBy, domainPath, `${path}.managedBy`, report);
   if (spec.selector !== undefined && spec.manualSelector !== true) {
-    report('CONFLICT', `${path}.selector`, 'the API server writes the selector of a job; leave it out');
+    report('CONFLICT', `${path}.selector`, 'the API server generates the selector of a Job; remove it');
   }
   if (spec.selector === undefined && spec.manualSelector === true) {
     report('REQUIRED', `${path}.selector`, 'a manual selector is missing');

@@ -26,7 +26,7 @@ export function keyProblem(key: string): string | undefined {
 
 /** Why `value` cannot be a label value, or undefined. */
 export function valueProblem(value: unknown): string | undefined {
-  if (typeof value !== 'string') return `the value must be text, not ${typeof value}`;
+  if (typeof value !== 'string') return `the value must be a string, not ${typeof value}`;
   if (value.length > 63) return `value "${value}" has ${value.length} characters; at most 63 are allowed`;
   if (value === '' || namePatterns.qualified.test(value)) return undefined;
   return `value "${value}" must be letters, digits, '-', '_' and '.', with a letter or digit at both ends`;
@@ -50,12 +50,12 @@ export function checkAnnotations(
   for (const [key, value] of Object.entries(annotations ?? {})) {
     const problem =
       keyProblem(key.toLowerCase()) ??
-      (typeof value === 'string' ? undefined : `the value must be text, not ${typeof value}`);
+      (typeof value === 'string' ? undefined : `the value must be a string, not ${typeof value}`);
     if (problem !== undefined) report('LABEL', `${path}.${key}`, problem);
     size += new TextEncoder().encode(`${key}${value}`).length;
   }
   if (size > maxAnnotationBytes)
-    report('SIZE', path, `annotations take ${size} bytes; at most ${maxAnnotationBytes} are allowed`);
+    report('SIZE', path, `the annotations have ${size} bytes; at most ${maxAnnotationBytes} are allowed`);
 }
 
 /** Reports illegal keys, values and operators of a selector. */
@@ -67,7 +67,7 @@ export function checkSelector(selector: V1LabelSelector | undefined, path: strin
     if (problem !== undefined) report('LABEL', `${at}.key`, problem);
     if (/^(Not)?In$/.test(operator) && values.length === 0)
       report('LABEL', `${at}.values`, `${operator} needs at least one value`);
-    if (/Exists?$/.test(operator) && values.length > 0) report('LABEL', `${at}.values`, `${operator} takes no values`);
+    if (/Exists?$/.test(operator) && values.length > 0) report('LABEL', `${at}.values`, `${operator} must have no values`);
     for (const [position, value] of values.entries()) {
       const wrong = valueProblem(value);
       if (wrong !== undefined) report('LABEL', `${at}.values[${position}]`, wrong);

@@ -37,10 +37,10 @@ export function checkPolicyRule(rule: EitherRule, path: string, report: Report):
 function checkPeer(peer: V1NetworkPolicyPeer, path: string, report: Report): void {
   const { ipBlock, podSelector, namespaceSelector } = peer;
   if (ipBlock === undefined && podSelector === undefined && namespaceSelector === undefined) {
-    report('RULE_EMPTY', path, 'a peer names pods, namespaces or an address range');
+    report('RULE_EMPTY', path, 'a peer needs a podSelector, a namespaceSelector or an ipBlock');
   }
   if (ipBlock !== undefined && (podSelector !== undefined || namespaceSelector !== undefined)) {
-    report('CONFLICT', path, 'an address range stands alone; add another peer for pods');
+    report('CONFLICT', path, 'an ipBlock cannot be combined with selectors; add another peer for them');
   }
   checkSelector(podSelector, `${path}.podSelector`, report);
   checkSelector(namespaceSelector, `${path}.namespaceSelector`, report);

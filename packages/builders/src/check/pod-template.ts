@@ -72,7 +72,7 @@ function checkPodReferences({ spec }: V1PodTemplateSpec, at: string, report: Rep
   checkLabels(nodeSelector, `${at}.nodeSelector`, report);
   checkHostNames(spec ?? {}, at, report);
   if (spec?.dnsPolicy === 'None' && !spec.dnsConfig?.nameservers?.length)
-    report('REQUIRED', `${at}.dnsConfig.nameservers`, 'the DNS policy None needs at least one');
+    report('REQUIRED', `${at}.dnsConfig.nameservers`, 'the DNS policy None needs at least one nameserver');
   checkScheduling(spec ?? {}, at, report);
   if (spec?.securityContext) checkPodSecurityContext(spec.securityContext, `${at}.securityContext`, report);
   checkWhole(spec?.activeDeadlineSeconds, `${at}.activeDeadlineSeconds`, report, 1);
@@ -87,7 +87,7 @@ function checkHostNames(
   if (domain !== undefined) checkName(domain, dnsLabel, `${at}.subdomain`, report);
   for (const [index, { ip, hostnames = [] }] of hostAliases.entries()) {
     const path = `${at}.hostAliases[${index}]`;
-    if (!isAddress(ip ?? '')) report('CIDR', `${path}.ip`, `"${ip}" is not an address`);
+    if (!isAddress(ip ?? '')) report('CIDR', `${path}.ip`, `"${ip}" is not an IP address`);
     for (const [position, name] of hostnames.entries()) {
       checkName(name, subdomain, `${path}.hostnames[${position}]`, report);
     }

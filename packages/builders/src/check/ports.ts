@@ -6,7 +6,7 @@ import { checkName, portName } from './names.ts';
 export function checkPort(port: number | string | undefined, path: string, report: Report): void {
   if (typeof port !== 'string') checkPortNumber(port, path, report);
   else if (!/^\d+$/.test(port)) checkName(port, portName, path, report, 'PORT');
-  else report('PORT', path, `"${port}" is text, which would be the name of a port; give the number ${port}`);
+  else report('PORT', path, `"${port}" is a string, which would be a port name; pass the number ${port}`);
 }
 
 /** Reports `PORT` unless `port` is a whole number from 1 to 65535. */

@@ -15,13 +15,13 @@ export function checkRule(rule: V1PolicyRule, path: string, report: Report): voi
   if (resources.length > 0 && apiGroups.length === 0)
     empty('apiGroups', 'resources need a group; call .apiGroups() or .coreApi()');
   if (resources.length + apiGroups.length > 0 && nonResourceURLs.length > 0) {
-    empty('nonResourceURLs', 'one rule is about resources, with their groups, or about URLs; make two');
+    empty('nonResourceURLs', 'a rule has either resources and API groups or non-resource URLs; split it into two');
   }
 }
 
 /** Reports URLs in a role of one namespace. */
 export function checkNamespacedRule({ nonResourceURLs = [] }: V1PolicyRule, path: string, report: Report): void {
-  if (nonResourceURLs.length > 0) report('RULE_EMPTY', `${path}.nonResourceURLs`, 'URLs belong in a ClusterRole');
+  if (nonResourceURLs.length > 0) report('RULE_EMPTY', `${path}.nonResourceURLs`, 'non-resource URLs are allowed only in a ClusterRole');
 }
 
 /** A RoleBinding or ClusterRoleBinding. */
@@ -51,7 +51,7 @@ export function checkBinding({ kind: bindingKind, roleRef, subjects }: Binding, 
     }
     checkName(name, subdomain, `${path}.name`, report);
     if (namespace === undefined && !isNamespaced) {
-      report('MISSING_CALL', `${path}.namespace`, 'name the namespace: .serviceAccount(name, namespace)');
+      report('MISSING_CALL', `${path}.namespace`, 'the namespace is required: .serviceAccount(name, namespace)');
     }
   }
 }

@@ -104,7 +104,7 @@ function checkContainer(container: V1Container, path: string, pod: V1PodSecurity
   };
   for (const [name, handler] of Object.entries(handlers)) {
     for (const action of ['httpGet', 'tcpSocket'] as const) {
-      if (handler?.[action]?.host) refuse(`${path}.${name}.${action}.host`, 'may ask no other host; leave it out');
+      if (handler?.[action]?.host) refuse(`${path}.${name}.${action}.host`, 'must not set host; remove it');
     }
   }
 }

@@ -35,7 +35,7 @@ export function checkScheduling(spec: Partial<V1PodSpec>, path: string, report: 
 function checkAffinity({ nodeAffinity, podAffinity, podAntiAffinity }: V1Affinity, path: string, report: Report): void {
   const required = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const at = `${path}.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms`;
-  if (required && !required.nodeSelectorTerms?.length) report('REQUIRED', at, 'name at least one term');
+  if (required && !required.nodeSelectorTerms?.length) report('REQUIRED', at, 'at least one term is required');
   for (const [index, term] of (required?.nodeSelectorTerms ?? []).entries()) {
     checkNodeTerm(term, `${at}[${index}]`, report);
   }
@@ -97,12 +97,12 @@ function checkToleration(toleration: V1Toleration, path: string, report: Report)
   const { key, operator = 'Equal', value, effect, tolerationSeconds } = toleration;
   const problem = key ? keyProblem(key) : undefined;
   if (problem !== undefined) report('LABEL', `${path}.key`, problem);
-  if (!key && operator !== 'Exists') report('REQUIRED', `${path}.key`, 'only the operator Exists goes without a key');
-  if (operator === 'Exists' && value) report('CONFLICT', `${path}.value`, 'the operator Exists takes no value');
+  if (!key && operator !== 'Exists') report('REQUIRED', `${path}.key`, 'an empty key needs the operator Exists');
+  if (operator === 'Exists' && value) report('CONFLICT', `${path}.value`, 'the operator Exists must have no value');
   const wrong = operator === 'Equal' ? valueProblem(value ?? '') : undefined;
   if (wrong !== undefined) report('LABEL', `${path}.value`, wrong);
   if (tolerationSeconds !== undefined && effect !== 'NoExecute') {
-    report('CONFLICT', `${path}.tolerationSeconds`, 'a time needs the effect NoExecute');
+    report('CONFLICT', `${path}.tolerationSeconds`, 'tolerationSeconds needs the effect NoExecute');
   }
 }
 
@@ -112,7 +112,7 @@ function checkSpread(spread: V1TopologySpreadConstraint, path: string, report: R
   if (!spread.topologyKey)
     report('REQUIRED', `${path}.topologyKey`, 'name a node label, such as kubernetes.io/hostname');
   if (spread.minDomains !== undefined && spread.whenUnsatisfiable !== 'DoNotSchedule') {
-    report('CONFLICT', `${path}.minDomains`, 'a number of domains needs whenUnsatisfiable: DoNotSchedule');
+    report('CONFLICT', `${path}.minDomains`, 'minDomains needs whenUnsatisfiable: DoNotSchedule');
   }
   checkSelector(spread.labelSelector, `${path}.labelSelector`, report);
 }

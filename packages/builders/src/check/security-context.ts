@@ -16,7 +16,7 @@ export function checkSecurityContext(context: V1SecurityContext, path: string, r
   const isAdmin = context.capabilities?.add?.includes('CAP_SYS_ADMIN') === true;
   const what = context.privileged === true ? 'a privileged container' : isAdmin ? 'CAP_SYS_ADMIN' : undefined;
   if (what === undefined) return;
-  report('CONFLICT', join(path, 'allowPrivilegeEscalation'), `${what} cannot be kept from gaining privileges`);
+  report('CONFLICT', join(path, 'allowPrivilegeEscalation'), `${what} cannot have allowPrivilegeEscalation: false`);
 }
 
 /** Reports what the API refuses in the settings of a pod. */
@@ -30,7 +30,7 @@ export function checkPodSecurityContext(context: V1PodSecurityContext, path: str
   checkDuplicates(sysctls, ({ name }) => name, 'parameter', join(path, 'sysctls'), report);
   for (const [index, { name }] of sysctls.entries()) {
     if (sysctl.test(name ?? '')) continue;
-    report('NAME', `${join(path, 'sysctls')}[${index}].name`, `"${name}" is not the name of a kernel parameter`);
+    report('NAME', `${join(path, 'sysctls')}[${index}].name`, `"${name}" is not a valid sysctl name`);
   }
 }
 
@@ -39,7 +39,7 @@ function checkShared(context: V1SecurityContext & V1PodSecurityContext, path: st
   for (const field of ['seccompProfile', 'appArmorProfile'] as const) {
     const { type, localhostProfile } = context[field] ?? {};
     const at = join(path, `${field}.localhostProfile`);
-    if (type === 'Localhost' && !localhostProfile) report('REQUIRED', at, 'name the profile on the node');
+    if (type === 'Localhost' && !localhostProfile) report('REQUIRED', at, 'the type Localhost needs the path of a profile on the node');
     if (type !== 'Localhost' && localhostProfile) report('CONFLICT', at, 'only the type Localhost has a profile');
     if (localhostProfile?.split('/').includes('..')) report('NAME', at, "the profile must not contain '..'");
     if (field === 'seccompProfile' && localhostProfile?.startsWith('/'))

@@ -20,7 +20,7 @@ export function checkService(spec: V1ServiceSpec, report: Report): void {
     checkServicePort(port, type, `spec.ports[${index}]`, ports.length, report);
   const nodePortOf = ({ nodePort, protocol = 'TCP' }: V1ServicePort): string | undefined =>
     nodePort ? `${nodePort}/${protocol}` : undefined;
-  checkDuplicates(ports, nodePortOf, 'port of the nodes', 'spec.ports', report);
+  checkDuplicates(ports, nodePortOf, 'node port', 'spec.ports', report);
   checkType(spec, type, report);
   checkAddresses(spec, report);
 }
@@ -67,18 +67,18 @@ function checkAddresses(spec: V1ServiceSpec, report: Report): void {
     ...clusterIPs.map((each, index) => [`spec.clusterIPs[${index}]`, each]),
   ] as const) {
     if (address && address !== 'None' && !isAddress(address))
-      report('CIDR', path ?? '', `"${address}" is not an address`);
+      report('CIDR', path ?? '', `"${address}" is not an IP address`);
   }
   if (clusterIP && clusterIPs.length > 0 && clusterIPs[0] !== clusterIP) {
     report('CONFLICT', 'spec.clusterIPs', `the first address must be clusterIP, ${clusterIP}`);
   }
   for (const [index, address] of externalIPs.entries()) {
     if (isAddress(address) && !/^(127\.|::1$|169\.254\.|0\.0\.0\.0$)/.test(address)) continue;
-    report('CIDR', `spec.externalIPs[${index}]`, `"${address}" is not an address that others can reach`);
+    report('CIDR', `spec.externalIPs[${index}]`, `"${address}" is not a routable IP address`);
   }
   for (const [index, range] of loadBalancerSourceRanges.entries()) {
     if (!isRange(range.trim()))
-      report('CIDR', `spec.loadBalancerSourceRanges[${index}]`, `"${range}" is not an address range`);
+      report('CIDR', `spec.loadBalancerSourceRanges[${index}]`, `"${range}" is not a CIDR range`);
   }
   checkDuplicates(ipFamilies, (family) => family, 'family', 'spec.ipFamilies', report);
 }

@@ -91,7 +91,7 @@ function checkFact(item: V1DownwardAPIVolumeFile, path: string, report: Report):
   if (resourceFieldRef === undefined) return;
   checkResourceRef(resourceFieldRef, `${path}.resourceFieldRef`, report);
   if (!resourceFieldRef.containerName) {
-    report('REQUIRED', `${path}.resourceFieldRef.containerName`, 'name the container');
+    report('REQUIRED', `${path}.resourceFieldRef.containerName`, 'containerName is required');
   }
 }
 

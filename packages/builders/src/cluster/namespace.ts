@@ -1,4 +1,4 @@
-/** Namespace: a scope for names, rights and quotas. */
+/** Namespace: a scope for names, RBAC permissions and quotas. */
 import type { Report } from '../builder-error.ts';
 import { dnsLabel, type NameRule } from '../check/names.ts';
 import type { V1Namespace } from '../gen/core/v1.ts';
@@ -7,7 +7,7 @@ import { ClusterManifest } from '../manifest.ts';
 
 /** Options of a pod security level. */
 export interface PodSecurityOptions {
-  /** `'audit'` and `'warn'` only tell; `'enforce'` refuses. @default 'enforce' */
+  /** `'audit'` logs a violation, `'warn'` warns the client, and `'enforce'` denies the pod. @default 'enforce' */
   readonly mode?: 'enforce' | 'audit' | 'warn';
   /** Kubernetes version whose rules apply, such as `v1.36`. @default that of the cluster */
   readonly version?: string;
@@ -34,13 +34,13 @@ export class Namespace extends ClusterManifest<V1Namespace> {
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1Namespace): Namespace {
     return new Namespace('').lift(object);
   }
 
   /**
-   * Holds pods of the namespace to a Pod Security Standard, by labels; further calls add modes.
+   * Sets the labels that apply a Pod Security Standard to the namespace. Further calls add modes.
    * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
    */
   podSecurity(level: 'privileged' | 'baseline' | 'restricted', options: PodSecurityOptions = {}): this {

@@ -34,22 +34,22 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
     return attempt('PriorityClass.from()', () => new PriorityClassBuilder<never>('').lift(object));
   }
 
-  /** Priority; higher goes first. At most 1,000,000,000. Cannot change later. */
+  /** The priority; pods with a higher one are scheduled first. At most 1,000,000,000. Immutable. */
   value(value: number): PriorityClass<never> {
     return this.with({ value }) as never;
   }
 
-  /** Pods that name no class get this one; at most one class may say so. */
+  /** Makes this the class of pods that name none. A cluster has at most one default. */
   globalDefault(on = true): this {
     return this.with({ globalDefault: on });
   }
 
-  /** When to use the class. */
+  /** Describes when to use the class. */
   description(text: string | undefined): this {
     return this.with({ description: text });
   }
 
-  /** `'Never'` waits for room instead of evicting others. @default 'PreemptLowerPriority' */
+  /** `'Never'` makes pods wait for capacity instead of preempting others. @default 'PreemptLowerPriority' */
   preemptionPolicy(policy: 'PreemptLowerPriority' | 'Never' | undefined): this {
     return this.with({ preemptionPolicy: policy });
   }
@@ -60,7 +60,7 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
     const system = (object.metadata.name ?? '').startsWith('system-');
     if (!system) checkWhole(object.value, 'value', report, -(2 ** 31), maxValue);
     else if (!systemClasses.includes(object.metadata.name ?? '')) {
-      report('NAME', 'metadata.name', "names with 'system-' are those of Kubernetes itself");
+      report('NAME', 'metadata.name', "the prefix 'system-' is reserved for Kubernetes");
     }
   }
 }
@@ -75,6 +75,6 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
 export type PriorityClass<M extends PriorityClassCalls = PriorityClassCalls> = PriorityClassBuilder<M>;
 export const PriorityClass: KindToken<V1PriorityClass> & {
   new (name: string): PriorityClass;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1PriorityClass): PriorityClass<never>;
 } = PriorityClassBuilder as never;

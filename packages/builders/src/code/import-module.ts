@@ -11,7 +11,7 @@ import { withoutServerFields } from './without-server-fields.ts';
 
 /** TypeScript with an exported constant for each object; `packageName` is where it finds the builders. */
 export function importModule(objects: readonly KubeObject[], packageName: string): string {
-  if (objects.length === 0) throw new DocumentError('no file holds an object');
+  if (objects.length === 0) throw new DocumentError('the input contains no Kubernetes object');
   const taken = new Set<string>();
   const constants = objects.map(withoutServerFields).map((object) => {
     const name = constantName(object, taken);

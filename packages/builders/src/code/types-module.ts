@@ -13,7 +13,7 @@ import { printCode, printKey } from './print-code.ts';
 export function typesModule(objects: readonly KubeObject[], packageName: string): string {
   const written = objects.filter(isDefinition);
   if (written.length === 0) {
-    throw new DocumentError('no file holds a CustomResourceDefinition of apiextensions.k8s.io/v1');
+    throw new DocumentError('the input contains no CustomResourceDefinition of apiextensions.k8s.io/v1');
   }
   const definitions = written.map(readComplete);
   const taken = new Set(['KindToken', 'KubeObject', 'kindToken', 'Record']);

@@ -39,20 +39,20 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
   }
 
   /**
-   * Content of a file under a key, as `kubectl create configmap --from-file` stores it: UTF-8 as text, anything else as bytes.
-   * The content is given: no file is read.
+   * Adds a file's content as `kubectl create configmap --from-file` does: UTF-8 to `data`, anything else to `binaryData`.
+   * You pass the content; the builder reads no file.
    */
   fromFile<const N extends string>(key: N, content: string | Uint8Array): ConfigMap<K | N> {
     const text = typeof content === 'string' ? content : utf8(content);
     return text === undefined ? this.binaryData(key, content as Uint8Array) : this.data(key, text);
   }
 
-  /** Bytes under a key, which must not also hold text. */
+  /** Adds bytes under a key, which must not also be in `data`. */
   binaryData<const N extends string>(key: N, bytes: Uint8Array): ConfigMap<K | N> {
     return this.with({ binaryData: { ...this.state.fields.binaryData, [key]: base64(bytes) } }) as never;
   }
 
-  /** Content can never change again; only deletion is possible. */
+  /** Makes the content immutable. The object can then only be deleted and created again. */
   immutable(on = true): this {
     return this.with({ immutable: on });
   }
@@ -68,7 +68,7 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
 }
 
 /**
- * A ConfigMap. `K` are the keys declared so far: containers that take a builder can only name those.
+ * A ConfigMap. Its type tracks its keys, so a container that is given the builder can refer only to those.
  *
  *     new ConfigMap('web').data('config.yaml', 'key: value')
  *
@@ -77,6 +77,6 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
 export type ConfigMap<K extends string = never> = ConfigMapBuilder<K>;
 export const ConfigMap: KindToken<V1ConfigMap> & {
   new (name: string): ConfigMap;
-  /** Holds a plain object as it is; any key can be referred to. */
+  /** Wraps an existing manifest. Containers may then refer to any key. */
   from(object: V1ConfigMap): ConfigMap<string>;
 } = ConfigMapBuilder as never;

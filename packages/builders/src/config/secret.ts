@@ -8,7 +8,7 @@ import { base64 } from '../values/base64.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 import { type DataArguments, dataEntries } from './data-entries.ts';
 
-/** Types Kubernetes knows; any other text is allowed. */
+/** The built-in Secret types. Any other string is allowed, too. */
 export type SecretType =
   | 'Opaque'
   | 'kubernetes.io/basic-auth'
@@ -90,24 +90,24 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
   }
 
   /**
-   * Text under a key. Written to `data` like `.data()`: the wire's `stringData` is never read back, so that an object
-   * written with it would never match what the server holds.
+   * The same as `.data()`. It writes to `data`, because the API server never returns `stringData`, so a manifest with that field
+   * would never match the live object.
    */
   stringData<const N extends string>(key: N, value: string): Secret<K | N> {
     return this.data(key, value);
   }
 
-  /** Content of a file under a key, text or bytes. The content is given: no file is read. */
+  /** Adds a file's content, as a string or bytes, under a key. You pass the content; the builder reads no file. */
   fromFile<const N extends string>(key: N, content: string | Uint8Array): Secret<K | N> {
     return this.data(key, content);
   }
 
-  /** What the content is for. Cannot change later. @default 'Opaque' */
+  /** The type of the Secret. Immutable. @default 'Opaque' */
   type(type: SecretType | undefined): this {
     return this.with({ type });
   }
 
-  /** Content can never change again; only deletion is possible. */
+  /** Makes the content immutable. The object can then only be deleted and created again. */
   immutable(on = true): this {
     return this.with({ immutable: on });
   }
@@ -126,7 +126,7 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
     }
     const account = 'kubernetes.io/service-account.name';
     if (object.type === 'kubernetes.io/service-account-token' && !object.metadata.annotations?.[account]) {
-      report('REQUIRED', `metadata.annotations.${account}`, 'name the service account');
+      report('REQUIRED', `metadata.annotations.${account}`, 'the name of the service account is required');
     }
     for (const key of requiredKeys[object.type ?? ''] ?? []) {
       if (!Object.hasOwn(keys, key))
@@ -136,7 +136,7 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
 }
 
 /**
- * A Secret. `K` are the keys declared so far: containers that take a builder can only name those.
+ * A Secret. Its type tracks its keys, so a container that is given the builder can refer only to those.
  *
  *     new Secret('db').data('password', password)
  *
@@ -145,12 +145,12 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
 export type Secret<K extends string = never> = SecretBuilder<K>;
 export const Secret: KindToken<V1Secret> & {
   new (name: string): Secret;
-  /** Arbitrary content, with the type written out. */
+  /** A Secret with the explicit type `Opaque`. */
   opaque(name: string): Secret;
-  /** Registry credentials: the content of a Docker `config.json`, as text or as an object. */
+  /** Registry credentials: the content of a Docker `config.json`, as a string or an object. */
   dockerConfig(name: string, config: string | Readonly<Record<string, unknown>>): Secret<'.dockerconfigjson'>;
   /** A certificate chain and its key, both PEM. */
   tls(name: string, certificate: string | Uint8Array, key: string | Uint8Array): Secret<'tls.crt' | 'tls.key'>;
-  /** Holds a plain object as it is; any key can be referred to. */
+  /** Wraps an existing manifest. Containers may then refer to any key. */
   from(object: V1Secret): Secret<string>;
 } = SecretBuilder as never;

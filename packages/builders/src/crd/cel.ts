@@ -1,5 +1,5 @@
 /**
- * CEL rules: the constraints that a schema cannot state, checked by the API server on every write.
+ * CEL rules: the constraints that a schema cannot express, checked by the API server on every write.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation-rules
  */

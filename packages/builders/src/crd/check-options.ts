@@ -43,7 +43,7 @@ export function checkOptions(options: unknown): Problem[] {
   const given = options as Readonly<Record<string, unknown>>;
   for (const name of ['group', 'version', 'kind']) {
     if (typeof given[name] === 'string' && given[name] !== '') continue;
-    report('CRD_NAME', name, `${showValue(given[name])} is not a ${name}; it is required text`);
+    report('CRD_NAME', name, `${showValue(given[name])} is not a ${name}; a string is required`);
   }
   const { scope, versions } = given;
   if (scope !== undefined && scope !== 'Namespaced' && scope !== 'Cluster') {

@@ -121,7 +121,7 @@ function mergeOther(key: string, left: unknown, right: unknown, merge: Merge): v
     return;
   }
   const values = `${JSON.stringify(left)} and ${JSON.stringify(right)}`;
-  conversion.reject('CRD_INTERSECT', path, `members disagree on ${key}: ${values}; state it once`);
+  conversion.reject('CRD_INTERSECT', path, `members disagree on ${key}: ${values}; set it once`);
 }
 
 type Properties = Readonly<Record<string, StructuralSchema>>;
@@ -145,5 +145,5 @@ function mergeEnum(left: readonly unknown[], right: readonly unknown[], { merged
 function mergeType(left: unknown, right: unknown, { merged, path, conversion }: Merge): void {
   const pair = [left, right];
   if (pair.includes('integer') && pair.includes('number')) merged.type = 'integer';
-  else conversion.reject('CRD_INTERSECT', path, `a value cannot be ${String(left)} and ${String(right)} at once`);
+  else conversion.reject('CRD_INTERSECT', path, `a value cannot be ${String(left)} and ${String(right)} at the same time`);
 }

@@ -379,7 +379,7 @@ describe('is rejected with path and fix', () => {
     ['an open tuple', Open, 'CRD_TUPLE', 'spec', /use Type.Array with minItems/],
     ['an array without items', Type.Unsafe({ type: 'array' }), 'CRD_TYPE', 'spec', /needs items/],
     ['an unknown reference', Type.Array(Type.Ref('Gone')), 'CRD_REF', 'spec[]', /"Gone" is not defined here/],
-    ['a cycle', Recursive, 'CRD_REF', 'spec.next', /Node → Node.*cut the cycle with Raw\(\)/],
+    ['a cycle', Recursive, 'CRD_REF', 'spec.next', /Node → Node.*break the cycle with Raw\(\)/],
     [
       'uniqueItems of objects',
       Type.Array(Type.Object({}), { uniqueItems: true }),
@@ -463,7 +463,7 @@ describe('is rejected with path and fix', () => {
       Type.Object({ a: Text }, { anyOf: [{ additionalProperties: false }] }),
       'CRD_STRUCTURE',
       'spec',
-      /additionalProperties cannot stand inside/,
+      /additionalProperties is not allowed inside/,
     ],
     [
       'another type inside a restriction',

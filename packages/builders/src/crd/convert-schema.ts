@@ -71,7 +71,7 @@ function convertReference(schema: JsonSchema, path: string, state: ReferenceStat
   const name = reference.replace(/^#\/\$defs\//, '');
   if (active.includes(name) || name === '#') {
     const cycle = [...active.slice(active.indexOf(name)), name].join(' → ');
-    const fix = 'a CRD cannot be recursive; cut the cycle with Raw()';
+    const fix = 'a CRD cannot be recursive; break the cycle with Raw()';
     return conversion.reject('CRD_REF', path, `"${name}" refers to itself (${cycle}): ${fix}`);
   }
   const target = scopes.findLast((scope) => Object.hasOwn(scope, name))?.[name];
@@ -103,7 +103,7 @@ function convertNode(schema: unknown, path: string, conversion: Conversion): Str
 function rejectClientOnly(schema: JsonSchema, path: string, conversion: Conversion): void {
   const mark = clientOnlyMark(schema);
   if (mark === undefined || schema['clientOnly'] === true) return;
-  const fix = 'state it with cel(), or accept that with the option { clientOnly: true } on the inner schema';
+  const fix = 'express it with cel(), or accept that with the option { clientOnly: true } on the inner schema';
   conversion.reject('CRD_CLIENT_ONLY', path, `Type.${mark} never runs in the API server: ${fix}`);
 }
 
@@ -131,7 +131,7 @@ function isKnown(keyword: string, schema: JsonSchema): boolean {
 
 function unknownReason(keyword: string, schema: JsonSchema): string {
   const elsewhere = Object.entries(TYPE_KEYWORDS).filter(([, keywords]) => keywords.has(keyword));
-  if (elsewhere.length === 0) return 'is unknown to the API server; remove it, or state the constraint with cel()';
+  if (elsewhere.length === 0) return 'is unknown to the API server; remove it, or express the constraint with cel()';
   return `has no effect on ${typesOf(schema).join(' or ')}; it belongs to ${elsewhere.map(([type]) => type).join(', ')}`;
 }
 
@@ -258,7 +258,7 @@ function convertUntyped(schema: JsonSchema, path: string, conversion: Conversion
     (keyword) => !COMMON_KEYWORDS.has(keyword) && !EXTENSION_KEYWORDS.has(keyword) && !STRIPPED_KEYWORDS.has(keyword),
   );
   if (stray.length > 0 && !stray.some((keyword) => REJECTED_KEYWORDS.has(keyword))) {
-    return conversion.reject('CRD_TYPE', path, `${stray.join(', ')} without a type; state the type`);
+    return conversion.reject('CRD_TYPE', path, `${stray.join(', ')} without a type; set the type`);
   }
   return unknownSchema();
 }

@@ -49,11 +49,11 @@ function convertMixed(members: readonly unknown[], path: string, conversion: Con
   const numbers = members.filter(isInteger);
   const texts = members.filter(isText);
   if (numbers.length > 1 || numbers.some(isValueList) || numbers.length + texts.length < members.length) {
-    return rejectUnion(path, conversion, 'beside text there can be one range of integers');
+    return rejectUnion(path, conversion, 'a union with a string can have only one range of integers');
   }
   const words = texts.every(isValueList) ? texts.flatMap(listedValues).map(String) : undefined;
   if (words === undefined && texts.length > 1) {
-    return rejectUnion(path, conversion, 'beside an integer there can be one kind of text, or literal texts');
+    return rejectUnion(path, conversion, 'a union with an integer can have one string schema, or string literals');
   }
   const text = words ? { type: 'string', pattern: `^(?:${words.map(literally).join('|')})$` } : texts[0];
   const limits = [numbers[0], text].map((member) => valueValidationOf(conversion.schema(member, path)));
@@ -89,7 +89,7 @@ function convertOneOrMany(
   if (one.type !== 'string' || !sameJson(one, many.items))
     return rejectUnion(path, conversion, 'its members have different types');
   if (Object.keys(many).some((key) => key.startsWith('x-kubernetes-')))
-    return rejectUnion(path, conversion, 'a list beside a text can have neither rules nor unique items');
+    return rejectUnion(path, conversion, 'an array in a union with a string can have neither rules nor unique items');
   return {
     ...unknownSchema(),
     ...excluded.number,

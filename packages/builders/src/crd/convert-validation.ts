@@ -84,7 +84,7 @@ function withNested(
 function rejectKeywords(schema: JsonSchema, path: string, conversion: Conversion): void {
   for (const keyword of Object.keys(schema)) {
     if (KEYWORDS.has(keyword) || STRIPPED_KEYWORDS.has(keyword) || DOCUMENTATION_KEYWORDS.has(keyword)) continue;
-    const message = `${keyword} cannot stand inside allOf, anyOf, oneOf or not; move it outside`;
+    const message = `${keyword} is not allowed inside allOf, anyOf, oneOf or not; move it outside`;
     conversion.reject('CRD_STRUCTURE', path, message);
   }
 }

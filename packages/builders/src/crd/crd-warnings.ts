@@ -24,7 +24,7 @@ const KNOWN_FORMATS = new Set(
   ).split(' '),
 );
 
-/** Warnings with their paths in the definition; none for one that lacks a schema, which `checkCrd` tells. */
+/** Warnings with their paths in the CRD. A CRD without a schema has none; `checkCrd` reports it. */
 export function crdWarnings(crd: CustomResourceDefinition): Problem[] {
   if (!crd.spec.versions.every(hasSchema)) return [];
   const ofSchemas = crd.spec.versions.flatMap(({ schema }, index) => {
@@ -42,7 +42,7 @@ function hasSchema({ schema }: Partial<CrdVersion>): boolean {
   return (schema as Partial<CrdVersion['schema']> | undefined)?.openAPIV3Schema !== undefined;
 }
 
-const advice = 'set maxItems, maxProperties and maxLength where lists, maps and texts are declared';
+const advice = 'set maxItems, maxProperties and maxLength on the arrays, maps and strings that it reads';
 
 interface Place {
   readonly path: string;

@@ -14,7 +14,7 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
-  /** What is wanted. A later call replaces an earlier one whole. */
+  /** Sets the whole spec. A later call replaces it. */
   spec(spec: SpecOf<T>): CustomResourceBuilder<T, Exclude<M, '.spec()'>> {
     const fields = { spec: structuredClone(spec) } as unknown as Partial<T>;
     return this.with(fields) as unknown as CustomResourceBuilder<T, Exclude<M, '.spec()'>>;

@@ -1,4 +1,4 @@
-/** What `customResource` takes. */
+/** The options of `customResource`. */
 import type { TSchema } from 'typebox';
 import type { ConversionOptions, PrinterColumn, ScalePaths } from './custom-resource-definition.ts';
 import type { ValidationRule } from './structural-schema.ts';
@@ -24,11 +24,11 @@ export interface VersionOptions<
   readonly validations?: readonly ValidationRule[];
   /** Whether the API serves this version. @default true */
   readonly served?: boolean;
-  /** Warns clients that use this version; a text replaces the standard warning. @default false */
+  /** Warns clients that use this version; a string replaces the standard warning. @default false */
   readonly deprecated?: boolean | string;
 }
 
-/** A custom resource: identity, its storage version, and what else its definition says. */
+/** A custom resource: identity, its storage version, and the other settings of its CRD. */
 export interface CustomResourceOptions<
   Group extends string,
   Version extends string,
@@ -48,19 +48,19 @@ export interface CustomResourceOptions<
   readonly stored?: string;
   /** PascalCase, singular. */
   readonly kind: KindName;
-  /** The name in URLs and roles, such as `webapps`. @default lower-case kind with -s, -es or -ies; required for kinds that end in s, f, fe or o */
+  /** The name in URLs and RBAC rules, such as `webapps`. @default lower-case kind with -s, -es or -ies; required for kinds that end in s, f, fe or o */
   readonly plural?: string;
-  /** Another name that kubectl takes. @default lower-case kind */
+  /** Another name that kubectl accepts. @default lower-case kind */
   readonly singular?: string;
   /** Such as `wa` for `kubectl get wa`. */
   readonly shortNames?: readonly string[];
   /** Groups of kinds, such as `all` for `kubectl get all`. */
   readonly categories?: readonly string[];
-  /** Whether objects are in namespaces, or the cluster's own. @default 'Namespaced' */
+  /** Whether objects are namespaced or cluster-scoped. @default 'Namespaced' */
   readonly scope?: 'Namespaced' | 'Cluster';
-  /** Labels of the definition itself. */
+  /** Labels of the CRD itself. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Annotations of the definition itself. */
+  /** Annotations of the CRD itself. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** A conversion webhook that you run yourself. @default `up` and `down` of `versions`; without them only apiVersion changes */
   readonly conversion?: ConversionOptions;

@@ -248,7 +248,7 @@ describe('options as plain JavaScript can pass them', () => {
 
   it.each([
     [undefined, '(object)  CRD_NAME  pass an object with group, version, kind and spec'],
-    [{ ...sound, group: undefined }, 'group  CRD_NAME  undefined is not a group; it is required text'],
+    [{ ...sound, group: undefined }, 'group  CRD_NAME  undefined is not a group; a string is required'],
     [{ ...sound, kind: 5 }, 'kind  CRD_NAME  5 is not a kind'],
     [{ ...sound, spec: undefined }, 'spec  CRD_KEYWORD  is missing; write Type.Object({ … })'],
     [{ ...sound, versions: { v2: {} } }, 'versions.v2.spec  CRD_KEYWORD  is missing'],
@@ -267,10 +267,10 @@ describe('options as plain JavaScript can pass them', () => {
       { ...sound, scale: { specReplicasPath: '.spec.replicas' } },
       'scale.statusReplicasPath  REQUIRED  a path is required, such as .status.replicas',
     ],
-    [{ ...sound, shortNames: 'w' }, "shortNames  TYPE  text is not possible here; give a list, such as ['a', 'b']"],
+    [{ ...sound, shortNames: 'w' }, "shortNames  TYPE  a string is not allowed here; expected a list, such as ['a', 'b']"],
     [
       { ...sound, versions: { v2: { spec, selectableFields: '.spec.a' } } },
-      'versions.v2.selectableFields  TYPE  text is not possible here; give a list',
+      'versions.v2.selectableFields  TYPE  a string is not allowed here; expected a list',
     ],
     [{ ...sound, validations: [{ message: 'no' }] }, 'validations[0].rule  REQUIRED  a value is required'],
   ])('%j is refused', (options, message) => {

@@ -1,8 +1,8 @@
 /**
  * `customResource`: one TypeBox schema yields the TypeScript type, the kind token and the CustomResourceDefinition.
  *
- * Flow: options → schemas converted per version → definition assembled → definition checked. Everything is checked in
- * the call itself, so a mistake shows when the module loads, not when the definition is installed.
+ * Flow: options → schemas converted per version → CRD assembled → CRD checked. Everything is checked in
+ * the call itself, so a mistake shows when the module loads, not when the CRD is installed.
  */
 import type { TSchema } from 'typebox';
 import type { V1CustomResourceDefinition } from '../gen/apiextensions.k8s.io/v1.ts';
@@ -25,15 +25,15 @@ import { type ConvertedVersions, conversionsOf, type VersionConversion } from '.
 export type OtherVersions = Readonly<Record<string, VersionOptions>>;
 
 /**
- * The token of a custom resource: what `get`, `watch` and `new Operator` take, and the source of its manifests.
+ * The token of a custom resource: the argument of `get`, `watch` and `new Operator`, and the source of its manifests.
  *
  * `T` is the object in the storage version, `Others` the objects of other versions by version name.
  */
 export interface CustomResource<T extends KubeObject, Others = Record<never, never>> extends KindToken<T> {
   readonly group: string;
-  /** Whether status has an endpoint of its own, which is so when a status schema was given. */
+  /** Whether the kind has the status subresource. It does if it has a status schema. */
   readonly statusSubresource: boolean;
-  /** What the API server would accept but probably not as meant; also reported by the lint of a bundle. */
+  /** Likely mistakes that the API server accepts. The lint of a bundle reports them, too. */
   readonly warnings: readonly Problem[];
   /** The `up` and `down` functions of other versions, by version. An operator of this kind serves them as a conversion webhook. */
   readonly conversions?: Readonly<Record<string, VersionConversion>>;
@@ -41,7 +41,7 @@ export interface CustomResource<T extends KubeObject, Others = Record<never, nev
   version<V extends keyof Others & string>(version: V): KindToken<Others[V]>;
   /** A fluent builder of one object; incomplete without `.spec()`. */
   builder(name: string): CustomResourceBuilder<T, '.spec()'>;
-  /** The definition, ready to be applied. */
+  /** The CRD, ready to apply. */
   crd(): Manifest<V1CustomResourceDefinition>;
 }
 
@@ -52,7 +52,7 @@ export type ObjectOf<K extends { readonly '~object'?: unknown }> = NonNullable<K
  * Defines a custom resource.
  *
  * Guarantees: every constraint of the schemas is either enforced by the API server as written or reported; the
- * definition passes the API server's structural checks; nothing is installed.
+ * CRD passes the API server's structural checks; nothing is installed.
  * @throws BuilderError listing every problem of schemas, names, columns and subresources with path and fix
  *
  * @example

@@ -60,7 +60,7 @@ function copyOf(map: Readonly<Record<string, string>> | undefined): Record<strin
 }
 
 function ambiguousPlural(kind: string, problems: ConversionProblem[]): string {
-  const message = `the plural of "${kind}" is ambiguous and can never change: state it, as in plural: '${kind.toLowerCase()}s'`;
+  const message = `the plural of "${kind}" is ambiguous and can never change: set it, as in plural: '${kind.toLowerCase()}s'`;
   problems.push({ code: 'CRD_PLURAL_REQUIRED', path: 'plural', message });
   return `${kind.toLowerCase()}s`;
 }

@@ -28,7 +28,7 @@ export {
 export { Conditions, EmbeddedResource, LabelSelector, PodTemplate } from './well-known-schemas.ts';
 export type { VersionContent, VersionConversion } from './version-conversion.ts';
 
-// For tools that work on definitions from anywhere
+// For tools that work on any CRD
 export { checkCrd } from './check-crd.ts';
 export type { CrdProblemCode } from './crd-problem.ts';
 export { crdWarnings } from './crd-warnings.ts';

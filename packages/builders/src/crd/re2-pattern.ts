@@ -33,7 +33,7 @@ function problemAt(pattern: string, at: number): string | undefined {
   if (rest.startsWith('\\')) return escapeProblem(rest, false);
   if (rest.startsWith('[')) return classProblem(pattern, at);
   if (!rest.startsWith('(?')) return undefined;
-  if (/^\(\?<?[=!]/.test(rest)) return 'look-around is not supported; state the rule with cel()';
+  if (/^\(\?<?[=!]/.test(rest)) return 'look-around is not supported; express the rule with cel()';
   if (rest.startsWith('(?<')) return 'a group named (?<name>…) is not supported; use (…) or (?:…)';
   return undefined;
 }
@@ -41,7 +41,7 @@ function problemAt(pattern: string, at: number): string | undefined {
 function escapeProblem(rest: string, inClass: boolean): string | undefined {
   const letter = rest[1];
   if (letter === undefined) return 'the pattern ends in a backslash';
-  if (letter === 'k' || /[1-9]/.test(letter)) return 'back-references are not supported; state the rule with cel()';
+  if (letter === 'k' || /[1-9]/.test(letter)) return 'back-references are not supported; express the rule with cel()';
   if (letter === 'u') return `\\u is not supported; write the character itself or \\x{…}`;
   if (inClass && /[bB]/.test(letter)) return `\\${letter} inside brackets is not supported; use \\x08 for backspace`;
   if (letter === 'p' || letter === 'P') {

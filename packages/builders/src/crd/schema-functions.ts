@@ -5,7 +5,7 @@ import type { Static, TSchema, TUnsafe } from 'typebox';
 import { optionsOf } from '../guard-calls.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
-/** Options that any schema takes: documentation, a default and extensions of the API server. */
+/** Options that any schema accepts: documentation, a default and extensions of the API server. */
 export type SchemaOptions = Pick<StructuralSchema, 'title' | 'description' | 'default' | 'example' | 'nullable'> & {
   readonly [extension: `x-kubernetes-${string}`]: unknown;
 };
@@ -13,7 +13,7 @@ export type SchemaOptions = Pick<StructuralSchema, 'title' | 'description' | 'de
 /** Longest text of a quantity or duration; bounds keep CEL rules over them cheap. */
 const MAX_TEXT = 64;
 
-/** Limits of an integer or a string: numbers have a range, texts a form. */
+/** Limits of an integer or a string: a range for numbers, a pattern and length for strings. */
 export type IntOrStringOptions = SchemaOptions &
   Pick<StructuralSchema, 'enum' | 'maximum' | 'maxLength' | 'minimum' | 'minLength' | 'pattern'>;
 

@@ -1,7 +1,7 @@
 /**
  * The schema language of a CustomResourceDefinition: OpenAPI v3 narrowed to what Kubernetes calls *structural*.
  *
- * Every node states its type once, outside of any logical combination; the combinations (`allOf`, `anyOf`, `oneOf`,
+ * Every node declares its type once, outside of any logical combination; the combinations (`allOf`, `anyOf`, `oneOf`,
  * `not`) restrict values only. What is not in these interfaces has no meaning to the API server.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
@@ -30,7 +30,7 @@ export type ValidationReason =
   | 'FieldValueRequired'
   | 'FieldValueDuplicate';
 
-/** Restrictions on a value that say nothing about its type: legal inside `allOf`, `anyOf`, `oneOf` and `not`. */
+/** Constraints on a value that do not declare its type: legal inside `allOf`, `anyOf`, `oneOf` and `not`. */
 export interface ValueValidation {
   format?: string;
   minimum?: number;

@@ -67,7 +67,7 @@ export function LabelSelector(options: SchemaOptions = {}): TUnsafe<V1LabelSelec
 
 /**
  * A pod template. Its `spec` is kept as written and validated when the API server gets the pod: the full schema would
- * add hundreds of kilobytes to the definition and refuse fields of newer clusters.
+ * add hundreds of kilobytes to the CRD and reject fields of newer clusters.
  *
  * @see https://kubernetes.io/docs/reference/generated/kubernetes-api/v1.36/#podtemplatespec-v1-core
  */

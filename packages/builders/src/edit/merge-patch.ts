@@ -3,11 +3,11 @@ import { BuilderError } from '../builder-error.ts';
 import { type JsonValue, mergeNode } from './merge-node.ts';
 import { strategicMerge } from './strategic-merge.ts';
 
-/** What steers a merge from inside of the patch. */
+/** The directives of a strategic merge patch. */
 export interface MergeDirectives {
   /** `'delete'` removes the object or the list item, `'replace'` puts the patch in its place. @default 'merge' */
   readonly $patch?: 'merge' | 'replace' | 'delete';
-  /** Fields that stay; all others go. */
+  /** The fields to keep; all others are removed. */
   readonly $retainKeys?: readonly string[];
   /** The order of a list, by the keys of its items. */
   readonly [order: `$setElementOrder/${string}`]: readonly unknown[];
@@ -32,7 +32,7 @@ export type MergePatch<T> = T extends string // a member of an open enumeration,
 export function mergePatch<T extends object>(target: T, patch: object, type: string): T {
   const result = strategicMerge(target as Json, patch as Json, mergeNode(type), 'builder');
   if (result.ok) return result.value as T;
-  const message = result.problem === 'key' ? 'a list item lacks the key by which its list merges' : result.message;
+  const message = result.problem === 'key' ? 'a list item lacks its merge key' : result.message;
   throw new BuilderError('.merge()', [{ code: 'PATCH', path: '', message }]);
 }
 

@@ -11,7 +11,7 @@ export type ManifestBody<T> = Omit<T, 'apiVersion' | 'kind' | 'metadata'> & {
 export type ManifestBodyArgs<T> =
   Record<never, never> extends ManifestBody<T> ? [body?: ManifestBody<T>] : [body: ManifestBody<T>];
 
-/** A kind that can write its own manifests. */
+/** A kind that can create plain manifests of its type. */
 export interface KindToken<T> extends Kind<T> {
   /** A plain object with apiVersion, kind and `metadata.name` filled in; nothing else is added. */
   manifest(name: string, ...body: ManifestBodyArgs<T>): T;

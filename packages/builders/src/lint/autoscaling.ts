@@ -52,7 +52,7 @@ function lintRequests(
     });
     if (lacking.length === 0) return;
     const names = lacking.map(({ name }) => name).join(', ');
-    const message = `scales on a share of the ${metric.name} request, which ${names} of ${pod.owner.kind} ${pod.owner.metadata.name ?? ''} does not have`;
+    const message = `scales on a percentage of the ${metric.name} request, which ${names} of ${pod.owner.kind} ${pod.owner.metadata.name ?? ''} does not have`;
     report('autoscaler-needs-request', metrics === DEFAULT_METRICS ? 'spec' : `spec.metrics[${index}]`, message);
   });
 }

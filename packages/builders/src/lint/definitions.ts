@@ -12,13 +12,6 @@ import type { ReportFinding } from './lint-rule.ts';
 
 /** Checks a definition; other kinds pass. */
 export function lintDefinition(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
-  if (object.kind === 'CustomResourceDefinition' && object.apiVersion === 'apiextensions.k8s.io/v1beta1') {
-    report(
-      'not-checked',
-      '',
-      'skipped the CRD rules: Kubernetes 1.22 removed this apiVersion; use apiextensions.k8s.io/v1',
-    );
-  }
   if (!isCrd(object)) return;
   for (const { path, message } of checkCrd(object)) report('crd-invalid', path, message);
   for (const { path, message } of crdWarnings(object)) report('crd-advice', path, message);

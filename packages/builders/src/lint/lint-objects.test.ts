@@ -631,8 +631,13 @@ describe('one cause gives one finding', () => {
   });
 });
 
-describe('objects of removed API versions', () => {
-  it('are reported as not checked, and the other objects are linted', () => {
+describe('objects that Kubernetes does not serve', () => {
+  it('a misspelt kind is reported, unlike a custom resource', () => {
+    const others = [custom('apps/v1', 'deployment', 'a', {}), custom('autoscaling.k8s.io/v1', 'VerticalPodAutoscaler', 'a', {})];
+    expect(lint(others)).toEqual(['not-checked deployment/a ']);
+  });
+
+  it('removed API versions are reported as not checked, and the other objects are linted', () => {
     const oldScaler = custom('autoscaling/v2beta1', 'HorizontalPodAutoscaler', 'web', {
       scaleTargetRef: { kind: 'Deployment', name: 'web' },
       metrics: [{ type: 'Resource', resource: { name: 'cpu', targetAverageUtilization: 80 } }],

@@ -29,11 +29,11 @@ export interface Finding {
   readonly object: string;
   /** Where in the object, such as `spec.template.spec.containers[0].image`. */
   readonly path: string;
-  /** Value and what to do; never the content of a Secret. */
+  /** The value and the fix; never the content of a Secret. */
   readonly message: string;
 }
 
-/** Which rules apply, and which names may be taken for granted. */
+/** Which rules apply, and which objects exist outside the bundle. */
 export interface LintOptions {
   /** Severity per rule; rules that are left out keep their default. */
   readonly rules?: Readonly<Partial<Record<LintRule, LintSeverity>>>;
@@ -88,6 +88,11 @@ const checks: Readonly<Record<string, Check>> = {
 
 /** A check that throws becomes a finding, so that one odd object never stops the others. */
 function lintObject(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
+  const isUnknown = isUnserved(object);
+  if (isUnknown) {
+    const message = `current Kubernetes has no ${object.apiVersion} ${object.kind}, so some rules are skipped; correct the apiVersion or kind`;
+    report('not-checked', '', message);
+  }
   const reported = new Set<string>();
   const record: ReportFinding = (rule, path, message) => {
     reported.add(path);
@@ -103,15 +108,15 @@ function lintObject(object: KubeObject, inventory: Inventory, report: ReportFind
     try {
       check(object, inventory, record);
     } catch (error) {
-      report('not-checked', '', `skipped the ${subject} rules: ${whyUnchecked(object, error)}`);
+      if (!isUnknown) report('not-checked', '', `skipped the ${subject} rules: ${String(error)}`);
     }
   }
 }
 
-function whyUnchecked(object: KubeObject, error: unknown): string {
-  const { apiVersion, kind } = object;
-  const isUnknown = !isCustom(object) && definitionOf(typeOfKind(apiVersion, kind)) === undefined;
-  return isUnknown ? `Kubernetes no longer serves ${apiVersion} ${kind}; use a current apiVersion` : String(error);
+/** Whether the kind is misspelt or was removed. No CRD can define it: the group of a CRD has a dot, and is not Kubernetes' own. */
+function isUnserved({ apiVersion, kind }: KubeObject): boolean {
+  const isBuiltIn = /^([^.]*|(apiextensions|networking|rbac\.authorization)\.k8s\.io\/.*)$/.test(apiVersion);
+  return isBuiltIn && definitionOf(typeOfKind(apiVersion, kind)) === undefined;
 }
 
 /** The object as the API reads it, and why it cannot; custom resources keep what they hold. */

@@ -32,11 +32,11 @@ export function lintPods(object: KubeObject, inventory: Inventory, report: Repor
 
 function lintImage({ image }: V1Container, path: string, report: ReportFinding): void {
   if (image === undefined) return;
-  if (/\s/.test(image)) return report('image-tag', `${path}.image`, `"${image}" has a blank, so no node can pull it`);
+  if (/\s/.test(image)) return report('image-tag', `${path}.image`, `"${image}" contains whitespace, so no node can pull it`);
   if (image.includes('@')) return;
   const tag = /:([^/:]+)$/.exec(image)?.[1];
   if (tag !== undefined && tag !== 'latest') return;
-  report('image-tag', `${path}.image`, `${image} changes over time; name a version tag or a digest`);
+  report('image-tag', `${path}.image`, `${image} is a mutable tag; use a version tag or a digest`);
 }
 
 function lintProbes({ spec, path }: PodSource, report: ReportFinding): void {

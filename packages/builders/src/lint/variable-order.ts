@@ -14,8 +14,8 @@ export function lintVariables(object: KubeObject, inventory: Inventory, report: 
         for (const used of referencesIn(value)) {
           const defined = names.lastIndexOf(used);
           if (defined < index || names.indexOf(used) < index) continue;
-          const reason = used === name ? 'it names itself' : `${used} is defined after ${name}; move ${used} up`;
-          report('variable-order', `${path}.env[${index}].value`, `$(${used}) stays as it is, because ${reason}`);
+          const reason = used === name ? 'it refers to itself' : `${used} is defined after ${name}; move ${used} up`;
+          report('variable-order', `${path}.env[${index}].value`, `$(${used}) is not expanded, because ${reason}`);
         }
       });
     }

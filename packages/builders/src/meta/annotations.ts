@@ -2,7 +2,7 @@
 import { StringMap } from './string-map.ts';
 
 /**
- * Annotations of an object. Wherever they are taken, a plain record is too.
+ * Annotations of an object. Every method that accepts them also accepts a plain record.
  *
  *     new Annotations().insert('example.com/owner', 'team-web')
  *

@@ -2,7 +2,7 @@
 import { StringMap } from './string-map.ts';
 
 /**
- * Labels of an object. Wherever they are taken, a plain record is too.
+ * Labels of an object. Every method that accepts them also accepts a plain record.
  *
  *     new Labels().insert('app', 'web').insert('tier', 'front')
  *

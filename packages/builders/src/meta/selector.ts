@@ -4,10 +4,10 @@ import { attempt, guardCalls, type GuardedCalls, listOf } from '../guard-calls.t
 import { canonical } from '../render/canonical.ts';
 import { recordOf, type StringEntries } from './string-map.ts';
 
-/** Operators of label selectors. `In` and `NotIn` need values, the others take none. */
+/** Operators of label selectors. `In` and `NotIn` need values, the others have none. */
 export type SelectorOperator = 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
 
-/** What is taken wherever a selector is: a builder, a plain selector, or a record of labels to match. */
+/** A selector argument: a builder, a plain selector, or a record of labels to match. */
 export type SelectorLike = Selector | V1LabelSelector | StringEntries;
 
 /**

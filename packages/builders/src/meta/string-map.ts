@@ -1,10 +1,10 @@
-/** The immutable map of text to text behind labels and annotations. */
+/** The immutable map of strings behind labels and annotations. */
 import { ArgumentError, guardCalls, type GuardedCalls, show } from '../guard-calls.ts';
 
-/** What is taken wherever a map of text is: a builder or a plain record. */
+/** A map of strings as an argument: a builder or a plain record. */
 export type StringEntries = StringMap | Readonly<Record<string, string>>;
 
-/** Immutable map of text to text; every call returns a new one. */
+/** Immutable map of strings; every call returns a new one. */
 export abstract class StringMap {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static readonly guardedCalls: GuardedCalls = { get: 'unguarded', toJSON: 'unguarded', insert: 2 };
@@ -17,7 +17,7 @@ export abstract class StringMap {
     Object.freeze(this);
   }
 
-  /** A map with `key` set to `value`; an earlier value of the key is replaced. */
+  /** Returns a map with `key` set to `value`; an earlier value of the key is replaced. */
   insert(key: string, value: string | undefined): this {
     if (value === undefined) return this;
     const Same = this.constructor as new (entries: Readonly<Record<string, string>>) => this;
@@ -34,7 +34,7 @@ export abstract class StringMap {
     return { ...this.#entries };
   }
 
-  /** The plain record, so that the map can stand in literal objects. */
+  /** The plain record, so that the map can be used in object literals. */
   toJSON(): Record<string, string> {
     return this.toRecord();
   }
@@ -45,5 +45,5 @@ export function recordOf(entries: StringEntries | undefined): Record<string, str
   if (entries === undefined) return {};
   if (entries instanceof StringMap) return entries.toRecord();
   if (typeof entries === 'object' && entries !== null && !Array.isArray(entries)) return { ...entries };
-  throw new ArgumentError('labels and annotations', `${show(entries)} is not a map of text; write { app: 'web' }`);
+  throw new ArgumentError('labels and annotations', `${show(entries)} is not a map of strings; write { app: 'web' }`);
 }

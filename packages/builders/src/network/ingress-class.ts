@@ -26,18 +26,18 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
     return new IngressClassBuilder<never>('').lift(object);
   }
 
-  /** Name of the controller, such as `k8s.io/ingress-nginx`. Cannot change later. */
+  /** Name of the controller, such as `k8s.io/ingress-nginx`. Immutable. */
   controller(controller: string): IngressClass<never> {
     return this.withSpec({ controller }) as never;
   }
 
-  /** Object with further settings of the controller. */
+  /** Refers to an object with further settings for the controller. */
   parameters(parameters: V1IngressClassParametersReference | undefined): this {
     if (parameters === undefined) return this;
     return this.withSpec({ parameters: { ...optionsOf(parameters) } });
   }
 
-  /** Ingresses that name no class get this one. */
+  /** Makes this the class of Ingresses that name none. */
   default(on = true): this {
     return this.annotation('ingressclass.kubernetes.io/is-default-class', String(on));
   }
@@ -64,6 +64,6 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
 export type IngressClass<M extends IngressClassCalls = IngressClassCalls> = IngressClassBuilder<M>;
 export const IngressClass: KindToken<V1IngressClass> & {
   new (name: string): IngressClass;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1IngressClass): IngressClass<never>;
 } = IngressClassBuilder as never;

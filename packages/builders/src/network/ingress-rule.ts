@@ -44,7 +44,7 @@ export class IngressRule extends Fluent<V1IngressRule> {
     super({});
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(rule: V1IngressRule): IngressRule {
     return new IngressRule().lift(rule);
   }
@@ -54,7 +54,7 @@ export class IngressRule extends Fluent<V1IngressRule> {
     return this.with({ host });
   }
 
-  /** Sends a path and everything below it to a service. The port of a Service builder defaults to its first. */
+  /** Routes a path prefix to a Service. The port of a Service builder defaults to its first. */
   path(path: string, service: string, port: ServicePortRef): this;
   path(path: string, service: ServiceRef, port?: ServicePortRef): this;
   path(path: string, service: string | ServiceRef | undefined, port?: ServicePortRef): this {
@@ -62,7 +62,7 @@ export class IngressRule extends Fluent<V1IngressRule> {
     return this.withPath({ path, pathType: 'Prefix', backend: serviceBackend(service, port) });
   }
 
-  /** Sends exactly one path to a service. The port of a Service builder defaults to its first. */
+  /** Routes exactly one path to a Service. The port of a Service builder defaults to its first. */
   exactPath(path: string, service: string, port: ServicePortRef): this;
   exactPath(path: string, service: ServiceRef, port?: ServicePortRef): this;
   exactPath(path: string, service: string | ServiceRef | undefined, port?: ServicePortRef): this {
@@ -70,14 +70,14 @@ export class IngressRule extends Fluent<V1IngressRule> {
     return this.withPath({ path, pathType: 'Exact', backend: serviceBackend(service, port) });
   }
 
-  /** Sends a path that the ingress controller reads in its own way, such as a pattern. */
+  /** Routes a path whose meaning the ingress controller defines, such as a regular expression. */
   implementationSpecificPath(path: string, service: string, port: ServicePortRef): this;
   implementationSpecificPath(path: string, service: ServiceRef, port?: ServicePortRef): this;
   implementationSpecificPath(path: string, service: string | ServiceRef, port?: ServicePortRef): this {
     return this.withPath({ path, pathType: 'ImplementationSpecific', backend: serviceBackend(service, port) });
   }
 
-  /** Sends a path and everything below it to an object the controller knows, such as a storage bucket. */
+  /** Routes a path prefix to a resource that the controller supports, such as a storage bucket. */
   resourceBackend(
     path: string,
     resource: V1TypedLocalObjectReference | undefined,

@@ -28,12 +28,12 @@ export class Ingress extends NamespacedManifest<V1Ingress> {
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1Ingress): Ingress {
     return new Ingress('').lift(object);
   }
 
-  /** Which controller serves it, by name or builder. @default the cluster's default class */
+  /** The IngressClass, by name or builder. @default the cluster's default class */
   ingressClass(ingressClass: Named | undefined): this {
     return this.withSpec({ ingressClassName: nameOf(ingressClass) });
   }
@@ -49,7 +49,7 @@ export class Ingress extends NamespacedManifest<V1Ingress> {
     return this.withSpec({ tls: appended(this.specFields.tls, added) });
   }
 
-  /** What serves requests that no rule matches. The port of a Service builder defaults to its first. */
+  /** The Service for requests that no rule matches. The port of a Service builder defaults to its first. */
   defaultBackend(service: string, port: ServicePortRef): this;
   defaultBackend(service: ServiceRef | undefined, port?: ServicePortRef): this;
   defaultBackend(service: string | ServiceRef | undefined, port?: ServicePortRef): this {

@@ -4,7 +4,7 @@ import type { SelectorLike } from '../meta/selector.ts';
 import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
 
 /**
- * Traffic that is allowed out: any of the peers, on any of the ports. A rule without peers allows all of them.
+ * An egress rule. It allows traffic to any of its peers on any of its ports. A rule without peers allows all destinations.
  *
  *     new NetworkPolicyEgress().to({ namespaces: { env: 'prod' }, pods: { app: 'web' } }).tcpPort(80)
  *
@@ -24,19 +24,19 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
     return this.withSelectors(peer);
   }
 
-  /** Adds all pods of matching namespaces as a peer of its own. */
+  /** Adds all pods of matching namespaces as a separate peer. */
   toNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
-  /** Adds matching pods of the policy's namespace as a peer of its own. */
+  /** Adds matching pods of the policy's namespace as a separate peer. */
   toPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });
   }
 
-  /** Adds a range of addresses, such as `10.0.0.0/8`, without those in `except`. */
+  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
   toIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }

@@ -4,7 +4,7 @@ import type { SelectorLike } from '../meta/selector.ts';
 import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
 
 /**
- * Traffic that is allowed in: any of the peers, on any of the ports. A rule without peers allows all of them.
+ * An ingress rule. It allows traffic from any of its peers on any of its ports. A rule without peers allows all sources.
  *
  *     new NetworkPolicyIngress().from({ namespaces: { env: 'prod' }, pods: { app: 'web' } }).tcpPort(80)
  *
@@ -24,19 +24,19 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
     return this.withSelectors(peer);
   }
 
-  /** Adds all pods of matching namespaces as a peer of its own. */
+  /** Adds all pods of matching namespaces as a separate peer. */
   fromNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
-  /** Adds matching pods of the policy's namespace as a peer of its own. */
+  /** Adds matching pods of the policy's namespace as a separate peer. */
   fromPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });
   }
 
-  /** Adds a range of addresses, such as `10.0.0.0/8`, without those in `except`. */
+  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
   fromIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }

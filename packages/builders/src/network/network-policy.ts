@@ -11,7 +11,7 @@ import type { NetworkPolicyIngress } from './network-policy-ingress.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
 /**
- * A NetworkPolicy. It isolates the selected pods in the directions it speaks of: what no rule allows is denied.
+ * A NetworkPolicy. It isolates the selected pods in each direction that it names: traffic that no rule allows is denied.
  *
  *     new NetworkPolicy('web')
  *       .podSelector({ app: 'web' })
@@ -34,7 +34,7 @@ export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
     super(name);
   }
 
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   static from(object: V1NetworkPolicy): NetworkPolicy {
     return new NetworkPolicy('').lift(object);
   }
@@ -48,39 +48,39 @@ export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
     });
   }
 
-  /** Pods the policy is about; replaces. @default all pods of the namespace */
+  /** Selects the pods that the policy applies to. Replaces the earlier value. @default all pods of the namespace */
   podSelector(selector: SelectorLike | undefined): this {
     return this.withSpec({ podSelector: selectorOf(selector) });
   }
 
-  /** Allows what a rule describes to come in, and nothing else but what other rules allow. */
+  /** Adds an ingress rule. Ingress that no rule allows is denied. */
   allowIngress(rule: NetworkPolicyIngress | undefined): this {
     if (rule === undefined) return this;
     return this.withRules('ingress', appended(this.specFields.ingress, rule.unchecked()));
   }
 
-  /** Allows what a rule describes to go out, and nothing else but what other rules allow. */
+  /** Adds an egress rule. Egress that no rule allows is denied. */
   allowEgress(rule: NetworkPolicyEgress | undefined): this {
     if (rule === undefined) return this;
     return this.withRules('egress', appended(this.specFields.egress, rule.unchecked()));
   }
 
-  /** Allows nothing to come in: takes earlier rules away. A later rule opens again. */
+  /** Denies all ingress and removes earlier ingress rules. Rules added later still apply. */
   denyAllIngress(): this {
     return this.withRules('ingress', []);
   }
 
-  /** Allows nothing to go out, not even name resolution: takes earlier rules away. A later rule opens again. */
+  /** Denies all egress, DNS included, and removes earlier egress rules. Rules added later still apply. */
   denyAllEgress(): this {
     return this.withRules('egress', []);
   }
 
-  /** Allows everything to come in. */
+  /** Allows all ingress. */
   allowAllIngress(): this {
     return this.withRules('ingress', [{}]);
   }
 
-  /** Allows everything to go out. */
+  /** Allows all egress. */
   allowAllEgress(): this {
     return this.withRules('egress', [{}]);
   }

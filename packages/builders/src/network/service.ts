@@ -10,7 +10,7 @@ import { type Duration, seconds } from '../values/duration.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 
-/** Calls a Service needs; `.headless()` and `.externalName()` do without ports. */
+/** Calls a Service needs; `.headless()` and `.externalName()` need no ports. */
 export type ServiceCalls = '.port()';
 
 /** Options of a service port. */
@@ -19,9 +19,9 @@ export interface ServicePortOptions {
   readonly name?: string;
   /** @default 'TCP' */
   readonly protocol?: 'TCP' | 'UDP' | 'SCTP';
-  /** Protocol inside the connection, such as `kubernetes.io/h2c`, for proxies that look into it. */
+  /** The application protocol, such as `kubernetes.io/h2c`, for proxies. */
   readonly appProtocol?: string;
-  /** The port on every node, for `.nodePort()` and `.loadBalancer()`: 30000–32767. @default one that is free */
+  /** The port on every node, for `.nodePort()` and `.loadBalancer()`: 30000–32767. @default a free port */
   readonly nodePort?: number;
 }
 
@@ -68,7 +68,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     return this.withPort({ port, ...(target !== undefined && { targetPort: target }), ...optionsOf(options) }) as never;
   }
 
-  /** Serves a port from another port of the pods. */
+  /** Serves a port that forwards to a different target port. */
   portWithTarget(port: number, target: Target): Service<Exclude<M, '.port()'>> {
     return this.port(port, target);
   }
@@ -83,7 +83,10 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     return this.port(port, target, { protocol: 'UDP' });
   }
 
-  /** Which pods serve, by labels alone; replaces. `{}` means none: endpoints are then managed elsewhere. */
+  /**
+   * Selects the pods, by labels only. Replaces the earlier value. With `{}` the Service has no selector, and you manage its
+   * endpoints.
+   */
   selector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     const { matchLabels = {}, matchExpressions = [] } = selectorOf(selector);
@@ -93,17 +96,17 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     return next.withProblem('SELECTOR_CONFLICT', 'spec.selector', message);
   }
 
-  /** An address inside the cluster: the default, written out. */
+  /** Sets the type ClusterIP, which is the default. */
   clusterIp(): this {
     return this.ofType({ type: 'ClusterIP' });
   }
 
-  /** An address outside of the cluster. */
+  /** Sets the type LoadBalancer. */
   loadBalancer(): this {
     return this.ofType({ type: 'LoadBalancer' });
   }
 
-  /** A port on every node: with arguments for one port, without for all of them. `nodePort` is 30000–32767. */
+  /** Sets the type NodePort. With arguments, it also adds that port. `nodePort` is 30000–32767. */
   nodePort(): this;
   nodePort(port: number, target?: Target, nodePort?: number): Service<Exclude<M, '.port()'>>;
   nodePort(port?: number, target?: Target, nodePort?: number): never {
@@ -116,27 +119,27 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     }) as never;
   }
 
-  /** No address of its own: names resolve to the pods. */
+  /** Makes the Service headless: it has no cluster IP, and DNS resolves to the pods. */
   headless(): Service<never> {
     return this.ofType({ type: 'ClusterIP', clusterIP: 'None' }) as unknown as Service<never>;
   }
 
-  /** An alias of a name outside of the cluster. */
+  /** Sets the type ExternalName: a DNS alias for a name outside the cluster. */
   externalName(name: string): Service<never> {
     return this.ofType({ type: 'ExternalName', externalName: name }) as unknown as Service<never>;
   }
 
-  /** Keeps traffic from outside on the node it reaches; the client's address stays visible. */
+  /** Keeps external traffic on the node that receives it, which preserves the client IP. */
   externalTrafficLocal(): this {
     return this.withSpec({ externalTrafficPolicy: 'Local' });
   }
 
-  /** Ranges of addresses that may reach a load balancer, such as `10.0.0.0/8`; replaces. @default all */
+  /** The CIDR ranges that may reach the load balancer, such as `10.0.0.0/8`. Replaces the earlier value. @default all */
   loadBalancerSourceRanges(ranges: readonly string[] | undefined): this {
     return this.withSpec({ loadBalancerSourceRanges: ranges && listOf(ranges) });
   }
 
-  /** Keeps a client on the pod it reached first. @default 'None'; time 3 h */
+  /** Sends all connections of a client IP to the same pod. @default 'None'; the timeout is 3 h */
   sessionAffinity(affinity: 'ClientIP' | 'None' | undefined, timeout?: Duration): this {
     if (affinity === undefined) return this;
     return this.withSpec({
@@ -153,7 +156,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     return this.withSpec({ ipFamilies: families && listOf(families), ipFamilyPolicy: policy });
   }
 
-  /** Names resolve to pods that are not ready, too: for peers that find each other before they serve. */
+  /** Publishes DNS records for unready pods too, for peers that must find each other before they are ready. */
   publishNotReadyAddresses(on = true): this {
     return this.withSpec({ publishNotReadyAddresses: on });
   }
@@ -205,7 +208,7 @@ export const Service: KindToken<V1Service> & {
   new (name: string): Service;
   /** A service for a workload: its name, namespace, selector and container ports; named ports keep their names. */
   for(workload: SelectingWorkload, name?: string): Service<never>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1Service): Service<never>;
 } = ServiceBuilder as never;
 

@@ -26,15 +26,15 @@ export interface ContainerPortOptions {
   readonly hostPort?: number;
 }
 
-/** Options of a value taken from a ConfigMap or Secret. */
+/** Options of a value read from a ConfigMap or Secret. */
 export interface OptionalSource {
-  /** True: start even if the source or its key is absent. @default false */
+  /** If true, the pod starts even if the source or its key is absent. @default false */
   readonly optional?: boolean;
 }
 
-/** Options of taking every entry of a ConfigMap or Secret. */
+/** Options for reading every entry of a ConfigMap or Secret. */
 export interface EnvAllOptions extends OptionalSource {
-  /** Put before the name of each variable. */
+  /** A prefix for the name of each variable. */
   readonly prefix?: string;
 }
 
@@ -77,13 +77,13 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     return this.with({ imagePullPolicy: policy });
   }
 
-  /** Entry point, without a shell; replaces. An empty list means the image's own. */
+  /** Entry point, without a shell. Replaces the earlier value. An empty list means the image's own. */
   command(command: readonly string[] | undefined): this {
     if (command === undefined) return this;
     return this.withList('command', command);
   }
 
-  /** Arguments of the entry point; replaces. An empty list means the image's own. */
+  /** Arguments of the entry point. Replaces the earlier value. An empty list means the image's own. */
   args(args: readonly string[] | undefined): this {
     if (args === undefined) return this;
     return this.withList('args', args);
@@ -105,7 +105,7 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     return this.port(port, { ...optionsOf(options), name });
   }
 
-  /** Environment variable; numbers and booleans become text. */
+  /** Environment variable; numbers and booleans become strings. */
   env(name: string, value: string | number | boolean | undefined): this {
     if (value === undefined) return this;
     return this.with({ env: appended(this.state.fields.env, { name, value: String(value) }) });
@@ -166,7 +166,7 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     return this.with({ envFrom: appended(this.state.fields.envFrom, source) });
   }
 
-  /** Requests and limits; replaces. Empty ones are left out. */
+  /** Requests and limits. Replaces the earlier value. Empty ones are left out. */
   resources(resources: Resources | undefined): this {
     if (resources === undefined) return this;
     const plain = resources.unchecked();
@@ -183,27 +183,27 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     return this.mount({ name, mountPath: path, ...optionsOf(options), readOnly: true });
   }
 
-  /** Restarts the container when it fails. */
+  /** The kubelet restarts the container when this probe fails. */
   livenessProbe(probe: Probe | undefined): this {
     return this.with({ livenessProbe: probe?.unchecked() });
   }
 
-  /** Takes the pod out of its services while it fails. */
+  /** The pod is unready, and gets no traffic from Services, while this probe fails. */
   readinessProbe(probe: Probe | undefined): this {
     return this.with({ readinessProbe: probe?.unchecked() });
   }
 
-  /** Holds the other probes back until it first succeeds. */
+  /** The other probes wait until this probe has succeeded once. */
   startupProbe(probe: Probe | undefined): this {
     return this.with({ startupProbe: probe?.unchecked() });
   }
 
-  /** Privileges; replaces. */
+  /** The security context of the container. Replaces the earlier value. */
   securityContext(context: SecurityContext | undefined): this {
     return this.with({ securityContext: context?.unchecked() });
   }
 
-  /** Hooks after start and before stop. */
+  /** The postStart and preStop hooks. */
   lifecycle(lifecycle: V1Lifecycle | undefined): this {
     return this.with({ lifecycle: structuredClone(lifecycle) });
   }
@@ -213,7 +213,7 @@ class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent
     return this.with({ restartPolicy: policy });
   }
 
-  /** File from which the last message is read, and whether the log stands in for an empty one. */
+  /** The file with the termination message, and whether to fall back to the log if it is empty. */
   terminationMessage(path: string | undefined, policy?: 'File' | 'FallbackToLogsOnError'): this {
     return this.with({
       terminationMessagePath: path,
@@ -277,6 +277,6 @@ export type Container<M extends ContainerCalls = ContainerCalls> = ContainerBuil
 export const Container: {
   new (name: string): Container;
   new (name: string, image: string): Container<never>;
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   from(container: V1Container): Container<never>;
 } = ContainerBuilder as never;

@@ -6,7 +6,7 @@ import { type FileMode, fileMode } from '../values/file-mode.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
 
 /**
- * A fact about the pod, shown as a file.
+ * A file of a downward API volume.
  *
  *     DownwardApiItem.field('labels', 'metadata.labels')
  *

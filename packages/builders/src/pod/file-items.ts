@@ -1,7 +1,7 @@
 /** Which keys of a ConfigMap or Secret are files. */
 import type { V1KeyToPath } from '../gen/core/v1.ts';
 
-/** Keys to show as files: `{key: path}`. Other keys are left out. */
+/** The keys to mount as files: `{key: path}`. Other keys are left out. */
 export type FileItems = Readonly<Record<string, string>>;
 
 /** The API's form of the keys to show. */

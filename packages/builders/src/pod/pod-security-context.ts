@@ -20,32 +20,32 @@ export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
     super({});
   }
 
-  /** What the *restricted* Pod Security Standard asks of a pod: not root, the runtime's seccomp profile. */
+  /** The pod settings that the *restricted* Pod Security Standard requires: non-root, and the runtime's seccomp profile. */
   static restricted(): PodSecurityContext {
     return new PodSecurityContext().runAsNonRoot(true).seccomp('RuntimeDefault');
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(context: V1PodSecurityContext): PodSecurityContext {
     return new PodSecurityContext().lift(context);
   }
 
-  /** Refuses to start images that would run as user 0. */
+  /** The kubelet does not start a container that would run as UID 0. */
   runAsNonRoot(on = true): this {
     return this.with({ runAsNonRoot: on });
   }
 
-  /** Numeric user of first processes. @default the image's */
+  /** The UID of the containers' entry points. @default the image's */
   runAsUser(user: number | undefined): this {
     return this.with({ runAsUser: user });
   }
 
-  /** Numeric primary group of first processes. @default the image's */
+  /** The primary GID of the containers' entry points. @default the image's */
   runAsGroup(group: number | undefined): this {
     return this.with({ runAsGroup: group });
   }
 
-  /** Group that owns volumes and that every process has in addition. */
+  /** The GID that owns the volumes. Every process has it as a supplemental group. */
   fsGroup(group: number | undefined): this {
     return this.with({ fsGroup: group });
   }
@@ -55,12 +55,12 @@ export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
     return this.with({ fsGroupChangePolicy: policy });
   }
 
-  /** Further groups of every process. Appends. */
+  /** Adds supplemental groups to every process. Repeated calls append. */
   supplementalGroups(...groups: readonly number[]): this {
     return this.with({ supplementalGroups: [...(this.state.fields.supplementalGroups ?? []), ...groups] });
   }
 
-  /** Sets a namespaced kernel parameter. */
+  /** Sets a namespaced sysctl. */
   sysctl(name: string, value: string | undefined): this {
     if (value === undefined) return this;
     return this.with({ sysctls: appended(this.state.fields.sysctls, { name, value }) });

@@ -17,7 +17,7 @@ export interface HttpProbeOptions {
 }
 
 /**
- * A probe: one action, and how often and how patiently it runs.
+ * A probe: one action, with its period, timeout and thresholds.
  *
  *     Probe.http('/healthz', 8080).initialDelay('5s').period(10)
  *
@@ -31,7 +31,7 @@ export class Probe extends Fluent<V1Probe> {
     super(action);
   }
 
-  /** Succeeds if a GET answers 200 to 399. `port` is a number or a named container port. */
+  /** Succeeds if a GET returns a status from 200 to 399. `port` is a number or a named container port. */
   static http(path: string, port: number | string, options: HttpProbeOptions = {}): Probe {
     return attempt('Probe.http()', () => {
       const { scheme, headers, host } = optionsOf(options);
@@ -54,42 +54,42 @@ export class Probe extends Fluent<V1Probe> {
     return attempt('Probe.exec()', () => new Probe({ exec: { command: listOf(command) } }));
   }
 
-  /** Succeeds if the gRPC health service answers SERVING. `port` is a number. */
+  /** Succeeds if the gRPC health service returns SERVING. `port` is a number. */
   static grpc(port: number, options: { readonly service?: string } = {}): Probe {
     return new Probe({ grpc: { port, ...optionsOf(options) } });
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(probe: V1Probe): Probe {
     return new Probe({}).lift(probe);
   }
 
-  /** Wait after the container started. @default 0 s */
+  /** Delay between the container's start and the first probe. @default 0 s */
   initialDelay(delay: Duration | undefined): this {
     return this.with({ initialDelaySeconds: seconds(delay) });
   }
 
-  /** Time from one run to the next, at least 1 s. @default 10 s */
+  /** Time between probes, at least 1 s. @default 10 s */
   period(period: Duration | undefined): this {
     return this.with({ periodSeconds: seconds(period) });
   }
 
-  /** Time a run may take, at least 1 s. @default 1 s */
+  /** Timeout of one probe, at least 1 s. @default 1 s */
   timeout(timeout: Duration | undefined): this {
     return this.with({ timeoutSeconds: seconds(timeout) });
   }
 
-  /** Successes in a row after a failure; must be 1 for liveness and startup probes. @default 1 */
+  /** Consecutive successes needed after a failure; must be 1 for liveness and startup probes. @default 1 */
   successThreshold(count: number | undefined): this {
     return this.with({ successThreshold: count });
   }
 
-  /** Failures in a row before the container counts as failed. @default 3 */
+  /** Consecutive failures before the container counts as failed. @default 3 */
   failureThreshold(count: number | undefined): this {
     return this.with({ failureThreshold: count });
   }
 
-  /** Grace of the restart this probe causes. @default the pod's own */
+  /** The termination grace period when this probe causes a restart. @default the pod's own */
   terminationGracePeriod(grace: Duration | undefined): this {
     return this.with({ terminationGracePeriodSeconds: seconds(grace) });
   }

@@ -9,14 +9,14 @@ import { attempt, optionsOf } from '../guard-calls.ts';
 
 /** Options of a projected ConfigMap or Secret. */
 export interface ProjectedConfigOptions {
-  /** Keys to show, and as which paths. @default all, under their own names */
+  /** The keys to mount, with their paths. @default all, under their own names */
   readonly items?: FileItems;
-  /** True: start even if the source or a key is absent. @default false */
+  /** If true, the pod starts even if the source or a key is absent. @default false */
   readonly optional?: boolean;
 }
 
 /**
- * A source that shares its directory with others.
+ * One source of a projected volume.
  *
  *     Volume.projected('all', [ProjectedVolumeSource.configMap('web'), ProjectedVolumeSource.secret('web')])
  *
@@ -60,7 +60,7 @@ export class ProjectedVolumeSource extends Fluent<V1VolumeProjection> {
     });
   }
 
-  /** Facts about the pod. */
+  /** Fields of the pod, from the downward API. */
   static downwardApi(items: readonly DownwardApiItem[]): ProjectedVolumeSource {
     return attempt(
       'ProjectedVolumeSource.downwardApi()',

@@ -1,4 +1,4 @@
-/** What a container asks for and may use. */
+/** Resource requests and limits. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { checkResources } from '../check/resources.ts';
@@ -8,7 +8,7 @@ import type { V1ResourceRequirements } from '../gen/core/v1.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
 
 /**
- * Requests and limits of a container. Quantities are text such as `'100m'` or `'1.5Gi'`, or numbers.
+ * Requests and limits of a container. Quantities are strings such as `'100m'` or `'1.5Gi'`, or numbers.
  *
  *     new Resources().cpu('100m', '500m').memory('128Mi', '512Mi')
  *
@@ -22,27 +22,27 @@ export class Resources extends Fluent<V1ResourceRequirements> {
     super({});
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(resources: V1ResourceRequirements): Resources {
     return new Resources().lift(resources);
   }
 
-  /** CPU the scheduler reserves, in cores. */
+  /** The CPU request, in cores. */
   cpuRequest<const Q extends string | number>(cpu: Quantity<Q> | number | undefined): this {
     return this.request('cpu', cpu);
   }
 
-  /** CPU the container may use, in cores; above it, it is throttled. */
+  /** The CPU limit, in cores. The container is throttled above it. */
   cpuLimit<const Q extends string | number>(cpu: Quantity<Q> | number | undefined): this {
     return this.limit('cpu', cpu);
   }
 
-  /** Memory the scheduler reserves, in bytes. */
+  /** The memory request, in bytes. */
   memoryRequest<const Q extends string | number>(memory: Quantity<Q> | number | undefined): this {
     return this.request('memory', memory);
   }
 
-  /** Memory the container may use, in bytes; above it, it is killed. */
+  /** The memory limit, in bytes. The container is OOM-killed above it. */
   memoryLimit<const Q extends string | number>(memory: Quantity<Q> | number | undefined): this {
     return this.limit('memory', memory);
   }

@@ -38,7 +38,7 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
   }
 
   /**
-   * What the *restricted* Pod Security Standard asks of a container: not root, no privilege escalation, no capabilities,
+   * The container settings that the *restricted* Pod Security Standard requires: non-root, no privilege escalation, no capabilities,
    * the runtime's seccomp profile.
    * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
    */
@@ -50,12 +50,12 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
       .seccomp('RuntimeDefault');
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(context: V1SecurityContext): SecurityContext {
     return new SecurityContext().lift(context);
   }
 
-  /** Refuses to start an image that would run as user 0. */
+  /** The kubelet does not start the container if it would run as UID 0. */
   runAsNonRoot(on = true): this {
     return this.with({ runAsNonRoot: on });
   }
@@ -65,12 +65,12 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
     return this.with({ readOnlyRootFilesystem: on });
   }
 
-  /** Numeric user of the first process. @default the image's */
+  /** The UID of the entry point. @default the image's */
   runAsUser(user: number | undefined): this {
     return this.with({ runAsUser: user });
   }
 
-  /** Numeric primary group of the first process. @default the image's */
+  /** The primary GID of the entry point. @default the image's */
   runAsGroup(group: number | undefined): this {
     return this.with({ runAsGroup: group });
   }
@@ -85,13 +85,13 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
     return this.with({ allowPrivilegeEscalation: on });
   }
 
-  /** Takes capabilities away; `'ALL'` takes all. Appends. */
+  /** Drops capabilities; `'ALL'` drops all. Repeated calls append. */
   dropCapabilities(...names: readonly string[]): this {
     const { capabilities } = this.state.fields;
     return this.with({ capabilities: { ...capabilities, drop: [...(capabilities?.drop ?? []), ...names] } });
   }
 
-  /** Adds capabilities, such as `'NET_BIND_SERVICE'`. Appends. */
+  /** Adds capabilities, such as `'NET_BIND_SERVICE'`. Repeated calls append. */
   addCapabilities(...names: readonly string[]): this {
     const { capabilities } = this.state.fields;
     return this.with({ capabilities: { ...capabilities, add: [...(capabilities?.add ?? []), ...names] } });

@@ -11,13 +11,13 @@ import { type FileItems, itemsOf } from './file-items.ts';
 import type { ProjectedVolumeSource } from './projected-volume-source.ts';
 import { attempt, optionsOf } from '../guard-calls.ts';
 
-/** Options of volumes that show a ConfigMap or Secret. */
+/** Options of volumes that mount a ConfigMap or Secret. */
 export interface ConfigVolumeOptions {
-  /** Keys to show, and as which paths. @default all, under their own names */
+  /** The keys to mount, with their paths. @default all, under their own names */
   readonly items?: FileItems;
   /** Mode of the files. @default '0644' */
   readonly defaultMode?: FileMode;
-  /** True: start even if the source or a key is absent. @default false */
+  /** If true, the pod starts even if the source or a key is absent. @default false */
   readonly optional?: boolean;
 }
 
@@ -27,7 +27,7 @@ export interface FilesVolumeOptions {
   readonly defaultMode?: FileMode;
 }
 
-/** A claim builder, as taken by generic ephemeral volumes. */
+/** A PersistentVolumeClaim builder, for a generic ephemeral volume. */
 interface ClaimTemplate {
   unchecked(): V1PersistentVolumeClaim;
 }
@@ -83,7 +83,7 @@ export class Volume extends Fluent<V1Volume> {
     );
   }
 
-  /** A claimed persistent volume. */
+  /** The volume of a PersistentVolumeClaim. */
   static pvc(name: string, claim: Named, options: { readonly readOnly?: boolean } = {}): Volume {
     return attempt(
       'Volume.pvc()',
@@ -123,7 +123,7 @@ export class Volume extends Fluent<V1Volume> {
     );
   }
 
-  /** Facts about the pod as files. */
+  /** Fields of the pod as files, from the downward API. */
   static downwardApi(name: string, items: readonly DownwardApiItem[], options: FilesVolumeOptions = {}): Volume {
     return attempt(
       'Volume.downwardApi()',
@@ -134,7 +134,7 @@ export class Volume extends Fluent<V1Volume> {
     );
   }
 
-  /** A volume that a CSI driver makes for this pod alone. */
+  /** A volume that a CSI driver creates for this pod alone. */
   static csi(
     name: string,
     driver: string,
@@ -186,7 +186,7 @@ export class Volume extends Fluent<V1Volume> {
     return new Volume(name, { image: { reference, ...optionsOf(options) } });
   }
 
-  /** Holds a plain value as it is: every source of the API. */
+  /** Wraps a plain volume, which may have any source. */
   static from(volume: V1Volume): Volume {
     return new Volume('', {}).lift(volume);
   }

@@ -44,23 +44,23 @@ class HorizontalPodAutoscalerBuilder<
     });
   }
 
-  /** What is scaled: a workload builder, or a reference. A builder that writes `replicas` is a problem. */
+  /** The workload to scale, as a builder or a reference. A builder that sets `replicas` is rejected. */
   target(target: SelectingWorkload | V2CrossVersionObjectReference): HorizontalPodAutoscaler<Exclude<M, '.target()'>> {
     if (!('unchecked' in target)) return this.withSpec({ scaleTargetRef: { ...target } }) as never;
     const { apiVersion, kind, metadata, spec } = target.unchecked();
     const name = metadata.name ?? '';
     const next = this.withSpec({ scaleTargetRef: { apiVersion, kind, name } });
     if (spec?.replicas === undefined) return next as never;
-    const message = `${kind} "${name}" writes replicas ${spec.replicas} and would undo the autoscaler; remove .replicas()`;
+    const message = `${kind} "${name}" sets replicas ${spec.replicas} and would undo the autoscaler; remove .replicas()`;
     return next.withProblem('REPLICAS_WITH_AUTOSCALER', 'spec.scaleTargetRef', message) as never;
   }
 
-  /** Fewest pods. @default 1 */
+  /** The minimum number of replicas. @default 1 */
   minReplicas(count: number | undefined): this {
     return this.withSpec({ minReplicas: count });
   }
 
-  /** Most pods. */
+  /** The maximum number of replicas. */
   maxReplicas(count: number): HorizontalPodAutoscaler<Exclude<M, '.maxReplicas()'>> {
     return this.withSpec({ maxReplicas: count }) as never;
   }
@@ -77,12 +77,12 @@ class HorizontalPodAutoscalerBuilder<
     return this.utilization('memory', percent);
   }
 
-  /** Adds any metric; the one that asks for most pods decides. */
+  /** Adds any metric; the metric that asks for the most replicas wins. */
   metric(metric: V2MetricSpec | undefined): this {
     return this.withSpec({ metrics: appended(this.specFields.metrics, structuredClone(metric)) });
   }
 
-  /** How fast it may scale up and down; replaces. */
+  /** Limits how fast it scales up and down. Replaces the earlier value. */
   behavior(behavior: V2HorizontalPodAutoscalerBehavior | undefined): this {
     return this.withSpec({ behavior: structuredClone(behavior) });
   }
@@ -99,7 +99,7 @@ class HorizontalPodAutoscalerBuilder<
 }
 
 /**
- * A HorizontalPodAutoscaler. `.target()` and `.maxReplicas()` are required. Its target must not write `replicas`.
+ * A HorizontalPodAutoscaler. `.target()` and `.maxReplicas()` are required. Its target must not set `replicas`.
  *
  *     HorizontalPodAutoscaler.for(deployment).minReplicas(2).maxReplicas(10).cpu(80)
  *
@@ -111,6 +111,6 @@ export const HorizontalPodAutoscaler: KindToken<V2HorizontalPodAutoscaler> & {
   new (name: string): HorizontalPodAutoscaler;
   /** An autoscaler for a workload: its name and namespace, and the workload as target. */
   for(workload: SelectingWorkload, name?: string): HorizontalPodAutoscaler<'.maxReplicas()'>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V2HorizontalPodAutoscaler): HorizontalPodAutoscaler<never>;
 } = HorizontalPodAutoscalerBuilder as never;

@@ -1,4 +1,4 @@
-/** PodDisruptionBudget: how many pods a drain or an upgrade may take at once. */
+/** PodDisruptionBudget: how many pods a drain or an upgrade may evict concurrently. */
 import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
 import { checkPodCount } from '../check/rolling-update.ts';
@@ -12,7 +12,7 @@ import { attempt, type GuardedCalls } from '../guard-calls.ts';
 export type PodCount = number | `${number}%`;
 
 /**
- * A PodDisruptionBudget: one of `.minAvailable()` and `.maxUnavailable()`.
+ * A PodDisruptionBudget. Either `.minAvailable()` or `.maxUnavailable()` is required.
  *
  *     PodDisruptionBudget.for(deployment).maxUnavailable(1)
  *
@@ -32,7 +32,7 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1PodDisruptionBudget): PodDisruptionBudget {
     return new PodDisruptionBudget('').lift(object);
   }
@@ -46,26 +46,26 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
     });
   }
 
-  /** Pods that count; `{}` means all of the namespace. Replaces. */
+  /** Selects the pods; `{}` selects all pods of the namespace. Replaces the earlier value. */
   selector(selector: SelectorLike | undefined): this {
     return this.withSpec({ selector: selectorOf(selector) });
   }
 
-  /** Pods that must stay, as a number or percentage. Takes `.maxUnavailable()` back. */
+  /** The pods that must stay available, as a number or percentage. Unsets `.maxUnavailable()`. */
   minAvailable(count: PodCount | undefined): this {
     if (count === undefined) return this;
     const { maxUnavailable: _other, ...spec } = this.specFields;
     return this.with({ spec: { ...spec, minAvailable: count } });
   }
 
-  /** Pods that may be missing, as a number or percentage. Takes `.minAvailable()` back. */
+  /** The pods that may be unavailable, as a number or percentage. Unsets `.minAvailable()`. */
   maxUnavailable(count: PodCount | undefined): this {
     if (count === undefined) return this;
     const { minAvailable: _other, ...spec } = this.specFields;
     return this.with({ spec: { ...spec, maxUnavailable: count } });
   }
 
-  /** `'AlwaysAllow'` lets pods go that are not ready anyway. @default 'IfHealthyBudget' */
+  /** `'AlwaysAllow'` allows the eviction of unready pods. @default 'IfHealthyBudget' */
   unhealthyPodEvictionPolicy(policy: 'IfHealthyBudget' | 'AlwaysAllow' | undefined): this {
     return this.withSpec({ unhealthyPodEvictionPolicy: policy });
   }

@@ -32,7 +32,7 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
     return new ClusterRoleBindingBuilder<never>('').lift(object);
   }
 
-  /** Binds a ClusterRole, by name or builder. Cannot change later. */
+  /** Binds a ClusterRole, by name or builder. Immutable. */
   clusterRole(role: Named): ClusterRoleBinding<never> {
     return this.with({ roleRef: roleReference('ClusterRole', role) }) as never;
   }
@@ -81,6 +81,6 @@ export type ClusterRoleBinding<M extends ClusterRoleBindingCalls = ClusterRoleBi
 export const ClusterRoleBinding: KindToken<V1ClusterRoleBinding> & {
   new (name: string): ClusterRoleBinding;
   new (name: string, role: Named): ClusterRoleBinding<never>;
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   from(object: V1ClusterRoleBinding): ClusterRoleBinding<never>;
 } = ClusterRoleBindingBuilder as never;

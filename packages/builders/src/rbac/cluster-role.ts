@@ -31,7 +31,7 @@ export class ClusterRole extends ClusterManifest<V1ClusterRole> {
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1ClusterRole): ClusterRole {
     return new ClusterRole('').lift(object);
   }
@@ -41,7 +41,7 @@ export class ClusterRole extends ClusterManifest<V1ClusterRole> {
     return this.with({ rules: appended(this.state.fields.rules, rule?.unchecked()) });
   }
 
-  /** Takes over the rules of all cluster roles with these labels; a controller fills `rules` then. */
+  /** Aggregates the rules of all ClusterRoles with these labels. The control plane then fills `rules`. */
   aggregate(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     const selectors = this.state.fields.aggregationRule?.clusterRoleSelectors ?? [];

@@ -9,7 +9,7 @@ import type { V1PolicyRule } from '../gen/rbac.authorization.k8s.io/v1.ts';
 type RuleList = 'apiGroups' | 'nonResourceURLs' | 'resourceNames' | 'resources' | 'verbs';
 
 /**
- * Allows verbs on resources of API groups. All calls append, without repeating.
+ * An RBAC rule: it allows verbs on resources of API groups. Every call appends and skips duplicates.
  *
  *     new PolicyRule().coreApi().resources(['pods', 'services']).readOnly()
  *
@@ -23,7 +23,7 @@ export class PolicyRule extends Fluent<V1PolicyRule> {
     super({});
   }
 
-  /** Holds a plain value as it is. */
+  /** Wraps a plain value unchanged. */
   static from(rule: V1PolicyRule): PolicyRule {
     return new PolicyRule().lift(rule);
   }
@@ -50,13 +50,13 @@ export class PolicyRule extends Fluent<V1PolicyRule> {
     return this.append('resources', resources);
   }
 
-  /** Only these objects. Verbs that name no object, such as create and list, ignore it or fail. */
+  /** Limits the rule to objects with these names. Verbs that name no object, such as create and list, ignore it or fail. */
   resourceNames(names: readonly string[] | undefined): this {
     if (names === undefined) return this;
     return this.append('resourceNames', names);
   }
 
-  /** Paths of the API server outside of resources, such as `/metrics`; only in a ClusterRole. */
+  /** Non-resource URLs, such as `/metrics`; only in a ClusterRole. */
   nonResourceUrls(urls: readonly string[] | undefined): this {
     if (urls === undefined) return this;
     return this.append('nonResourceURLs', urls);
@@ -68,17 +68,17 @@ export class PolicyRule extends Fluent<V1PolicyRule> {
     return this.append('verbs', verbs);
   }
 
-  /** Every verb. */
+  /** Allows every verb. */
   allVerbs(): this {
     return this.verbs(['*']);
   }
 
-  /** get, list, watch. */
+  /** Allows get, list and watch. */
   readOnly(): this {
     return this.verbs(['get', 'list', 'watch']);
   }
 
-  /** get, list, watch, create, update, patch, delete. */
+  /** Allows get, list, watch, create, update, patch and delete. */
   readWrite(): this {
     return this.readOnly().verbs(['create', 'update', 'patch', 'delete']);
   }

@@ -33,17 +33,17 @@ class RoleBindingBuilder<M extends RoleBindingCalls = RoleBindingCalls> extends 
     return new RoleBindingBuilder<never>('').lift(object);
   }
 
-  /** Binds a Role of the same namespace, by name or builder. Cannot change later. */
+  /** Binds a Role of the same namespace, by name or builder. Immutable. */
   role(role: Named): RoleBinding<never> {
     return this.with({ roleRef: roleReference('Role', role) }) as never;
   }
 
-  /** Binds a ClusterRole, by name or builder, for this namespace only. Cannot change later. */
+  /** Binds a ClusterRole, by name or builder, for this namespace only. Immutable. */
   clusterRole(role: Named): RoleBinding<never> {
     return this.with({ roleRef: roleReference('ClusterRole', role) }) as never;
   }
 
-  /** Adds a service account; a builder without a namespace is looked for in the binding's own. */
+  /** Adds a service account; a builder without a namespace gets the binding's namespace. */
   serviceAccount(account: string | AccountRef | undefined, namespace?: Named): this {
     if (account === undefined) return this;
     return this.withSubject(accountSubject(account, namespace));
@@ -95,6 +95,6 @@ export const RoleBinding: KindToken<V1RoleBinding> & {
   new (name: string, role: Named): RoleBinding<never>;
   /** A binding of a ClusterRole for one namespace. */
   toClusterRole(name: string, role: Named): RoleBinding<never>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1RoleBinding): RoleBinding<never>;
 } = RoleBindingBuilder as never;

@@ -29,7 +29,7 @@ export class Role extends NamespacedManifest<V1Role> {
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1Role): Role {
     return new Role('').lift(object);
   }

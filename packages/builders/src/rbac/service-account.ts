@@ -27,17 +27,17 @@ export class ServiceAccount extends NamespacedManifest<V1ServiceAccount> {
     super(name);
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1ServiceAccount): ServiceAccount {
     return new ServiceAccount('').lift(object);
   }
 
-  /** Whether pods get a token of the account, unless they say otherwise. @default true */
+  /** Whether the token is mounted in pods that do not set this themselves. @default true */
   automountToken(on: boolean | undefined): this {
     return this.with({ automountServiceAccountToken: on });
   }
 
-  /** Registry credentials of all pods of the account, by name or builder. */
+  /** Adds an image pull Secret for all pods of the account, by name or builder. */
   imagePullSecret(secret: Named | undefined): this {
     if (secret === undefined) return this;
     return this.with({ imagePullSecrets: appended(this.state.fields.imagePullSecrets, { name: nameOf(secret) }) });

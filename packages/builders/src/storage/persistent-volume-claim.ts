@@ -38,22 +38,22 @@ class PersistentVolumeClaimBuilder<
     return this.withSpec({ resources: { requests: { storage: quantityText(size) } } }) as never;
   }
 
-  /** Access modes; replaces. @default ['ReadWriteOnce'] */
+  /** Access modes. Replaces the earlier value. @default ['ReadWriteOnce'] */
   accessMode(...modes: readonly AccessMode[]): this {
     return this.withSpec({ accessModes: [...modes] });
   }
 
-  /** Many nodes read and write. */
+  /** Sets the access mode ReadWriteMany. */
   readWriteMany(): this {
     return this.accessMode('ReadWriteMany');
   }
 
-  /** Many nodes read. */
+  /** Sets the access mode ReadOnlyMany. */
   readOnlyMany(): this {
     return this.accessMode('ReadOnlyMany');
   }
 
-  /** One pod in the whole cluster reads and writes. */
+  /** Sets the access mode ReadWriteOncePod. */
   readWriteOncePod(): this {
     return this.accessMode('ReadWriteOncePod');
   }
@@ -108,6 +108,6 @@ export type PersistentVolumeClaim<M extends PersistentVolumeClaimCalls = Persist
 export const PersistentVolumeClaim: KindToken<V1PersistentVolumeClaim> & {
   new (name: string): PersistentVolumeClaim;
   new <const Q extends string | number>(name: string, storage: Quantity<Q>): PersistentVolumeClaim<never>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1PersistentVolumeClaim): PersistentVolumeClaim<never>;
 } = PersistentVolumeClaimBuilder as never;

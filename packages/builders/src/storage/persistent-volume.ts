@@ -39,7 +39,7 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     super(name, storage === undefined ? {} : { spec: { capacity: { storage: quantityText(storage) } } });
   }
 
-  /** Holds a plain object as it is; unknown fields stay. */
+  /** Wraps an existing manifest. Keeps unknown fields. */
   static from(object: V1PersistentVolume): PersistentVolume {
     return new PersistentVolume('').lift(object);
   }
@@ -49,7 +49,7 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     return size === undefined ? this : this.withSpec({ capacity: { storage: quantityText(size) } });
   }
 
-  /** Access modes; replaces. @default ['ReadWriteOnce'] */
+  /** Access modes. Replaces the earlier value. @default ['ReadWriteOnce'] */
   accessMode(...modes: readonly AccessMode[]): this {
     return this.withSpec({ accessModes: [...modes] });
   }
@@ -69,7 +69,7 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     return this.withSpec({ volumeMode: mode });
   }
 
-  /** Keeps the volume for one claim. */
+  /** Reserves the volume for one claim. */
   claim(name: string, namespace: string): this {
     return this.withSpec({ claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, namespace } });
   }
@@ -102,12 +102,12 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     return this.withSpec({ local: { path } }).nodeAffinity({ required: { nodeSelectorTerms: [{ matchExpressions }] } });
   }
 
-  /** A directory of the node that the pod happens to run on: for clusters of one node. */
+  /** A directory of the node that the pod happens to run on: for single-node clusters. */
   hostPath(path: string | undefined): this {
     return path === undefined ? this : this.withSpec({ hostPath: { path } });
   }
 
-  /** Nodes that can reach the volume; replaces. */
+  /** Nodes that can reach the volume. Replaces the earlier value. */
   nodeAffinity(affinity: V1VolumeNodeAffinity | undefined): this {
     return this.withSpec({ nodeAffinity: structuredClone(affinity) });
   }
@@ -129,10 +129,10 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
       (field) => !settings.has(field),
     );
     if (sources.every((source) => spec[source as keyof V1PersistentVolumeSpec] === undefined)) {
-      report('MISSING_CALL', 'spec', 'name the storage: call .nfs(), .csi(), .local() or .hostPath()');
+      report('MISSING_CALL', 'spec', 'a volume source is required; call .nfs(), .csi(), .local() or .hostPath()');
     } else checkOneOf(spec, sources, 'spec', report);
     checkSharedSources(spec, 'spec', report);
     if (spec.local && spec.nodeAffinity?.required === undefined)
-      report('REQUIRED', 'spec.nodeAffinity', 'name the nodes of the disk');
+      report('REQUIRED', 'spec.nodeAffinity', 'a local volume needs node affinity');
   }
 }

@@ -27,12 +27,12 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
     return new StorageClassBuilder<never>('').lift(object);
   }
 
-  /** Driver that makes the volumes. */
+  /** The driver that provisions the volumes. */
   provisioner(provisioner: string): StorageClass<never> {
     return this.with({ provisioner }) as never;
   }
 
-  /** A setting of the driver. */
+  /** Sets a parameter of the provisioner. */
   parameter(key: string, value: string | undefined): this {
     if (value === undefined) return this;
     return this.with({ parameters: { ...this.state.fields.parameters, [key]: value } });
@@ -43,12 +43,12 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
     return this.with({ reclaimPolicy: policy });
   }
 
-  /** Makes a volume only when a pod uses its claim, where the pod runs. @default as soon as it is claimed */
+  /** Provisions a volume only when a pod uses its claim, where that pod is scheduled. @default immediately */
   waitForFirstConsumer(): this {
     return this.with({ volumeBindingMode: 'WaitForFirstConsumer' });
   }
 
-  /** Claims may grow. */
+  /** Allows claims to be expanded. */
   allowVolumeExpansion(on = true): this {
     return this.with({ allowVolumeExpansion: on });
   }
@@ -58,7 +58,7 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
     return this.with({ mountOptions: appended(this.state.fields.mountOptions, option) });
   }
 
-  /** Claims that name no class get this one. */
+  /** Makes this the class of claims that name none. */
   default(on = true): this {
     return this.annotation('storageclass.kubernetes.io/is-default-class', String(on));
   }
@@ -73,7 +73,7 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
 }
 
 /**
- * A StorageClass. `.provisioner()` is required. All but labels and annotations is fixed once it exists.
+ * A StorageClass. `.provisioner()` is required. Its provisioner, parameters, reclaim policy and binding mode are immutable.
  *
  *     new StorageClass('fast').provisioner('ebs.csi.aws.com').parameter('type', 'gp3').waitForFirstConsumer()
  *
@@ -82,6 +82,6 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
 export type StorageClass<M extends StorageClassCalls = StorageClassCalls> = StorageClassBuilder<M>;
 export const StorageClass: KindToken<V1StorageClass> & {
   new (name: string): StorageClass;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1StorageClass): StorageClass<never>;
 } = StorageClassBuilder as never;

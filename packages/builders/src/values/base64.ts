@@ -7,7 +7,7 @@ import { ArgumentError, show } from '../guard-calls.ts';
  */
 export function base64(content: string | Uint8Array): string {
   if (typeof content !== 'string' && !ArrayBuffer.isView(content)) {
-    throw new ArgumentError('data', `${show(content)} is not content; give text or a Uint8Array`);
+    throw new ArgumentError('data', `${show(content)} is not content; pass a string or a Uint8Array`);
   }
   const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
   let binary = '';

@@ -1,7 +1,7 @@
 /** Durations: whole seconds as in the API, or text with a unit. */
 import { BuilderError } from '../builder-error.ts';
 
-/** Seconds as a number, or `'10s'`, `'5m'`, `'1h'`. Whole seconds only. */
+/** Seconds as a number, or a string such as `'10s'`, `'5m'`, `'1h'`. Whole seconds only. */
 export type Duration = number | `${number}${'s' | 'm' | 'h'}`;
 
 const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };

@@ -25,7 +25,7 @@ export type QuantitySuffix =
   | 'Pi'
   | 'Ei';
 
-/** `Q` itself when it can be a quantity, otherwise a type that says it is not. Plain `string` is checked at run time. */
+/** `Q` itself when it can be a quantity, otherwise a type that shows an error message. Plain `string` is checked at run time. */
 export type Quantity<Q extends string | number> = Q extends number
   ? Q
   : string extends Q
@@ -51,7 +51,7 @@ export interface ParsedQuantity {
  *     quantity.add('100m', '0.2')         // '300m'
  */
 export const quantity: {
-  /** True for text that Kubernetes accepts as a quantity. */
+  /** Whether Kubernetes accepts the string as a quantity. */
   isValid(text: string): boolean;
   /** @throws BuilderError with code `QUANTITY` for anything that is not a quantity. */
   parse(value: string | number): ParsedQuantity;
@@ -59,7 +59,7 @@ export const quantity: {
   compare(a: string | number, b: string | number): -1 | 0 | 1;
   /** Exact sum in the shortest form: binary suffix if both have one, decimal otherwise. */
   add(a: string | number, b: string | number): string;
-  /** The shortest text of the same value: integers with the largest suffix that keeps it whole. */
+  /** The shortest string with the same value: integers with the largest suffix that keeps it whole. */
   format(value: string | number, base?: 'decimal' | 'binary'): string;
 } = Object.freeze({
   isValid: (text: string) => parseQuantity(text) !== undefined,

@@ -51,12 +51,12 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     return this.withSpec({ timeZone: zone });
   }
 
-  /** Skips a run while the last one is still going. */
+  /** Skips a new Job while the previous Job is still running. */
   forbidConcurrent(): this {
     return this.withSpec({ concurrencyPolicy: 'Forbid' });
   }
 
-  /** Stops the last run, if it is still going, when the next one starts. */
+  /** Replaces a Job that is still running when the next one is due. */
   replaceConcurrent(): this {
     return this.withSpec({ concurrencyPolicy: 'Replace' });
   }
@@ -66,12 +66,12 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     return this.withSpec({ suspend: on });
   }
 
-  /** Finished jobs that are kept. @default 3 succeeded, 1 failed */
+  /** The number of finished Jobs to keep. @default 3 succeeded, 1 failed */
   historyLimits(succeeded: number | undefined, failed: number | undefined): this {
     return this.withSpec({ successfulJobsHistoryLimit: succeeded, failedJobsHistoryLimit: failed });
   }
 
-  /** How late a missed run may still start. @default any time */
+  /** How late a Job that missed its schedule may still start. @default no limit */
   startingDeadline(time: Duration | undefined): this {
     return this.withSpec({ startingDeadlineSeconds: seconds(time) });
   }
@@ -104,7 +104,7 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     }
     const { completionMode, completions } = object.spec?.jobTemplate?.spec ?? {};
     if (completionMode === 'Indexed' && completions === undefined) {
-      report('MISSING_CALL', 'spec.jobTemplate.spec.completions', 'indexed jobs need a number; call .completions()');
+      report('MISSING_CALL', 'spec.jobTemplate.spec.completions', 'an indexed Job needs completions; call .completions()');
     }
     checkWhole(startingDeadlineSeconds, 'spec.startingDeadlineSeconds', report);
     checkWhole(successfulJobsHistoryLimit, 'spec.successfulJobsHistoryLimit', report);
@@ -124,6 +124,6 @@ export type CronJob<M extends CronJobCalls = CronJobCalls> = CronJobBuilder<M>;
 export const CronJob: KindToken<V1CronJob> & {
   new (name: string): CronJob;
   new (name: string, schedule: string): CronJob<'.container()'>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1CronJob): CronJob<never>;
 } = CronJobBuilder as never;

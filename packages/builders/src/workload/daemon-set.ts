@@ -11,8 +11,8 @@ import { SelectorWorkload } from './selector-workload.ts';
 export type DaemonSetCalls = '.container()';
 
 /**
- * On how many nodes pods may be missing or extra during an update: a number, or a percentage such as `'25%'`. One of both
- * is 0, the other is not.
+ * Limits of a rolling update, each a number of nodes or a percentage such as `'25%'`. Exactly one of the two
+ * must be 0.
  */
 export interface DaemonSetUpdateOptions {
   /** Nodes where the new pod starts beside the old one. @default 0 */
@@ -48,7 +48,7 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
     return this.withContainers(containers) as never;
   }
 
-  /** How pods are replaced: step by step, or only when they are deleted them. */
+  /** Replaces pods in a rolling update, or only when they are deleted. */
   updateStrategy(type: 'RollingUpdate', options?: DaemonSetUpdateOptions): this;
   updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined): this;
   updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined, options?: DaemonSetUpdateOptions): this {
@@ -83,6 +83,6 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
 export type DaemonSet<M extends DaemonSetCalls = DaemonSetCalls> = DaemonSetBuilder<M>;
 export const DaemonSet: KindToken<V1DaemonSet> & {
   new (name: string): DaemonSet;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1DaemonSet): DaemonSet<never>;
 } = DaemonSetBuilder as never;

@@ -12,7 +12,7 @@ import { SelectorWorkload } from './selector-workload.ts';
 /** Calls a Deployment needs. */
 export type DeploymentCalls = '.container()';
 
-/** How many pods may be missing or extra during an update: a number, or a percentage such as `'25%'`. */
+/** Limits of a rolling update, each a number of pods or a percentage such as `'25%'`. */
 export interface RollingUpdateOptions {
   /** @default '25%' */
   readonly maxSurge?: number | `${number}%`;
@@ -47,7 +47,7 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
     return this.withContainers(containers) as never;
   }
 
-  /** Number of pods. Left out unless called, so that an autoscaler can own it. @default 1 */
+  /** Number of pods. The field is omitted unless you call this, so that an autoscaler can own it. @default 1 */
   replicas(count: number | undefined): this {
     return this.withSpec({ replicas: count });
   }
@@ -58,7 +58,7 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
     return this.withSpec({ strategy: { type } });
   }
 
-  /** Replaces pods step by step. */
+  /** Replaces pods in a rolling update. */
   rollingUpdate(options: RollingUpdateOptions = {}): this {
     return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) } } });
   }
@@ -108,6 +108,6 @@ function checkRollingUpdate({ type, rollingUpdate }: V1DeploymentStrategy = {}, 
 export type Deployment<M extends DeploymentCalls = DeploymentCalls> = DeploymentBuilder<M>;
 export const Deployment: KindToken<V1Deployment> & {
   new (name: string): Deployment;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1Deployment): Deployment<never>;
 } = DeploymentBuilder as never;

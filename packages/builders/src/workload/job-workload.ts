@@ -1,4 +1,4 @@
-/** What Job and CronJob share: pods that run to their end, and how often they may fail. */
+/** What Job and CronJob share: pods that run to completion, and how often they may fail. */
 import type { Report } from '../builder-error.ts';
 import { checkJob } from '../check/job.ts';
 import { objectAt, readAt, withAt } from '../edit/field-path.ts';
@@ -20,7 +20,7 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
     return this.withJob({ backoffLimit: count });
   }
 
-  /** Restarts a failed container in its pod instead of making a new pod. @default 'Never' */
+  /** Restarts a failed container in its pod instead of creating a new pod. @default 'Never' */
   restartOnFailure(): this {
     return this.withPod({ restartPolicy: 'OnFailure' });
   }
@@ -30,7 +30,7 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
     return this.withJob({ completions: count });
   }
 
-  /** Pods that may run at once. @default 1 */
+  /** Pods that may run concurrently. @default 1 */
   parallelism(count: number | undefined): this {
     return this.withJob({ parallelism: count });
   }
@@ -50,7 +50,7 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
     return this.withJob({ completionMode: 'Indexed' });
   }
 
-  /** What exit codes and pod conditions mean, the first matching rule deciding; replaces. Needs restart policy Never. */
+  /** Rules for exit codes and pod conditions; the first match applies. Replaces the earlier value. Needs restart policy Never. */
   podFailurePolicy(rules: readonly V1PodFailurePolicyRule[] | undefined): this {
     if (rules === undefined) return this;
     return this.withJob({ podFailurePolicy: { rules: structuredClone(listOf(rules)) } });

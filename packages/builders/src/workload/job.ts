@@ -1,4 +1,4 @@
-/** Job: pods that run to their end. */
+/** Job: pods that run to completion. */
 import type { Report } from '../builder-error.ts';
 import { limited, type NameRule, subdomain } from '../check/names.ts';
 import type { V1Job } from '../gen/batch/v1.ts';
@@ -57,13 +57,13 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
     const { completionMode, completions, parallelism } = object.spec ?? {};
     if (completionMode !== 'Indexed') return;
     if (object.metadata.name?.includes('.')) {
-      report('NAME', 'metadata.name', 'pods of an indexed job have it as host name, which has no dots');
+      report('NAME', 'metadata.name', 'an indexed Job uses its name in pod hostnames, which cannot contain dots');
     }
     if (completions === undefined && parallelism !== undefined) {
       report(
         'MISSING_CALL',
         'spec.completions',
-        'an indexed job needs a number beside .parallelism(); call .completions()',
+        'an indexed Job with .parallelism() needs completions; call .completions()',
       );
     }
   }
@@ -79,6 +79,6 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
 export type Job<M extends JobCalls = JobCalls> = JobBuilder<M>;
 export const Job: KindToken<V1Job> & {
   new (name: string): Job;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1Job): Job<never>;
 } = JobBuilder as never;

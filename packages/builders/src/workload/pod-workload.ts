@@ -45,7 +45,7 @@ export interface TopologySpreadOptions {
   readonly maxSkew?: number;
   /** @default 'DoNotSchedule' */
   readonly whenUnsatisfiable?: 'DoNotSchedule' | 'ScheduleAnyway';
-  /** Pods that count. @default the workload's own selector; for jobs, pods with the same label `app` */
+  /** The pods to count. @default the workload's own selector; for jobs, pods with the same label `app` */
   readonly selector?: SelectorLike;
   readonly minDomains?: number;
   /**
@@ -63,7 +63,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { nodeSelector: 2, hostAlias: 2, restricted: 0 };
 
-  /** Adds an init container: they run one after another, each to its end, before the containers start. */
+  /** Adds an init container. Init containers run to completion, one after another, before the containers start. */
   initContainer(container: Container<never> | undefined): this {
     return this.withPod({ initContainers: appended(this.pod.initContainers, container?.unchecked()) });
   }
@@ -90,15 +90,15 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ nodeSelector: { ...this.pod.nodeSelector, [key]: value } });
   }
 
-  /** Secret with registry credentials, by name or builder. */
+  /** Adds an image pull Secret, by name or builder. */
   imagePullSecret(secret: Named | undefined): this {
     if (secret === undefined) return this;
     return this.withPod({ imagePullSecrets: appended(this.pod.imagePullSecrets, { name: nameOf(secret) }) });
   }
 
   /**
-   * Labels of the workload alone: unlike those of `.labels()` they are not on its pods, so that a new value, such as the version
-   * of a chart, restarts none.
+   * Adds labels to the workload but, unlike `.labels()`, not to its pods. A new value, such as a chart version, then restarts
+   * no pod.
    */
   workloadLabels(labels: StringEntries | undefined): this {
     const own = recordOf(labels);
@@ -108,12 +108,12 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.change({ late: [...this.state.late, step] });
   }
 
-  /** Labels of the pods only. */
+  /** Adds labels to the pods only. */
   podLabels(labels: StringEntries | undefined): this {
     return this.withPodMetadata({ labels: { ...this.template.metadata?.labels, ...recordOf(labels) } });
   }
 
-  /** Annotations of the pods only. */
+  /** Adds annotations to the pods only. */
   podAnnotations(annotations: StringEntries | undefined): this {
     return this.withPodMetadata({
       annotations: { ...this.template.metadata?.annotations, ...recordOf(annotations) },
@@ -131,7 +131,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ tolerations: appended(this.pod.tolerations, added) });
   }
 
-  /** Where pods may or should run relative to nodes and other pods; replaces. */
+  /** Node affinity, pod affinity and anti-affinity. Replaces the earlier value. */
   affinity(affinity: V1Affinity | undefined): this {
     return this.withPod({ affinity: structuredClone(affinity) });
   }
@@ -149,7 +149,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ topologySpreadConstraints: appended(this.pod.topologySpreadConstraints, added) });
   }
 
-  /** Priority of the pods, by name or builder. */
+  /** The PriorityClass of the pods, by name or builder. */
   priorityClass(priorityClass: Named | undefined): this {
     return this.withPod({ priorityClassName: nameOf(priorityClass) });
   }
@@ -165,12 +165,12 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ enableServiceLinks: on });
   }
 
-  /** Sees the processes of the node. */
+  /** Uses the node's PID namespace. */
   hostPID(on = true): this {
     return this.withPod({ hostPID: on });
   }
 
-  /** Shares the node's memory segments and semaphores. */
+  /** Uses the node's IPC namespace. */
   hostIPC(on = true): this {
     return this.withPod({ hostIPC: on });
   }
@@ -180,7 +180,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ hostNetwork: on });
   }
 
-  /** Where names are resolved. @default 'ClusterFirst' */
+  /** The DNS policy of the pods. @default 'ClusterFirst' */
   dnsPolicy(policy: 'ClusterFirst' | 'ClusterFirstWithHostNet' | 'Default' | 'None' | undefined): this {
     return this.withPod({ dnsPolicy: policy });
   }
@@ -195,13 +195,13 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withPod({ automountServiceAccountToken: on });
   }
 
-  /** Security settings of the pod; replaces. */
+  /** Security settings of the pod. Replaces the earlier value. */
   podSecurityContext(context: PodSecurityContext | undefined): this {
     return this.withPod({ securityContext: context?.unchecked() });
   }
 
   /**
-   * Fills in what the *restricted* Pod Security Standard asks for, in the pod and in every container, also those added
+   * Sets the fields that the *restricted* Pod Security Standard requires, in the pod and in every container, also those added
    * later. A contradicting call is a problem with code `RESTRICTED`; nothing is overwritten.
    * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
    */

@@ -35,7 +35,7 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
     return this.withContainers(containers) as never;
   }
 
-  /** Restarts containers whenever they end: the default, written out. */
+  /** Restarts containers whenever they exit, which is the default. */
   restartAlways(): this {
     return this.withPod({ restartPolicy: 'Always' });
   }
@@ -65,6 +65,6 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
 export type Pod<M extends PodCalls = PodCalls> = PodBuilder<M>;
 export const Pod: KindToken<V1Pod> & {
   new (name: string): Pod;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1Pod): Pod<never>;
 } = PodBuilder as never;

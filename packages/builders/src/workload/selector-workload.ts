@@ -41,7 +41,7 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
-  /** How the object finds its pods; pods get these labels. Cannot change later. @default {app: name} */
+  /** The pod selector. The pods get its labels. Immutable. @default {app: name} */
   selector(selector: SelectorLike | undefined): this {
     return this.withSpec({ selector: selectorOf(selector) } as never);
   }
@@ -57,8 +57,8 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
   }
 
   /**
-   * Replaces the pods when the content of these ConfigMaps and Secrets changes: an annotation of the pods holds its hash. Further
-   * calls add to it.
+   * Replaces the pods when the content of these ConfigMaps and Secrets changes: a pod annotation holds its hash. Further
+   * calls add to the hash.
    */
   restartOnChange(...configs: readonly ConfigContentRef[]): this {
     const before = this.template.metadata?.annotations?.[contentAnnotation] ?? '';
@@ -92,14 +92,14 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
       );
     }
     if (selector && Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions ?? []).length === 0) {
-      report('SELECTOR_CONFLICT', 'spec.selector', 'an empty selector is refused; name at least one label');
+      report('SELECTOR_CONFLICT', 'spec.selector', 'the selector must not be empty; add at least one label');
     }
     checkWhole(object.spec?.minReadySeconds, 'spec.minReadySeconds', report);
     checkWhole(object.spec?.revisionHistoryLimit, 'spec.revisionHistoryLimit', report);
     checkAlwaysRestarts(object.spec?.template?.spec, report);
     if (object.spec?.template?.spec?.activeDeadlineSeconds !== undefined) {
       const path = 'spec.template.spec.activeDeadlineSeconds';
-      report('CONFLICT', path, 'pods that are replaced for ever have no deadline; use a Job');
+      report('CONFLICT', path, 'activeDeadlineSeconds is not allowed for this kind; use a Job');
     }
   }
 }
@@ -107,5 +107,5 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
 function checkAlwaysRestarts(pod: V1PodSpec | undefined, report: Report): void {
   const policy = pod?.restartPolicy ?? 'Always';
   if (policy === 'Always') return;
-  report('RESTART_POLICY', 'spec.template.spec.restartPolicy', `${policy}: this kind restarts its pods always`);
+  report('RESTART_POLICY', 'spec.template.spec.restartPolicy', `${policy}: the restart policy of this kind must be Always`);
 }

@@ -15,7 +15,7 @@ import { SelectorWorkload } from './selector-workload.ts';
 /** Calls that a StatefulSet may still miss; only `.container()` is required. */
 export type StatefulSetCalls = '.container()' | '.serviceName()';
 
-/** What happens to the claims of pods that go away. */
+/** What happens to the claims of pods that are removed. */
 export interface ClaimRetention {
   /** When the StatefulSet is deleted. @default 'Retain' */
   readonly whenDeleted?: 'Retain' | 'Delete';
@@ -50,17 +50,17 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
     return this.withContainers(containers) as never;
   }
 
-  /** Headless service that gives the pods their addresses, by name or builder. Cannot change later. @default none */
+  /** Headless service that gives the pods their addresses, by name or builder. Immutable. @default none */
   serviceName(service: Named): StatefulSet<Exclude<M, '.serviceName()'>> {
     return this.withSpec({ serviceName: nameOf(service) }) as never;
   }
 
-  /** Number of pods. Left out unless called, so that an autoscaler can own it. @default 1 */
+  /** Number of pods. The field is omitted unless you call this, so that an autoscaler can own it. @default 1 */
   replicas(count: number | undefined): this {
     return this.withSpec({ replicas: count });
   }
 
-  /** Gives every pod a claim of its own; containers mount it by the claim's name. Cannot change later. */
+  /** Gives every pod a claim of its own; containers mount it by the claim's name. Immutable. */
   volumeClaimTemplate(claim: PersistentVolumeClaim<never> | undefined): this {
     if (claim === undefined) return this;
     return this.withSpec({
@@ -68,12 +68,12 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
     });
   }
 
-  /** Starts and stops all pods at once instead of one by one. Cannot change later. */
+  /** Starts and stops pods in parallel instead of one by one. Immutable. */
   parallelPodManagement(): this {
     return this.withSpec({ podManagementPolicy: 'Parallel' });
   }
 
-  /** `'OnDelete'` replaces a pod only when they are deleted it. @default 'RollingUpdate' */
+  /** `'OnDelete'` replaces a pod only when it is deleted. @default 'RollingUpdate' */
   updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined): this {
     if (type === undefined) return this;
     return this.withSpec({ updateStrategy: { type } });
@@ -85,7 +85,7 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
     return this.withSpec({ updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: ordinal } } });
   }
 
-  /** What happens to the claims of pods that go away. */
+  /** What happens to the claims of pods that are removed. */
   retention(retention: ClaimRetention | undefined): this {
     return this.withSpec({ persistentVolumeClaimRetentionPolicy: { ...optionsOf(retention) } });
   }
@@ -132,6 +132,6 @@ export type StatefulSet<M extends StatefulSetCalls = StatefulSetCalls> = Statefu
 export const StatefulSet: KindToken<V1StatefulSet> & {
   new (name: string): StatefulSet<'.container()'>;
   new (name: string, service: Named): StatefulSet<'.container()'>;
-  /** Holds a plain object as it is; nothing is derived and unknown fields stay. */
+  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
   from(object: V1StatefulSet): StatefulSet<never>;
 } = StatefulSetBuilder as never;

@@ -5,7 +5,7 @@
 import { qualified, StatusError } from '../reply/status-error.ts';
 import type { RequestInfo } from '../request-info.ts';
 
-/** Absent parts match everything. */
+/** Selects requests. An absent field matches everything. */
 export interface FaultMatch {
   readonly verb?: string;
   /** `leases.coordination.k8s.io`, `pods`, `deployments.apps/status`. */
@@ -18,13 +18,13 @@ export interface FaultMatch {
 }
 
 export interface FaultAction {
-  /** Answer this status with a fitting `Status` body instead of handling the request. */
+  /** Responds with this status code and a matching `Status` body instead of handling the request. */
   readonly status?: number;
-  /** Seconds for the Retry-After header of that answer. */
+  /** Seconds for the Retry-After header of that response. */
   readonly retryAfter?: number;
-  /** Answer 409, as if another client had written first. */
+  /** Responds with 409, as if another client had written first. */
   readonly conflict?: boolean;
-  /** Wait before the request is handled. */
+  /** Delay before the request is handled. */
   readonly delayMs?: number;
   /** Close the connection: `before` handling the request, or `after` (the client never learns that it worked). */
   readonly drop?: 'before' | 'after';
@@ -32,12 +32,12 @@ export interface FaultAction {
   readonly truncate?: number;
   /** Send the body in pieces of `bytes`, one every `everyMs`. */
   readonly slow?: { readonly bytes: number; readonly everyMs: number };
-  /** How often the fault strikes. @default Infinity */
+  /** The number of requests that the fault affects. @default Infinity */
   readonly times?: number;
 }
 
 export interface Fault {
-  /** How often it has struck. */
+  /** The number of requests that it has affected. */
   readonly hits: number;
   remove(): void;
 }

@@ -11,9 +11,9 @@ export interface TracedRequest {
   readonly name: string | undefined;
   readonly subresource: string | undefined;
   readonly user: string;
-  /** HTTP status; 0 when the connection was cut before an answer. */
+  /** HTTP status; 0 when the connection was closed before a response. */
   readonly code: number;
-  /** From the last byte of the request to the answer (for watches: to its headers). */
+  /** From the last byte of the request to the response (for watches: to its headers). */
   readonly ms: number;
   /** Milliseconds since the epoch at which the request had arrived. */
   readonly atMs: number;
@@ -21,8 +21,8 @@ export interface TracedRequest {
   /** Value of the `k8sop-fence` header: the leadership term under which a client writes. */
   readonly fence: string | undefined;
   /**
-   * Milliseconds of `process.hrtime` at which the request had been carried out: one clock for all processes of a host.
-   * The trace is in the order in which the server carried requests out.
+   * Milliseconds of `process.hrtime` at which the request had been handled: one clock for all processes of a host.
+   * The trace is in the order in which the server handled the requests.
    */
   readonly doneAtMs: number;
 }

@@ -21,7 +21,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** Keeps its private key in memory; the same authority can serve a restarted server. */
+/** Keeps its private key in memory; the same CA can serve a restarted server. */
 export interface CertificateAuthority {
   /** PEM. */
   readonly certificate: string;

@@ -2,7 +2,7 @@
 import type { V1Container, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { parseDuration } from '../../store/duration.ts';
 
-/** Which containers a behaviour is for; absent parts match all. Texts may end in `*`. */
+/** Selects containers. An absent field matches everything. A string may end in `*`. */
 export interface ContainerMatch {
   readonly image?: string;
   readonly container?: string;
@@ -12,7 +12,7 @@ export interface ContainerMatch {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** What a container does. Times are milliseconds or texts such as `30s`. */
+/** What a container does. Durations are milliseconds or strings such as `30s`. */
 export interface ContainerBehaviour {
   /** Its image can't be pulled: `ErrImagePull`, then `ImagePullBackOff`. @default false */
   readonly pullFails?: boolean;
@@ -21,11 +21,11 @@ export interface ContainerBehaviour {
   /** Time from start to ready, or `never`. @default 0 */
   readonly readyAfter?: number | string;
   /**
-   * How long it runs until it ends by itself, or `forever`. @default `forever` for sidecars, and for other containers than init
+   * How long it runs until it exits, or `forever`. @default `forever` for sidecars, and for other containers than init
    * containers where they are always restarted, else 0
    */
   readonly runsFor?: number | string;
-  /** What it ends with. One other than 0 has it end at once, unless `runsFor` says more. @default 0 */
+  /** The exit code. With a code other than 0, the container exits immediately unless `runsFor` is set. @default 0 */
   readonly exitCode?: number;
   /** Time that it takes to stop when its pod is deleted, at most the grace period of the pod. @default 0 */
   readonly stopsAfter?: number | string;
@@ -41,7 +41,7 @@ export interface ResolvedBehaviour {
   readonly stopsAfterMs: number;
 }
 
-/** In force until it is removed. */
+/** A simulated behaviour. It applies until it is removed. */
 export interface Simulation {
   remove(): void;
 }
