@@ -92,8 +92,8 @@ export function optionsOf(source: string, name: string): readonly Option[] {
     return [
       {
         name: isCall ? `.${member.name.text}(${parameters})` : member.name.text,
-        standard: plain(tag?.comment),
-        meaning: plain(comment.comment),
+        standard: tableCell(tag?.comment),
+        meaning: tableCell(comment.comment),
       },
     ];
   });
@@ -105,7 +105,7 @@ function nameOf({ name, dotDotDotToken }: ts.ParameterDeclaration): string {
 }
 
 /** A comment on one line, for a cell of a table. */
-function plain(comment: Parameters<typeof ts.getTextOfJSDocComment>[0]): string {
+export function tableCell(comment: Parameters<typeof ts.getTextOfJSDocComment>[0]): string {
   const text = ts.getTextOfJSDocComment(comment) ?? '';
   return text
     .replaceAll(/\{@link ([^}]+)\}/g, '`$1`')

@@ -149,10 +149,7 @@ export function nameOf(named: Named | undefined): string | undefined {
   if (typeof named === 'object' && named !== null && typeof named.unchecked === 'function') {
     return named.unchecked().metadata.name ?? '';
   }
-  throw new ArgumentError(
-    'a name',
-    `${show(named)} is not a name; pass a string, or the builder of the object`,
-  );
+  throw new ArgumentError('a name', `${show(named)} is not a name; pass a string, or the builder of the object`);
 }
 
 /** Undefined instead of an empty map: API servers store none, and take each apply of one to a custom resource for a change. */

@@ -34,7 +34,7 @@ const scaler = new HorizontalPodAutoscaler('h').target({ apiVersion: 'apps/v1', 
 
 it.each<[string, { toJSON(): unknown }]>([
   ['a hardened pod where no standard is enforced', web.volume(Volume.hostPath('logs', '/var/log')).restricted()],
-  ["a hardened pod with hostNetwork", web.hostNetwork().restricted()],
+  ['a hardened pod with hostNetwork', web.hostNetwork().restricted()],
   [
     'a probe of another host',
     new Deployment('w').container(app.livenessProbe(Probe.tcp(80, { host: 'a' }))).restricted(),

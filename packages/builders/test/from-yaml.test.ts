@@ -141,7 +141,10 @@ describe('k8sop-manifests import', () => {
   it('names a value that the API cannot read', async () => {
     const service = { ...typo, spec: { ports: [{ port: '80' }] } };
     const { code, err } = await run('import', JSON.stringify(service));
-    expect([code, err]).toEqual([0, expect.stringContaining('Service "typo" spec.ports[0].port: text is not')]);
+    expect([code, err]).toEqual([
+      0,
+      expect.stringContaining('Service "typo" spec.ports[0].port: a string is not allowed'),
+    ]);
   });
 
   it.each([
@@ -332,9 +335,15 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     ['a: 1', 'input.yaml: document 1 is not a Kubernetes object: it needs apiVersion, kind and metadata'],
     ['apiVersion: v1\nkind: Namespace\nmetadata:', 'document 1 is not a Kubernetes object'],
     ['# nothing', 'the input contains no Kubernetes object'],
-    ['host: *.example.com', "input.yaml:1: *.example.com is an alias without an anchor; for a string, write '*.example.com'"],
-    ['a: 1\nb: {{ .Values.b }}', 'input.yaml:2: this is a template; import the rendered manifests, such as the output of helm'],
-    ['```yaml\na: 1\nb: 2\n```', 'input.yaml:1: this line belongs to the text around the file'],
+    [
+      'host: *.example.com',
+      "input.yaml:1: *.example.com is an alias without an anchor; for a string, write '*.example.com'",
+    ],
+    [
+      'a: 1\nb: {{ .Values.b }}',
+      'input.yaml:2: this is a template; import the rendered manifests, such as the output of helm',
+    ],
+    ['```yaml\na: 1\nb: 2\n```', 'input.yaml:1: this line is a Markdown code fence'],
     ['{"a":"}"}\n{"a":1}\n{"a" 1 "b"}', 'input.yaml:3: '],
     ['a: 1\n{{- if .b }}\nb: 1\n{{- end }}', 'input.yaml:2: this is a template'],
     ['a:\n\u00a0\u00a0b: 1', 'input.yaml:2: this line has a no-break space'],

@@ -286,7 +286,12 @@ describe('values of a wrong type', () => {
       'workingDir',
       '5 is not a string; write it in quotes',
     ],
-    ['text for a flag', () => web['paused']?.('yes'), 'spec.paused', 'a string is not allowed here; expected true or false'],
+    [
+      'text for a flag',
+      () => web['paused']?.('yes'),
+      'spec.paused',
+      'a string is not allowed here; expected true or false',
+    ],
     ['a number as label', () => web['label']?.('a', 1), 'metadata.labels[a]', '1 is not a string; write it in quotes'],
     [
       'nothing among arguments',
@@ -294,7 +299,12 @@ describe('values of a wrong type', () => {
       'args[1]',
       'null is not allowed here; expected a string',
     ],
-    ['not a number', () => web['replicas']?.(Number.NaN), 'spec.replicas', 'NaN is not allowed here; expected a number'],
+    [
+      'not a number',
+      () => web['replicas']?.(Number.NaN),
+      'spec.replicas',
+      'NaN is not allowed here; expected a number',
+    ],
   ])('%s', (_what, run, path, message) => {
     const error = outcome(run) as builders.BuilderError;
     expect(error.problems.map(({ code }) => code)).toContain('TYPE');

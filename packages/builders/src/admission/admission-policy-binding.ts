@@ -46,7 +46,8 @@ export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> exte
   protected override check(object: T, report: Report): void {
     super.check(object, report);
     const { policyName, matchResources } = object.spec ?? {};
-    if (!policyName) report('MISSING_CALL', 'spec.policyName', 'the policy name is required; pass it as the second argument');
+    if (!policyName)
+      report('MISSING_CALL', 'spec.policyName', 'the policy name is required; pass it as the second argument');
     else checkName(policyName, subdomain, 'spec.policyName', report);
     checkSelector(matchResources?.namespaceSelector, 'spec.matchResources.namespaceSelector', report);
     checkSelector(matchResources?.objectSelector, 'spec.matchResources.objectSelector', report);

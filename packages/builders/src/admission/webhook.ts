@@ -30,7 +30,7 @@ export interface WebhookServiceOptions {
  * An admission webhook, which the API server calls before it stores an object. By default it speaks `admission.k8s.io/v1` and
  * declares no side effects.
  *
- *     new Webhook('replicas.example.com').service('checks', 'operators').caBundle(pem).rule(['CREATE'], 'apps', ['deployments'])
+ *     new Webhook('replicas.example.com').service('checks', 'operators').rule(['CREATE'], 'apps', ['deployments'])
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
@@ -136,7 +136,11 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
 export function checkWebhook(webhook: V1ValidatingWebhook, path: string, report: Report): void {
   const at = (field: string): string => (path === '' ? field : `${path}.${field}`);
   if ((webhook.name ?? '').split('.').length < 3) {
-    report('NAME', at('name'), `"${webhook.name}" needs at least three dot-separated segments, as in check.example.com`);
+    report(
+      'NAME',
+      at('name'),
+      `"${webhook.name}" needs at least three dot-separated segments, as in check.example.com`,
+    );
   }
   const { url, service } = webhook.clientConfig ?? {};
   if (webhook.clientConfig === undefined) report('MISSING_CALL', at('clientConfig'), 'call .service() or .url()');

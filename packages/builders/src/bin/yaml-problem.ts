@@ -7,7 +7,8 @@ export interface YamlProblem {
   readonly message: string;
 }
 
-const noBreakSpace = 'this line has a no-break space, as text copied from a web page often does; replace it with a normal space';
+const noBreakSpace =
+  'this line has a no-break space, as text copied from a web page often does; replace it with a normal space';
 
 /** What explains a problem better than the parser does, where its line matches. */
 const causes = [

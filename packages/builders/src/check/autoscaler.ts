@@ -46,7 +46,8 @@ function checkMetric(metric: V2MetricSpec, path: string, report: Report): void {
 function checkScalingRules(rules: V2HPAScalingRules, path: string, report: Report): void {
   const { stabilizationWindowSeconds, policies } = rules;
   checkWhole(stabilizationWindowSeconds, `${path}.stabilizationWindowSeconds`, report, 0, 3600);
-  if (policies?.length === 0) report('REQUIRED', `${path}.policies`, 'needs at least one policy; add one, or omit the list');
+  if (policies?.length === 0)
+    report('REQUIRED', `${path}.policies`, 'needs at least one policy; add one, or omit the list');
   for (const [index, { value, periodSeconds }] of (policies ?? []).entries()) {
     checkWhole(value, `${path}.policies[${index}].value`, report, 1);
     checkWhole(periodSeconds, `${path}.policies[${index}].periodSeconds`, report, 1, 1800);

@@ -16,7 +16,11 @@ export function checkContainerInPod(
   const ends = list === 'initContainers' && container.restartPolicy !== 'Always';
   for (const field of ongoing) {
     if (!ends || container[field] === undefined) continue;
-    report('CONFLICT', `${path}.${field}`, 'an init container runs to completion; call .sidecar() for a container that keeps running');
+    report(
+      'CONFLICT',
+      `${path}.${field}`,
+      'an init container runs to completion; call .sidecar() for a container that keeps running',
+    );
   }
   if (!pod.hostNetwork || list !== 'containers') return;
   for (const [index, { containerPort, hostPort }] of (container.ports ?? []).entries()) {

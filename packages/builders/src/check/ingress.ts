@@ -62,7 +62,8 @@ function checkBackend({ service, resource }: V1IngressBackend, path: string, rep
   if (number !== undefined && name !== undefined) {
     report('CONFLICT', `${path}.service.port`, 'number and name exclude each other');
   }
-  if (number === undefined && name === undefined) report('PORT', `${path}.service.port`, 'a port of the Service is required');
+  if (number === undefined && name === undefined)
+    report('PORT', `${path}.service.port`, 'a port of the Service is required');
   if (number !== undefined) checkPortNumber(number, `${path}.service.port.number`, report);
   if (name !== undefined) checkPort(name, `${path}.service.port.name`, report);
 }

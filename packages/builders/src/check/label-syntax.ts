@@ -67,7 +67,8 @@ export function checkSelector(selector: V1LabelSelector | undefined, path: strin
     if (problem !== undefined) report('LABEL', `${at}.key`, problem);
     if (/^(Not)?In$/.test(operator) && values.length === 0)
       report('LABEL', `${at}.values`, `${operator} needs at least one value`);
-    if (/Exists?$/.test(operator) && values.length > 0) report('LABEL', `${at}.values`, `${operator} must have no values`);
+    if (/Exists?$/.test(operator) && values.length > 0)
+      report('LABEL', `${at}.values`, `${operator} must have no values`);
     for (const [position, value] of values.entries()) {
       const wrong = valueProblem(value);
       if (wrong !== undefined) report('LABEL', `${at}.values[${position}]`, wrong);

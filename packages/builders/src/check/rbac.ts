@@ -21,7 +21,8 @@ export function checkRule(rule: V1PolicyRule, path: string, report: Report): voi
 
 /** Reports URLs in a role of one namespace. */
 export function checkNamespacedRule({ nonResourceURLs = [] }: V1PolicyRule, path: string, report: Report): void {
-  if (nonResourceURLs.length > 0) report('RULE_EMPTY', `${path}.nonResourceURLs`, 'non-resource URLs are allowed only in a ClusterRole');
+  if (nonResourceURLs.length > 0)
+    report('RULE_EMPTY', `${path}.nonResourceURLs`, 'non-resource URLs are allowed only in a ClusterRole');
 }
 
 /** A RoleBinding or ClusterRoleBinding. */

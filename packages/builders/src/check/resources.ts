@@ -61,7 +61,11 @@ function checkResourceName(name: string, amount: QuantityValue | undefined, path
   const at = `${path}.limits.${name}`;
   if (standard.test(name)) return;
   if (!name.includes('/')) {
-    report('NAME', at, `containers have no resource "${name}"; extended resources have a domain, as in example.com/gpu`);
+    report(
+      'NAME',
+      at,
+      `containers have no resource "${name}"; extended resources have a domain, as in example.com/gpu`,
+    );
   } else if (amount !== undefined && /[mun]$/.test(formatQuantity(amount))) {
     report('QUANTITY', at, `${formatQuantity(amount)} of "${name}" must be a whole number`);
   }

@@ -138,7 +138,7 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
 /**
  * A Secret. Its type tracks its keys, so a container that is given the builder can refer only to those.
  *
- *     new Secret('db').data('password', password)
+ *     new Secret('db').data('password', 'change-me')
  *
  * @see https://kubernetes.io/docs/concepts/configuration/secret/
  */

@@ -145,5 +145,6 @@ function mergeEnum(left: readonly unknown[], right: readonly unknown[], { merged
 function mergeType(left: unknown, right: unknown, { merged, path, conversion }: Merge): void {
   const pair = [left, right];
   if (pair.includes('integer') && pair.includes('number')) merged.type = 'integer';
-  else conversion.reject('CRD_INTERSECT', path, `a value cannot be ${String(left)} and ${String(right)} at the same time`);
+  else
+    conversion.reject('CRD_INTERSECT', path, `a value cannot be ${String(left)} and ${String(right)} at the same time`);
 }

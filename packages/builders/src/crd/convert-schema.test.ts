@@ -352,7 +352,7 @@ describe('is rejected with path and fix', () => {
       Type.Intersect([Text, Type.Boolean()]),
       'CRD_INTERSECT',
       'spec',
-      /cannot be string and boolean at once/,
+      /cannot be string and boolean at the same time/,
     ],
     [
       'an empty intersection of enums',

@@ -267,7 +267,10 @@ describe('options as plain JavaScript can pass them', () => {
       { ...sound, scale: { specReplicasPath: '.spec.replicas' } },
       'scale.statusReplicasPath  REQUIRED  a path is required, such as .status.replicas',
     ],
-    [{ ...sound, shortNames: 'w' }, "shortNames  TYPE  a string is not allowed here; expected a list, such as ['a', 'b']"],
+    [
+      { ...sound, shortNames: 'w' },
+      "shortNames  TYPE  a string is not allowed here; expected a list, such as ['a', 'b']",
+    ],
     [
       { ...sound, versions: { v2: { spec, selectableFields: '.spec.a' } } },
       'versions.v2.selectableFields  TYPE  a string is not allowed here; expected a list',

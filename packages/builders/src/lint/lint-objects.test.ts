@@ -633,7 +633,10 @@ describe('one cause gives one finding', () => {
 
 describe('objects that Kubernetes does not serve', () => {
   it('a misspelt kind is reported, unlike a custom resource', () => {
-    const others = [custom('apps/v1', 'deployment', 'a', {}), custom('autoscaling.k8s.io/v1', 'VerticalPodAutoscaler', 'a', {})];
+    const others = [
+      custom('apps/v1', 'deployment', 'a', {}),
+      custom('autoscaling.k8s.io/v1', 'VerticalPodAutoscaler', 'a', {}),
+    ];
     expect(lint(others)).toEqual(['not-checked deployment/a ']);
   });
 

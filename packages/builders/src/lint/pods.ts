@@ -32,7 +32,8 @@ export function lintPods(object: KubeObject, inventory: Inventory, report: Repor
 
 function lintImage({ image }: V1Container, path: string, report: ReportFinding): void {
   if (image === undefined) return;
-  if (/\s/.test(image)) return report('image-tag', `${path}.image`, `"${image}" contains whitespace, so no node can pull it`);
+  if (/\s/.test(image))
+    return report('image-tag', `${path}.image`, `"${image}" contains whitespace, so no node can pull it`);
   if (image.includes('@')) return;
   const tag = /:([^/:]+)$/.exec(image)?.[1];
   if (tag !== undefined && tag !== 'latest') return;

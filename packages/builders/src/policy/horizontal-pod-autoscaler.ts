@@ -101,7 +101,8 @@ class HorizontalPodAutoscalerBuilder<
 /**
  * A HorizontalPodAutoscaler. `.target()` and `.maxReplicas()` are required. Its target must not set `replicas`.
  *
- *     HorizontalPodAutoscaler.for(deployment).minReplicas(2).maxReplicas(10).cpu(80)
+ *     const web = new Deployment('web').container(new Container('app', 'nginx:1.27'));
+ *     HorizontalPodAutoscaler.for(web).minReplicas(2).maxReplicas(10).cpu(80)
  *
  * @see https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/
  */

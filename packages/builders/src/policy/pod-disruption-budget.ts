@@ -14,7 +14,8 @@ export type PodCount = number | `${number}%`;
 /**
  * A PodDisruptionBudget. Either `.minAvailable()` or `.maxUnavailable()` is required.
  *
- *     PodDisruptionBudget.for(deployment).maxUnavailable(1)
+ *     const web = new Deployment('web').container(new Container('app', 'nginx:1.27'));
+ *     PodDisruptionBudget.for(web).maxUnavailable(1)
  *
  * @see https://kubernetes.io/docs/tasks/run-application/configure-pdb/
  */

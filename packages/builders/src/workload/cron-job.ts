@@ -104,7 +104,11 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     }
     const { completionMode, completions } = object.spec?.jobTemplate?.spec ?? {};
     if (completionMode === 'Indexed' && completions === undefined) {
-      report('MISSING_CALL', 'spec.jobTemplate.spec.completions', 'an indexed Job needs completions; call .completions()');
+      report(
+        'MISSING_CALL',
+        'spec.jobTemplate.spec.completions',
+        'an indexed Job needs completions; call .completions()',
+      );
     }
     checkWhole(startingDeadlineSeconds, 'spec.startingDeadlineSeconds', report);
     checkWhole(successfulJobsHistoryLimit, 'spec.successfulJobsHistoryLimit', report);

@@ -107,5 +107,9 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
 function checkAlwaysRestarts(pod: V1PodSpec | undefined, report: Report): void {
   const policy = pod?.restartPolicy ?? 'Always';
   if (policy === 'Always') return;
-  report('RESTART_POLICY', 'spec.template.spec.restartPolicy', `${policy}: the restart policy of this kind must be Always`);
+  report(
+    'RESTART_POLICY',
+    'spec.template.spec.restartPolicy',
+    `${policy}: the restart policy of this kind must be Always`,
+  );
 }
