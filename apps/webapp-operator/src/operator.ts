@@ -40,4 +40,8 @@ export async function onDelete(ctx: Context<typeof WebApp>): Promise<void> {
   await ctx.event('Removed', `${ctx.name} is gone`);
 }
 
-export const operator = new Operator(WebApp).reconcile(reconcile).onDelete(onDelete).owns(Deployment, Service);
+export const operator = new Operator(WebApp)
+  .reconcile(reconcile)
+  .onDelete(onDelete)
+  .owns(Deployment, Service)
+  .degradedCondition();
