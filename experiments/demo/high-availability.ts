@@ -63,7 +63,7 @@ async function tell(): Promise<void> {
 async function openStage(): Promise<Told> {
   opening = Stage.open({ signal: over });
   stage = await opening;
-  return { tells: `a Kubernetes API server answers at ${stage.server.access.url}` };
+  return { tells: `a Kubernetes API server listens at ${stage.server.access.url}` };
 }
 
 async function startReplicas(): Promise<Told> {
@@ -71,12 +71,12 @@ async function startReplicas(): Promise<Told> {
   await onStage().startAll();
   const pids = replicas.map(({ ordinal, pid }) => `${ordinal} (pid ${pid})`).join(', ');
   const leader = await onStage().awaitLeader();
-  return { tells: `replicas ${pids}; replica ${leader.ordinal} leads` };
+  return { tells: `replicas ${pids}; replica ${leader.ordinal} is the leader` };
 }
 
 async function awaitVoters(): Promise<Told> {
   await onStage().awaitVoters(3);
-  return { tells: 'the two that joined have caught up and vote: any one may fail now' };
+  return { tells: 'the two learners have caught up and are voters: any one replica may fail now' };
 }
 
 async function startWork(): Promise<Told> {
@@ -96,15 +96,18 @@ async function handOver(): Promise<Told> {
   const { from, to, gapMs } = await observe((leader) => leader.signal('SIGTERM'));
   measured.handoverMs.push(rounded(gapMs));
   const code = await onStage().replica(from).ended();
-  if (code !== 0) throw new Error(`replica ${from} ended with code ${code} after SIGTERM`);
-  return { tells: `replica ${from} was asked to end and handed over to replica ${to}; no write came for`, ms: gapMs };
+  if (code !== 0) throw new Error(`replica ${from} exited with code ${code} after SIGTERM`);
+  return {
+    tells: `replica ${from} got SIGTERM and transferred leadership to replica ${to}; writes paused for`,
+    ms: gapMs,
+  };
 }
 
 async function freeze(): Promise<Told> {
   const { from, to, failoverMs } = await observe((leader) => leader.signal('SIGSTOP'));
   measured.freezeMs.push(rounded(failoverMs));
   return {
-    tells: `replica ${from} was frozen and knows nothing of it; replica ${to} made its first write after`,
+    tells: `replica ${from} was frozen with SIGSTOP; replica ${to} made its first write after`,
     ms: failoverMs,
   };
 }
@@ -118,7 +121,7 @@ async function thaw(): Promise<Told> {
   );
   const { wallMs } = await steppedDown;
   await replica.ready(over);
-  return { tells: `replica ${absent} went on where it was, wrote nothing, and followed after`, ms: wallMs - wentOnMs };
+  return { tells: `replica ${absent} resumed, wrote nothing, and became a follower after`, ms: wallMs - wentOnMs };
 }
 
 async function restart(): Promise<Told> {
@@ -127,7 +130,7 @@ async function restart(): Promise<Told> {
   const fromMs = performance.now();
   replica.start();
   await replica.ready(over);
-  return { tells: `replica ${absent} started again, caught up and is ready after`, ms: performance.now() - fromMs };
+  return { tells: `replica ${absent} restarted, caught up and is ready after`, ms: performance.now() - fromMs };
 }
 
 async function judge(): Promise<Told> {
@@ -154,7 +157,7 @@ async function stayUp(): Promise<void> {
   storyteller.say('  kubectl get webapps,deployments --watch');
   for (const { ordinal, pid } of replicas) {
     storyteller.say(
-      `  kill -9 ${pid}${' '.repeat(8 - String(pid).length)}# replica ${ordinal}${ordinal === leader.ordinal ? ', which leads' : ''}`,
+      `  kill -9 ${pid}${' '.repeat(8 - String(pid).length)}# replica ${ordinal}${ordinal === leader.ordinal ? ', the leader' : ''}`,
     );
   }
   storyteller.say('');

@@ -53,7 +53,7 @@ export function startOperator(kubeconfig: string): OperatorProcess {
       const wait = { message, found: resolve };
       waiting.add(wait);
       const ended = exited.then(([code]) => {
-        throw new Error(`the operator ended with code ${code} before it logged "${message}"`);
+        throw new Error(`the operator exited with code ${code} before it logged "${message}"`);
       });
       try {
         await Promise.race([promise, ended]);

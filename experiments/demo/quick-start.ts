@@ -80,19 +80,19 @@ async function startServer(): Promise<string> {
   const api = await starting;
   cluster = new ApiClient({ url: api.url, ca: api.ca, token }, over);
   await writeFile(join(scratch, 'kubeconfig'), api.kubeconfig('demo'), { mode: 0o600 });
-  return `a Kubernetes API server answers at ${api.url}`;
+  return `a Kubernetes API server listens at ${api.url}`;
 }
 
 async function installCrd(): Promise<string> {
   await inCluster().create(crds, WebApp.crd());
   await inCluster().until(crds, (byName) => established(byName.get('webapps.example.com')));
-  return 'the cluster learned a new kind: WebApp';
+  return 'the CRD of the kind WebApp is established';
 }
 
 async function launchOperator(): Promise<string> {
   operator = startOperator(join(scratch, 'kubeconfig'));
   await operator.logged('controller leads');
-  return `process ${operator.pid} watches WebApps; all it got was a kubeconfig`;
+  return `process ${operator.pid} watches WebApps; its only input is a kubeconfig`;
 }
 
 async function createTwoWebApps(): Promise<string> {
@@ -102,13 +102,13 @@ async function createTwoWebApps(): Promise<string> {
   await inCluster().until(deployments, (byName) => both(byName) && [...byName.values()].every(available));
   await inCluster().until(services, both);
   await inCluster().until(webapps, (byName) => both(byName) && [...byName.values()].every(reported));
-  return 'WebApps hello and shop run: ready Deployments, Services and a status';
+  return 'WebApps hello and shop are reconciled: ready Deployments, Services and a status';
 }
 
 async function editOne(): Promise<string> {
   await inCluster().patch(`${webapps}/shop`, { spec: { replicas: 5 } });
   await inCluster().until(deployments, (byName) => replicasOf(byName.get('shop')) === 5);
-  return 'shop was edited from 2 to 5 replicas, its Deployment followed';
+  return 'shop was edited from 2 to 5 replicas; the operator scaled its Deployment';
 }
 
 async function deleteBehindItsBack(): Promise<string> {
@@ -116,7 +116,7 @@ async function deleteBehindItsBack(): Promise<string> {
   const uid = before.get('hello')?.metadata.uid;
   await inCluster().delete(`${deployments}/hello`);
   await inCluster().until(deployments, (byName) => byName.has('hello') && byName.get('hello')?.metadata.uid !== uid);
-  return 'Deployment hello was deleted behind its back and is there again';
+  return 'Deployment hello was deleted by hand; the operator recreated it';
 }
 
 async function deleteOne(): Promise<string> {
@@ -124,13 +124,13 @@ async function deleteOne(): Promise<string> {
   await inCluster().until(webapps, gone('shop'));
   await inCluster().until(deployments, gone('shop'));
   await inCluster().until(services, gone('shop'));
-  return 'WebApp shop went: its finalizer ran, its children were collected';
+  return 'WebApp shop was deleted: its finalizer ran, its children were garbage-collected';
 }
 
 async function stopOperator(): Promise<string> {
   const code = await operator?.stop();
-  if (code !== 0) throw new Error(`the operator ended with code ${code}`);
-  return 'the operator finished its work on SIGTERM and exited with 0';
+  if (code !== 0) throw new Error(`the operator exited with code ${code}`);
+  return 'the operator shut down gracefully on SIGTERM and exited with 0';
 }
 
 async function stayUp(): Promise<void> {

@@ -43,7 +43,7 @@ export class Storyteller {
       this.#over.throwIfAborted();
       const { tells, ms } = await Promise.race([happens(), limit.promise]);
       const measured = ms === undefined ? '' : `${ms.toFixed(1).padStart(8)} ms`;
-      this.#say(`  ${name.padEnd(9)} ${tells.padEnd(78)}${measured}`.trimEnd());
+      this.#say(`  ${name.padEnd(9)} ${tells.padEnd(82)}${measured}`.trimEnd());
     } catch (error) {
       throw new StepError(name, error);
     } finally {

@@ -1,4 +1,4 @@
-/** What the commands of `k8sop` have in common: how they take arguments, write, and refuse. */
+/** What the commands of `k8sop` have in common: arguments, output and usage errors. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
 export interface Output {
@@ -16,7 +16,7 @@ export interface Command {
 /** The command line is wrong: exit code 2. */
 export class UsageError extends Error {}
 
-/** `parseArgs` with its complaint in one sentence. */
+/** `parseArgs` with its error shortened to one sentence. */
 export function readArguments<const O extends NonNullable<ParseArgsConfig['options']>>(
   args: readonly string[],
   options: O,

@@ -1,4 +1,4 @@
-/** Runs one of the commands of `k8sop`. Exit codes: 0 done, 1 failed, 2 the command line is wrong; both with a sentence why. */
+/** Runs one of the commands of `k8sop`. Exit codes: 0 done, 1 failed, 2 usage error. A failure prints its reason. */
 import { readFileSync } from 'node:fs';
 import { type Command, type Output, UsageError } from './command.ts';
 
@@ -13,17 +13,17 @@ const commands: Readonly<Record<string, () => Promise<Command>>> = {
 
 const usage = `Usage: k8sop COMMAND [options]
 
-  new FOLDER        write a small operator to start from, with its test
-  dev FILE          run an operator and a cluster on this machine, and restart it on each save
-  manifests FILE    print everything that deploys an operator
+  new FOLDER        create a project from a sample, with its tests
+  dev FILE          run an operator against a local API server, and restart it on each save
+  manifests FILE    print an operator's CRDs, RBAC and workload
   plan FILE         show what a new version of an operator would do to the cluster
 
 k8sop COMMAND --help explains a command; k8sop --version prints the version.
 
-Installed beside it; each explains itself with --help:
-  k8sop-manifests   prints the manifests that a module exports; 'import' and 'types' make TypeScript of YAML
+The package has three more commands, each with --help:
+  k8sop-manifests   prints the manifests that a module exports; 'import' and 'types' turn YAML into TypeScript
   k8sop-apiserver   runs a Kubernetes API server for development and tests
-  k8sop-raft        inspects a cluster of replicas, and recovers its data
+  k8sop-raft        inspects a Raft cluster, and recovers its data
 `;
 
 export async function runCommand([name, ...args]: readonly string[], output: Output): Promise<number> {

@@ -1,4 +1,4 @@
-/** Tells when one of some files is saved. Their folders are watched, because editors replace files instead of writing to them. */
+/** Reports when one of a set of files is saved. Their folders are watched, because editors replace files instead of writing to them. */
 import { type FSWatcher, watch } from 'node:fs';
 import { dirname, join } from 'node:path';
 
