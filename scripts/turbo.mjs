@@ -1,7 +1,8 @@
-/** `turbo run ARGUMENTS…` without telemetry. Prints nothing unless a task fails. */
+/** `turbo run ARGUMENTS…` without telemetry. Prints the tasks' output only if one fails. */
 import './require-node.mjs';
 import { spawnSync } from 'node:child_process';
 
+if (process.stderr.isTTY) console.error(`Running ${process.argv[2]}…`);
 const { status, error, stdout, stderr } = spawnSync(
   'turbo',
   ['run', '--output-logs=errors-only', ...process.argv.slice(2)],

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { whyNo } from '../../apiserver/test/kubectl-binary.ts';
-import { checkout, EmptyProject, mustRun, pnpm } from './empty-project.ts';
+import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
 import { check, deploy, deployed, sound } from './new-operator.ts';
 
 const noKubectl = whyNo('kubectl');
@@ -57,6 +57,11 @@ it('a fresh clone packs the package with the first command of the README', { tim
   await using project = await EmptyProject.create();
   const clone = join(project.folder, 'clone');
   await mustRun(project.folder, 'git', 'clone', '--quiet', checkout, clone);
-  await mustRun(clone, 'npm', 'run', 'pack');
-  expect(existsSync(join(clone, 'k8sop-0.1.0.tgz'))).toBe(true);
+  const { code, stdout, stderr } = await run(clone, 'npm', 'run', '--silent', 'pack');
+  expect({ code, stdout, stderr }).toEqual({
+    code: 0,
+    stdout: expect.stringMatching(/^k8sop-[\d.]+\.tgz\n$/),
+    stderr: '',
+  });
+  expect(existsSync(join(clone, stdout.trim()))).toBe(true);
 });

@@ -1,0 +1,84 @@
+/**
+ * Everything that publishing takes. Without `--publish` it is a dry run, which writes to no registry and creates no tag.
+ *
+ *     npm run release -- --version 1.2.3    sets the version and writes its changelog; review and commit the result
+ *     npm run release                       checks the tree, runs the tests, packs every package, and tries npm publish on each
+ *     npm run release -- --publish          the same, but publishes, and tags the commit
+ *     npm run release -- --skip-tests       for a commit that CI has passed
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { buildPackages, pack, publishedPackages, root, runQuietly } from './packages.ts';
+import { filesWithOtherVersion, pendingChangesets, setVersion } from './release-version.ts';
+
+try {
+  const { values } = parseArgs({
+    options: { version: { type: 'string' }, publish: { type: 'boolean' }, 'skip-tests': { type: 'boolean' } },
+  });
+  if (values.version === undefined) release(values.publish === true, values['skip-tests'] === true);
+  else if (values.publish) throw new Error('--version and --publish exclude each other; commit the new version first');
+  else {
+    setVersion(root, values.version);
+    console.log(`The version is ${values.version}. Review CHANGELOG.md, commit, and run npm run release.`);
+  }
+} catch (error) {
+  console.error(`release: ${(error as Error).message}`);
+  process.exitCode = 1;
+}
+
+function release(isReal: boolean, skipsTests: boolean): void {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  assertReleasable(version);
+  if (!skipsTests) runVisibly('npm', 'test');
+  buildPackages();
+  const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));
+  try {
+    // Packs all before it publishes any, so that a failed build publishes nothing.
+    const files = publishedPackages().map((one) => ({ id: `${one.name}@${version}`, file: pack(one, folder) }));
+    for (const { id, file } of files) {
+      const publish = ['publish', file, '--access=public', '--loglevel=error'];
+      if (!isReal) {
+        runQuietly(root, 'npm', ...publish, '--dry-run', '--offline');
+        console.log(`would publish ${id}`);
+      } else if (isPublished(id))
+        console.log(`${id} is already published`); // by an interrupted release
+      else runVisibly('npm', ...publish); // may ask for a one-time password
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+  if (isReal) runQuietly(root, 'git', 'tag', '--annotate', `v${version}`, '--message', `k8sop ${version}`);
+  console.log(
+    isReal
+      ? `Published. Now run: git push origin v${version}`
+      : `would tag v${version}\nThis was a dry run; --publish publishes.`,
+  );
+}
+
+function assertReleasable(version: string): void {
+  const git = (...args: string[]): string => runQuietly(root, 'git', ...args);
+  const problems = [
+    ...filesWithOtherVersion(root, version).map((file) => `${file} names another version than ${version}`),
+    ...pendingChangesets(root).map((file) => `${file} is not in the changelog; run npm run release -- --version X.Y.Z`),
+  ];
+  if (!readFileSync(join(root, 'CHANGELOG.md'), 'utf8').includes(`\n## ${version}\n`)) {
+    problems.push(`CHANGELOG.md has no section "## ${version}"`);
+  }
+  if (git('status', '--porcelain') !== '') problems.push('the working tree has uncommitted changes');
+  if (git('tag', '--list', `v${version}`) !== '')
+    problems.push(`the tag v${version} exists; set a new version with --version`);
+  if (problems.length > 0) throw new Error(problems.join('\n  '));
+}
+
+function isPublished(id: string): boolean {
+  const { status, stdout } = spawnSync('npm', ['view', id, 'version'], { encoding: 'utf8' });
+  return status === 0 && stdout.trim() !== '';
+}
+
+function runVisibly(program: string, ...args: string[]): void {
+  if (spawnSync(program, args, { cwd: root, stdio: 'inherit' }).status !== 0)
+    throw new Error(`${program} ${args[0]} failed`);
+}
