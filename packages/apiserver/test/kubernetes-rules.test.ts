@@ -4,10 +4,13 @@
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { startApiServer } from '../src/index.ts';
+import { parseRecording } from './recorded-state.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const dir = resolve(root, process.env['K8SOP_RULES'] ?? '../shared/conformance/rules');
@@ -54,6 +57,16 @@ interface Score {
   readonly total: number;
 }
 
+/** A temporary copy of the rules, as an upstream kube-apiserver responds to them. */
+async function upstreamRules(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'k8sop-rules-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const lines = (await readFile(join(dir, 'rules.jsonl'), 'utf8')).trimEnd().split('\n');
+  const file = join(folder, 'rules.jsonl');
+  await writeFile(file, lines.map((line) => `${JSON.stringify(parseRecording(line))}\n`).join(''));
+  return file;
+}
+
 async function play(): Promise<Score & { readonly areas: Record<string, Score>; readonly failed: string[] }> {
   const users = { ADMIN_TOKEN: 'admin', ALICE_TOKEN: 'alice', OPERATOR_TOKEN: 'operator' };
   await using api = await startApiServer({
@@ -67,7 +80,8 @@ async function play(): Promise<Score & { readonly areas: Record<string, Score>; 
       operator: { name: 'operator', groups: ['operators'] },
     },
   });
-  const { stdout } = await promisify(execFile)(process.execPath, [player, '--json', `--area=${areas.join(',')}`], {
+  const args = [player, await upstreamRules(), '--json', `--area=${areas.join(',')}`];
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
     env: { ...process.env, ...users, BASE: api.url },
   });
   return JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '') as Awaited<ReturnType<typeof play>>;

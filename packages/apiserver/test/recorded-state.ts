@@ -6,6 +6,15 @@ export interface RecordedState {
   readonly response: { readonly status: number; readonly body?: unknown; readonly events?: unknown };
 }
 
+/** Parses recorded JSON. The recorded cluster added OpenShift's service CA to every pod's token volume; kube-apiserver does not. */
+export function parseRecording(text: string): unknown {
+  const isUpstream = (source: { configMap?: { name?: string } }): boolean =>
+    source.configMap?.name !== 'openshift-service-ca.crt';
+  return JSON.parse(text, (key, value: unknown) =>
+    key === 'sources' && Array.isArray(value) ? value.filter(isUpstream) : value,
+  );
+}
+
 const randomParts: readonly (readonly [RegExp, string])[] = [
   [/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, 'UID'],
   [/\.[0-9a-f]{16}\b/g, '.MOMENT'],

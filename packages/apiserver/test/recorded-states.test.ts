@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { differences, type RecordedState } from './recorded-state.ts';
+import { differences, parseRecording, type RecordedState } from './recorded-state.ts';
 
 const given = process.env['K8SOP_STATES'] ?? '../shared/conformance/kube-controller-manager-1.36.2';
 const recorded = resolve(import.meta.dirname, '../../..', given);
@@ -33,7 +33,7 @@ const known: Readonly<Record<string, string>> = {
 async function statesIn(folder: string): Promise<Map<string, RecordedState>> {
   const files = (await readdir(folder)).filter((name) => /^\d/.test(name));
   const states = await Promise.all(
-    files.map(async (name) => JSON.parse(await readFile(join(folder, name), 'utf8')) as RecordedState),
+    files.map(async (name) => parseRecording(await readFile(join(folder, name), 'utf8')) as RecordedState),
   );
   return new Map(states.filter(({ response }) => response.events === undefined).map((state) => [state.name, state]));
 }
