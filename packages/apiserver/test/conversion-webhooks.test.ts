@@ -207,6 +207,30 @@ describe('a conversion that fails', () => {
     expect((await client.get(`${v2}/g`)).body.spec).toEqual({ host: 'g', port: 80 });
   });
 
+  it('keeps the object from being deleted in that version', async () => {
+    await client.create(v1, place('k'));
+    answer = () => ({ result: { status: 'Failure' } });
+    expect((await client.delete(`${v2}/k`)).status).toBe(500);
+    expect((await client.delete(`${v1}/k`)).status).toBe(200);
+  });
+
+  it('wipes managedFields on an update, if a manager has another version', async () => {
+    await client.create(v2, newPlace('w'));
+    answer = () => ({ result: { status: 'Failure' } });
+    const { status, body } = await client.merge(`${v1}/w`, { spec: { address: 'w:2' } });
+    expect([status, body.metadata.managedFields]).toEqual([200, undefined]);
+  });
+
+  it('includes one whose annotations exceed 256 KiB', async () => {
+    await client.create(v1, place('big'));
+    const annotations = { big: 'x'.repeat(256 * 1024) };
+    answer = ({ objects: [object], desiredAPIVersion: apiVersion }) => ({
+      result: { status: 'Success' },
+      convertedObjects: [{ ...object, apiVersion, metadata: { ...object.metadata, annotations } }],
+    });
+    expect((await client.get(`${v2}/big`)).body.message).toMatch(/invalid metadata: metadata.annotation: Too long/);
+  });
+
   it('delays the events of watches', async () => {
     const watch = await client.watch(`${v2}?watch=1`);
     answer = () => ({ result: { status: 'Failure' } });

@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto';
 import type { WebhookClient } from '../admission/webhooks/webhook-client.ts';
 import type { AtomicSteps } from '../rest/atomic-steps.ts';
 import { internalError } from '../rest/reply/status-error.ts';
+import { annotationErrors } from '../schema/object-meta-validation.ts';
 import { objectAt, textAt } from '../store/read-member.ts';
 import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 
@@ -29,7 +30,7 @@ export function conversionOf(core: Outside, definition: JsonObject): Conversion 
   const identity = JSON.stringify(webhook);
   return (object, apiVersion) => {
     // the version in the store isn't part of an object yet when it is converted
-    const { resourceVersion, ...metadata } = object.metadata;
+    const { resourceVersion, ...metadata } = objectAt(object, 'metadata') as KubeObject['metadata']; // an apply may prune it
     const plain: KubeObject = { ...object, metadata };
     const content = `"desiredAPIVersion":${JSON.stringify(apiVersion)},"objects":[${JSON.stringify(plain)}]`;
     const converted = core.steps.ask(`${identity} ${content}`, async () => {
@@ -112,5 +113,9 @@ function checkObject(converted: JsonObject, plain: KubeObject, apiVersion: strin
     if (wrong !== undefined) return `returned invalid metadata: metadata.${field}[${wrong}] must be a string`;
     own[field] = texts as Record<string, string>;
   }
+  const [tooLong] = annotationErrors(own['annotations'], 'metadata.annotation').filter(
+    ({ type }) => type === 'FieldValueTooLong',
+  );
+  if (tooLong !== undefined) return `returned invalid metadata: ${tooLong.path}: Too long: ${tooLong.detail}`;
   return { ...converted, apiVersion, kind, metadata: canonicalMetadata({ ...kept, ...own }) };
 }

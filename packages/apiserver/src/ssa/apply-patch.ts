@@ -8,7 +8,7 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
-import { type Comparison, compareObjects, type ConvertChange } from './compare.ts';
+import { type Comparison, compareObjects, type VersionView, type ViewOfVersion } from './compare.ts';
 import { type ApplyConflict, conflictMessage, conflictsOf } from './conflict.ts';
 import {
   EMPTY_SET,
@@ -62,7 +62,7 @@ export interface ApplyPatchOptions {
   /** The kind has a status subresource, so the main resource ignores status. @default true */
   readonly hasStatus?: boolean | undefined;
   /** @default versions have one shape */
-  readonly inVersion?: ConvertChange | undefined;
+  readonly inVersion?: ViewOfVersion | undefined;
   /** The `apiVersion`s that a custom resource has. @default entries of all versions are readable */
   readonly versions?: ReadonlySet<string> | undefined;
 }
@@ -98,6 +98,8 @@ const UNOWNED: FieldSet = fieldSetOf(
   ['f:metadata'],
   ...['name', 'namespace', ...SERVER_METADATA].map((field) => ['f:metadata', `f:${field}`]),
 );
+
+const IDENTITY: FieldSet = fieldSetOf(['f:apiVersion'], ['f:kind'], ['f:metadata', 'f:name']);
 
 const REPLICAS: FieldSet = fieldSetOf(['f:spec', 'f:replicas']);
 
@@ -197,12 +199,14 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
   );
 
   const merged = asMap(merge(live, applied, schema)) ?? {};
-  const object = last === undefined ? merged : prune(merged, last.fields, managers, options);
+  const object = last === undefined ? merged : prune(merged, last, managers, options);
   const comparison = compareObjects(live, object, schema, isIgnored);
   const comparisonFor = ({ apiVersion }: Manager): Comparison | undefined => {
     if (apiVersion === options.apiVersion || live === undefined) return comparison;
-    const change = options.inVersion?.(apiVersion, { old: live, new: object });
-    return change === undefined ? comparison : compareObjects(change.old, change.new, change.schema, isIgnored);
+    const view = options.inVersion?.(apiVersion);
+    return view === undefined
+      ? comparison
+      : compareObjects(view.convert(live), view.convert(object), view.schema, isIgnored);
   };
   const owners = new Map<string, Owner>();
   for (const [otherId, manager] of managers) {
@@ -287,24 +291,44 @@ function withOwnedReplicas(managers: Managers, { apiVersion, subresource }: Appl
   });
 }
 
-/** Removes what the manager applied last time but not this time, unless another manager owns it. */
-function prune(merged: JsonObject, last: FieldSet, managers: Managers, options: ApplyPatchOptions): JsonObject {
-  const { schema } = options;
-  if (isSubset(last, managers.get(managerId(identityOf(options)))?.fields ?? EMPTY_SET)) {
-    return merged;
-  }
-  let owned: FieldSet = EMPTY_SET;
+/**
+ * Removes what the manager applied last time but not this time, unless another manager owns it. Where a webhook converts, the owned
+ * fields are added back version by version, so the webhook receives partial objects, as from Kubernetes.
+ */
+function prune(merged: JsonObject, last: Manager, managers: Managers, options: ApplyPatchOptions): JsonObject {
+  const { apiVersion, inVersion } = options;
+  const versionOf = (manager: Manager): string => (inVersion === undefined ? apiVersion : manager.apiVersion);
+  const viewOf = (version: string): VersionView =>
+    inVersion?.(version) ?? { schema: options.schema, convert: (object) => object };
+  const applied = managers.get(managerId(identityOf(options)))?.fields ?? EMPTY_SET;
+  if (versionOf(last) === apiVersion && isSubset(last.fields, applied)) return merged;
+
+  // Kubernetes counts the applied apiVersion, kind and name as owned until the apply is over.
+  const owned = new Map([
+    [versionOf(last), EMPTY_SET],
+    [apiVersion, IDENTITY],
+  ]);
   for (const manager of managers.values()) {
-    owned = unionSets(owned, manager.fields);
+    owned.set(versionOf(manager), unionSets(owned.get(versionOf(manager)) ?? EMPTY_SET, manager.fields));
   }
-  const lastNamed = withNamedFields(last, schema);
-  const mergedPaths = withNamedFields(toFieldSet(merged, schema), schema);
-  const remaining = removeItems(merged, lastNamed, schema);
-  const kept = unionSets(withNamedFields(toFieldSet(remaining, schema), schema), withNamedFields(owned, schema));
-  const withOwned = removeItems(merged, subtractSets(mergedPaths, kept), schema);
+  const pathsOf = (object: JsonObject, { schema }: VersionView): FieldSet =>
+    withNamedFields(toFieldSet(object, schema), schema);
+  const without = (object: JsonObject, paths: FieldSet, { schema }: VersionView): JsonObject =>
+    asMap(removeItems(object, paths, schema)) ?? {};
+
+  const lastView = viewOf(versionOf(last));
+  const lastMerged = lastView.convert(merged);
+  const lastNamed = withNamedFields(last.fields, lastView.schema);
+  let pruned = without(lastMerged, lastNamed, lastView);
+  for (const [version, fields] of owned) {
+    const view = viewOf(version);
+    const whole = view.convert(merged);
+    const kept = unionSets(pathsOf(view.convert(pruned), view), withNamedFields(fields, view.schema));
+    pruned = without(whole, subtractSets(pathsOf(whole, view), kept), view);
+  }
   // Unowned items below a removed list item stay, unless the manager itself had applied them.
-  const gone = subtractSets(mergedPaths, withNamedFields(toFieldSet(withOwned, schema), schema));
-  return asMap(removeItems(merged, intersectSets(gone, lastNamed), schema)) ?? {};
+  const gone = subtractSets(pathsOf(lastMerged, lastView), pathsOf(lastView.convert(pruned), lastView));
+  return viewOf(apiVersion).convert(without(lastMerged, intersectSets(gone, lastNamed), lastView));
 }
 
 /** Fields `kubectl` applied from the client side before are taken without conflict. */

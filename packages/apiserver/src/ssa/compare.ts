@@ -29,20 +29,15 @@ export interface Comparison {
   readonly removed: FieldSet;
 }
 
-/**
- * A change as another version shows it, where versions differ in shape: managers own fields of theirs. `undefined` for a
- * version that isn't served any more.
- */
-export type ConvertChange = (apiVersion: string, change: Change) => VersionedChange | undefined;
-
-export interface Change {
-  readonly old: JsonObject;
-  readonly new: JsonObject;
-}
-
-export interface VersionedChange extends Change {
+/** Another version of a kind whose versions differ in shape: each manager owns fields of the version that it wrote. */
+export interface VersionView {
   readonly schema: TypeNode;
+  /** Returns an object that is in this version already as it is. */
+  readonly convert: (object: JsonObject) => JsonObject;
 }
+
+/** Undefined for a version that the CRD does not have. */
+export type ViewOfVersion = (apiVersion: string) => VersionView | undefined;
 
 /** A difference under construction: a missing set is empty. */
 interface Difference {

@@ -8,7 +8,7 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
-import { type Comparison, compareObjects, type ConvertChange } from './compare.ts';
+import { type Comparison, compareObjects, type ViewOfVersion } from './compare.ts';
 import { intersectSets, isEmptySet, subtractSets, unionSets } from './field-set.ts';
 import {
   capUpdateManagers,
@@ -40,7 +40,7 @@ export interface TrackUpdateOptions {
   readonly now: string;
   /** The kind has a status subresource, so the main resource ignores status. @default true */
   readonly hasStatus?: boolean | undefined;
-  readonly inVersion?: ConvertChange | undefined;
+  readonly inVersion?: ViewOfVersion | undefined;
   /** The `apiVersion`s that a custom resource has. @default entries of all versions are readable */
   readonly versions?: ReadonlySet<string> | undefined;
 }
@@ -64,11 +64,9 @@ export function trackUpdate(options: TrackUpdateOptions): { readonly object: Kub
     field !== 'metadata' && isResetField(field, { subresource: options.subresource, hasStatus });
   const comparison = compareObjects(options.old, options.new, options.schema, isIgnored);
   const comparisonIn = (apiVersion: string): Comparison | undefined => {
-    const change =
-      apiVersion === options.apiVersion
-        ? undefined
-        : options.old && options.inVersion?.(apiVersion, { old: options.old, new: options.new });
-    return change === undefined ? comparison : compareObjects(change.old, change.new, change.schema, isIgnored);
+    const view = apiVersion === options.apiVersion ? undefined : options.inVersion?.(apiVersion);
+    if (view === undefined || options.old === undefined) return comparison;
+    return compareObjects(view.convert(options.old), view.convert(options.new), view.schema, isIgnored);
   };
   const after =
     comparison === undefined || (options.subresource === 'scale' && !isOwned(before, comparison))

@@ -37,8 +37,9 @@ const configurations = new Set([
   'validatingadmissionpolicybindings',
 ]);
 
-/** Webhooks and policies never decide about each other, so that none can lock itself in. */
-export function isExempt({ served: { info } }: AdmissionRequest): boolean {
+/** Neither webhooks nor policies are asked about policies, so that none can lock itself in. Only policies are asked about webhooks. */
+export function isExempt({ served: { info } }: AdmissionRequest, from: 'policies' | 'webhooks'): boolean {
+  if (from === 'policies' && info.plural.endsWith('webhookconfigurations')) return false;
   return info.group === 'admissionregistration.k8s.io' && configurations.has(info.plural);
 }
 

@@ -32,7 +32,7 @@ const group = 'admissionregistration.k8s.io';
 
 export function planPolicies(cluster: Cluster, request: AdmissionRequest, type: 'validating' | 'mutating'): PolicyPlan {
   const policies = cluster.store.collection(`${type}admissionpolicies.${group}`);
-  if (policies.size === 0 || isExempt(request)) return nothing;
+  if (policies.size === 0 || isExempt(request, 'policies')) return nothing;
   const invocations: PolicyInvocation[] = [];
   const failures: PolicyFailure[] = [];
   cluster.store.collection(`${type}admissionpolicybindings.${group}`).forEach(undefined, ({ object: binding }) => {

@@ -29,7 +29,7 @@ export function webhooksOf({ store }: ApiCore, kind: 'mutating' | 'validating'):
  * @throws StatusError 403 when its conditions can't tell and its failure policy is Fail.
  */
 export function versionFor(core: ApiCore, request: AdmissionRequest, webhook: Webhook): ServedResource | undefined {
-  if (isExempt(request)) return undefined;
+  if (isExempt(request, 'webhooks')) return undefined;
   const { settings } = webhook;
   const matched = matchRequest(core, request, criteriaOfWebhook(settings));
   const conditions = matched === undefined ? [] : conditionsOf(settings);

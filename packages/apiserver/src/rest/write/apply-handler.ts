@@ -25,7 +25,7 @@ import { createObject } from './create-object.ts';
 import { shapeObject } from './decode-object.ts';
 import { createsOnUpdate } from './kind-rules.ts';
 import { inRequestNamespace } from './object-metadata.ts';
-import { changeConverter } from './track-fields.ts';
+import { versionViews } from './track-fields.ts';
 import { commitUpdate, ignoresPatchedUid } from './update-object.ts';
 import { contextOf } from './write-context.ts';
 import { invalidOptions, readWriteOptions, type WriteOptions } from './write-options.ts';
@@ -117,7 +117,7 @@ function applyTo(
     schema: served.schema,
     now: timestamp(core.clock.nowMs()),
     hasStatus: served.info.hasStatus,
-    inVersion: changeConverter(core, served),
+    inVersion: versionViews(served),
     versions: served.custom?.siblings,
   });
   if (result.outcome === 'applied') return result.object;

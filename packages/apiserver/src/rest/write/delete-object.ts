@@ -33,7 +33,8 @@ export function deleteObject(
 ): Deletion {
   return removeObject(core, served, entry, options, (left) => {
     admitDeletion(core, served, entry.object, options, context);
-    if (left !== undefined && context.warnings !== undefined) foresee(served, left);
+    // Kubernetes reads the object in the requested version first, so an object that does not convert cannot be deleted.
+    if (context.warnings !== undefined) foresee(served, left ?? entry.object);
   });
 }
 

@@ -1,9 +1,10 @@
 /** Keeps `metadata.managedFields` in step with every write that isn't an apply. */
-import type { ConvertChange } from '../../ssa/compare.ts';
-import { trackUpdate } from '../../ssa/track-update.ts';
+import type { ViewOfVersion } from '../../ssa/compare.ts';
+import { trackUpdate, withManagedFields } from '../../ssa/track-update.ts';
 import { timestamp } from '../../store/clock.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import type { ApiCore } from '../api-core.ts';
+import { StatusError } from '../reply/status-error.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 import { statusWriterMetadata } from './object-metadata.ts';
 import type { WriteContext } from './write-context.ts';
@@ -21,7 +22,7 @@ export function trackFields(
     context.subresource === 'status' && old !== undefined
       ? { ...next, metadata: statusWriterMetadata(served, next.metadata, old.metadata) }
       : next;
-  return trackUpdate({
+  const options = {
     old,
     new: heard,
     manager: context.manager,
@@ -30,21 +31,29 @@ export function trackFields(
     schema: served.schema,
     now: timestamp(core.clock.nowMs()),
     hasStatus: served.info.hasStatus,
-    inVersion: changeConverter(core, served),
+    inVersion: versionViews(served),
     versions: served.custom?.siblings,
-  }).object;
+  };
+  try {
+    return trackUpdate(options).object;
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    return withManagedFields(heard, undefined); // a conversion failed: Kubernetes stores the update, and wipes all managers
+  }
 }
 
-/** How managers of other versions see a change; `undefined` where all versions have one shape. */
-export function changeConverter(
-  { registry }: ApiCore,
-  { info, conversion }: ServedResource,
-): ConvertChange | undefined {
+/** How managers of each version, served or not, see an object; `undefined` where all versions have one shape. */
+export function versionViews({ custom, conversion }: ServedResource): ViewOfVersion | undefined {
   if (conversion === undefined) return undefined;
-  return (apiVersion, change) => {
-    const other = registry.find(info.group, apiVersion.slice(apiVersion.indexOf('/') + 1), info.plural);
-    if (other === undefined) return undefined;
-    const convert = (object: JsonObject): KubeObject => conversion.convert(object as KubeObject, apiVersion);
-    return { old: convert(change.old), new: convert(change.new), schema: other.schema };
+  return (apiVersion) => {
+    const schema = custom?.schemas.get(apiVersion);
+    if (schema === undefined) return undefined;
+    const convert = (object: JsonObject): JsonObject => {
+      if (object['apiVersion'] === apiVersion) return object;
+      const converted = conversion.convert(object as KubeObject, apiVersion);
+      const pruned = schema.decode(converted);
+      return pruned.ok ? pruned.value : converted;
+    };
+    return { schema: schema.node, convert };
   };
 }
