@@ -9,6 +9,7 @@ export default defineConfig(
       plan: 'src/plan/index.ts',
       testing: 'src/testing/index.ts',
       'raft-thread-entry': 'src/leader-election/raft/raft-thread/raft-thread-entry.ts',
+      migrate: 'src/migrate/index.ts',
       'bin/k8sop-raft': 'src/bin/k8sop-raft.ts',
     },
   }),

@@ -122,6 +122,8 @@ describe('a partial object', () => {
     [v2, v1, { spec: { port: 1 } }, {}],
     [v2, v1, { spec: { host: 'h', port: 1 } }, { address: 'h:1' }],
     [v2, v1, { spec: { routes: [{ name: 'a' }] } }, { routes: [{ name: 'a' }] }],
+    [v2, v1, { spec: { host: 'h', port: 1, routes: null } }, { address: 'h:1' }],
+    [v2, v1, { spec: null }, undefined],
     [v1, v2, { spec: { routes: [] } }, { routes: [] }],
   ])('gains no field: %s to %s, %j', (from, to, content, spec) => {
     expect(gateways.convert(object(from, content), to).spec).toEqual(spec);

@@ -46,6 +46,7 @@ export class DevCluster implements AsyncDisposable {
   readonly #applied: Set<string> = new Set();
   /** The names of the CRDs in the operator's last manifests. */
   #ownCrds: readonly string[] = [];
+  #configurations: readonly KubeObject[] = [];
 
   private constructor(api: ApiServer, client: HttpKubeClient, folder: string) {
     this.#api = api;
@@ -68,12 +69,21 @@ export class DevCluster implements AsyncDisposable {
     return new DevCluster(api, new HttpKubeClient({ auth }), folder);
   }
 
-  /** Applies the manifests that an operator outside the cluster needs: CRDs, RBAC and namespaces. */
+  /** Applies the manifests that an operator outside the cluster needs: CRDs, RBAC, namespaces and webhook configurations. */
   async prepare(objects: readonly KubeObject[]): Promise<void> {
     for (const object of objects) {
       if (object.kind.endsWith('RoleBinding')) await this.apply({ ...object, subjects: [operatorUser] } as KubeObject);
-      else if (/^CustomResourceDefinition$|Role$|^Namespace$/.test(object.kind)) await this.apply(object);
+      else if (/^CustomResourceDefinition$|Role$|^Namespace$|WebhookConfiguration$/.test(object.kind))
+        await this.apply(object);
     }
+    // A configuration from before the last save would call a webhook that no longer exists.
+    const configurations = objects.filter(({ kind }) => kind.endsWith('WebhookConfiguration'));
+    for (const earlier of this.#configurations) {
+      const { name = '' } = earlier.metadata;
+      if (configurations.some(({ kind, metadata }) => kind === earlier.kind && metadata.name === name)) continue;
+      await this.#client.delete(this.#kindOf(earlier), { name }, { signal: AbortSignal.timeout(callLimitMs) });
+    }
+    this.#configurations = configurations;
   }
 
   /**

@@ -29,6 +29,7 @@ export type Settled = 'settled' | 'idle' | 'failed';
 export async function untilSettled(settling: Settling): Promise<Settled> {
   const { operator, limitMs, signal } = settling;
   let endMs = performance.now() + Math.max(limitMs, startLimitMs);
+  await Promise.race([operator.prepared, delay(endMs - performance.now(), undefined, { signal })]);
   let quietAt: number | undefined;
   for (;;) {
     const { count } = operator.log;

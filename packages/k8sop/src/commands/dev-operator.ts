@@ -6,11 +6,13 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import nodeModule from 'node:module';
 import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { KubeObject } from '@k8sop/builders';
 import { loadOperator, type RunnableOperator, stopInterceptingRuns } from '@k8sop/builders/command';
 import { openGate } from '@k8sop/runtime';
 import { type Command, messageOf } from './command.ts';
+import { webhookVariables } from './dev-webhooks.ts';
 import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
 import { traceReconciles } from './reconcile-trace.ts';
 
@@ -43,6 +45,7 @@ export const operateCommand: Command = {
       const operator = (await loadOperator(file)) as DevOperator;
       const { objects } = await operator.manifests();
       const prepared = once(process, 'message');
+      Object.assign(process.env, webhookVariables(objects));
       tell({ manifests: objects });
       await prepared;
       stopInterceptingRuns();
@@ -55,12 +58,23 @@ export const operateCommand: Command = {
 };
 
 export interface OperatorHost {
-  /** Prepares the cluster before the operator starts. */
-  readonly prepare: (manifests: readonly KubeObject[]) => Promise<void>;
+  /** Prepares the cluster. The operator starts afterwards, or earlier on `start`, which resolves when it serves its webhooks. */
+  readonly prepare: (manifests: readonly KubeObject[], start: () => Promise<void>) => Promise<void>;
   readonly onLoaded: (file: string) => void;
   readonly env: Readonly<Record<string, string>>;
   /** Receives the operator's output. */
   readonly print: (text: string) => void;
+}
+
+/** @throws Error if the process exits first */
+async function untilReady(url: string, child: ChildProcess): Promise<void> {
+  while (child.connected) {
+    const response = await fetch(url).catch(() => undefined);
+    await response?.body?.cancel();
+    if (response?.ok === true) return;
+    await delay(50);
+  }
+  throw new Error('the operator exited before it served its webhooks');
 }
 
 export class OperatorProcess implements AsyncDisposable {
@@ -70,6 +84,8 @@ export class OperatorProcess implements AsyncDisposable {
   readonly log: ReconcileLog = new ReconcileLog();
   /** Resolves with the reason when the operator has failed to start or has exited. */
   readonly ended: Promise<string>;
+  /** Resolves when `prepare` has finished. */
+  readonly prepared: Promise<void>;
 
   constructor(file: string, { prepare, onLoaded, env, print }: OperatorHost) {
     // In a group of its own, so that a Ctrl-C in the terminal reaches the command alone, which then stops it once.
@@ -86,6 +102,8 @@ export class OperatorProcess implements AsyncDisposable {
       });
     }
     this.#exited = once(child, 'exit');
+    const prepared = Promise.withResolvers<void>();
+    this.prepared = prepared.promise;
     const failed = Promise.withResolvers<string>();
     this.ended = Promise.race([
       failed.promise,
@@ -95,12 +113,14 @@ export class OperatorProcess implements AsyncDisposable {
       if ('loaded' in message) onLoaded(message.loaded);
       else if ('failed' in message) failed.resolve(message.failed);
       else {
-        prepare(message.manifests).then(
-          () => {
-            if (child.connected) child.send('prepared');
-          },
-          (error: unknown) => failed.resolve(messageOf(error)),
-        );
+        const release = (): void => void (child.connected && child.send('prepared', () => {}));
+        const start = async (): Promise<void> => {
+          release();
+          await untilReady(`http://127.0.0.1:${env['K8SOP_PROBE_PORT']}/readyz`, child);
+        };
+        prepare(message.manifests, start)
+          .then(release)
+          .then(prepared.resolve, (error: unknown) => failed.resolve(messageOf(error)));
       }
     });
   }

@@ -8,6 +8,7 @@ import { type Command, messageOf, onlyOne, type Output, readArguments, UsageErro
 import { DevCluster } from './dev-cluster.ts';
 import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
+import { calledAt, webhookVariables } from './dev-webhooks.ts';
 import { objectTree } from './object-tree.ts';
 import { Samples } from './samples.ts';
 import { SourceWatch } from './source-watch.ts';
@@ -48,7 +49,8 @@ RBAC permissions that k8sop manifests would grant.
     const stopped = once(stop, 'abort').then(() => 'stopped' as const);
 
     await using cluster = await DevCluster.start();
-    const port = await freePort();
+    const [port, webhookPort] = await Promise.all([freePort(), freePort()]);
+    const webhookAddress = `127.0.0.1:${webhookPort}`;
     using sources = new SourceWatch((saved) => samples.has(saved));
     sources.add(resolve(file));
     output.out(`KUBECONFIG=${cluster.kubeconfig}\n`);
@@ -60,16 +62,22 @@ RBAC permissions that k8sop manifests would grant.
     };
     let skipped: readonly string[] = [];
     const host = {
-      env: { KUBECONFIG: cluster.operatorKubeconfig, K8SOP_PROBE_PORT: `${port}`, POD_NAME: 'operator-0' },
+      env: {
+        KUBECONFIG: cluster.operatorKubeconfig,
+        K8SOP_PROBE_PORT: `${port}`,
+        K8SOP_WEBHOOK_ADDRESS: webhookAddress,
+        POD_NAME: 'operator-0',
+      },
       onLoaded: (loaded: string) => sources.add(loaded),
       print: output.out,
-      prepare: async (manifests: Parameters<DevCluster['prepare']>[0]) => {
+      prepare: async (manifests: Parameters<DevCluster['prepare']>[0], start: () => Promise<void>) => {
         for (const sample of await samples.files()) sources.add(sample);
         const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
         for (const { apiVersion, kind } of await cluster.removeReplacedKinds(crds)) {
           output.out(`the operator no longer defines ${apiVersion} ${kind}; deleted its CRD and objects\n`);
         }
-        await cluster.prepare(manifests);
+        await cluster.prepare(calledAt(manifests, webhookAddress));
+        if (webhookVariables(manifests) !== undefined) await start(); // the samples pass through the webhooks
         skipped = await samples.apply(crds, (object) => cluster.applySample(object));
         for (const problem of skipped) warn(problem);
       },

@@ -2,6 +2,7 @@
 import { stat } from 'node:fs/promises';
 import type { Manifests } from '@k8sop/builders';
 import { loadOperator, printManifests } from '@k8sop/builders/command';
+import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
 import type { DeployOptions } from '@k8sop/operator';
 import { type Command, onlyOne, type Output, pairsOf, readArguments, UsageError } from './command.ts';
 import { isWorkload, releaseNamespace } from './helm/chart-template.ts';
@@ -22,7 +23,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
   --namespace NAME         an existing namespace (default: a new one with the operator's name)
   --name NAME              name of the workload, service account and roles (default: that of the leader election, or
                            such as webapp-operator)
-  --replicas N             default: 3 with RaftConfig, 2 with LeaseElection, otherwise 1
+  --replicas N             default: 3 with RaftConfig, 2 with LeaseElection or webhooks, otherwise 1
   --env NAME=VALUE         set an environment variable in the pods, and while FILE is loaded; repeatable
   --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable
   --cert-manager           let cert-manager issue the certificates (default with RaftConfig: you create the Secret NAME-tls)
@@ -85,6 +86,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     } else {
       for (const path of await writeChart(helm, bundle)) output.out(`${path}\n`);
     }
+    warnOfLostFields(bundle, output);
     remind(bundle, image, output);
   },
 };
@@ -99,6 +101,15 @@ async function assertNoFile(directory: string | undefined): Promise<void> {
   if (directory === undefined) return;
   const found = await stat(directory).catch(() => undefined);
   if (found?.isDirectory() === false) throw new UsageError(`${directory} is a file; name a directory`);
+}
+
+/** Versions that differ and have no conversion lose fields with each write. */
+function warnOfLostFields({ objects }: Manifests, { err }: Output): void {
+  for (const crd of objects.filter(({ kind }) => kind === 'CustomResourceDefinition')) {
+    for (const { code, message } of crdWarnings(crd as CustomResourceDefinition)) {
+      if (code === 'CRD_VERSION') err(`k8sop manifests: warning: ${crd.metadata.name}: ${message}\n`);
+    }
+  }
 }
 
 /** Reports what the user still has to provide. */

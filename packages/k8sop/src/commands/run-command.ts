@@ -4,6 +4,7 @@ import { type Command, type Output, UsageError } from './command.ts';
 
 const commands: Readonly<Record<string, () => Promise<Command>>> = {
   new: async () => (await import('./new.ts')).newCommand,
+  migrate: async () => (await import('./migrate.ts')).migrateCommand,
   dev: async () => (await import('./dev.ts')).devCommand,
   operate: async () => (await import('./dev-operator.ts')).operateCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
@@ -17,6 +18,7 @@ const usage = `Usage: k8sop COMMAND [options]
   dev FILE          run an operator against a local API server, and restart it on each save
   manifests FILE    print an operator's CRDs, RBAC and workload
   plan FILE         show what a new version of an operator would do to the cluster
+  migrate FILE      prepare the objects in a cluster for the removal of an old version
 
 k8sop COMMAND --help explains a command; k8sop --version prints the version.
 

@@ -26,11 +26,12 @@ export interface DeployOptions {
   readonly namespace?: string;
   /**
    * Number of pods. More than one needs leader election.
-   * @default 3 with `RaftConfig`, 2 with `LeaseElection`, otherwise 1
+   * @default 3 with `RaftConfig`, 2 with `LeaseElection` or webhooks, otherwise 1
    */
   readonly replicas?: number;
   /**
-   * Source of the Raft peers' certificates: the Secret `<name>-tls`, which you create, or cert-manager.
+   * Source of the Raft peers' certificates: the Secret `<name>-tls`, which you create, or cert-manager. With `cert-manager`, it also
+   * issues the webhooks' certificates, which the operator otherwise manages itself.
    * @default 'secret'
    */
   readonly certificates?: 'secret' | 'cert-manager';
@@ -87,15 +88,18 @@ const portVariables: Readonly<Record<string, string>> = {
   K8SOP_RAFT_PORT: '.port() of RaftConfig',
 };
 
+export function defaultName({ kind, label }: Pick<DeployedSpec, 'kind' | 'label'>): string {
+  return `${label === undefined ? kind.kind : `${kind.kind}-${label}`}-operator`.toLowerCase();
+}
+
 /** @throws RuntimeError `OPTION_INVALID` naming the option and its fix. */
 export function resolveDeployment(
   options: DeployOptions,
-  { kind, label }: Pick<DeployedSpec, 'kind' | 'label'>,
+  spec: Pick<DeployedSpec, 'kind' | 'label'>,
   election: ElectionNeeds | undefined,
   { probes = {}, drainTimeoutMs }: ProcessSettings,
 ): Deployment {
-  const subject = label === undefined ? kind.kind : `${kind.kind}-${label}`;
-  const name = options.name ?? election?.name ?? `${subject.toLowerCase()}-operator`;
+  const name = options.name ?? election?.name ?? defaultName(spec);
   const namespace = options.namespace ?? election?.namespace ?? name;
   const {
     replicas = { raft: 3, lease: 2, none: 1 }[election?.by ?? 'none'],

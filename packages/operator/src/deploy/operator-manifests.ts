@@ -16,10 +16,12 @@ import {
 import { RuntimeError } from '@k8sop/runtime';
 import { type ElectionNeeds, needsOf } from '../leader-election/election.ts';
 import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
-import { type DeployOptions, resolveDeployment } from './deploy-options.ts';
+import { definedKinds, hasWebhooks } from '../webhooks/webhook-needs.ts';
+import { type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
 import { withRecommendedLabels } from './recommended-labels.ts';
+import { withWebhooks } from './webhooks.ts';
 import { deploymentOf, statefulSetOf } from './workload.ts';
 
 export function operatorManifests(
@@ -31,7 +33,11 @@ export function operatorManifests(
   if (first === undefined) {
     throw new RuntimeError('OPTION_INVALID', `manager ${options.name} has nothing to deploy; call .add(operator)`);
   }
-  const election = needsOf(settings.election);
+  // Webhooks need two replicas, and those need an election. The running operator derives the same Lease.
+  const election: ElectionNeeds | undefined =
+    settings.election === undefined && hasWebhooks(specs)
+      ? { by: 'lease', name: options.name ?? defaultName(first), namespace: undefined }
+      : needsOf(settings.election);
   const deployment = resolveDeployment(options, first, election, settings);
   const { name, namespace } = deployment;
   const account = new ServiceAccount(name).namespace(namespace);
@@ -50,18 +56,13 @@ export function operatorManifests(
     ...(deployment.monitoring ? monitoringOf(deployment, election?.by) : []),
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
-  return withRecommendedLabels(bundle, deployment);
+  return withRecommendedLabels(withWebhooks(bundle, specs, deployment, account), deployment);
 }
 
 /** The CRDs of the kinds that `customResource` defined. */
 function definitionsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
-  const kinds = specs.flatMap(({ kind, owns, watches }) => [kind, ...[...owns, ...watches].map((other) => other.kind)]);
-  const definitions = new Map<string, ManifestsInput>();
-  for (const kind of kinds) {
-    if (!('crd' in kind) || typeof kind.crd !== 'function') continue;
-    definitions.set(`${kind.plural} ${kind.apiVersion}`, (kind.crd as () => ManifestsInput)());
-  }
-  return [...definitions.values()];
+  const byName = new Map(definedKinds(specs).map((kind) => [`${kind.plural} ${kind.apiVersion}`, kind.crd()]));
+  return [...byName.values()] as unknown as ManifestsInput[];
 }
 
 /** The permissions of the leader election, in the operator's own namespace. */

@@ -62,6 +62,8 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
     ...(within(kind) === undefined || earlier?.namespaces === undefined
       ? []
       : [{ ...right(kind, ['get', 'list', 'patch']), namespaces: earlier.namespaces }]),
+    // A request to /scale holds only the replicas, so its validation reads the object.
+    ...(spec.validators === undefined ? [] : [right(kind, ['get'])]),
     ...(hasStatus ? [right(kind, ['get']), right(kind, ['patch'], 'status')] : []),
     // Some clusters let only those own an object who may finalize the owner.
     ...(owns.length === 0 ? [] : [right(kind, ['update'], 'finalizers')]),

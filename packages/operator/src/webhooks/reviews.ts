@@ -75,7 +75,9 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
 
   const convert = (objects: readonly VersionedObject[], apiVersion: string): object => {
     try {
-      const convertedObjects = objects.map((object) => converterOf(converters, object).convert(object, apiVersion));
+      const convertedObjects = objects.map((object) =>
+        converterOf(converters, object).convert({ ...object, metadata: { ...object.metadata } }, apiVersion),
+      );
       requests.inc({ webhook: conversionPath, result: 'allowed' });
       return { result: { status: 'Success' }, convertedObjects };
     } catch (error) {
@@ -109,7 +111,7 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
         typeof uid !== 'string' ||
         typeof desired !== 'string' ||
         !Array.isArray(objects) ||
-        !objects.every(isObject)
+        !objects.every(isPrunedObject)
       ) {
         return { code: 400, body: 'expected a ConversionReview with request.uid, desiredAPIVersion and objects' };
       }
@@ -128,8 +130,13 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
   };
 }
 
+/** An apply may prune even the metadata. */
+function isPrunedObject(value: unknown): value is VersionedObject {
+  return typeof memberOf(value, 'apiVersion') === 'string';
+}
+
 function isObject(value: unknown): value is VersionedObject {
-  return isJsonObject(value) && typeof value['apiVersion'] === 'string' && isJsonObject(value['metadata']);
+  return isPrunedObject(value) && isJsonObject(value.metadata);
 }
 
 function converterOf(converters: readonly Converter[], { apiVersion, kind }: VersionedObject): Converter {

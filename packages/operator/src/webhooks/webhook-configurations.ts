@@ -2,13 +2,14 @@
  * The objects that make the API server call the webhooks: CRDs with their conversion, and the admission configurations. The same in a
  * cluster and on this machine, except for the address.
  */
+import type { KubeObject } from '@k8sop/builders';
 import type { CrdVersion, CustomResourceDefinition } from '@k8sop/builders/crd';
 import {
   CustomResourceDefinition as CrdKind,
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
-import type { AnyKind, KubeObject } from '@k8sop/runtime';
+import type { AnyKind } from '@k8sop/runtime';
 import { failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion/conversion-marks.ts';
 import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
 import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';

@@ -38,10 +38,15 @@ function isDefinedKind(kind: AnyKind): kind is DefinedKind {
   return typeof (kind as Partial<DefinedKind>).crd === 'function';
 }
 
-/** The kinds with `up` and `down` whose CRDs the operator installs. */
-export function convertedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
+/** The kinds whose CRDs the operator installs. */
+export function definedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
   const kinds = specs.flatMap((spec) => [spec, ...spec.owns, ...spec.watches].map(({ kind }) => kind));
-  return [...new Set(kinds)].filter(isDefinedKind).filter(({ conversions }) => conversions !== undefined);
+  return [...new Set(kinds)].filter(isDefinedKind);
+}
+
+/** Those of them that have `up` and `down`. */
+export function convertedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
+  return definedKinds(specs).filter(({ conversions }) => conversions !== undefined);
 }
 
 export function hasAdmission({ validators, defaulters }: AdmissionHandlers): boolean {

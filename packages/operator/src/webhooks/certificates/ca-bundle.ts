@@ -25,12 +25,7 @@ export async function injectCaBundle(
   { kind, name }: BundleTarget,
   { client, caBundle, isOurs, signal }: Injection,
 ): Promise<boolean> {
-  type Operations = Parameters<KubeClient['jsonPatch']>[2];
-  const patch = async ({ metadata }: KubeObject, operations: Operations): Promise<KubeObject> => {
-    const precondition = { op: 'replace', path: '/metadata/resourceVersion', value: metadata.resourceVersion } as const;
-    const options = { fieldManager: webhookFieldManager, signal };
-    return (await client.jsonPatch(kind, { name }, [precondition, ...operations], options)).object;
-  };
+  const options = { fieldManager: webhookFieldManager, signal };
   const found: Caller | undefined = await client.get(kind, { name }, { signal });
   if (found === undefined) return false;
   const configs = found.webhooks?.map(({ clientConfig }, index) => [`/webhooks/${index}`, clientConfig] as const) ?? [
@@ -39,10 +34,14 @@ export async function injectCaBundle(
   const changes = configs
     .filter(([, config]) => config !== undefined && isOurs(config) && config.caBundle !== caBundle)
     .map(([path]) => ({ op: 'add', path: `${path}/clientConfig/caBundle`, value: caBundle }) as const);
-  const object = changes.length === 0 ? found : await patch(found, changes);
+  const precondition = { op: 'replace', path: '/metadata/resourceVersion', value: found.metadata.resourceVersion } as const;
+  const { object } =
+    changes.length === 0 ? { object: found } : await client.jsonPatch(kind, { name }, [precondition, ...changes], options);
 
-  const entries = object.metadata.managedFields ?? [];
-  const own = entries.findIndex(({ manager }) => manager === webhookFieldManager);
-  if (own >= 0 && entries.length > 1) await patch(object, [{ op: 'remove', path: `/metadata/managedFields/${own}` }]);
+  const { resourceVersion, managedFields: entries = [] } = object.metadata;
+  const managedFields = entries.filter(({ manager }) => manager !== webhookFieldManager);
+  if (managedFields.length > 0 && managedFields.length < entries.length) {
+    await client.mergePatch(kind, { name }, { metadata: { resourceVersion, managedFields } }, options);
+  }
   return changes.length > 0;
 }

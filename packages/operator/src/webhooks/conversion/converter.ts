@@ -22,7 +22,7 @@ import {
   remainderAnnotation,
 } from './conversion-marks.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
-import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
+import { convertPartial, isComplete, partialSchema, withoutNulls } from './partial-object.ts';
 import { type Remainder, remainderOf, restore } from './remainder.ts';
 
 export type VersionedObject = KubeObject & VersionContent;
@@ -104,7 +104,8 @@ export class Converter {
 
   #step(object: VersionedObject, from: Version, to: Version): VersionedObject {
     const remainders = parseJson(object.metadata.annotations?.[remainderAnnotation]);
-    const content = { spec: object.spec, status: withStatusField(object.status, undefined) };
+    const given = { spec: object.spec, status: withStatusField(object.status, undefined) };
+    const content = isComplete(given, from.schema) ? given : (withoutNulls(given, from.schema) as VersionContent);
     const plain = this.call(content, from, to);
     const spec = restored(plain.spec, memberOf(remainders, to.name), to, 'spec');
     const statusRemainder = parseJson(memberOf(object.status, statusRemainderField));
@@ -159,9 +160,10 @@ export class Converter {
   }
 }
 
-/** The field manager strips `managedFields` from the objects that it converts, and stored objects have no `resourceVersion` yet. */
+/** The field manager strips `managedFields` from the objects that it converts, and may prune all metadata. Stored objects have no `resourceVersion` yet. */
 function isPartOfApply({ metadata, spec, status }: VersionedObject, { schema }: Version): boolean {
-  const isLive = metadata.resourceVersion !== undefined && metadata.managedFields === undefined;
+  const isLive =
+    (metadata.resourceVersion !== undefined || metadata.name === undefined) && metadata.managedFields === undefined;
   return isLive && !isComplete({ spec, status }, schema);
 }
 

@@ -12,10 +12,20 @@ import { fieldSchema } from './remainder.ts';
 /** Whether `value` has every field that is required or has a default, at any depth. */
 export function isComplete(value: unknown, schema: StructuralSchema | undefined): boolean {
   if (schema === undefined) return true;
+  if (value === null) return schema.nullable === true;
   if (Array.isArray(value)) return value.every((item) => isComplete(item, schema.items));
   if (!isJsonObject(value)) return true;
   for (const name of expectedFields(schema)) if (memberOf(value, name) === undefined) return false;
   return Object.keys(value).every((name) => isComplete(value[name], fieldSchema(schema, name)));
+}
+
+/** An apply turns an object or list into null when it prunes its last member. Such a null means that the field is absent. */
+export function withoutNulls(value: unknown, schema: StructuralSchema | undefined): unknown {
+  if (schema === undefined) return value;
+  if (value === null) return schema.nullable === true ? null : undefined;
+  if (Array.isArray(value)) return value.map((item) => withoutNulls(item, schema.items));
+  if (!isJsonObject(value)) return value;
+  return objectFrom(Object.keys(value), (name) => withoutNulls(value[name], fieldSchema(schema, name)));
 }
 
 /** The part of the result of `convert` that does not depend on the fields that `value` lacks. */

@@ -1,0 +1,64 @@
+/** Rewrites one object, so that nothing in it needs a version that is no longer served. */
+import { type AnyKind, isStatusError, type KubeClient, type KubeObject } from '@k8sop/runtime';
+import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
+import type { Converter, VersionedObject } from '../webhooks/conversion/converter.ts';
+
+export const migrationManager = 'k8sop-migrate';
+
+export interface ObjectMigration {
+  readonly client: KubeClient;
+  /** In the storage version. */
+  readonly kind: AnyKind;
+  readonly converter: Converter;
+  /** The `apiVersion`s that are served. */
+  readonly served: ReadonlySet<string>;
+  readonly signal: AbortSignal;
+}
+
+const attempts = 5;
+
+/** Resolves with the reason if this object cannot be migrated. @throws errors that concern all objects, such as a denial by RBAC */
+export async function migrateObject(listed: KubeObject, migration: ObjectMigration): Promise<string | undefined> {
+  const { client, kind, converter, served, signal } = migration;
+  const { name = '', namespace } = listed.metadata;
+  const key = namespace === undefined ? { name } : { name, namespace };
+  let object: VersionedObject | undefined = listed;
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    if (object === undefined) return undefined;
+    // Recovers a stand-in that was stored before the conversion was corrected.
+    const converted = conversionFailureOf(object) === undefined ? object : converter.convert(object, kind.apiVersion);
+    const failure = conversionFailureOf(converted);
+    if (failure !== undefined) return failure;
+    const { resourceVersion, annotations = {}, managedFields } = object.metadata;
+    const removed = Object.fromEntries(Object.keys(annotations).map((annotation) => [annotation, null]));
+    const metadata = {
+      resourceVersion,
+      ...(converted === object ? {} : { annotations: { ...removed, ...converted.metadata.annotations } }),
+      ...(managedFields === undefined ? {} : { managedFields: servedEntries(managedFields, served, kind.apiVersion) }),
+    };
+    try {
+      // The API server stores even an unchanged object again if its stored version differs.
+      const patch = { metadata, ...(converted === object ? {} : { spec: converted.spec }) };
+      await client.mergePatch(kind, key, patch, { fieldManager: migrationManager, signal });
+      return undefined;
+    } catch (error) {
+      if (isStatusError(error, 422) || isStatusError(error, 400)) return error.message;
+      if (!isStatusError(error, 409) && !isStatusError(error, 404)) throw error;
+      object = await client.get(kind, key, { signal });
+    }
+  }
+  return `other writers changed it ${attempts} times in a row`;
+}
+
+type Entries = NonNullable<KubeObject['metadata']['managedFields']>;
+
+/**
+ * An entry of a removed version makes every later apply fail. The list must not become empty: the API server ignores an empty list,
+ * and gives all fields of an object without entries to `before-first-apply`, with which the next apply conflicts.
+ */
+function servedEntries(entries: Entries, served: ReadonlySet<string>, apiVersion: string): Entries {
+  const kept = entries.filter((entry) => served.has(entry.apiVersion ?? ''));
+  if (kept.length > 0) return kept;
+  const fieldsV1 = { 'f:metadata': { 'f:name': {} } };
+  return [{ manager: migrationManager, operation: 'Update', apiVersion, fieldsType: 'FieldsV1', fieldsV1 }];
+}

@@ -1,0 +1,213 @@
+/**
+ * Prepares the removal of old versions, and cleans up after a rollback: rewrites every object in the storage version, checks the owner references of children, and
+ * then shortens the CRD's `status.storedVersions`. Idempotent. A checkpoint on the CRD lets an interrupted run resume.
+ */
+import type { CustomResourceDefinition } from '@k8sop/builders/crd';
+import { CustomResourceDefinition as Crd } from '@k8sop/builders/kinds';
+import {
+  type AnyKind,
+  type ControllerSpec,
+  HttpKubeClient,
+  isStatusError,
+  type KubeClient,
+  type KubeObject,
+  openClusterAuth,
+  RuntimeError,
+} from '@k8sop/runtime';
+import { readEnvironment } from '../env.ts';
+import { partsOf } from '../operator-settings.ts';
+import { Converter } from '../webhooks/conversion/converter.ts';
+import { memberOf, parseJson } from '../webhooks/conversion/json-object.ts';
+import { definedKinds, type DefinedKind } from '../webhooks/webhook-needs.ts';
+import { migrateObject, migrationManager } from './migrate-object.ts';
+
+export interface MigrateOptions {
+  /** Path of a kubeconfig. @default `KUBECONFIG`, else `~/.kube/config` */
+  readonly kubeconfig?: string | undefined;
+  /** Receives one line of progress per page of objects. */
+  readonly print: (line: string) => void;
+  readonly signal: AbortSignal;
+  /** Objects per page and checkpoint. @default 250 */
+  readonly pageSize?: number;
+}
+
+interface Run extends MigrateOptions {
+  readonly client: KubeClient;
+}
+
+type InstalledCrd = CustomResourceDefinition & { readonly status?: { readonly storedVersions?: readonly string[] } };
+
+/** JSON: all objects up to the key `after` were rewritten under this `generation` of the CRD. */
+const checkpointAnnotation = 'k8sop.dev/migrated';
+const concurrency = 10;
+const shownProblems = 20;
+
+/** Migrates every kind whose CRD `operator` installs. @throws RuntimeError `MIGRATION_BLOCKED`, `KUBECONFIG_INVALID`; StatusError */
+export async function migrate(operator: object, options: MigrateOptions): Promise<void> {
+  const specs = partsOf(operator).controllers.map(({ spec }) => spec);
+  const kinds = definedKinds(specs);
+  if (kinds.length === 0) throw blocked('the operator has no kind that customResource() made');
+  const { cluster } = readEnvironment();
+  const { kubeconfig } = options;
+  const auth = await openClusterAuth(kubeconfig === undefined ? cluster : { kubeconfig, proxies: cluster.proxies });
+  await using client = new HttpKubeClient({ auth, userAgent: migrationManager });
+  for (const kind of kinds) await migrateKind(kind, specs, { ...options, client });
+}
+
+async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], run: Run): Promise<void> {
+  const { client, print, signal } = run;
+  const converter = new Converter(kind);
+  const { name = '' } = converter.crd.metadata;
+  const read = async (): Promise<InstalledCrd> => {
+    const crd = (await client.get(Crd, { name }, { signal })) as InstalledCrd | undefined;
+    if (crd === undefined) throw blocked(`the CRD ${name} is not installed; check the kubeconfig's context`);
+    return crd;
+  };
+  // The installed CRD decides, so that this also cleans up after a rollback.
+  const installed = await read();
+  if (versionsOf(installed) !== versionsOf(converter.crd)) {
+    print(
+      `${name}: migrating to the cluster's ${versionsOf(installed)}; this release has ${versionsOf(converter.crd)}`,
+    );
+  }
+  const { group, versions } = installed.spec;
+  const stored = versions.find(({ storage }) => storage)?.name ?? '';
+  const served = new Set(versions.filter((version) => version.served).map((version) => `${group}/${version.name}`));
+
+  const storedKind = { ...kind, apiVersion: `${group}/${stored}` };
+  const problems = await rewriteAll(storedKind, installed, converter, served, run);
+  const children = specs
+    .filter((spec) => spec.kind === kind)
+    .flatMap(({ owns, namespaces }) => owns.map((owned) => ({ kind: owned.kind, namespaces })));
+  for (const child of children) problems.push(...(await staleOwners(child, storedKind, served, run)));
+  if (problems.length > 0) {
+    const list = problems.slice(0, shownProblems).map((problem) => `\n  ${problem}`);
+    throw blocked(
+      `${name} is not migrated; fix these objects (${problems.length}), then run it again:${list.join('')}`,
+    );
+  }
+
+  const { metadata, status } = await read();
+  if (metadata.generation !== installed.metadata.generation)
+    throw blocked(`the CRD ${name} changed meanwhile; run it again`);
+  if (status?.storedVersions?.join() !== stored) {
+    const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { storedVersions: [stored] } };
+    await client.mergePatch(Crd, { name }, patch, { subresource: 'status', signal });
+  }
+  await setCheckpoint(name, null, run);
+  print(`${name}: every object is stored as ${stored}`);
+  for (const version of versions.filter(
+    (other) => other.name !== stored && `${group}/${other.name}` !== kind.apiVersion,
+  )) {
+    const next = version.served
+      ? 'is still served; to remove it, set served: false, deploy, and migrate again'
+      : 'can be removed now';
+    print(`${name}: ${version.name} ${next}`);
+  }
+}
+
+/** Resolves with the problems of single objects. The API server lists in the order of `namespace/name`. */
+async function rewriteAll(
+  kind: AnyKind,
+  { metadata: { name = '', generation, annotations } }: InstalledCrd,
+  converter: Converter,
+  served: ReadonlySet<string>,
+  run: Run,
+): Promise<string[]> {
+  const checkpoint = parseJson(annotations?.[checkpointAnnotation]);
+  const after = memberOf(checkpoint, 'generation') === generation ? memberOf(checkpoint, 'after') : undefined;
+  const done = typeof after === 'string' ? after : '';
+  if (done !== '') run.print(`${name}: resuming after ${done}`);
+  const problems: string[] = [];
+  let count = 0;
+  for await (const page of pagesOf(kind, {}, run)) {
+    const pending = page.filter((object) => keyOf(object) > done);
+    const queue = pending.values();
+    const work = async (): Promise<void> => {
+      for (const object of queue) {
+        const problem = await migrateObject(object, { ...run, kind, converter, served });
+        if (problem !== undefined) problems.push(`${kind.kind} ${keyOf(object)}: ${problem}`);
+      }
+    };
+    await Promise.all(Array.from({ length: concurrency }, work));
+    count += pending.length;
+    const last = pending.at(-1);
+    if (last === undefined) continue;
+    if (problems.length === 0) await setCheckpoint(name, JSON.stringify({ generation, after: keyOf(last) }), run);
+    run.print(`${name}: ${count - problems.length} rewritten, up to ${keyOf(last)}`);
+  }
+  return problems;
+}
+
+/** The garbage collector cannot look up an owner in a version that is not served, and never deletes such a child. */
+async function staleOwners(
+  { kind, namespaces }: { readonly kind: AnyKind; readonly namespaces: readonly string[] },
+  owner: AnyKind,
+  served: ReadonlySet<string>,
+  run: Run,
+): Promise<readonly string[]> {
+  if (!(await run.client.serves(kind, run))) return [];
+  const [group] = owner.apiVersion.split('/');
+  const problems: string[] = [];
+  for (const scope of kind.namespaced && namespaces.length > 0
+    ? namespaces.map((namespace) => ({ namespace }))
+    : [{}]) {
+    for await (const page of pagesOf(kind, { ...scope, metadataOnly: true }, run)) {
+      for (const child of page) {
+        const stale = child.metadata.ownerReferences?.find(
+          ({ apiVersion, kind: name }) =>
+            name === owner.kind && apiVersion.startsWith(`${group}/`) && !served.has(apiVersion),
+        );
+        if (stale === undefined) continue;
+        const fix = `let the operator reconcile ${stale.name}, change the reference to ${owner.apiVersion}, or delete the child`;
+        problems.push(`${kind.kind} ${keyOf(child)}: its owner reference has ${stale.apiVersion}; ${fix}`);
+      }
+    }
+  }
+  return problems;
+}
+
+async function* pagesOf(
+  kind: AnyKind,
+  scope: { readonly namespace?: string; readonly metadataOnly?: boolean },
+  { client, signal, pageSize = 250 }: Run,
+): AsyncGenerator<readonly KubeObject[]> {
+  let last = '';
+  let token: { readonly continue?: string } = {};
+  for (;;) {
+    const page = await client
+      .listPage(kind, { ...scope, ...token, limit: pageSize, signal })
+      .catch((error: unknown) => {
+        if (token.continue !== undefined && isStatusError(error, 410)) return undefined;
+        throw error;
+      });
+    // A token expires after some minutes. The list then starts again, and skips what was seen.
+    token = page?.continue === undefined ? {} : { continue: page.continue };
+    if (page === undefined) continue;
+    const unseen = page.items.filter((object) => keyOf(object) > last);
+    last = unseen.map(keyOf).at(-1) ?? last;
+    yield unseen;
+    if (page.continue === undefined) return;
+  }
+}
+
+async function setCheckpoint(name: string, value: string | null, { client, signal }: Run): Promise<void> {
+  const patch = { metadata: { annotations: { [checkpointAnnotation]: value } } };
+  await client.mergePatch(Crd, { name }, patch, { fieldManager: migrationManager, signal });
+}
+
+/** Such as `v1 (not served), v2 (stored)`. */
+function versionsOf({ spec }: CustomResourceDefinition): string {
+  return spec.versions
+    .map(({ name, served, storage }) => `${name}${storage ? ' (stored)' : ''}${served ? '' : ' (not served)'}`)
+    .sort()
+    .join(', ');
+}
+
+function keyOf({ metadata: { namespace, name = '' } }: KubeObject): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
+
+function blocked(message: string): RuntimeError {
+  return new RuntimeError('MIGRATION_BLOCKED', message);
+}
