@@ -46,7 +46,10 @@ it('leave certificates and caBundle to cert-manager, with permission to read one
 });
 
 it('keep Raft as the election, and limit admission to the namespaces of the operator', async () => {
-  const bundle = await operator.namespaces('a').withLeaderElection(new RaftConfig('db').serviceName('db-peers')).manifests();
+  const bundle = await operator
+    .namespaces('a')
+    .withLeaderElection(new RaftConfig('db').serviceName('db-peers'))
+    .manifests();
   expect(JSON.stringify(find(bundle, 'StatefulSet', 'db'))).toContain('K8SOP_WEBHOOK_NAME');
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject({
     webhooks: [{ namespaceSelector: { matchExpressions: [{ values: ['a'] }] } }],

@@ -34,9 +34,15 @@ export async function injectCaBundle(
   const changes = configs
     .filter(([, config]) => config !== undefined && isOurs(config) && config.caBundle !== caBundle)
     .map(([path]) => ({ op: 'add', path: `${path}/clientConfig/caBundle`, value: caBundle }) as const);
-  const precondition = { op: 'replace', path: '/metadata/resourceVersion', value: found.metadata.resourceVersion } as const;
+  const precondition = {
+    op: 'replace',
+    path: '/metadata/resourceVersion',
+    value: found.metadata.resourceVersion,
+  } as const;
   const { object } =
-    changes.length === 0 ? { object: found } : await client.jsonPatch(kind, { name }, [precondition, ...changes], options);
+    changes.length === 0
+      ? { object: found }
+      : await client.jsonPatch(kind, { name }, [precondition, ...changes], options);
 
   const { resourceVersion, managedFields: entries = [] } = object.metadata;
   const managedFields = entries.filter(({ manager }) => manager !== webhookFieldManager);
