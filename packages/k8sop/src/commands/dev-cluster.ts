@@ -101,6 +101,13 @@ export class DevCluster implements AsyncDisposable {
 
   async #remove(kind: AnyKind): Promise<void> {
     const signal = AbortSignal.timeout(removeLimitMs);
+    // No operator serves the kind's admission webhooks now. `prepare` applies the next operator's configurations.
+    for (const token of [builtIn.MutatingWebhookConfiguration, builtIn.ValidatingWebhookConfiguration]) {
+      for (const configuration of await this.#list([token])) {
+        if (!JSON.stringify(configuration).includes(`"${kind.plural}"`)) continue;
+        await this.#client.delete(token as AnyKind, { name: configuration.metadata.name ?? '' }, { signal });
+      }
+    }
     for (const { metadata } of await this.#list([kind])) {
       // No operator is left to finalize the object. Foreground deletion keeps it until its children are gone.
       const { namespace, name = '' } = metadata;
