@@ -171,6 +171,7 @@ for (const { server, title, skip } of servers) {
       await expect(admin.patch(`${v1}/large`, { metadata: { labels: { a: 'b' } } })).rejects.toThrow(
         /would lose fields/,
       );
+      await expect(admin.patch(`${v1}/large/scale`, { spec: { replicas: 3 } })).rejects.toThrow(/would lose fields/);
       await admin.delete(`${v1}/large`);
     });
 

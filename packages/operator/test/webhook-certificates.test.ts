@@ -1,6 +1,8 @@
 /** The renewal of the webhooks' Secret over the years. `experiments/test/webhooks.test.ts` rotates them in a cluster. */
 import { X509Certificate } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
+import { expect, it, vi } from 'vitest';
+import { CertificateKeeper } from '../src/webhooks/certificates/certificate-keeper.ts';
 import { dayMs } from '../src/webhooks/certificates/issue-certificate.ts';
 import {
   type Certificates,
@@ -9,6 +11,7 @@ import {
   renew,
   secretDataOf,
 } from '../src/webhooks/certificates/renewal.ts';
+import { TestCluster } from './test-cluster.ts';
 
 const startMs = Date.parse('2030-01-01T00:00:00Z');
 const hosts = ['shop-webhooks.shop.svc'];
@@ -54,4 +57,32 @@ it('reads what it wrote, and nothing that is incomplete or does not fit together
   expect(parseCertificates({ ...data, 'ca.key': data['tls.key'] as string })).toBeUndefined();
   expect(parseCertificates({ ...data, 'tls.crt': btoa('garbage') })).toBeUndefined();
   expect(parseCertificates(undefined)).toBeUndefined();
+});
+
+it('waits for a Secret that another program manages, presents each of its certificates, and writes nothing', async () => {
+  await using cluster = await TestCluster.start();
+  await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: cluster.kubeconfig }) });
+  const presented: string[] = [];
+  const secret = { namespace: 'default', name: 'tls' };
+  await using keeper = new CertificateKeeper(
+    {
+      secret,
+      hosts,
+      targets: [],
+      isExternal: true,
+      isOurs: () => true,
+      present: (leaf) => presented.push(leaf.certificate),
+    },
+    { client, clock: systemClock, logger: silentLogger, metrics: noMetrics },
+  );
+  keeper.start();
+  const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 30_000 });
+  await eventually(() => expect(keeper.waitsFor).toMatch(/Secret default\/tls has no valid tls.crt/));
+  const path = '/api/v1/namespaces/default/secrets';
+  await cluster.create(path, { metadata: secret, data: secretDataOf(first) });
+  await eventually(() => expect(keeper.waitsFor).toBeUndefined());
+  const renewed = await renew(first, first, at(61));
+  const { metadata } = await cluster.patch(`${path}/tls`, { data: secretDataOf(renewed) });
+  await eventually(() => expect(presented).toEqual([first.leaf.certificate, renewed.leaf.certificate]));
+  expect((await cluster.get(`${path}/tls`))?.metadata).toEqual(metadata);
 });

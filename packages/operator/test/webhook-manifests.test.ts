@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from './fixtures/databases.ts';
 
 const operator = guardedOperator(convertedDatabase());
+const readScaled = { resources: ['databases'], verbs: ['get'] };
 const find = ({ objects }: Manifests, kind: string, name: string): unknown =>
   objects.find((object) => object.kind === kind && object.metadata.name === name);
 
@@ -26,13 +27,13 @@ it('imply two replicas with a Lease, open the port, and hold no caBundle', async
   expect(bundle.lint().filter(({ severity }) => severity === 'error')).toEqual([]);
 });
 
-it('grant permissions on named objects only', async () => {
+it('grant permissions on named objects only, except to read what /scale changes', async () => {
   const bundle = await operator.manifests({ name: 'db' });
   const rules = ['Role', 'ClusterRole'].flatMap(
     (kind) => (find(bundle, kind, 'db-webhooks') as { rules: object[] }).rules,
   );
   const names = [['db-webhooks-tls'], ['databases.example.com'], ['db'], ['db']];
-  expect(rules).toMatchObject(names.map((resourceNames) => ({ resourceNames })));
+  expect(rules).toMatchObject([...names.map((resourceNames) => ({ resourceNames })), readScaled]);
 });
 
 it('leave certificates and caBundle to cert-manager, with permission to read one Secret', async () => {
@@ -42,7 +43,7 @@ it('leave certificates and caBundle to cert-manager, with permission to read one
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject(injected);
   expect(find(bundle, 'Certificate', 'db-webhooks-tls')).toMatchObject({ spec: { dnsNames: ['db-webhooks.ops.svc'] } });
   expect(find(bundle, 'Role', 'db-webhooks')).toMatchObject({ rules: [{ verbs: ['get', 'list', 'watch'] }] });
-  expect(find(bundle, 'ClusterRole', 'db-webhooks')).toBeUndefined();
+  expect(find(bundle, 'ClusterRole', 'db-webhooks')).toMatchObject({ rules: [readScaled] });
 });
 
 it('keep Raft as the election, and limit admission to the namespaces of the operator', async () => {

@@ -16,9 +16,9 @@ import {
 } from '@k8sop/builders';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import { RuntimeError } from '@k8sop/runtime';
-import { bundleTargets, webhookConfigurations } from '../webhooks/webhook-configurations.ts';
+import { bundleTargets, convertedScales, crdOf, webhookConfigurations } from '../webhooks/webhook-configurations.ts';
 import { webhookHost, webhookPort, webhookSecretName, webhookServiceName } from '../webhooks/webhook-names.ts';
-import { hasWebhooks, type WebhookSpec } from '../webhooks/webhook-needs.ts';
+import { convertedKinds, hasWebhooks, type WebhookSpec } from '../webhooks/webhook-needs.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
@@ -105,6 +105,14 @@ function rbacOf(
       .resourceNames([target.name])
       .verbs([...read, 'patch']),
   );
+  for (const kind of convertedKinds(specs).filter((converted) => convertedScales(crdOf(converted)).length > 0)) {
+    rules.push(
+      new PolicyRule()
+        .apiGroups([groupOf(kind)])
+        .resources([kind.plural])
+        .verbs(['get']),
+    );
+  }
   const clusterRole = rules.reduce((granted, rule) => granted.rule(rule), new ClusterRole(roleName));
   return [
     role,

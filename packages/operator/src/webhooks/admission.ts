@@ -35,6 +35,8 @@ export interface AdmissionContext {
   readonly signalOf: () => AbortSignal;
 }
 
+type ScaleContext = Pick<AdmissionContext, 'converter' | 'client' | 'signalOf'>;
+
 export const allowed: Verdict = { allowed: true };
 
 export function denied(code: 422 | 500, message: string): Verdict {
@@ -53,6 +55,12 @@ export function guardConversion({ object }: ReviewRequest): Verdict {
   }
   const failure = conversionFailureOf(object);
   return denied(422, failure ?? `the annotation ${failedAnnotation} is managed by k8sop; remove it`);
+}
+
+/** The same for a write to `/scale`, whose Scale has no marks. */
+export async function guardScale(review: ReviewRequest, context: ScaleContext): Promise<Verdict> {
+  const whole = await scaled(review, context);
+  return whole.object.metadata.annotations?.[incompleteAnnotation] === undefined ? allowed : guardConversion(whole);
 }
 
 export async function validate(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
@@ -120,18 +128,17 @@ function requestOf(
 }
 
 /** A request to `/scale` holds a Scale. Returns the request that changes the replicas of the object itself. */
-async function scaled(
-  review: ReviewRequest,
-  { spec, converter, client, signalOf }: AdmissionContext,
-): Promise<ReviewRequest> {
+async function scaled(review: ReviewRequest, context: ScaleContext): Promise<ReviewRequest> {
+  const { spec } = context.converter.crd;
   const { name = '', namespace } = review.object.metadata;
-  const version = converter.crd.spec.versions.find((known) => known.name === review.resource?.version);
+  const version = spec.versions.find((known) => known.name === review.resource?.version);
   const path = version?.subresources?.scale?.specReplicasPath;
-  const kind = { ...spec.kind, apiVersion: `${converter.crd.spec.group}/${version?.name}` };
+  const kind = { ...spec.names, apiVersion: `${spec.group}/${version?.name}`, namespaced: spec.scope === 'Namespaced' };
   const key = namespace === undefined ? { name } : { name, namespace };
-  const oldObject = path === undefined ? undefined : await (await client()).get(kind, key, { signal: signalOf() });
+  const client = await context.client();
+  const oldObject = path === undefined ? undefined : await client.get(kind, key, { signal: context.signalOf() });
   if (path === undefined || oldObject === undefined) {
-    throw new RuntimeError('WEBHOOK_FAILED', `${spec.kind.kind} ${name} does not exist, or cannot be scaled`);
+    throw new RuntimeError('WEBHOOK_FAILED', `${kind.kind} ${name} does not exist, or cannot be scaled`);
   }
   const replicas = memberOf(review.object.spec, 'replicas') ?? 0;
   const change = path

@@ -6,6 +6,7 @@ import {
   applyDefaults,
   denied,
   guardConversion,
+  guardScale,
   type ReviewRequest,
   validate,
   type Verdict,
@@ -20,7 +21,7 @@ import {
   type OperatorAccess,
   type WebhookSpec,
 } from './webhook-needs.ts';
-import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';
+import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
 
 export interface ReviewPorts {
   readonly logger: Logger;
@@ -50,6 +51,11 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
 
   const admissions = new Map<string, (request: ReviewRequest) => Verdict | Promise<Verdict>>();
   admissions.set(guardPath, guardConversion);
+  for (const converter of converters) {
+    admissions.set(scaleGuardPath + converter.crd.metadata.name, (request) =>
+      withTimeout(timeoutMs, (signalOf) => guardScale(request, { converter, client, signalOf })),
+    );
+  }
   for (const spec of specs.filter(hasAdmission)) {
     const converter = new Converter(spec.kind as DefinedKind);
     const limited = (decide: typeof validate) => (request: ReviewRequest) =>
@@ -117,7 +123,7 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
       }
       return reply('apiextensions.k8s.io/v1', 'ConversionReview', convert(objects, desired));
     }
-    if (path !== guardPath && !path.startsWith(validationPath) && !path.startsWith(defaultingPath)) {
+    if (![guardPath, validationPath, defaultingPath].some((prefix) => path.startsWith(prefix))) {
       return { code: 404, body: 'no webhook has this path' };
     }
     const old = memberOf(request, 'oldObject') ?? undefined;

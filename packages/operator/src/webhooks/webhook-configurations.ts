@@ -12,7 +12,7 @@ import {
 import type { AnyKind } from '@k8sop/runtime';
 import { failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion/conversion-marks.ts';
 import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
-import { conversionPath, defaultingPath, guardPath, validationPath } from './webhook-paths.ts';
+import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
 
 export interface ClientConfig {
   readonly url?: string;
@@ -65,10 +65,15 @@ export function webhookConfigurations(
     });
   };
   /** `Equivalent`: the condition sees the object as it would be stored. */
-  const guard = (crd: CustomResourceDefinition): object => {
+  const guards = (crd: CustomResourceDefinition): readonly object[] => {
     const stored = crd.spec.versions.filter(({ storage }) => storage);
     const rest = { matchPolicy: 'Equivalent', rules: [ruleOf(crd, stored, ['status'])] };
-    return webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
+    const guard = webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
+    const scaled = convertedScales(crd);
+    if (scaled.length === 0) return [guard];
+    const rules = [{ ...ruleOf(crd, scaled, []), resources: [`${crd.spec.names.plural}/scale`] }];
+    const path = scaleGuardPath + crd.metadata.name;
+    return [guard, webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules })];
   };
   const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] =>
     webhooks.length === 0
@@ -90,9 +95,16 @@ export function webhookConfigurations(
       ...specs
         .filter(({ validators }) => validators)
         .map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
-      ...crds.map(guard),
+      ...crds.flatMap(guards),
     ]),
   ];
+}
+
+/** The versions in which a write to `/scale` goes through the conversion. Its guard has to read the object. */
+export function convertedScales({ spec }: CustomResourceDefinition): readonly CrdVersion[] {
+  return spec.versions.filter(
+    ({ storage, served, subresources }) => served && !storage && subresources?.scale !== undefined,
+  );
 }
 
 export interface BundleTarget {
@@ -112,7 +124,7 @@ export function bundleTargets(specs: readonly WebhookSpec[], name: string): read
   ];
 }
 
-function crdOf(kind: DefinedKind): CustomResourceDefinition {
+export function crdOf(kind: DefinedKind): CustomResourceDefinition {
   return kind.crd().toJSON() as CustomResourceDefinition;
 }
 
