@@ -100,7 +100,7 @@ describe.skipIf(!mountable)(`on a file system that takes no writes${where}`, () 
   it('k8sop-raft says what to set where nothing at all can be written', () => {
     const { status, stdout } = inNamespace(sealed, used, [...command.line, 'inspect', used]);
     expect(status).toBe(1);
-    expect(stdout).toContain('set TMPDIR to a directory that can be written');
+    expect(stdout).toContain('set TMPDIR to a writable directory');
     expect(stdout).toMatch(/cluster +[0-9a-f-]{36}/); // what needs no copy is told
   }, 90_000);
 });
