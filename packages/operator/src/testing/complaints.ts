@@ -7,6 +7,8 @@ const SHOWN_CHARS = 1_000;
 
 export class Complaints {
   readonly logger: Logger;
+  /** Controllers that have logged their start. */
+  leadingCount = 0;
   #newest: readonly string[] = [];
 
   /** Passes everything on to `next`, the logger that the operator was given. */
@@ -28,7 +30,10 @@ export class Complaints {
     };
     return {
       debug: (msg, fields) => next.debug(msg, fields),
-      info: (msg, fields) => next.info(msg, fields),
+      info: (msg, fields) => {
+        if (msg === 'controller leads') this.leadingCount += 1;
+        next.info(msg, fields);
+      },
       warn: (msg, fields) => {
         keep(msg, fields);
         next.warn(msg, fields);

@@ -18,6 +18,7 @@ import {
   type ResourceKind,
   type StatusOf,
 } from '@k8sop/runtime';
+import { groupOf } from '../deploy/rbac.ts';
 import type { Manager } from '../manager.ts';
 import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
@@ -155,7 +156,18 @@ export async function testOperator<K extends AnyKind>(
     throw error;
   }
 
-  const workload = new Workload({ controllers: controllers.length, startMs: withinMs }, process.metrics);
+  // Controllers lead after the first list. Until the watch is open, too, a change made since that list is not in the queue.
+  const isWatching = (): boolean =>
+    specs.flatMap(kindsOf).every((kind) => {
+      const requests = api.trace.requests({
+        user: 'operator',
+        resource: [kind.plural, groupOf(kind)].filter(Boolean).join('.'),
+      });
+      const isListed = requests.some(({ verb, code }) => verb === 'list' && code === 200);
+      return !isListed || requests.some(({ verb }) => verb === 'watch');
+    });
+  const isStarted = (): boolean => complaints.leadingCount >= controllers.length && isWatching();
+  const workload = new Workload({ isStarted, startMs: withinMs }, process.metrics);
   const stop = new AbortController();
   const run = runControllers(
     controllers,

@@ -12,15 +12,16 @@ export class Workload {
   readonly registry: MetricsRegistry;
   /** After this long the operator counts as started, because a kind that it cannot watch would block a controller forever. */
   readonly #startLimit: AbortSignal;
-  readonly #controllers: number;
+  readonly #isStarted: () => boolean;
+  #started = false;
 
-  /** `controllers`: how many will start, within `startMs`. */
+  /** `isStarted`: whether all controllers lead and their watches are open, which is expected within `startMs`. */
   constructor(
-    { controllers, startMs }: { readonly controllers: number; readonly startMs: number },
+    { isStarted, startMs }: { readonly isStarted: () => boolean; readonly startMs: number },
     registry: MetricsRegistry = new PrometheusMetrics().registry,
   ) {
     this.registry = registry;
-    this.#controllers = controllers;
+    this.#isStarted = isStarted;
     this.#startLimit = AbortSignal.timeout(startMs);
   }
 
@@ -28,12 +29,13 @@ export class Workload {
   async idle(): Promise<void> {
     for (let quiet = 0; quiet < QUIET_LOOKS; quiet++) {
       await delay(LOOK_EVERY_MS);
-      if (!(await this.#hasStarted()) || (await this.#isBusy())) quiet = -1;
+      if (!this.#hasStarted() || (await this.#isBusy())) quiet = -1;
     }
   }
 
-  async #hasStarted(): Promise<boolean> {
-    return this.#startLimit.aborted || (await this.#values(RUNS)).length >= this.#controllers;
+  #hasStarted(): boolean {
+    this.#started ||= this.#startLimit.aborted || this.#isStarted();
+    return this.#started;
   }
 
   async #isBusy(): Promise<boolean> {
