@@ -87,7 +87,8 @@ function complaints(replica: OperatorProcess): string[] {
     .filter(({ msg }) => msg === 'raft: needs attention')
     .map(({ problem }) => String(problem))
     .filter(
-      (problem) => /certificate|trust|TLS|tls |refuse|protocol/.test(problem) && !problem.startsWith('the client at'),
+      (problem) =>
+        /certificate|trust|TLS|tls |reject|refuse|protocol/.test(problem) && !problem.startsWith('the client at'),
     );
 }
 
