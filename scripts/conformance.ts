@@ -1,5 +1,5 @@
 /**
- * Scores the embedded API server against recorded answers of a real kube-apiserver.
+ * Scores the embedded API server against recorded responses of a real kube-apiserver.
  *
  *     npm run conformance -- DIR [--group g] [--verbose] [--json]
  *
@@ -83,7 +83,7 @@ const recorder = join(dirname(dir), 'recorder');
 const hasRules = existsSync(join(dir, 'rules.jsonl'));
 if (!hasRules && !existsSync(join(dir, 'index.json'))) {
   refuse(
-    `no transcripts or rules in ${dir} (index.json and rules.jsonl are missing); name a directory of recorded answers`,
+    `no transcripts or rules in ${dir} (index.json and rules.jsonl are missing); name a directory of recorded responses`,
   );
 }
 for (const script of hasRules

@@ -13,7 +13,7 @@ const sources: readonly { title: string; file: string; text: string }[] = [
   {
     title: '`RuntimeError` (`@k8sop/runtime`, `@k8sop/operator`)',
     file: 'packages/runtime/src/errors.ts',
-    text: "What the runtime refuses or fails at. The API server's own answers are `StatusError`, with its `code`, `reason` and `details`; authors throw `RequeueError` and `TerminalError`.",
+    text: "Failures of the runtime and the operator. An error response of the API server is a `StatusError` instead, with the HTTP status as `code`, and the server's `reason` and `details`.",
   },
   {
     title: '`RaftError` (`@k8sop/raft-core` and its adapters)',
@@ -23,7 +23,7 @@ const sources: readonly { title: string; file: string; text: string }[] = [
   {
     title: '`DiscoveryError` (`@k8sop/discovery-dns`)',
     file: 'packages/discovery-dns/src/discovery-error.ts',
-    text: 'Names that cannot be used; lookups themselves do not throw.',
+    text: 'Thrown for invalid names. Lookups do not throw.',
   },
   {
     title: '`BuilderError` (`@k8sop/builders`)',
@@ -31,7 +31,7 @@ const sources: readonly { title: string; file: string; text: string }[] = [
     text: 'One error, `BUILDER_INVALID`, lists all problems of an object; each has one of these codes and a path.',
   },
   {
-    title: 'Problems of custom resource definitions (`@k8sop/builders/crd`)',
+    title: 'Problems of CRDs (`@k8sop/builders/crd`)',
     file: 'packages/builders/src/crd/crd-problem.ts',
     text: 'Codes of the problems that `customResource` and `checkCrd` report.',
   },
@@ -59,7 +59,7 @@ export function errorReference(): string {
     );
     return `## ${title}\n\n${text}\n\n| Code | Meaning |\n| --- | --- |\n${rows.join('\n')}\n`;
   });
-  return `# Errors\n\nEvery error that k8sop throws on purpose carries a \`code\`. Codes are API and change only in majors; messages are for people,\nname field, value and fix, and may change at any time. This page is written from the sources by \`npm run fix\`.\n\n${sections.join('\n')}`;
+  return `# Errors\n\nThe errors below have a \`code\`. Codes are API and change only in major versions. Messages name the field, the value and the fix,\nand may change at any time. \`npm run fix\` generates this page from the sources.\n\nThese have no code:\n\n- \`RequeueError\` and \`TerminalError\`, which a handler throws to [schedule its next reconcile](../guide/first-operator.md#when-an-object-is-reconciled-again). \`ctx.apply\` and \`ctx.prune\` can throw a \`RequeueError\` too.\n- The \`reason\` of an aborted signal may be a plain \`Error\`, and so may a \`cause\` or an error that is only logged.\n- Commands print a message and set their exit code.\n\n${sections.join('\n')}`;
 }
 
 if (process.argv.includes('--write')) writeFileSync(referencePath, errorReference());

@@ -22,25 +22,25 @@ const sections: readonly { name: string; file: string; title: string; text: stri
     name: 'QueueOptions',
     file: `${operator}/operator.ts`,
     title: '`.queue(options)`',
-    text: 'How many runs begin, and when.',
+    text: 'How many reconciles start, and when.',
   },
   {
     name: 'CustomResourceOptions',
     file: 'packages/builders/src/crd/custom-resource-options.ts',
     title: '`customResource(options)`',
-    text: 'A kind of your own. The options of the next table, given here, describe its stored version.',
+    text: 'Defines a custom resource. It also accepts the options of the next table, which then describe `version`.',
   },
   {
     name: 'VersionOptions',
     file: 'packages/builders/src/crd/custom-resource-options.ts',
     title: '`customResource({ versions })`',
-    text: 'Each version of a kind; `customResource` takes those of the stored one directly.',
+    text: 'The options of each version of a kind.',
   },
   {
     name: 'Manager',
     file: `${operator}/manager.ts`,
     title: '`new Manager({ name })`',
-    text: 'Several operators in one process, which share one client, cache, election and port. What they set for these is not used.',
+    text: 'Several operators in one process, which share one client, cache, leader election and probe port. Their own settings for these are ignored.',
   },
   {
     name: 'RaftConfig',
@@ -52,13 +52,13 @@ const sections: readonly { name: string; file: string; title: string; text: stri
     name: 'LeaseElection',
     file: `${operator}/leader-election/lease/lease-election.ts`,
     title: '`new LeaseElection(name)`',
-    text: 'For `.withLeaderElection()`: one or two replicas take turns by a Lease.',
+    text: 'For `.withLeaderElection()`: one or two replicas elect their leader through a Lease.',
   },
   {
     name: 'DeployOptions',
     file: `${operator}/deploy/deploy-options.ts`,
     title: '`operator.manifests(options)`',
-    text: 'The same as flags of `k8sop manifests`, whose `--help` has a few more.',
+    text: '`k8sop manifests --help` lists the corresponding flags.',
   },
   {
     name: 'TestOptions',
@@ -119,7 +119,7 @@ export function optionReference(): string {
     const rows = options.map((option) => `| \`${option.name}\` | ${option.standard} | ${option.meaning} |`);
     return `## ${title}\n\n${text}\n\n| Option | Default | Meaning |\n| --- | --- | --- |\n${rows.join('\n')}\n`;
   });
-  return `# Options\n\nDurations are texts such as \`'30s'\` or \`'5m'\`. This page is written from the sources by \`npm run fix\`.\n\n${tables.join('\n')}`;
+  return `# Options\n\nDurations are strings such as \`'30s'\` or \`'5m'\`. \`npm run fix\` generates this page from the sources.\n\n${tables.join('\n')}`;
 }
 
 if (process.argv[1] === import.meta.filename && process.argv.includes('--write')) {

@@ -1,11 +1,11 @@
 /**
- * What a rolling restart, and scaling from three to five and back, cost those who wait for the operator.
+ * Measures how long writes pause during a rolling restart, and while scaling from three replicas to five and back.
  *
  *     npm run bench -- rollout [--rounds 2] [--storage level,memory] [--json]
  *
- * The replicas and the API server are processes; one of 50 WebApps changes every 5 ms. A hand-over is from the last write of the
+ * The replicas and the API server are processes; one of 50 WebApps changes every 5 ms. A leadership transfer lasts from the last write of the
  * old leader to the first of the new one; the pause is the longest time without a write, which a lost majority would make
- * long. Any overlap, a second cluster, a second generation, a median hand-over above 60 ms, or an interruption ends with code 1.
+ * long. Any overlap, a second cluster, a second generation, a median transfer above 60 ms, or an interruption exits with code 1.
  */
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
@@ -74,7 +74,7 @@ async function measure(storage: Storage): Promise<Outcome> {
 
 function tell(storage: Storage, what: string, found: Continuity): Continuity {
   const handovers = found.handoversMs.map((ms) => ms.toFixed(1)).join(', ') || 'none';
-  const line = `${storage.padEnd(7)} ${what.padEnd(16)} hand-overs ${handovers}; longest pause ${found.longestPauseMs.toFixed(1)} ms`;
+  const line = `${storage.padEnd(7)} ${what.padEnd(16)} transfers ${handovers}; longest pause ${found.longestPauseMs.toFixed(1)} ms`;
   if (!json) console.log(line);
   return found;
 }
@@ -88,7 +88,7 @@ function summaryOf(found: readonly Continuity[]): Found {
 function missedBy(storage: string, { rollingRestart: restart, overlaps, clusters, generation }: Outcome): string[] {
   return [
     ...(restart.handover.p50 > handoverLimitMs
-      ? [`${storage}: hand-over p50 ${restart.handover.p50} > ${handoverLimitMs} ms`]
+      ? [`${storage}: leadership transfer p50 ${restart.handover.p50} > ${handoverLimitMs} ms`]
       : []),
     ...(overlaps > 0 ? [`${storage}: ${overlaps} overlaps`] : []),
     ...(clusters === 1 ? [] : [`${storage}: ${clusters} clusters`]),

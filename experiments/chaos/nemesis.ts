@@ -157,7 +157,7 @@ async function end(replica: Replica): Promise<void> {
   replica.signal('SIGTERM');
   const code = await replica.ended();
   if (code !== 0)
-    throw new Error(`replica ${replica.ordinal} ended with code ${code}; its last lines:\n${replica.tail}`);
+    throw new Error(`replica ${replica.ordinal} exited with code ${code}; its last lines:\n${replica.tail}`);
 }
 
 async function freeze(replica: Replica, ms: number): Promise<void> {

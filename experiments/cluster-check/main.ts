@@ -1,7 +1,7 @@
 /**
- * Plays the framework's promises on any cluster.
+ * Checks the framework's guarantees on any cluster.
  *
- *     npm run cluster-check -- --kubeconfig FILE            one line per promise; 0, or 1 if one is broken
+ *     npm run cluster-check -- --kubeconfig FILE            one line per check; exits with 1 if one fails
  *     npm run cluster-check -- --kubeconfig FILE --json     the same, and stdout ends in one JSON line
  */
 import { parseArgs } from 'node:util';
@@ -67,10 +67,10 @@ async function leave(from: Site): Promise<boolean> {
 function obstacle(error: unknown): string {
   const cause = error instanceof SuppressedError ? (error.suppressed as unknown) : error;
   if (isStatusError(cause, 403)) {
-    return `${cause.message}; name a kubeconfig whose user may create definitions, namespaces and roles`;
+    return `${cause.message}; name a kubeconfig whose user may create CRDs, namespaces and roles`;
   }
   if (cause instanceof DOMException && cause.name === 'TimeoutError') {
-    return 'the cluster does not answer in time; look at kubectl get --raw /readyz?verbose';
+    return 'the cluster does not respond in time; check kubectl get --raw /readyz?verbose';
   }
   if (cause instanceof CannotBegin || isRuntimeError(cause) || isStatusError(cause)) return cause.message;
   throw cause;
@@ -81,7 +81,7 @@ function readOptions(): { readonly kubeconfig: string; readonly json: boolean } 
     const { values } = parseArgs({ options: { kubeconfig: { type: 'string' }, json: { type: 'boolean' } } });
     const { kubeconfig = '', json = false } = values;
     if (kubeconfig !== '') return { kubeconfig, json };
-    console.error(`cluster-check: say which cluster to play on; ${usage}`);
+    console.error(`cluster-check: --kubeconfig is missing; ${usage}`);
   } catch (error) {
     console.error(`cluster-check: ${(error as Error).message}; ${usage}`);
   }

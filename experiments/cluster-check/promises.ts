@@ -50,7 +50,7 @@ async function rights(site: Site): Promise<string> {
   }
   await using _operator = site.run(subject(places));
   for (const i of all.keys()) await followed(site, `right-${i}`, 'first');
-  return `each of ${all.length} rights was taken away: ${named} were missed and named, and the rest went on`;
+  return `each of ${all.length} RBAC permissions was removed in turn: ${named} were needed and logged, and other work continued`;
 }
 
 /** Whether the right was missed. */
@@ -81,7 +81,7 @@ async function repair(site: Site): Promise<string> {
   await site.objects.delete(ConfigMap, 'repair', { namespace: site.places.tried });
   await site.objects.until(ConfigMap, 'repair', (child) => child.metadata.uid !== metadata.uid, at(site));
   const ms = [deletedMs - changedMs, performance.now() - deletedMs].map(Math.round);
-  return `a changed child was put right after ${ms[0]} ms, a deleted one made anew after ${ms[1]} ms`;
+  return `a changed child was repaired after ${ms[0]} ms, a deleted one recreated after ${ms[1]} ms`;
 }
 
 async function deletion(site: Site): Promise<string> {
@@ -91,9 +91,9 @@ async function deletion(site: Site): Promise<string> {
   await site.objects.delete(Check, 'delete', { namespace: site.places.tried });
   await site.objects.untilGone(Check, 'delete', at(site));
   const farewell = await site.objects.get(ConfigMap, farewellOf('delete'), { namespace: site.places.tried });
-  if (farewell === undefined) throw new Error('the object went before .onDelete() had run');
+  if (farewell === undefined) throw new Error('the object was deleted before .onDelete() had run');
   await site.objects.untilGone(ConfigMap, 'delete', { ...at(site), ...untilCollected });
-  return 'a deleted object stayed until its finalizer had run, and took its child along';
+  return 'a deleted object stayed until its finalizer had run, and its child was garbage-collected';
 }
 
 async function rest(site: Site): Promise<string> {
@@ -105,9 +105,9 @@ async function rest(site: Site): Promise<string> {
   const before = { runs, requests: site.relay.requests };
   await delay(restMs);
   const sent = site.relay.requests - before.requests;
-  if (runs === before.runs) throw new Error(`no run within ${restMs} ms`);
-  if (sent > 0) throw new Error(`${runs - before.runs} runs with nothing to do sent ${sent} requests`);
-  return `${runs - before.runs} runs with nothing to do sent no request`;
+  if (runs === before.runs) throw new Error(`no reconcile within ${restMs} ms`);
+  if (sent > 0) throw new Error(`${runs - before.runs} reconciles with nothing to do sent ${sent} requests`);
+  return `${runs - before.runs} reconciles with nothing to do sent no request`;
 }
 
 async function outage(site: Site): Promise<string> {
@@ -126,8 +126,8 @@ async function outage(site: Site): Promise<string> {
   await followed(site, 'outage', 'meanwhile');
   const ms = Math.round(performance.now() - backMs);
   if (ms > followedMs + usualMs)
-    throw new Error(`after an outage of ${outageMs} ms a change was followed ${ms} ms late`);
-  return `cut off for ${outageMs / 1_000} s; what had changed was followed ${ms} ms after the server's return`;
+    throw new Error(`after an outage of ${outageMs} ms a change was reconciled ${ms} ms late`);
+  return `the API server was unreachable for ${outageMs / 1_000} s; a change was reconciled ${ms} ms after its return`;
 }
 
 async function takeOver(site: Site): Promise<string> {
@@ -147,7 +147,7 @@ async function takeOver(site: Site): Promise<string> {
   await followed(site, 'take-over', 'second');
   const seconds = (performance.now() - killedMs) / 1_000;
   if (seconds > 3 * leaseSeconds) throw new Error(`the second replica took over after ${seconds.toFixed(1)} s`);
-  return `the leader of two replicas was killed; with a Lease of ${leaseSeconds} s the other followed after ${seconds.toFixed(1)} s`;
+  return `the leader of two replicas was killed; with a Lease of ${leaseSeconds} s the standby took over after ${seconds.toFixed(1)} s`;
 }
 
 const at = ({ places }: Site, namespace = places.tried) => ({ ...within, namespace });

@@ -84,7 +84,7 @@ export class Site implements AsyncDisposable {
     const objects = new TestObjects(client, [Check], new Complaints());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
     if ((await objects.get(CustomResourceDefinition, definition)) !== undefined) {
-      throw new CannotBegin(`the definition ${definition} is there and lacks the label ${label}; delete it first`);
+      throw new CannotBegin(`the CRD ${definition} exists and lacks the label ${label}; delete it first`);
     }
 
     opened.defer(() => removeAll(client));
@@ -156,7 +156,7 @@ function proxyOf({ server, tls: { proxyUrl } }: Credentials): URL | undefined {
   const proxy = proxyUrl === undefined ? undefined : new URL(proxyUrl);
   if (server.startsWith('https:') && (proxy === undefined || proxy.protocol === 'http:')) return proxy;
   throw new CannotBegin(
-    `the operator's connections are cut on the way, which works for a server with https:, directly or by a proxy with http:, and not for ${server}${proxy === undefined ? '' : ` by ${proxy.origin}`}`,
+    `the outage check needs an https: server, reached directly or through an http: proxy, and cannot use ${server}${proxy === undefined ? '' : ` through ${proxy.origin}`}`,
   );
 }
 

@@ -82,7 +82,7 @@ export async function startApiProcess({ host, signal }: ApiProcessOptions): Prom
       }
     }
   });
-  void exited.then(([code]) => started.reject(new Error(`the API server ended with code ${code}`)));
+  void exited.then(([code]) => started.reject(new Error(`the API server exited with code ${code}`)));
   const tell = (command: ApiCommand): void => void child.send(command);
   const { kubeconfig, url, ca, token } = await started.promise;
 

@@ -56,7 +56,7 @@ export class ControlPlane implements AsyncDisposable {
       const log = await open(join(directory, `${name}.log`), 'w');
       const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
       const child = spawn(programs[name], args, { cwd: directory, stdio: ['ignore', log.fd, log.fd] });
-      child.once('exit', (code) => ended.abort(new Error(`${name} ended with code ${code}`)));
+      child.once('exit', (code) => ended.abort(new Error(`${name} exited with code ${code}`)));
       processes.push(child);
       await log.close();
     };

@@ -78,7 +78,7 @@ export class Replica implements AsyncDisposable {
   /** `extra` is added to the environment of this start alone. */
   start(extra: Readonly<Record<string, string>> = {}): void {
     if (this.running) throw new Error(`replica ${this.ordinal} runs already`);
-    if (this.#closed) throw new Error(`replica ${this.ordinal} was ended for good`);
+    if (this.#closed) throw new Error(`replica ${this.ordinal} was stopped permanently`);
     const { command, env, prefix = [] } = this.#options;
     const [program = process.execPath, ...args] = [...prefix, process.execPath, ...command];
     this.#starts += 1;
@@ -120,7 +120,7 @@ export class Replica implements AsyncDisposable {
     this.#waiting.add(look);
     try {
       const ended = this.#exited.then(() => {
-        throw new Error(`replica ${this.ordinal} ended early. Its last lines:\n${this.tail}`);
+        throw new Error(`replica ${this.ordinal} exited early. Its last lines:\n${this.tail}`);
       });
       return await Promise.race([promise, ended]);
     } finally {
@@ -132,7 +132,7 @@ export class Replica implements AsyncDisposable {
   async ready(signal: AbortSignal): Promise<void> {
     for (;;) {
       signal.throwIfAborted();
-      if (!this.running) throw new Error(`replica ${this.ordinal} ended early. Its last lines:\n${this.tail}`);
+      if (!this.running) throw new Error(`replica ${this.ordinal} exited early. Its last lines:\n${this.tail}`);
       if (await this.probe()) return;
       await new Promise((again) => setTimeout(again, 25));
     }

@@ -42,7 +42,7 @@ async function end(stage: Stage, ordinal: number): Promise<void> {
   const replica = stage.replica(ordinal);
   replica.signal('SIGTERM');
   const code = await replica.ended();
-  if (code !== 0) throw new Error(`replica ${ordinal} ended with code ${code}; its last lines:\n${replica.tail}`);
+  if (code !== 0) throw new Error(`replica ${ordinal} exited with code ${code}; its last lines:\n${replica.tail}`);
 }
 
 async function watched(server: ApiProcess, work: () => Promise<void>): Promise<Continuity> {

@@ -1,5 +1,5 @@
 /**
- * What SRV records of a headless Service tell: the port of each pod. Pure.
+ * Reads the port of each pod from the SRV records of a headless Service. Pure.
  *
  * @see RFC 2782
  */
@@ -13,7 +13,7 @@ export interface SrvRecord {
 
 /**
  * The port that the records give for a target, or `undefined` when they name none. Of several, the lowest priority wins,
- * then the highest weight, then the lowest port, so the order of an answer never matters.
+ * then the highest weight, then the lowest port, so the order of a response never matters.
  */
 export function portOf(target: string, records: readonly SrvRecord[]): number | undefined {
   const own = records.filter((record) => sameName(record.target, target) && record.port > 0 && record.port <= 65_535);

@@ -16,7 +16,8 @@ const head = `# Metrics
 
 The [probe port](environment.md#probe-port) serves these series on \`/metrics\`, together with those of a registry passed to \`.metrics()\`.
 Series that controller-runtime or client-go also have use the same names, so their dashboards work. Labels never hold object names.
-\`k8sop_raft_*\` exists only with \`RaftConfig\`. See also [alerts and the dashboard](../how-to/alerts.md).
+\`k8sop_raft_*\` exists only with \`RaftConfig\`, and [webhooks](../guide/webhooks.md#in-the-cluster) add \`k8sop_webhook_*\`.
+See also [alerts and the dashboard](../how-to/alerts.md).
 
 | Series | Type | Labels | Meaning |
 | --- | --- | --- | --- |

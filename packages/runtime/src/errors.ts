@@ -9,13 +9,13 @@ export type RuntimeErrorCode =
   | 'WRITE_OUTCOME_UNKNOWN' // the write may have happened (a lost response, 502 or 504): read the object before you retry
   | 'APPLY_CONFLICT' // other managers own the fields in `details`: choose onConflict, or stop setting them
   | 'OWNER_SCOPE' // the child is outside its owner's namespace, and nothing would delete it: the message says what to add
-  | 'OWNER_TAKEN' // the child belongs to another object: give each one of its own
+  | 'OWNER_TAKEN' // the child belongs to another owner: give each owner's child its own name
   | 'ADOPTION_REJECTED' // an object of the child's name already exists, and adoption is off: use another name, or allow adoption; retried
-  | 'OBJECT_DELETED' // the object of the run was deleted meanwhile: nothing more is written for it
-  | 'CHILDREN_UNREACHABLE' // a deleted object is kept, because children outside its namespace cannot be looked for: the message says why
-  | 'FINALIZER_CONTENDED' // other writers changed the list five times in a row: retried
+  | 'OBJECT_DELETED' // the reconciled object was deleted meanwhile: nothing more is written for it
+  | 'CHILDREN_UNREACHABLE' // a deleted object is kept, because children outside its namespace cannot be listed: the message says why
+  | 'FINALIZER_CONTENDED' // other writers changed the finalizer list five times in a row: retried
   | 'RECONCILE_TIMEOUT' // the reconcile exceeded timeout(): retried with backoff; pass ctx.signal on to what it waits for
-  | 'WATCH_DENIED' // RBAC is missing for the named verb and resource
+  | 'WATCH_DENIED' // RBAC permissions are missing for the named verb and resource
   | 'KUBECONFIG_INVALID' // the named file or field cannot be used, or a plugin returned no credentials: the message names the fix
   | 'STREAM_CORRUPT' // a watch stream broke inside a line: reconnected
   | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry

@@ -8,7 +8,7 @@ export interface Random {
 /** Unseeded source of the running process. */
 export const systemRandom: Random = { next: () => Math.random() };
 
-/** A repeatable source (mulberry32); the same seed gives the same sequence on every platform. */
+/** A deterministic source (mulberry32); the same seed gives the same sequence on every platform. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   return {

@@ -45,7 +45,7 @@ export function findUnknownFields(
 
 /**
  * A copy of `value` with defaults in place of absent properties. A null where null is not allowed counts as absent, so without a
- * default it goes away, as on a create; with `apply` it stays, for server-side apply to refuse.
+ * default it goes away, as on a create; with `apply` it stays, for server-side apply to reject.
  */
 export function defaultValue(value: unknown, schema: StructuralSchema, apply = false): unknown {
   if (Array.isArray(value)) {

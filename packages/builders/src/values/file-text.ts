@@ -2,7 +2,7 @@
 
 /**
  * Files from Windows come in UTF-16 and with a byte-order mark; the decoders drop the mark.
- * @throws TypeError that says what the bytes are not, to follow the name of the file.
+ * @throws TypeError whose message names the expected encoding; prefix it with the file's name.
  */
 export function decodeFileText(bytes: Uint8Array): string {
   const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()] ?? 'utf-8';

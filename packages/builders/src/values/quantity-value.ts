@@ -36,7 +36,7 @@ const maxBinary = 2n ** 63n - 1n;
 /** Longer texts are refused: they name no amount of anything, and arithmetic on them is slow. */
 const maxCharacters = 1000;
 
-/** The answer of an API server to text that is not a quantity. */
+/** The API server's error message for a string that is not a quantity. */
 export const quantityProblem =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 

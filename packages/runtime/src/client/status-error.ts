@@ -68,7 +68,7 @@ export function isServerStatus(error: unknown, code: number): error is StatusErr
   return isStatusError(error, code) && !isDenied(error);
 }
 
-/** Whether a write that demands a state of its object met another one: 409, or 422 for a failed `test` of a JSON patch. */
+/** Whether a precondition of a write failed: 409, or 422 for a failed `test` of a JSON patch. */
 export function isOvertaken(error: unknown): error is StatusError {
   return isServerStatus(error, 409) || isServerStatus(error, 422);
 }

@@ -66,9 +66,9 @@ export type ExternalSource<Target = MappedObject> = (
 export interface EarlierVersions {
   /** Finalizers that they held: removed from living objects, and finished like our own on deleted ones. */
   readonly finalizers?: readonly string[];
-  /** Field managers by which they wrote, with or without server-side apply: what they set and we omit is removed. */
+  /** Their field managers, with or without server-side apply. Fields that they set and this version omits are removed. */
   readonly fieldManagers?: readonly string[];
-  /** Selectors that they had. What left them is released, even where the earlier version did not note its selector. */
+  /** Their selectors. Objects that left them are released, even if the earlier version did not record its selector. */
   readonly selectors?: readonly string[];
   /** Namespaces that they watched and we do not: our finalizers are removed there. */
   readonly namespaces?: readonly string[];
@@ -78,7 +78,7 @@ export interface EarlierVersions {
 export interface IndexedKind {
   readonly name: string;
   readonly values: (object: KubeObject) => Iterable<string>;
-  /** One that the controller owns or watches. @default its own */
+  /** A kind that the controller owns or watches. @default its own kind */
   readonly kind?: AnyKind;
 }
 
@@ -92,7 +92,7 @@ export interface ControllerSpec {
   readonly finalizer?: string;
   readonly owns: readonly OwnedKind[];
   readonly watches: readonly WatchedKind[];
-  /** Which changes of a primary trigger a reconcile. */
+  /** Which changes of the controller's own kind trigger a reconcile. */
   readonly predicate: Predicate;
   /** Empty: all namespaces. */
   readonly namespaces: readonly string[];

@@ -120,7 +120,7 @@ export class Manager {
 
   /**
    * Runs until `signal` aborts, then stops as described above.
-   * @throws what ended the work before that: a probe port in use, a gate that failed.
+   * @throws the error that stopped it earlier, such as a probe port in use or a failed gate.
    */
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     await using _client = this.#ports.client;

@@ -8,13 +8,13 @@ const MAX_MESSAGE_BYTES = 32_768;
 
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
-/** A condition as a reconcile states it. */
+/** A condition as a reconcile sets it. */
 export interface ConditionInput {
   readonly type: string;
   readonly status: ConditionStatus;
   /** CamelCase word for programs; required by the API. */
   readonly reason: string;
-  /** A sentence for people, cut after 32,768 bytes. @default '' */
+  /** A human-readable message, truncated after 32,768 bytes. @default '' */
   readonly message?: string;
 }
 
@@ -37,7 +37,7 @@ export function conditionsOf(object: KubeObject): readonly StoredCondition[] {
 export interface MergeConditionsOptions {
   /** Current time as RFC 3339 with whole seconds. */
   readonly now: string;
-  /** `metadata.generation` of the object the conditions speak about. */
+  /** `metadata.generation` of the object that the conditions describe. */
   readonly observedGeneration?: number;
 }
 

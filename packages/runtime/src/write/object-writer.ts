@@ -1,6 +1,6 @@
 /**
  * Port: mutations with the consistency layer around them. Every write of a controller goes through
- * it: equal objects are not written, own writes are readable at once, own echoes do not trigger the
+ * it: equal objects are not written, own writes are readable immediately, and their watch events do not trigger the
  * controller again. `ConsistentWriter` implements it.
  */
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, MutationOptions } from '../client/kube-client.ts';
@@ -8,11 +8,11 @@ import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 
-/** One contested field of a refused apply. */
+/** One conflicting field of a rejected apply. */
 export interface FieldConflict {
   /** As the server words it, such as `.spec.replicas`. */
   readonly field: string;
-  /** Manager that owns it; empty when the server did not say. */
+  /** Manager that owns it; empty when the server did not name it. */
   readonly manager: string;
 }
 
@@ -26,13 +26,13 @@ export type OnConflict = 'owner' | 'take' | 'fail' | 'yield';
 export interface WriteOptions extends MutationOptions {
   /** Name of the controller that writes. */
   readonly controller: string;
-  /** Key of the object whose run writes: the event of the write runs other objects that it concerns, but not this one. Absent: none. */
+  /** Key of the object whose reconcile writes, if any. The write's watch event requeues other affected objects, but not this one. */
   readonly runOf?: string;
 }
 
 export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   readonly kind: ResourceKind<T>;
-  /** Complete statement of the fields this manager wants; what it stated before and omits now is removed. */
+  /** The whole applied configuration of this field manager. Fields that it applied before and omits now are removed. */
   readonly desired: T;
   /** `desired` was made for this request. Otherwise it is copied, because its author may change it while the write waits. @default false */
   readonly isFresh?: boolean;
@@ -44,7 +44,7 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   /** @default 'owner' */
   readonly onConflict?: OnConflict;
   /**
-   * Judges what the write would meet, undefined when the object does not exist; a throw refuses the write. Called before anything is
+   * Checks the existing object, which is undefined if there is none; a throw rejects the write. Called before anything is
    * sent, and again when the object has changed meanwhile. With it, the server is asked about an object that no cache covers.
    */
   readonly admit?: (present: T | undefined) => Promise<void>;
@@ -61,8 +61,8 @@ export interface ApplyResult<T> {
   /** Shares parts with the cached object, so it is read only. */
   readonly object: T;
   /**
-   * Another client had undone this very statement. Names its field manager, where the server's record tells: that of this writer when
-   * another process uses the same one, and an empty text for a deletion.
+   * Set if another client had reverted this same manifest. Names its field manager if `managedFields` identifies it: this writer's own
+   * when another process uses the same name, and an empty string for a deletion.
    */
   readonly undoneBy?: string | undefined;
   readonly outcome: ApplyOutcome;
@@ -70,7 +70,7 @@ export interface ApplyResult<T> {
 
 export interface ObjectWriter {
   /**
-   * Server-side apply of `desired`, unless the cached object already says so.
+   * Server-side apply of `desired`, unless the cached object already matches.
    * @throws RuntimeError `APPLY_CONFLICT` with `details: FieldConflict[]`.
    */
   apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>>;
@@ -81,8 +81,8 @@ export interface ObjectWriter {
     options: WriteOptions,
   ): Promise<T>;
   /**
-   * Deletes; a missing object is a result. Hidden from reads at once. What the object owns is deleted, too, unless `propagationPolicy`
-   * says otherwise.
+   * Deletes the object, and hides it from reads immediately. A missing object is a result, not an error. Dependents are deleted too,
+   * unless `propagationPolicy` is set.
    */
   delete<T extends KubeObject>(
     kind: ResourceKind<T>,

@@ -116,9 +116,9 @@ export class OwnWrites {
   }
 
   /**
-   * Wraps a controller's handler of one informer: own changes are delivered with the run that wrote,
-   * or dropped when there is none, everything else without, in order per object. What the handler
-   * throws reaches neither a timer nor a writer.
+   * Wraps a controller's handler of one informer: own changes are delivered with the key of the reconcile that
+   * wrote them, or dropped if there is none. Other changes have no key. The order per object is kept. An error of the handler
+   * reaches neither a timer nor a writer.
    */
   filter<T extends KubeObject>(
     controller: string,

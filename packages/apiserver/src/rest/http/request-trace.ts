@@ -1,4 +1,4 @@
-/** The last requests a server answered, for tests that ask what a client did. */
+/** The most recent requests that a server handled, for tests that check what a client did. */
 export interface TracedRequest {
   readonly method: string;
   readonly path: string;

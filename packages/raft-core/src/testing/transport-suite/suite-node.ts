@@ -14,9 +14,9 @@ import type { SuiteFramework } from '../suite-framework.ts';
 export interface TransportFixture {
   /** A transport of node `id`, not started. Made again for the same id, it listens where the first did. */
   create(id: NodeId): Transport | Promise<Transport>;
-  /** Called when a transport was started: its address can be told to the others now. */
+  /** Called when a transport was started: the other nodes can be given its address now. */
   started(id: NodeId, transport: Transport): void;
-  /** Lets whatever is under way go on: one turn of the event loop. */
+  /** Lets work in progress continue for one turn of the event loop. */
   turn(): Promise<void>;
 }
 

@@ -22,12 +22,12 @@ export type ObjectOf<K> = K extends ResourceKind<infer T> ? T : never;
 /** The `status` of a kind's objects. */
 export type StatusOf<K> = ObjectOf<K> extends { readonly status?: infer S } ? NonNullable<S> : never;
 
-/** A status as handlers state it: `Condition.ready(…)` fits into its conditions, whose times are added. */
+/** A status as handlers set it. Its conditions accept `Condition.ready(…)`; k8sop adds their timestamps. */
 type StatusInput<S> = {
   [P in keyof S]: (P extends 'conditions' ? S[P] | readonly ConditionInput[] : S[P]) | UndefinedIfOptional<S, P>;
 };
 
-/** An optional value that is handed on says nothing when it is undefined, with `exactOptionalPropertyTypes`, too. */
+/** Lets an optional field be `undefined`, which means unset, also with `exactOptionalPropertyTypes`. */
 type UndefinedIfOptional<S, P extends keyof S> = object extends Pick<S, P> ? undefined : never;
 
 /** `string` for namespaced kinds, `undefined` for cluster-scoped ones. */
@@ -54,7 +54,7 @@ type ReadonlyFields<T> = T extends Plain
       ? { readonly [P in keyof T]: ReadonlyFields<T[P]> }
       : T;
 
-/** The primary object as the handler sees it: a copy, so that assigning to a field would change nothing. */
+/** The reconciled object as the handler sees it. It is a copy, so assigning to a field would change nothing. */
 export type ReadonlyObject<K> = ReadonlyFields<ObjectOf<K>>;
 
 /** A complete builder, or a plain object. An incomplete builder does not compile: `'~missing'` names the calls. */
@@ -63,13 +63,13 @@ export type Manifestable<T extends KubeObject> = T | { readonly '~missing': neve
 /** What to do with a child that cannot be changed; see `ApplyOptions`. */
 export type OnImmutable = 'fail' | 'replace' | 'orphan';
 
-/** An asynchronous function that brings the world closer to `ctx.resource`. */
+/** An idempotent async function that moves the cluster toward the spec of `ctx.resource`. */
 export type Handler<K> = (ctx: Context<K>) => Promise<Action | void>;
 
 export interface ApplyOptions {
   /** What to do with fields another manager owns. @default 'owner': take them if we own the object, otherwise fail */
   readonly onConflict?: OnConflict;
-  /** Make the primary the owner, so that the child is deleted with it. @default true */
+  /** Makes the reconciled object the owner, so that the child is deleted with it. @default true */
   readonly owned?: boolean;
   /**
    * Whether an existing object without an owner becomes a child, and so is deleted with the reconciled object. `false` throws
@@ -77,26 +77,26 @@ export interface ApplyOptions {
    */
   readonly adoptExisting?: boolean;
   /**
-   * What to do with a child that cannot be changed as stated, but could be created so: the template of a Job, the claim templates of a
-   * StatefulSet, a selector. `replace`: delete it with all that it owns. `orphan`: delete it alone; what it owns, such as the pods of a
-   * StatefulSet, goes on and belongs to the new one. The run ends with a `RequeueError` and is repeated when the old child is gone, to
-   * create the new one. It takes the right to delete the kind: `.uses(Job, ['delete'])`. @default 'fail'
+   * What to do when the manifest changes an immutable field, such as the template of a Job, the claim templates of a StatefulSet or a
+   * selector. `replace` deletes the child and its dependents. `orphan` deletes only the child; its dependents, such as the pods of a
+   * StatefulSet, stay and belong to the new one. The apply throws a `RequeueError`, and the next reconcile creates the new child once
+   * the old one is gone. Both need permission to `delete` the kind. @default 'fail'
    */
   readonly onImmutable?: OnImmutable;
 }
 
 export interface ReadOptions {
-  /** @default the primary's namespace */
+  /** @default the namespace of the reconciled object */
   readonly namespace?: string;
   /**
-   * `cache` throws `CACHE_NOT_DECLARED` without an informer; `live` asks the API server, which takes the right to `get` or `list`. Secrets
+   * `cache` throws `CACHE_NOT_DECLARED` without an informer; `live` reads from the API server, and needs permission to `get` or `list`. Secrets
    * and ConfigMaps are read live unless they were declared with `metadataOnly: false`. @default cache if possible
    */
   readonly from?: 'cache' | 'live';
 }
 
 export interface ListOptions extends ReadOptions {
-  /** Only children of the object of the run. @default false */
+  /** Only children of the reconciled object. @default false */
   readonly owned?: boolean;
   /** All namespaces instead of one. @default false */
   readonly allNamespaces?: boolean;
@@ -110,7 +110,7 @@ export interface ListOptions extends ReadOptions {
 }
 
 export interface DeleteOptions extends Pick<ClientDeleteOptions, 'uid' | 'resourceVersion' | 'propagationPolicy'> {
-  /** @default the primary's namespace */
+  /** @default the namespace of the reconciled object */
   readonly namespace?: string;
   /**
    * `true`: delete the object only if it is a child of the reconciled object, and leave anything else alone. `false`: delete it whoever
@@ -120,26 +120,26 @@ export interface DeleteOptions extends Pick<ClientDeleteOptions, 'uid' | 'resour
 }
 
 /**
- * One run of one object.
+ * One reconcile of one object.
  *
- * Guarantees: every write carries the leadership under which the run began and is refused once that is lost; reads see
- * the run's own writes; `signal` aborts on timeout, lost leadership and shutdown, and when the object is deleted meanwhile, so that
+ * Every write is fenced: it is rejected once the leadership under which the reconcile began is lost. Reads include the reconcile's
+ * own writes. `signal` aborts on timeout, on loss of leadership, on shutdown, and when the object is deleted meanwhile, so that
  * `onDelete` need not wait long.
  */
 export interface Context<K = AnyKind> {
-  /** The object as it was when the run began. Its parts fit into builders as they are. */
+  /** The object as it was when the reconcile began. Builders accept its fields without casts. */
   readonly resource: Stored<ReadonlyObject<K>>;
   readonly name: string;
   readonly namespace: NamespaceOf<K>;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Pass it to whatever waits. */
+  /** Aborts when the reconcile must stop. Pass it to everything that waits. */
   readonly signal: AbortSignal;
-  /** 1 for the first try, then one more per failure in a row. */
+  /** 1 for the first attempt, plus one for each consecutive failure. */
   readonly attempt: number;
-  /** What put the object into the queue. */
+  /** Why the object was queued. */
   readonly triggers: readonly Trigger[];
-  /** Unique per run; in every log line of it. */
+  /** Unique to this reconcile, and part of each of its log lines. */
   readonly reconcileId: string;
   /**
    * True while `k8sop plan` or `planUpdate` runs the handler on a copy of the cluster. Skip calls to other systems then. The runtime
@@ -150,26 +150,26 @@ export interface Context<K = AnyKind> {
   readonly leadership: Leadership;
   /** @throws `REPLICATION_UNAVAILABLE` in each call when the manager runs without replication. */
   readonly replicated: ReplicatedState;
-  /** The raw client; its writes are neither fenced nor suppressed as own. */
+  /** The raw client; its writes are not fenced, and trigger reconciles like anyone else's. */
   readonly client: KubeClient;
 
-  /** The time now. In tests it moves on with `advance()`, unlike `new Date()`. */
+  /** The current time. Unlike `new Date()`, it moves with `t.advance()` in tests. */
   now(): Date;
-  /** The reference a child carries to this object. */
+  /** The owner reference from a child to this object. */
   ownerReference(): OwnerReference;
-  /** The answer that ends a run until the next change. */
+  /** Return this to wait for the next change. */
   done(): Action;
-  /** The answer that ends a run until `time`, such as that of a schedule. If `time` has passed, the run follows in one second. */
+  /** Return this to requeue the object at `time`, for example on a schedule. If `time` has passed, the delay is one second. */
   requeueAt(time: Date): Action;
 
   /**
-   * Makes the cluster match the manifest by server-side apply; sends nothing when it matches already. Fields stated
-   * before and omitted now are removed. The namespace defaults to the primary's.
+   * Makes the cluster match the manifest by server-side apply; sends nothing when it matches already. Fields applied
+   * before and omitted now are removed. The namespace defaults to that of the reconciled object.
    * @throws RuntimeError `APPLY_CONFLICT` (another manager owns a field), `OWNER_SCOPE`, `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`.
    * @throws RequeueError while a child is being replaced; see `onImmutable`.
    */
   apply<T extends KubeObject>(manifest: Manifestable<T>, options?: ApplyOptions): Promise<Stored<T>>;
-  /** Deletes, in the background also what the object owns; an absent object is success. */
+  /** Deletes the object, and its dependents in the background. Deleting an absent object succeeds. */
   delete(kind: AnyKind, name: string, options?: DeleteOptions): Promise<void>;
   /**
    * Deletes the children of these kinds that this controller applied earlier and this reconcile has not applied. Call it after the last
@@ -181,14 +181,14 @@ export interface Context<K = AnyKind> {
   get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ReadOptions): Promise<Stored<T> | undefined>;
   list<T extends KubeObject>(kind: ResourceKind<T>, options?: ListOptions): Promise<readonly Stored<T>[]>;
   /**
-   * States the whole status apart from conditions: a field stated before and omitted now disappears. An equal status
+   * Sets the whole status except its conditions: a field set before and omitted now is removed. An equal status
    * is not sent. `conditions` are merged as by `setCondition`, in the same write.
    */
   setStatus(status: StatusInput<StatusOf<K>>): Promise<void>;
   /** Merges by type; `lastTransitionTime` moves only when `status` flips. */
   setCondition(...conditions: ConditionInput[]): Promise<void>;
-  /** Records a Normal event. Never fails the run. */
+  /** Records a Normal event. Never fails the reconcile. */
   event(reason: string, message: string): Promise<void>;
-  /** Records a Warning event. Never fails the run. */
+  /** Records a Warning event. Never fails the reconcile. */
   warning(reason: string, message: string): Promise<void>;
 }

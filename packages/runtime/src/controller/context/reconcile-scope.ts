@@ -1,11 +1,11 @@
 /**
- * The run a piece of code belongs to, through asynchronous calls: libraries that know nothing of `Context` can still
+ * The current reconcile, tracked across asynchronous calls, so that libraries without access to `Context` can
  * put the reconcile id into their log lines.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** Identity of a run. */
+/** Identifies a reconcile. */
 export interface ReconcileScope {
   readonly controller: string;
   /** The object, as `namespace/name`. */
@@ -15,7 +15,7 @@ export interface ReconcileScope {
 
 const storage: AsyncLocalStorage<ReconcileScope> = new AsyncLocalStorage();
 
-/** The run around the caller; undefined outside of one. */
+/** The reconcile that the caller runs in; undefined outside a reconcile. */
 export function currentReconcile(): ReconcileScope | undefined {
   return storage.getStore();
 }
