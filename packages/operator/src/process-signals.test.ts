@@ -30,7 +30,7 @@ describe('the exit deadline', () => {
 });
 
 describe('a process that a forgotten socket keeps alive', () => {
-  it('exits 0, 20 s after the last of its operators has shut down', () => {
+  it('exits 0 at the deadline of the last of its operators to shut down', () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const [process, clock] = [processWith(7), new ManualClock()];
@@ -38,10 +38,13 @@ describe('a process that a forgotten socket keeps alive', () => {
     const slow = stopOnSignals({ ...ports, process, clock, drainTimeoutMs: 120_000 });
     process.emit('SIGTERM', 'SIGTERM');
     quick[Symbol.dispose]();
-    vi.advanceTimersByTime(100_000);
+    vi.advanceTimersByTime(130_000);
+    clock.advance(130_000);
     expect(process.exits).toEqual([]);
     slow[Symbol.dispose]();
-    vi.advanceTimersByTime(20_000);
+    vi.advanceTimersByTime(9_999);
+    expect(process.exits).toEqual([]);
+    vi.advanceTimersByTime(1);
     expect(process.exits).toEqual([0]);
   });
 });

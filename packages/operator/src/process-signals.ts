@@ -41,12 +41,14 @@ export function exitOnUnhandledSignals(process: SignalledProcess): void {
 export function stopOnSignals({ process, clock, logger, drainTimeoutMs, stop }: StopOnSignalsOptions): Disposable {
   const limitMs = stopLimitFor(drainTimeoutMs);
   let deadline: Timer | undefined;
+  let deadlineMs = 0;
   const listening = listenForShutdown({
     source: process,
     clock,
     onFirst: (name) => {
       logger.info('signal received: stopping', { signal: name });
       shutdowns += 1;
+      deadlineMs = clock.nowMs() + limitMs;
       deadline = clock.setTimer(limitMs, () => {
         logger.error('shutdown did not finish within its deadline: exiting', { limitMs });
         process.exit(1);
@@ -65,8 +67,8 @@ export function stopOnSignals({ process, clock, logger, drainTimeoutMs, stop }: 
       deadline.cancel();
       shutdowns -= 1;
       if (shutdowns > 0) return;
-      // The program's own cleanup gets some time. A socket or timer that it forgot must not keep the process alive.
-      setTimeout(() => process.exit(process.exitCode ?? 0), stopLimitFor(0)).unref();
+      // The program's own cleanup gets the rest of the time. A socket or timer that it forgot must not outlast the pod's grace period.
+      setTimeout(() => process.exit(process.exitCode ?? 0), Math.max(0, deadlineMs - clock.nowMs())).unref();
     },
   };
 }
