@@ -13,8 +13,14 @@ export function memberOf(value: unknown, name: string): unknown {
 
 /** An object with `value(name)` for each name. Undefined values are left out. */
 export function objectFrom(names: Iterable<string>, value: (name: string) => unknown): JsonObject {
-  const entries = [...new Set(names)].map((name) => [name, value(name)] as const);
-  return Object.fromEntries(entries.filter(([, member]) => member !== undefined));
+  const object: Record<string, unknown> = {};
+  for (const name of new Set(names)) {
+    const member = value(name);
+    if (member === undefined) continue;
+    if (name !== '__proto__') object[name] = member;
+    else Object.defineProperty(object, name, { value: member, enumerable: true, writable: true, configurable: true });
+  }
+  return object;
 }
 
 /** Undefined for a missing string and for one that is not JSON. */
