@@ -67,6 +67,29 @@ describe('option objects', () => {
     expect(Number(body.metadata.resourceVersion)).toBeGreaterThan(900_001);
   });
 
+  it.each([
+    [
+      'another range',
+      { clusterIP: '172.20.3.4', clusterIPs: ['172.20.3.4'], ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' },
+    ],
+    ['IPv6', { clusterIP: 'fd00::7', clusterIPs: ['fd00::7'], ipFamilies: ['IPv6'], ipFamilyPolicy: 'SingleStack' }],
+    [
+      'both families',
+      {
+        clusterIP: '172.20.3.4',
+        clusterIPs: ['172.20.3.4', 'fd00::7'],
+        ipFamilies: ['IPv4', 'IPv6'],
+        ipFamilyPolicy: 'RequireDualStack',
+      },
+    ],
+  ])('keeps the addresses and node port of a copied Service with %s when it is updated', async (_, addresses) => {
+    const spec = { ...addresses, type: 'NodePort', ports: [{ port: 80, nodePort: 8080 }] };
+    await using api = await startApiServer({ objects: [{ ...foreign, spec, status: {} }] });
+    await using client = new ApiClient(api);
+    const { body } = await client.merge(`${services}/foreign`, { metadata: { labels: { version: '2' } } });
+    expect(body).toMatchObject({ metadata: { labels: { version: '2' } }, spec });
+  });
+
   it('collects the dependents of a deleted owner, and keeps those whose owner was not copied', async () => {
     const changes: StoredChange[] = [];
     await using api = await startApiServer({

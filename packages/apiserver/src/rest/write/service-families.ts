@@ -25,11 +25,10 @@ export function withSameAddresses(spec: JsonObject, before: JsonObject): JsonObj
 
 /** Fills families and their policy; reports what this cluster can't give. */
 export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): JsonObject {
-  const isSelfMade = spec['clusterIP'] === 'None' && Object.keys(objectAt(spec, 'selector')).length === 0;
   const policy =
     textAt(spec, 'ipFamilyPolicy') ||
     textAt(before, 'ipFamilyPolicy') ||
-    (isSelfMade ? 'RequireDualStack' : 'SingleStack');
+    (isSelfMade(spec) ? 'RequireDualStack' : 'SingleStack');
   const given = texts(spec['ipFamilies']);
   const isReleasing = policy === 'SingleStack' && sameJson(given, texts(before['ipFamilies']));
   const families = isReleasing ? given.slice(0, 1) : given;
@@ -40,7 +39,15 @@ export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): J
       at.field('ipFamilyPolicy').invalid(policy, detail);
     }
   }
-  if (isSelfMade) return { ...spec, ipFamilies: bothFamilies(families, policy), ipFamilyPolicy: policy };
+  if (isSelfMade(spec)) return { ...spec, ipFamilies: bothFamilies(families, policy), ipFamilyPolicy: policy };
+  // Only a Service that was copied from another cluster can have IPv6 already. It keeps it.
+  if (texts(before['ipFamilies']).includes('IPv6') && !isSelfMade(before)) {
+    return {
+      ...spec,
+      ipFamilies: families.length === 0 ? texts(before['ipFamilies']) : families,
+      ipFamilyPolicy: policy,
+    };
+  }
   for (const [index, address] of texts(spec['clusterIPs']).entries()) {
     if (index < families.length || !address.includes(':')) continue;
     at.field('clusterIPs').index(index).invalid(spec['clusterIPs'], 'IPv6 is not configured on this cluster');
@@ -52,6 +59,10 @@ export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): J
     if (family === 'IPv6') at.field('ipFamilies').index(index).invalid(family, 'not configured on this cluster');
   }
   return { ...spec, ipFamilies: families.length === 0 ? ['IPv4'] : families, ipFamilyPolicy: policy };
+}
+
+function isSelfMade(spec: JsonObject): boolean {
+  return spec['clusterIP'] === 'None' && Object.keys(objectAt(spec, 'selector')).length === 0;
 }
 
 /** Without address and selector, a Service has whatever families its endpoints will have. */
