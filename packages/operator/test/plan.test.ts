@@ -1,10 +1,13 @@
 /** `planUpdate` against a running `testOperator`, which plays the cluster with the installed version. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ConfigMap, Container, Deployment, Job, Secret, Service } from '@k8sop/builders';
 import { CustomResourceDefinition, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, type KubeObject, Manager, Operator } from '@k8sop/operator';
 import { type OperatorTest, type Plan, planUpdate, testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 const names = { group: 'example.com', version: 'v1', kind: 'Shop' } as const;
 const status = Type.Object({ count: Type.Optional(Type.Integer()) });
@@ -157,6 +160,18 @@ describe('objects', () => {
     ]);
   });
 
+  it('follows a namespace selector, and starts no source', async () => {
+    const calls: string[] = [];
+    const selecting = (selector: string): Operator<typeof Shop, never> =>
+      version(async (ctx) => void calls.push(`${selector} ${ctx.name}`))
+        .namespaceSelector(`kubernetes.io/metadata.name=${selector}`)
+        .source(() => void calls.push('source'));
+    await planUpdate(selecting('default'), { from: t, for: '1m' });
+    const elsewhere = await planUpdate(selecting('kube-system'), { from: t, for: '1m' });
+    expect(calls.toSorted()).toEqual(['default a', 'default b']);
+    expect(lines(elsewhere)).toEqual(['unknown shops.example.com reconciled none of the Shops; see --logs']);
+  });
+
   it('copies what all controllers of a manager own, watch and use', async () => {
     const seen = new Set<string | undefined>();
     const manager = new Manager({ name: 'shops' })
@@ -226,8 +241,8 @@ describe('CRDs', () => {
     });
     const stricter = new Operator(customResource({ ...names, spec, status })).reconcile(async () => {});
     expect(lines(await planUpdate(stricter, { from: t }))).toEqual([
-      'rejects Shop b spec.replicas should be greater than or equal to 1 (is 0)',
-      'drops Shop b spec.legacy removed by the new schema, permanently on the next write',
+      'rejects Shop b spec.replicas must be ≥ 1 (is 0)',
+      'drops Shop b spec.legacy removed on the next write',
       'changes CustomResourceDefinition shops.example.com v1 spec.legacy removed, v1 spec.replicas.minimum added, v1 spec.tier added',
       'changes Shop a spec.tier added by a new default',
       'changes Shop b spec.tier added by a new default',
@@ -317,6 +332,31 @@ describe('what cannot be predicted', () => {
       'unknown cannot list secrets (forbidden)',
       'unknown Deployment a may restart pods: image: shop:1 → setup:1',
       'unknown Shop a reads Secrets, which were not copied',
+    ]);
+  });
+
+  it("does not judge a Service by the embedded server's network", async () => {
+    const spec = { clusterIP: '172.20.0.9', ports: [{ port: 80 }] };
+    const pinned = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'pinned' }, spec };
+    expect(await planForA(async (ctx) => void (await ctx.apply(pinned)))).toEqual([
+      expect.stringMatching(/^unknown Shop a depends on the cluster's network: .*172.20.0.9/),
+    ]);
+  });
+
+  it('says what it assumes about the kinds that the output of kubectl lacks', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'k8sop-plan-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const items = [...(await t.list(Shop)), ...(await t.list(Service))];
+    await writeFile(join(folder, 'dump.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    const next = new Operator(Shop)
+      .owns(Service, ConfigMap)
+      .reconcile(async (ctx) => void (await ctx.apply(service(ctx))));
+    expect(lines(await planUpdate(next, { from: folder }))).toEqual([
+      'changes Service a label version removed',
+      'changes Service b label version removed',
+      'unknown the input has no ConfigMaps; the plan assumes the cluster has none',
+      'unknown the input has no admission webhooks or policies; the plan assumes the cluster has none',
+      'unknown the input lacks CRD shops.example.com, so its stored versions were not checked',
     ]);
   });
 

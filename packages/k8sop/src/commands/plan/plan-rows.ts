@@ -77,9 +77,13 @@ export function numberText(count: number): string {
 }
 
 /** `quote` escapes text from the cluster. */
-export function namesText(names: readonly string[], quote: (name: string) => string): string {
-  const more = names.length - SHOWN_NAMES;
-  return names.slice(0, SHOWN_NAMES).map(quote).join(', ') + (more > 0 ? ` and ${numberText(more)} more` : '');
+export function namesText(
+  names: readonly string[],
+  quote: (name: string) => string,
+  shown: number = SHOWN_NAMES,
+): string {
+  const more = names.length - shown;
+  return names.slice(0, shown).map(quote).join(', ') + (more > 0 ? ` and ${numberText(more)} more` : '');
 }
 
 export function headline({ read, source }: Plan, quote: (text: string) => string): string {

@@ -42,9 +42,11 @@ export function planText(plan: Plan, { diff, colour, columns }: TextOptions): st
     const indent = (words ?? 0) + 4 + subject.length;
     const names = namesText(row.names, printable);
     if (row.summary === '') return [action + subject + paint('dim', names)];
-    const summary = row.summary.padEnd(summaryWidth);
-    if (indent + summary.length + 2 + names.length <= columns)
-      return [`${action}${subject}${summary}  ${paint('dim', names)}`];
+    const fitting = [names, ...[2, 1].map((shown) => namesText(row.names, printable, shown))].find(
+      ({ length }) => row.summary.length <= summaryWidth && indent + summaryWidth + 2 + length <= columns,
+    );
+    if (fitting !== undefined)
+      return [`${action}${subject}${row.summary.padEnd(summaryWidth)}  ${paint('dim', fitting)}`];
     return [action + subject + row.summary, ' '.repeat(indent) + paint('dim', names)];
   });
   const styles: Readonly<Record<string, Style>> = { '#': 'bold', '+': 'green', '-': 'red' };

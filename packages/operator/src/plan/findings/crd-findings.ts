@@ -52,7 +52,7 @@ export function crdFindings({
     const errors = after.errors.filter((error) => !before.errors.includes(error));
     const changes = fieldChanges(before.object, after.object);
     const findings = [
-      ...withFields('drops', stored, removed(changes), 'by the new schema, permanently on the next write'),
+      ...withFields('drops', stored, removed(changes), 'on the next write'),
       ...withFields(
         'changes',
         stored,
@@ -98,9 +98,14 @@ function withFields(
     : [{ action, subject: subjectOf(object), summary: (text) => `${text} ${why}`, fields }];
 }
 
-/** Shortens `spec.replicas: Invalid value: 0: spec.replicas in body should be …` to `spec.replicas should be … (is 0)`. */
+/** Shortens `spec.replicas: Invalid value: 0: spec.replicas in body should be …` to `spec.replicas must be ≥ 1 (is 0)`. */
 function rejection(object: KubeObject, errors: readonly string[]): Finding[] {
-  const short = errors.map((error) => error.replace(/^(\S+): Invalid value: (.*): \1 in body (.*)$/, '$1 $3 (is $2)'));
+  const short = errors.map((error) =>
+    error
+      .replace(/^(\S+): Invalid value: (.*): \1 in body (.*)$/, '$1 $3 (is $2)')
+      .replace('should be greater than or equal to', 'must be ≥')
+      .replace('should be less than or equal to', 'must be ≤'),
+  );
   return short.length === 0 ? [] : [note('rejects', short.join('; '), subjectOf(object))];
 }
 

@@ -65,6 +65,7 @@ const shortNames: readonly (readonly [RegExp, string])[] = [
   [/^spec\.template\.spec\./, ''],
   [/^spec\.template\.metadata\.(label|annotation)s(?:\.(.*)|\["(.*)"\])$/, 'pod $1 $2$3'],
   [/^metadata\.(label|annotation)s(?:\.(.*)|\["(.*)"\])$/, '$1 $2$3'],
+  [/^metadata\.ownerReferences\[[^\]]*\]/, 'ownerReference'],
   [/^metadata\.finalizers\[(.*)\]$/, 'finalizer $1'],
   [/^status\.conditions\[([^\]]*)\](?:\.status$)?/, 'condition $1'],
   [/^spec\.versions\[([^\]]*)\]\.schema\.openAPIV3Schema\./, '$1 '],

@@ -40,13 +40,16 @@ type Matcher = Pick<V1ValidatingWebhook, 'rules' | 'namespaceSelector' | 'object
 
 /** The operator's own webhooks do run. Their configurations have the name of its installation. */
 export function foreignAdmission(
-  { objects, coverage = [] }: Snapshot,
+  { objects, coverage }: Snapshot,
   installation: string,
   writes: readonly PlannedWrite[],
 ): readonly Finding[] {
   if (writes.length === 0) return [];
+  if (coverage === undefined && !objects.some(isAdmissionKind)) {
+    return [note('unknown', 'the input has no admission webhooks or policies; the plan assumes the cluster has none')];
+  }
   const forbidden = admissionKinds
-    .filter((kind) => coverage.some((one) => one.kind === groupKind(kind) && one.result === 'forbidden'))
+    .filter((kind) => coverage?.some((one) => one.kind === groupKind(kind) && one.result === 'forbidden'))
     .map(({ kind }) => pluralOf(kind));
   const namespaces = new Map(
     objects.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => [metadata.name, metadata.labels ?? {}]),

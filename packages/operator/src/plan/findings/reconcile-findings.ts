@@ -14,6 +14,9 @@ export interface Reconciles {
   readonly unknowns: Unknowns;
 }
 
+/** The embedded server has its own address families and ranges, which the real cluster may not share. */
+const ofNetwork = /not configured (on this cluster|for dual-stack)|is not in the valid range/;
+
 export function reconcileFindings({ specs, objects, records, unknowns }: Reconciles): readonly Finding[] {
   const subjectOf = (id: string): PlanSubject | undefined => {
     const [controller, key = ''] = id.split(' ');
@@ -28,7 +31,9 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
     if (stopped === 'loops') findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
     if (error === undefined || stopped !== undefined || unknowns.has(id)) continue;
     const message = error instanceof Error ? error.message : String(error as string);
-    if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
+    if (ofNetwork.test(message))
+      findings.push(note('unknown', `depends on the cluster's network: ${message}`, subjectOf(id)));
+    else if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
     else if (hasWritten) findings.push(note('unknown', `still waiting at the horizon: ${message}`, subjectOf(id)));
   }
   // A controller that could not start must not look like one that changes nothing.

@@ -1,5 +1,6 @@
 /** What a plan must copy for an operator, as plain data that can cross a process boundary. */
 import type { Manifests } from '@k8sop/builders';
+import { Namespace } from '@k8sop/builders/kinds';
 import type { AnyKind, ResourceKind } from '@k8sop/runtime';
 import type { DeployOptions } from '../../deploy/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
@@ -70,6 +71,7 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
   return [
     need(spec.kind, { primary: true, required: true }),
     ...[...owns, ...watches].map(({ kind, optional }) => need(kind, { required: optional !== true })),
+    ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
     ...uses.map(({ kind, names = [] }) => need(kind, { names })),
   ];
 }

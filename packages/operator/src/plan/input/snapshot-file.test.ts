@@ -109,6 +109,7 @@ it.each([
     'is truncated or is not a list of Kubernetes objects',
   ],
   ['broken YAML', kubectl.replace('password: aHVudGVyMg==', 'password: *aHVudGVyMg'), '(line 5)'],
+  ['a tab', kubectl.replace('  data:', '\tdata:'), 'bad.yaml:4: Tabs are not allowed'],
   ['a manifest', 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n', 'object 1 has no valid metadata.uid'],
   ['nothing', '', 'has no objects'],
 ])('rejects a file with %s, without quoting it', async (_, content, message) => {

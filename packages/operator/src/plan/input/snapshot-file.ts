@@ -13,6 +13,8 @@ import { type Coverage, type Snapshot, withoutSecretData } from './snapshot.ts';
 
 const FORMAT = 1;
 const HOW = 'write it with k8sop plan --save, or with kubectl get -o yaml --show-managed-fields';
+/** Only these messages of the YAML reader are shown. Others may quote the input, which may be a Secret. */
+const fixedAdvice = /^(this line|this is a template|this command needs|lines end|Tabs are)/;
 
 interface SnapshotFile {
   readonly k8sop?: { readonly format?: unknown; readonly coverage?: unknown };
@@ -128,9 +130,10 @@ async function parse(file: string): Promise<SnapshotFile> {
   try {
     return { items: await readDocuments(file) };
   } catch (error) {
-    // The parser's message may quote the input, which may be a Secret.
-    const line = /^:(\d+):/.exec((error as Error).message.slice(file.length))?.[1];
-    if (/npm install/.test((error as Error).message)) throw invalid(`${file}: ${(error as Error).message}`);
+    const { message } = error as Error;
+    const [, line, reason = message] = /^:(\d+): (.*)/.exec(message.slice(file.length)) ?? [];
+    if (fixedAdvice.test(reason))
+      throw invalid(line === undefined ? `${file}: ${reason}` : `${file}:${line}: ${reason}`);
     const place = line === undefined ? '' : ` (line ${line})`;
     throw invalid(`${file} is truncated or is not a list of Kubernetes objects${place}; ${HOW}`);
   }

@@ -32,6 +32,7 @@ export function runPlanned(operator: PlannedOperator, options: OperatorRunOption
   const planned = ({ reconcile, onDelete, ...spec }: ControllerSpec): ControllerSpec => ({
     ...spec,
     planning: true,
+    sources: [], // a source may consume a real queue, and every object is reconciled anyway
     reconcile: observed(reconcile),
     ...(onDelete === undefined ? {} : { onDelete: observed(onDelete) }),
   });

@@ -165,7 +165,11 @@ class Simulation {
     const { specs } = this.#subject;
     if (!hasWebhooks(specs)) return undefined;
     const { serveWebhooksLocally } = await import('../../webhooks/local-webhooks.ts');
-    const metrics = { ...noMetrics, counter: () => ({ inc: () => void this.#monitor.webhookCalls++ }) };
+    const inc = (): void => {
+      this.#monitor.webhookCalls++;
+      this.#reportProgress();
+    };
+    const metrics = { ...noMetrics, counter: () => ({ inc }) };
     return serveWebhooksLocally(specs, { logger: this.#options.logger ?? silentLogger, metrics });
   }
 
