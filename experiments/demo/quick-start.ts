@@ -15,6 +15,7 @@ import { WebApp } from 'webapp-operator/src/operator.ts';
 import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
 import { type OperatorProcess, startOperator } from './operator-process.ts';
+import { planNextRelease } from './plan-next-release.ts';
 import { StepError, Storyteller } from './storyteller.ts';
 
 const stepLimitMs = 10_000;
@@ -61,6 +62,12 @@ async function tell(): Promise<void> {
   await step('edit', editOne);
   await step('self-heal', deleteBehindItsBack);
   await step('delete', deleteOne);
+  let plan = '';
+  await step('plan', async () => {
+    plan = await planNextRelease(join(scratch, 'kubeconfig'), over);
+    return 'k8sop plan shows what the next release of the operator would do';
+  });
+  storyteller.say(`\n${plan.replaceAll(/^(?=.)/gm, '    ')}`);
   if (options.once) await step('stop', stopOperator);
 }
 
