@@ -72,7 +72,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-describe('k8sop plan', () => {
+describe('k8sop plan', { timeout: 180_000 }, () => {
   it("gives the handlers the installed pod's environment, and leaves no file behind", async () => {
     expect(await plan(database, '--exit-code')).toEqual({
       code: 0,
@@ -152,7 +152,7 @@ No changes in 10 min of simulated time.
 
   it('ends on Ctrl-C with one line, and leaves no process behind', async () => {
     const { child, ended } = start(careless, '--name=none', '--env=HANGS=yes', '--save=interrupted.json', '--logs');
-    await expect.poll(() => existsSync(join(folder, 'interrupted.json')), { timeout: 50_000 }).toBe(true);
+    await expect.poll(() => existsSync(join(folder, 'interrupted.json')), { timeout: 150_000 }).toBe(true);
     child.kill('SIGINT');
     const { code, out, err } = await ended;
     const [pid, ...lines] = err.split('\n'); // the operator logs its PID

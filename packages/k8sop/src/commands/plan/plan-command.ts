@@ -78,7 +78,9 @@ class PlanRun implements AsyncDisposable {
     await this.#handlers?.[Symbol.asyncDispose]();
     this.#show('');
     const lines = this.#options.logs ? (this.#handlers?.output.split('\n') ?? []) : [];
-    for (const line of lines) if (line !== '') this.#output.err(`${readableLine(printable(line))}\n`);
+    // Formatting decodes JSON, which may reveal a Secret value or a control character that was escaped.
+    const readable = lines.filter(Boolean).flatMap((line) => this.#mask.text(readableLine(line)).split('\n'));
+    for (const line of readable) this.#output.err(`${printable(line)}\n`);
   }
 
   /** Loads the operator and reads its objects. */
