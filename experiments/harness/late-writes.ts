@@ -42,8 +42,7 @@ export class LateWrites {
   #describe({ late, after }: Overlap): string {
     const ms = (late.atMs - after.atMs).toFixed(1);
     const told = this.#find(late);
-    const flagged =
-      told === undefined ? 'its writer told of nothing' : `flagged by its writer as ${told.lateMs} ms late`;
+    const flagged = told === undefined ? 'not logged by its writer' : `flagged by its writer as ${told.lateMs} ms late`;
     return `${late.verb} ${late.resource}/${late.name} (status ${late.code}) of ${late.fence}, ${ms} ms after one of ${after.fence}; ${flagged}`;
   }
 

@@ -105,7 +105,7 @@ export async function enterNetwork(say: (line: string) => void): Promise<Network
   } catch (error) {
     remove(hub);
     const [why = ''] = (error as Error).message.split('\n').slice(1);
-    say(`left out is what needs a network of its own: namespaces need root and iproute2 (${why})`);
+    say(`network faults are skipped: network namespaces need root and iproute2 (${why})`);
     return undefined;
   }
   process.exit(await runInside(hub, over));

@@ -104,7 +104,7 @@ export class Manager {
 
   /**
    * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
-   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
+   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the manager.
    */
   async run(options: RunOptions = {}): Promise<void> {
     await (interceptedRun(this) ?? runControllers(this.#controllers, this.#settings, options));

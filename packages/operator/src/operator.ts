@@ -53,7 +53,7 @@ import { runControllers } from './run-controllers.ts';
 import type { Defaulter, Validator } from './webhooks/admission-handlers.ts';
 import { assertAdmissible } from './webhooks/webhook-needs.ts';
 
-/** A kind of children, with what to watch of them. */
+/** A kind of children, with options for its watch. */
 export type Owned = OwnedKind;
 
 /** What a source of an operator for `K` can enqueue: an object of that kind, or its key. */
@@ -72,7 +72,7 @@ export interface QueueOptions {
    */
   readonly rateLimit?: { readonly runs: number; readonly per: Duration };
   /**
-   * A change waits until no other has followed for `quiet`, but no longer than `maxWait`, so that one reconcile handles a burst of changes.
+   * Delays a reconcile until there has been no change for `quiet`, at most for `maxWait`, so that it handles a whole burst of changes.
    * @default changes are reconciled immediately
    */
   readonly debounce?: { readonly quiet: Duration; readonly maxWait: Duration };
@@ -143,7 +143,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Adopts what earlier versions of this operator left: finalizers, field managers, selectors or namespaces that it no longer uses.
-   * The last call wins; it can go once every object has been reconciled.
+   * The last call wins. Remove it once every object has been reconciled.
    */
   adoptFrom(earlier: EarlierVersions): this {
     return this.#with({ earlier });
@@ -160,8 +160,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Holds a finalizer on every object, so that none disappears unseen.
-   * @param name domain and path; the default is such as `webapp.example.com/finalizer`, or ends in the name given to `.named()`
+   * Adds a finalizer to every object, so that the operator sees each deletion.
+   * @param name domain and path; by default, for example, `webapp.example.com/finalizer`, or one that ends in the name given to `.named()`
    */
   withFinalizer(name?: string): this {
     if (name === undefined) return this.#withIdentity({ finalizer: true });
@@ -258,8 +258,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Only objects that match these label and field selectors, filtered by the server. One that leaves them loses our finalizer and
-   * keeps its children; `.onDelete()` is not called for it.
+   * Only objects that match these label and field selectors, filtered by the server. An object that stops matching loses the
+   * finalizer and keeps its children; `.onDelete()` is not called for it.
    */
   selector(labels: string, fields?: string): this {
     return this.#with({
@@ -375,7 +375,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
-   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
+   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the operator.
    */
   run(this: Operator<K, never>, options: RunOptions = {}): Promise<void> {
     const { controllers, settings } = partsOf(this);

@@ -91,6 +91,6 @@ export function joinAnswer({ answer }: wire.JoinResponse): JoinAnswer {
     case 'left':
       return { type: 'left' };
     case undefined:
-      throw malformed('join response without an answer');
+      throw malformed('join response without a result');
   }
 }

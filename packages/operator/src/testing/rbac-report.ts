@@ -6,9 +6,9 @@ import { groupOf, type Right, rightsOf } from '../deploy/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
 export interface RightsReport {
-  /** What the operator did and its manifests do not grant: `.uses(Secret, ['get'])`. */
+  /** Permissions that the operator needed and its manifests do not grant: `.uses(Secret, ['get'])`. */
   readonly missing: readonly string[];
-  /** What they grant and it did not do: `.uses(Job, ['delete'])`, or `.owns(Service)` when it applied none. */
+  /** Permissions that the manifests grant and the operator did not use: `.uses(Job, ['delete'])`, or `.owns(Service)` when it applied none. */
   readonly unused: readonly string[];
 }
 

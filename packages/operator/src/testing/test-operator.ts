@@ -47,11 +47,11 @@ export interface TestOptions {
    * time. @default false: they stay as the operator writes them
    */
   readonly workloads?: boolean;
-  /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners end a test */
+  /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners fail a test */
   readonly within?: Duration;
 }
 
-/** A running operator and its cluster. Ends with the block: `await using t = await testOperator(operator)`. */
+/** A running operator and its cluster. Both stop at the end of the block: `await using t = await testOperator(operator)`. */
 export interface OperatorTest extends AsyncDisposable {
   /** The server, for faults, denials and restarts. */
   readonly api: ApiServer;
@@ -74,8 +74,8 @@ export interface OperatorTest extends AsyncDisposable {
     options?: ObjectOptions,
   ): Promise<void>;
   /**
-   * Resolves with the object once it exists and `condition` returns something true, or a promise of it; one that throws, such as an
-   * `expect`, is tried again with the next change.
+   * Resolves with the object once it exists and `condition` returns or resolves to a truthy value. A condition that throws, such as an
+   * `expect`, is retried on the next change.
    * @throws RuntimeError `WAIT_TIMEOUT` with the object as it is, and the operator's latest warnings and errors
    */
   until<T extends KubeObject>(
@@ -94,7 +94,7 @@ export interface OperatorTest extends AsyncDisposable {
    */
   advance(by: Duration): Promise<void>;
   /**
-   * What the operator has written, in order, but for events: `patch deployments.apps default/shop`,
+   * The operator's writes in order, except events: `patch deployments.apps default/shop`,
    * `patch webapps.example.com/status default/shop`.
    */
   writes(): readonly string[];

@@ -34,7 +34,10 @@ export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, answer: Ht
 export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, answer: HttpAnswer): ListPage<T> {
   const { items, metadata } = Object(parseBody(answer)) as ListBody;
   if (typeof metadata !== 'object' || metadata === null || !(items === null || Array.isArray(items))) {
-    throw new RuntimeError('API_UNREACHABLE', 'the answer is JSON but not a list of objects; is the server URL right?');
+    throw new RuntimeError(
+      'API_UNREACHABLE',
+      'the response is JSON but not a list of objects; is the server URL right?',
+    );
   }
   const token = metadata.continue ?? '';
   return {
