@@ -6,6 +6,7 @@ import type { KubeObject } from '@k8sop/runtime';
 import type { Line } from '../../packages/operator/test/running-operator.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { Replica } from '../harness/replica.ts';
+import { ownershipChecks } from './ownership.ts';
 import type { Right, Site } from './site.ts';
 import { Check, farewellOf, leaseSeconds, restlessMs, subject } from './subject.ts';
 
@@ -31,7 +32,8 @@ export const promises: Readonly<Record<string, (site: Site) => Promise<string>>>
   rest,
   outage,
   'take-over': takeOver,
-  delete: deletion, // the last, because the garbage collector has to find the new kind first
+  delete: deletion, // late, because the garbage collector has to discover the new kind first
+  ...ownershipChecks,
 };
 
 /** Without one of its rights in a namespace, the operator names it, and does there what it still can and elsewhere everything. */
@@ -135,7 +137,8 @@ async function takeOver(site: Site): Promise<string> {
   const program = fileURLToPath(new URL('replica.ts', import.meta.url));
   const env = { KUBECONFIG: kubeconfig, K8SOP_PROBE_PORT: '0', TRIED: places.tried, CALM: places.calm };
   const command = [...nodeArguments, program];
-  const replicas = [0, 1].map((ordinal) => site.use(new Replica({ ordinal, command, env })));
+  await using running = site.use(new AsyncDisposableStack()); // the survivor would reconcile the objects of later checks
+  const replicas = [0, 1].map((ordinal) => running.use(new Replica({ ordinal, command, env })));
   for (const replica of replicas) replica.start();
   const leads = replicas.map((replica) => replica.logged(({ msg }) => msg === 'controller leads').then(() => replica));
   const leader = await Promise.race(leads);

@@ -49,6 +49,7 @@ export class Site implements AsyncDisposable {
   readonly places: Places;
   /** As the user of the kubeconfig sees them. */
   readonly objects: TestObjects;
+  readonly client: HttpKubeClient;
   readonly relay: Relay;
   /** What `k8sop manifests` generates for the operator. */
   readonly manifests: readonly KubeObject[];
@@ -58,12 +59,13 @@ export class Site implements AsyncDisposable {
   readonly #resources: AsyncDisposableStack;
 
   private constructor(
-    parts: Pick<Site, 'places' | 'objects' | 'relay' | 'manifests' | 'kubeconfig'>,
+    parts: Pick<Site, 'places' | 'objects' | 'client' | 'relay' | 'manifests' | 'kubeconfig'>,
     account: HttpKubeClient,
     resources: AsyncDisposableStack,
   ) {
     this.places = parts.places;
     this.objects = parts.objects;
+    this.client = parts.client;
     this.relay = parts.relay;
     this.manifests = parts.manifests;
     this.kubeconfig = parts.kubeconfig;
@@ -107,7 +109,7 @@ export class Site implements AsyncDisposable {
     const token = await tokenOf(client, places.calm);
     await writeFile(file, kubeconfigOf(credentials, relay, token), { mode: 0o600 });
     const account = opened.use(new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: file }) }));
-    return new Site({ places, objects, relay, manifests, kubeconfig: file }, account, opened.move());
+    return new Site({ places, objects, client, relay, manifests, kubeconfig: file }, account, opened.move());
   }
 
   /** Starts the operator in this process. It ends with the site at the latest. */

@@ -36,7 +36,7 @@ export function subject({ tried, calm }: Places, onRun: () => void = () => {}): 
     .onDelete(async (ctx) => {
       await ctx.apply(ConfigMap.manifest(farewellOf(ctx.name), { data: { text: 'gone' } }), { owned: false });
     })
-    .owns(ConfigMap);
+    .owns({ kind: ConfigMap, deletable: true }); // the ownership checks share its service account
   return new Manager({ name })
     .add(operator.namespaces(tried))
     .add(operator.named('calm').namespaces(calm))

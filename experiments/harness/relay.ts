@@ -13,6 +13,8 @@ const requestBytes = 100;
 export class Relay implements AsyncDisposable {
   readonly #server = createServer((_request, response) => void response.writeHead(501).end('only https is relayed\n'));
   readonly #sockets = new Set<Duplex>();
+  /** The client's end of each connection, with the server's end. */
+  readonly #servers = new WeakMap<Duplex, Socket>();
   readonly #proxy: URL | undefined;
   #isCut = false;
   #requests = 0;
@@ -46,6 +48,14 @@ export class Relay implements AsyncDisposable {
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Delays what the server sends on each open connection until the client sends again. Requests continue, and open watches fall silent. */
+  stallWatches(): void {
+    for (const client of this.#sockets) {
+      const server = this.#servers.get(client)?.unpipe(client);
+      if (server !== undefined) client.once('data', () => server.pipe(client));
+    }
+  }
+
   mend(): void {
     this.#isCut = false;
   }
@@ -64,6 +74,7 @@ export class Relay implements AsyncDisposable {
     const server = this.#reach(url, client);
     client.on('data', (bytes: Buffer) => (this.#requests += bytes.length < requestBytes ? 0 : 1));
     client.pipe(server).pipe(client);
+    this.#servers.set(client, server);
     for (const [socket, other] of [
       [client, server],
       [server, client],

@@ -26,7 +26,22 @@ export function startCheck(kubeconfig: string, directory: string): CheckProcess 
 /** What it prints when all went well; to be compared as a whole, so that a broken promise shows its error. */
 export const allKept: object = {
   ok: true,
-  promises: ['rights', 'repair', 'rest', 'outage', 'take-over', 'delete'].map((name) => ({
+  promises: [
+    'rights',
+    'repair',
+    'rest',
+    'outage',
+    'take-over',
+    'delete',
+    'guarded',
+    'prune',
+    'adoption',
+    'orphan',
+    'copy',
+    'restore',
+    'upgrade',
+    'recreated',
+  ].map((name) => ({
     name,
     ok: true,
     ms: expect.any(Number) as number,

@@ -1,0 +1,146 @@
+/** Writes whose result depends on details of the API server. Each runs on the embedded server and on a real control plane. */
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { ConfigMap } from '@k8sop/builders/kinds';
+import { type AnyKind, type Context, type KubeObject, Operator } from '@k8sop/operator';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { ApiClient } from '../../packages/operator/test/api-client.ts';
+import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
+
+const programs = findControlPlane();
+const Thing: AnyKind = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };
+const things = '/apis/example.com/v1/namespaces/default/things';
+const limits = { type: 'object', nullable: true, default: { cpu: '1' }, properties: { cpu: { type: 'string' } } };
+const port = {
+  port: { type: 'integer' },
+  protocol: { type: 'string', default: 'TCP' },
+  name: { type: 'string' },
+  limits,
+};
+const ports = {
+  type: 'array',
+  'x-kubernetes-list-type': 'map',
+  'x-kubernetes-list-map-keys': ['port', 'protocol'],
+  items: { type: 'object', required: ['port'], properties: port },
+};
+const schema = {
+  type: 'object',
+  properties: { spec: { type: 'object', properties: { size: { type: 'integer' }, limits, ports } } },
+};
+const crd = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'things.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { kind: 'Thing', plural: 'things' },
+    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: schema } }],
+  },
+};
+const thing = (name: string, spec: object): KubeObject & { readonly spec: object } => ({ apiVersion: Thing.apiVersion, kind: Thing.kind, metadata: { name }, spec });
+
+describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout: 120_000 }, (server) => {
+  const isReal = server === 'a real control plane';
+  const unless = ' (skipped: etcd, kube-apiserver and kube-controller-manager are not on the PATH)';
+  const isSkipped = isReal && programs === undefined;
+
+  describe.skipIf(isSkipped)(`a reconcile${isSkipped ? unless : ''}`, () => {
+    const resources = new AsyncDisposableStack();
+    /** Also issues the certificate of the webhook. */
+    let embedded: ApiServer;
+    let api: ApiClient;
+    let kubeconfig: string;
+
+    beforeAll(async () => {
+      embedded = resources.use(await startApiServer());
+      const directory = await mkdtemp(join(tmpdir(), 'k8sop-writes-'));
+      resources.defer(() => rm(directory, { recursive: true }));
+      await writeFile(join(directory, 'kubeconfig'), embedded.kubeconfig());
+      const plane =
+        isReal && programs
+          ? resources.use(await ControlPlane.start(programs, AbortSignal.timeout(170_000)))
+          : undefined;
+      kubeconfig = plane?.kubeconfig ?? join(directory, 'kubeconfig');
+      api = resources.use(
+        new ApiClient(plane?.access ?? { url: embedded.url, ca: embedded.ca, token: embedded.token() }),
+      );
+      await api.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', crd);
+      await vi.waitFor(() => api.create(things, thing('owner', {})), { timeout: 60_000 });
+    }, 180_000);
+    afterAll(() => resources.disposeAsync(), 60_000);
+
+    /** Runs `steps` as one reconcile of the Thing `owner`. */
+    async function inReconcile(steps: (ctx: Context<AnyKind>) => Promise<void>): Promise<void> {
+      const ended = Promise.withResolvers<void>();
+      let first: Promise<void> | undefined;
+      const operator = new Operator(Thing).reconcile((ctx) => (first ??= steps(ctx).then(ended.resolve, ended.reject)));
+      await using _running = RunningOperator.launch(
+        kubeconfig,
+        operator.selector('', 'metadata.name=owner').owns(Thing).probes(false),
+      );
+      await ended.promise;
+    }
+    const specOf = async (name: string): Promise<unknown> => (await api.get(`${things}/${name}`))?.['spec'];
+
+    it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('yielding', { size: 1 }));
+        const { resourceVersion } = (await api.patch(`${things}/yielding`, { spec: { ports: [] } })).metadata;
+        await expect
+          .poll(async () => (await ctx.get(Thing, 'yielding'))?.metadata.resourceVersion, { timeout: 60_000 })
+          .toBe(resourceVersion);
+        await ctx.apply(thing('yielding', { size: 1, ports: [{ port: 53, name: 'dns' }] }), { onConflict: 'yield' });
+        expect(await specOf('yielding')).toMatchObject({ ports: [{ port: 53, protocol: 'TCP', name: 'dns' }] });
+      }));
+
+    it('replaces a default by an explicit null, and later by a value without a conflict', () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('nullable', { ports: [{ port: 53 }] }));
+        for (const value of [null, { cpu: '2' }]) {
+          const spec = { limits: value, ports: [{ port: 53, limits: value }] };
+          await ctx.apply(thing('nullable', spec), { onConflict: 'fail' });
+          expect(await specOf('nullable')).toMatchObject(spec);
+        }
+      }));
+
+    it("does not take a webhook's 409 for a deleted object", async () => {
+      const { certificate: cert = '', key = '' } = { ...(await embedded.authority?.issueServing('127.0.0.1')) };
+      const webhook = createServer({ cert, key }, (request, response) => {
+        void json(request).then((review) => {
+          const { uid } = (review as { request: { uid: string } }).request;
+          const denial = { uid, allowed: false, status: { code: 409, reason: 'Conflict', message: 'in use' } };
+          response.setHeader('content-type', 'application/json');
+          response.end(JSON.stringify({ ...(review as object), response: denial }));
+        });
+      }).listen(0, '127.0.0.1');
+      resources.defer(() => webhook.close().closeAllConnections());
+      await once(webhook, 'listening');
+      const clientConfig = {
+        url: `https://127.0.0.1:${(webhook.address() as AddressInfo).port}/`,
+        caBundle: btoa(embedded.ca),
+      };
+      const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['DELETE'] }];
+      const webhooks = [
+        { name: 'backup.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None', clientConfig, rules },
+      ];
+      await api.create('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
+        metadata: { name: 'backup' },
+        webhooks,
+      });
+      await inReconcile(async (ctx) => {
+        const { uid } = (await ctx.apply(ConfigMap.manifest('kept'))).metadata;
+        const dryRun = '/api/v1/namespaces/default/configmaps/kept?dryRun=All';
+        await expect.poll(async () => (await api.send('DELETE', dryRun)).status, { timeout: 60_000 }).toBe(409);
+        await expect(ctx.delete(ConfigMap, 'kept', { uid })).rejects.toThrow('in use');
+      });
+    });
+  });
+});
