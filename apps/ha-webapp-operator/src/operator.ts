@@ -6,4 +6,5 @@ import { reconcile, WebApp } from './web-app.ts';
 export const operator = new Operator(WebApp)
   .reconcile(reconcile)
   .owns(Deployment, Service)
+  .adoptExisting(false)
   .withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName));
