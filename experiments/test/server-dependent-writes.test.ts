@@ -45,7 +45,12 @@ const crd = {
     versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: schema } }],
   },
 };
-const thing = (name: string, spec: object): KubeObject & { readonly spec: object } => ({ apiVersion: Thing.apiVersion, kind: Thing.kind, metadata: { name }, spec });
+const thing = (name: string, spec: object): KubeObject & { readonly spec: object } => ({
+  apiVersion: Thing.apiVersion,
+  kind: Thing.kind,
+  metadata: { name },
+  spec,
+});
 
 describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout: 120_000 }, (server) => {
   const isReal = server === 'a real control plane';

@@ -116,7 +116,7 @@ describe('two controllers of one kind', () => {
     expect(held?.metadata.annotations).toEqual({ 'webapp.example.com/finalizer': 'shard=b' });
     await cluster.delete(`${paths.webapps}/a`);
     await using a = await RunningOperator.start(cluster, shard('a'));
-    await a.log.logged(({ msg }) => msg === 'deleted object outside the selector is held back');
+    await a.log.logged(({ msg }) => msg === 'deleted object outside the selector is blocked by our finalizer');
     await cluster.patch(`${paths.webapps}/a`, { metadata: { labels: { shard: 'a' } } });
     await cluster.create(paths.webapps, labelled('later', { shard: 'a' }));
     await cluster.until(paths.webapps, (all) => finalizersOf(all.get('later')).length === 1);
@@ -138,7 +138,7 @@ describe('what an earlier version left', () => {
       await cluster.create(paths.webapps, labelled('a', {}, old));
       await using running = await RunningOperator.start(cluster, operator);
       await cluster.delete(`${paths.webapps}/a`);
-      const line = await running.log.logged(({ msg }) => msg === 'deleted object is held back by finalizers');
+      const line = await running.log.logged(({ msg }) => msg === 'deleted object is blocked by finalizers');
       expect(line).toMatchObject({ level: 'warn', key: 'default/a', remedy: expect.stringContaining('.adoptFrom(') });
       await cluster.until(paths.events, (all) => [...all.values()].some(({ reason }) => reason === 'DeletionHeldBack'));
     },
@@ -185,7 +185,7 @@ describe('what an earlier version left', () => {
     await cluster.create(`${paths.configmaps}?fieldManager=old-operator`, { metadata });
     const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap('a')))).owns(ConfigMap);
     await using running = await RunningOperator.start(cluster, operator);
-    const { remedy } = await running.log.logged(({ msg }) => msg === 'apply met fields of other managers');
+    const { remedy } = await running.log.logged(({ msg }) => msg === 'apply conflicts with other field managers');
     expect(remedy).toContain(".adoptFrom({ fieldManagers: ['old-operator'] })");
   }, 30_000);
 

@@ -359,7 +359,7 @@ describe('regressions', () => {
     expect(await cluster.get(`${paths.configmaps}/shared`)).toMatchObject({ data: { owner: 'first' } });
     await cluster.until(paths.events, (all) => [...all.values()].some((event) => event['reason'] === 'ApplyConflict'));
     // The failed run has a line of its own.
-    const told = running.log.lines.find(({ msg }) => msg === 'apply met fields of other managers');
+    const told = running.log.lines.find(({ msg }) => msg === 'apply conflicts with other field managers');
     expect(told?.level).toBe('debug');
   }, 60_000);
 

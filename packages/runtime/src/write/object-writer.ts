@@ -10,7 +10,7 @@ import type { ResourceKind } from '../object/resource-kind.ts';
 
 /** One conflicting field of a rejected apply. */
 export interface FieldConflict {
-  /** As the server words it, such as `.spec.replicas`. */
+  /** As the API server names it, such as `.spec.replicas`. */
   readonly field: string;
   /** Manager that owns it; empty when the server did not name it. */
   readonly manager: string;

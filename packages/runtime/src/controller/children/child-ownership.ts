@@ -159,8 +159,8 @@ function whatLacks(
     return "put it into its owner's namespace, because with .namespaceSelector() another namespace may not be watched";
   }
   if (finalizer === undefined) {
-    const right = child.metadata.namespace === undefined ? '' : ` and .uses(${child.kind}, ['delete'])`;
-    return `call .withFinalizer()${right}`;
+    const permission = child.metadata.namespace === undefined ? '' : ` and .uses(${child.kind}, ['delete'])`;
+    return `call .withFinalizer()${permission}`;
   }
   const owned = owns.find(({ kind }) => refersToKind(child, kind));
   if (owned === undefined) return `declare its kind with .owns(${child.kind})`;

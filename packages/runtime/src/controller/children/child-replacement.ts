@@ -74,7 +74,7 @@ export class ChildReplacement {
     if (present?.metadata.deletionTimestamp === undefined) return;
     this.#noteReplicas(present); // an earlier process may have begun the replacement
     const child = `${present.kind} ${formatKey(keyOf(present))}`;
-    throw new RequeueError(`${child} is being deleted; a new one follows when it is gone`, { after: LOOK_EVERY });
+    throw new RequeueError(`${child} is being deleted; it is recreated once it is gone`, { after: LOOK_EVERY });
   }
 
   /** `desired` as large as its predecessor, unless it says otherwise itself. */
@@ -107,13 +107,16 @@ export class ChildReplacement {
     const child = `${kind.kind} ${formatKey(key)}`;
     const pauseMs = this.#pauseMs(objectId(desired), owner.metadata.generation);
     if (pauseMs > 0) {
-      const message = `${child} was replaced a moment ago and would have to be replaced again, although ${owner.kind} ${owner.metadata.name} has not changed; apply the same child for the same spec`;
+      const message = `${child} was just replaced and would have to be replaced again, although ${owner.kind} ${owner.metadata.name} has not changed; apply the same child for the same spec`;
       throw new RequeueError(message, { after: `${Math.ceil(pauseMs)}ms`, cause: refusal });
     }
     this.#noteReplicas(present);
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
     await deleteIf(this.#ports, { kind, seen: present }, isOurs, { ...write, propagationPolicy });
-    throw new RequeueError(`${child} is replaced: what changed is immutable`, { after: LOOK_EVERY, cause: refusal });
+    throw new RequeueError(`${child} is being replaced, because an immutable field changed`, {
+      after: LOOK_EVERY,
+      cause: refusal,
+    });
   }
 
   /** The server looks at an object before it finds its name taken. */

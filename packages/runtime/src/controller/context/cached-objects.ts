@@ -31,7 +31,7 @@ export function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
 }
 
 /**
- * The cached objects of the kinds that a controller looks after, owns or watches. Secrets and ConfigMaps are there without their `data`,
+ * The cached objects of the kinds that a controller reconciles, owns or watches. Secrets and ConfigMaps are there without their `data`,
  * unless they were declared with `metadataOnly: false`.
  */
 export class CachedObjects {

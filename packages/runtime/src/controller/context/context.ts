@@ -67,7 +67,7 @@ export type OnImmutable = 'fail' | 'replace' | 'orphan';
 export type Handler<K> = (ctx: Context<K>) => Promise<Action | void>;
 
 export interface ApplyOptions {
-  /** What to do with fields another manager owns. @default 'owner': take them if we own the object, otherwise fail */
+  /** What to do with fields that another field manager owns. @default 'owner': force them in a child, otherwise fail */
   readonly onConflict?: OnConflict;
   /** Makes the reconciled object the owner, so that the child is deleted with it. @default true */
   readonly owned?: boolean;
@@ -103,7 +103,7 @@ export interface ListOptions extends ReadOptions {
   /** Label selector, such as `app=web,tier in (a,b)`. */
   readonly labels?: string;
   /**
-   * Only objects for which the index that `.index(name, …)` declared yields `value`. Never read live: throws
+   * Only objects for which the index that `.index(name, …)` declared returns `value`. Never read live: throws
    * `CACHE_NOT_DECLARED` where no cache of the whole scope has that index.
    */
   readonly index?: { readonly name: string; readonly value: string };
@@ -185,7 +185,7 @@ export interface Context<K = AnyKind> {
    * is not sent. `conditions` are merged as by `setCondition`, in the same write.
    */
   setStatus(status: StatusInput<StatusOf<K>>): Promise<void>;
-  /** Merges by type; `lastTransitionTime` moves only when `status` flips. */
+  /** Merges by type; `lastTransitionTime` changes only with the condition's `status`. */
   setCondition(...conditions: ConditionInput[]): Promise<void>;
   /** Records a Normal event. Never fails the reconcile. */
   event(reason: string, message: string): Promise<void>;

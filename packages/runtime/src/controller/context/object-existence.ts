@@ -1,5 +1,5 @@
 /**
- * Whether the object of a run still exists, as the server says. The cache may not know: its watch can be silent, refused or of a
+ * Whether the reconciled object still exists on the API server. The cache may not know: its watch can be silent, forbidden or of a
  * version that is no longer served.
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
@@ -15,19 +15,19 @@ import type { ReconcileFacts } from './reconcile-facts.ts';
 /** These say that the server has just shown the object itself. */
 const SHOWN: ReadonlySet<TriggerReason> = new Set(['initial', 'created', 'updated']);
 
-export interface RunObjectPorts {
+export interface ObjectExistencePorts {
   readonly client: Pick<KubeClient, 'listPage'>;
   readonly informers: Pick<InformerRegistry, 'all'>;
 }
 
 export class ObjectExistence {
-  readonly #ports: RunObjectPorts;
+  readonly #ports: ObjectExistencePorts;
   readonly #kind: ResourceKind;
   readonly #facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>;
   #asked: Promise<KubeObject> | undefined;
 
   constructor(
-    ports: RunObjectPorts,
+    ports: ObjectExistencePorts,
     kind: ResourceKind,
     facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>,
   ) {
@@ -37,8 +37,8 @@ export class ObjectExistence {
   }
 
   /**
-   * Asks the server, once per run, unless the run began because the server had shown the object.
-   * @throws RuntimeError `OBJECT_DELETED`, which also ends the run; whatever keeps the server from answering.
+   * Reads the object once per reconcile, unless a watch event of the object itself triggered the reconcile.
+   * @throws RuntimeError `OBJECT_DELETED`, which also aborts the reconcile; any error of the request.
    */
   async assertExists(): Promise<void> {
     const { attempt, triggers } = this.#facts;
@@ -65,7 +65,7 @@ export class ObjectExistence {
   }
 }
 
-/** Why a run ends whose object was deleted meanwhile. */
+/** The reason for aborting the reconcile of a deleted object. */
 export function objectDeleted(kind: ResourceKind, keyText: string): RuntimeError {
   return new RuntimeError(
     'OBJECT_DELETED',

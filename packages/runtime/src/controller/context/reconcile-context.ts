@@ -1,5 +1,5 @@
 /**
- * The implementation of `Context`: one run of one object against the shared cache and writer.
+ * The implementation of `Context`: one reconcile of one object against the shared cache and writer.
  */
 
 import { copyForAuthor } from '../../cache/handed-out.ts';
@@ -51,7 +51,7 @@ import { StatusWriter } from '../status/status-writer.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
 
-/** What all runs of one controller share. */
+/** What all reconciles of one controller share. */
 export interface ContextEnvironment {
   readonly spec: ControllerSpec;
   readonly client: KubeClient;
@@ -398,7 +398,7 @@ export class ReconcileContext implements Context<AnyKind> {
     return live !== undefined && live.metadata.uid === this.#object.metadata.uid;
   }
 
-  /** What an earlier version stated about the child becomes ours, so that this apply can remove it. */
+  /** The fields that an earlier version set become ours, so that this apply can remove them. */
   async #adoptFields(kind: ResourceKind, key: ObjectKey, earlier: readonly string[]): Promise<void> {
     const { spec, informers, client } = this.#environment;
     const informer = informers.locate(kind, key);
@@ -460,9 +460,9 @@ export class ReconcileContext implements Context<AnyKind> {
     const key = formatKey(namespace === undefined ? { name } : { namespace, name });
     const remedy = conflictRemedy(conflicts);
     const more = remedy === undefined ? {} : { remedy };
-    // A run that fails for it says so itself.
+    // A reconcile that fails for it logs the error itself.
     const level = action === 'failed' ? 'debug' : 'warn';
-    this.log[level]('apply met fields of other managers', {
+    this.log[level]('apply conflicts with other field managers', {
       kind: desired.kind,
       object: key,
       action,
@@ -483,7 +483,7 @@ function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined
   return `if this operator was called ${owner} before, .adoptFrom({ fieldManagers: ['${owner}'] }) removes what it set and we omit`;
 }
 
-/** Calls `handler` for the object of the run. */
+/** Calls `handler` for the reconciled object. */
 export async function callHandler(
   environment: ContextEnvironment,
   facts: ReconcileFacts,
@@ -502,7 +502,7 @@ export async function callHandler(
   return action;
 }
 
-/** The options every write of a run carries. */
+/** The options every write of a reconcile carries. */
 export function writeOptions(
   spec: ControllerSpec,
   { object, active, leadership }: Pick<ReconcileFacts, 'object' | 'active' | 'leadership'>,

@@ -31,8 +31,8 @@ export function logBlockingFinalizers(
     selector === undefined
       ? 'if an earlier version of this operator set one, name it in .adoptFrom({ finalizers })'
       : `if an earlier version of this operator had the selector, add .adoptFrom({ selectors: [${JSON.stringify(selector)}] })`;
-  logger.warn('deleted object is held back by finalizers', { key: formatKey(keyOf(object)), finalizers, remedy });
-  const message = `deleted, and held back by ${names}; ${remedy}`;
+  logger.warn('deleted object is blocked by finalizers', { key: formatKey(keyOf(object)), finalizers, remedy });
+  const message = `deletion is blocked by the finalizers ${names}; ${remedy}`;
   void recorder.record(
     object,
     { type: 'Warning', reason: 'DeletionHeldBack', message },

@@ -89,7 +89,10 @@ function reportUnclaimed(
   for (const object of objects) {
     const mark = markOf(object);
     if (object.metadata.deletionTimestamp !== undefined) {
-      logger.warn('deleted object outside the selector is held back', { key: keyTextOf(object), ...fieldsFor(mark) });
+      logger.warn('deleted object outside the selector is blocked by our finalizer', {
+        key: keyTextOf(object),
+        ...fieldsFor(mark),
+      });
     } else if (!reported.has(mark)) {
       if (!living.has(mark)) living.set(mark, []);
       living.get(mark)?.push(keyTextOf(object));
