@@ -13,4 +13,4 @@ async function reconcile(ctx: Context<typeof WebApp>): Promise<void> {
   await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app').image(image)));
 }
 
-export const operator = new Operator(WebApp).reconcile(reconcile).owns(Deployment);
+export const operator = new Operator(WebApp).reconcile(reconcile).owns(Deployment).adoptExisting(false);
