@@ -44,4 +44,5 @@ export const operator = new Operator(WebApp)
   .reconcile(reconcile)
   .onDelete(onDelete)
   .owns(Deployment, Service)
+  .adoptExisting(false)
   .degradedCondition();
