@@ -53,7 +53,7 @@ it('pnpm does so, too, once its build is allowed', { timeout: 600_000 }, async (
   expect(await followReadme(project)).toEqual(asWritten);
 });
 
-it('a fresh clone packs the package with the first command of the README', { timeout: 600_000 }, async () => {
+it('a fresh clone packs the package as the README does', { timeout: 600_000 }, async () => {
   await using project = await EmptyProject.create();
   const clone = join(project.folder, 'clone');
   await mustRun(project.folder, 'git', 'clone', '--quiet', checkout, clone);

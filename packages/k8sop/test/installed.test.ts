@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
-import { copyFile, cp, readdir, readFile } from 'node:fs/promises';
+import { copyFile, mkdir, cp, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -293,16 +293,22 @@ describe('the installed package k8sop', () => {
 
     beforeAll(async () => {
       started = await EmptyProject.create();
-      await copyFile(join(project.folder, packed), join(started.folder, packed));
+      await mkdir(join(started.folder, 'checkout'));
+      await copyFile(join(project.folder, packed), join(started.folder, 'checkout', packed));
     });
     afterAll(() => started[Symbol.asyncDispose]());
 
     it('leads from the packed file to an operator that runs', async () => {
-      const [pack, ...commands] = (await shellBlock(0)).split('\n');
+      const [pack, ...commands] = (await shellBlock(1)).split('\n');
       expect(pack).toBe('npm run pack');
       expect(commands.at(-1)).toBe('npm run dev');
       const answer = 'export npm_config_yes=true'; // npx asks whether it may install
-      const stdout = await mustRun(started.folder, 'bash', '-ec', `${answer}\n${commands.join('\n')} -- --once`);
+      const stdout = await mustRun(
+        join(started.folder, 'checkout'),
+        'bash',
+        '-ec',
+        `${answer}\n${commands.join('\n')} -- --once`,
+      );
       expect(stdout).toMatch(/Tests.*2 passed/);
       expect(stdout).toContain('patch deployments.apps default/shop');
     }, 300_000);

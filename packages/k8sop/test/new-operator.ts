@@ -58,7 +58,7 @@ async function build(folder: string): Promise<void> {
 
 /** Deploys the operator as the README does, and runs it as the account that it gets there, with that account's rights. */
 export async function deploy(folder: string): Promise<Deployment> {
-  const [print = '', apply = ''] = (await shellBlock(1)).split(' | kubectl ');
+  const [print = '', apply = ''] = (await shellBlock(2)).split(' | kubectl ');
   const manifests = await mustRun(folder, 'bash', '-ec', print);
   await using api = await startApiServer({ auth: 'rbac' });
   await using kubectl = await Kubectl.open(api.kubeconfig());
