@@ -14,6 +14,7 @@ function namesIn(files: readonly string[], pattern: RegExp): readonly string[] {
 }
 
 it('the manual names the environment variables that are read, or set in pods, and no others', () => {
-  const used = namesIn(sources, /(?<=\benv(?:\['|\(')|process\.env\[')[A-Z][A-Z0-9_]+/g);
+  // `env['NAME']`, `env('NAME')`, or `{ NAME: value } = env`
+  const used = namesIn(sources, /(?<=\benv(?:\['|\('))[A-Z][A-Z0-9_]+|\b[A-Z][A-Z0-9_]+(?=: .*\} = env;)/g);
   expect(namesIn(['docs/reference/environment.md'], /(?<=^\|.*`)[A-Z][A-Z0-9_]+(?=`.*\|.*\|$)/gm)).toEqual(used);
 });
