@@ -52,6 +52,17 @@ describe('the installed package k8sop', () => {
     expect(await project.module(script)).toEqual({ ...passed, stdout: 'true true true\n' });
   });
 
+  it('serves webhooks, whose certificate library it loads on demand', async () => {
+    const script = `import { customResource, Operator, Type } from 'k8sop';
+      import { testOperator } from 'k8sop/testing';
+      const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
+      const operator = new Operator(Site).defaults(() => ({ metadata: { labels: { by: 'webhook' } } }));
+      const t = await testOperator(operator.reconcile(async () => {}));
+      console.log((await t.apply(Site.builder('shop').spec({}))).metadata.labels.by);
+      await t[Symbol.asyncDispose]();`;
+    expect(await project.module(script)).toEqual({ ...passed, stdout: 'webhook\n' });
+  });
+
   it('prints code that finds the builders here', async () => {
     await project.write('web.yaml', 'apiVersion: v1\nkind: Namespace\nmetadata: { name: web }\n');
     const { stdout } = await project.run('node_modules/.bin/k8sop-manifests', 'import', 'web.yaml');

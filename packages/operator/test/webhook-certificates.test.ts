@@ -3,7 +3,6 @@ import { X509Certificate } from 'node:crypto';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';
 import { CertificateKeeper } from '../src/webhooks/certificates/certificate-keeper.ts';
-import { dayMs } from '../src/webhooks/certificates/issue-certificate.ts';
 import {
   type Certificates,
   expiryOf,
@@ -13,6 +12,7 @@ import {
 } from '../src/webhooks/certificates/renewal.ts';
 import { TestCluster } from './test-cluster.ts';
 
+const dayMs = 86_400_000;
 const startMs = Date.parse('2030-01-01T00:00:00Z');
 const hosts = ['shop-webhooks.shop.svc'];
 const at = (day: number, isSettled = true) => ({ hosts, nowMs: startMs + day * dayMs, isSettled });

@@ -1,7 +1,8 @@
-/** Issues the webhooks' CA and serving certificates. The library loads on first use: most starts find a valid Secret. */
+/** Issues the webhooks' CA and serving certificates. */
+import 'reflect-metadata'; // the library needs it first
 import { createPrivateKey, KeyObject, randomUUID, type webcrypto, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type * as X509 from '@peculiar/x509';
+import * as x509 from '@peculiar/x509';
 
 /** Both in PEM. */
 export interface KeyPair {
@@ -9,12 +10,12 @@ export interface KeyPair {
   readonly key: string;
 }
 
-export const dayMs: number = 24 * 60 * 60 * 1000;
+const dayMs = 24 * 60 * 60 * 1000;
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 /** A CA that is valid for ten years, and from yesterday on, since the API server's clock may be behind. */
 export async function issueCa(nowMs: number): Promise<KeyPair> {
-  const { x509, keys } = await prepare();
+  const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: `CN=k8sop webhook CA ${randomUUID()}`,
     keys,
@@ -31,7 +32,7 @@ export async function issueCa(nowMs: number): Promise<KeyPair> {
 
 /** A serving certificate for `hosts` that expires in 90 days. */
 export async function issueLeaf(ca: KeyPair, hosts: readonly string[], nowMs: number): Promise<KeyPair> {
-  const { x509, keys } = await prepare();
+  const keys = await generateKeys();
   const issuer = new X509Certificate(ca.certificate);
   const caKey = createPrivateKey(ca.key).export({ type: 'pkcs8', format: 'der' });
   const certificate = await x509.X509CertificateGenerator.create({
@@ -51,13 +52,11 @@ export async function issueLeaf(ca: KeyPair, hosts: readonly string[], nowMs: nu
   return pairOf(certificate, keys);
 }
 
-async function prepare(): Promise<{ x509: typeof X509; keys: webcrypto.CryptoKeyPair }> {
-  await import('reflect-metadata'); // the library needs it first
-  const keys = (await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as webcrypto.CryptoKeyPair;
-  return { x509: await import('@peculiar/x509'), keys };
+function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
+  return crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']) as Promise<webcrypto.CryptoKeyPair>;
 }
 
-function pairOf(certificate: X509.X509Certificate, { privateKey }: webcrypto.CryptoKeyPair): KeyPair {
+function pairOf(certificate: x509.X509Certificate, { privateKey }: webcrypto.CryptoKeyPair): KeyPair {
   return {
     certificate: `${certificate.toString('pem')}\n`,
     key: KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),

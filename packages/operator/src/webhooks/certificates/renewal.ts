@@ -4,7 +4,14 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { dayMs, issueCa, issueLeaf, type KeyPair } from './issue-certificate.ts';
+import type { KeyPair } from './issue-certificate.ts';
+
+const dayMs = 24 * 60 * 60 * 1000;
+
+// The certificate library loads on first use: most starts find a valid Secret.
+const issueCa = async (nowMs: number): Promise<KeyPair> => (await import('./issue-certificate.ts')).issueCa(nowMs);
+const issueLeaf = async (ca: KeyPair, hosts: readonly string[], nowMs: number): Promise<KeyPair> =>
+  (await import('./issue-certificate.ts')).issueLeaf(ca, hosts, nowMs);
 
 export interface Certificates {
   /** The newest CA, which issues the next leaf. */
