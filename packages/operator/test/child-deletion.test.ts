@@ -60,14 +60,16 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
     await using t = await testOperator(pruning, options);
     await after(t, site('a', 'b', 'c'));
     expect(await after(t, site('b'))).toEqual(['b']);
-    const sent = t.api.trace
-      .requests({ user: 'operator', resource: 'configmaps' })
-      .filter(({ verb }) => verb !== 'watch');
+    // Advancing the clock makes the watch reconnect, which it checks with a list of one object.
+    const sent = () =>
+      t.api.trace
+        .requests({ user: 'operator', resource: 'configmaps' })
+        .filter(({ verb }) => verb !== 'watch')
+        .filter(({ query }) => query !== '?limit=1');
+    const before = sent();
     await t.advance('6m');
     await t.idle();
-    expect(
-      t.api.trace.requests({ user: 'operator', resource: 'configmaps' }).filter(({ verb }) => verb !== 'watch'),
-    ).toEqual(sent);
+    expect(sent()).toEqual(before);
     expect(t.rights()).toEqual({ missing: [], unused: [] });
   });
 
