@@ -2,6 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startApiServer } from '@k8sop/apiserver';
 import { ConfigMap, Container, Deployment, Job, Secret, Service } from '@k8sop/builders';
 import { CustomResourceDefinition, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, type KubeObject, Manager, Operator } from '@k8sop/operator';
@@ -158,6 +159,17 @@ describe('objects', () => {
     expect(await planForA((ctx) => ctx.delete(Deployment, 'a'))).toEqual([
       expect.stringMatching(/^fails Shop a .*cannot delete resource "deployments"/),
     ]);
+  });
+
+  it('reads a large kind in pages', async () => {
+    const maps = Array.from({ length: 1_001 }, (_, n) => new ConfigMap(`map-${n}`).namespace('default').toJSON());
+    await using api = await startApiServer({ objects: maps });
+    const plan = await planUpdate(
+      new Operator(ConfigMap).reconcile(async () => {}),
+      { from: { api }, for: '1s' },
+    );
+    expect(plan.read.primaries).toEqual({ ConfigMap: 1_001 });
+    expect(api.trace.requests({ resource: 'configmaps' })).toHaveLength(3);
   });
 
   it('follows a namespace selector, and starts no source', async () => {
