@@ -45,8 +45,8 @@ export class ControlPlane implements AsyncDisposable {
     this.#processes = processes;
   }
 
-  /** Resolves when the API server is ready. */
-  static async start(programs: Programs, limit: AbortSignal): Promise<ControlPlane> {
+  /** Resolves when the API server is ready. `controllers: false` leaves out kube-controller-manager. */
+  static async start(programs: Programs, limit: AbortSignal, { controllers = true } = {}): Promise<ControlPlane> {
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-control-plane-'));
     const [clients = 0, peers = 0, port = 0] = await freePorts(3);
     const processes: ChildProcess[] = [];
@@ -92,6 +92,7 @@ export class ControlPlane implements AsyncDisposable {
       const plane = new ControlPlane({ url: `https://${host}:${port}`, ca, token }, directory, processes);
       await writeSecret(plane.kubeconfig, kubeconfigOf(plane.access));
       await plane.#ready(signal);
+      if (!controllers) return plane;
       await run('kube-controller-manager', {
         kubeconfig: 'kubeconfig',
         controllers: ['*', ...idleControllers.map((name) => `-${name}`)].join(),
@@ -105,6 +106,10 @@ export class ControlPlane implements AsyncDisposable {
       await end(processes, directory);
       throw new Error(`the control plane did not start: ${log.slice(-2_000)}`, { cause: error });
     }
+  }
+
+  get pids(): number[] {
+    return this.#processes.flatMap(({ pid }) => pid ?? []);
   }
 
   /** Copies the data of etcd, which is frozen meanwhile. */

@@ -1,4 +1,5 @@
 /** Part of the bench `reconcile`: a bare HTTP client that keeps 32 requests in flight. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { Container, Deployment, Selector, Service } from '@k8sop/builders';
 import { Agent, type Dispatcher, request } from 'undici';
 
@@ -7,6 +8,8 @@ export interface Access {
   readonly ca: string;
   readonly token: string;
   readonly kubeconfig: string;
+  /** The API server, and its etcd. */
+  readonly pids: readonly number[];
 }
 
 export interface Call {
@@ -52,18 +55,18 @@ export class Load {
     await Promise.all(Array.from({ length: 32 }, worker));
   }
 
-  async #count(path: string): Promise<number> {
-    const list = (await this.call({ method: 'GET', path: `${path}?limit=1`, body: undefined })) as {
-      items: unknown[];
-      metadata: { remainingItemCount?: number };
-    };
-    return list.items.length + (list.metadata.remainingItemCount ?? 0);
-  }
-
-  /** WebApps that have both children. */
-  async childCount(): Promise<number> {
-    const [one, other] = await Promise.all([this.#count(deployments), this.#count(services)]);
-    return Math.min(one, other - 1); // without the Service of the API server itself
+  /** Creates the CRD, and waits until its kind is served. */
+  async install(crd: object): Promise<void> {
+    await this.call({ method: 'POST', path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', body: crd });
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.call({ method: 'GET', path: webappPath, body: undefined });
+        return;
+      } catch (error) {
+        if (attempt === 100) throw error;
+        await delay(100);
+      }
+    }
   }
 
   createWebApps(count: number): Promise<void> {

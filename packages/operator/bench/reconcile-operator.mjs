@@ -2,6 +2,7 @@
  * Part of the bench `reconcile`: the quick start's operator, which reports starts of runs and what it has used.
  * JavaScript, so that the process is what a user runs: the built package, nothing stripped or compiled at start.
  */
+import { subscribe } from 'node:diagnostics_channel';
 import { load } from './clone.mjs';
 
 const [clone = ''] = process.argv.slice(2);
@@ -15,21 +16,37 @@ const WebApp = customResource({
 });
 
 let reporting = false;
+const reconciled = new Set();
+const requests = {};
+
+subscribe('undici:request:create', ({ request: { method, path } }) => {
+  const verb = method === 'GET' ? readVerb(path) : method.toLowerCase();
+  requests[verb] = (requests[verb] ?? 0) + 1;
+});
+
+function readVerb(path) {
+  if (path.includes('watch=true')) return 'watch';
+  return /\/(webapps|deployments|services)(\?|$)/.test(path) ? 'list' : 'get';
+}
+
+/** Reports once, when every object has been reconciled. */
+function count(name) {
+  if (reconciled.has(name) || reconciled.add(name).size < Number(process.env.OBJECTS)) return;
+  const { user, system } = process.cpuUsage();
+  process.send?.({ type: 'done', cpuUs: user + system, peakRssMb: process.resourceUsage().maxRSS / 1024, requests });
+}
 
 async function reconcile(ctx) {
   if (reporting) process.send?.({ type: 'start', name: ctx.name, atMs: performance.timeOrigin + performance.now() });
   const { image, replicas } = ctx.resource.spec;
   await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app').image(image).port(80)));
   await ctx.apply(new Service(ctx.name).port(80, 80).selector(new Selector().insert('app', ctx.name)));
+  count(ctx.name);
   return Action.requeue('5m');
 }
 
 const stop = new AbortController();
 process.on('message', (message) => {
-  if (message === 'usage') {
-    const { user, system } = process.cpuUsage();
-    process.send?.({ type: 'usage', cpuUs: user + system, peakRssMb: process.resourceUsage().maxRSS / 1024 });
-  }
   if (message === 'report starts') {
     reporting = true;
     process.send?.({ type: 'reporting' });

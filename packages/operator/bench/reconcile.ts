@@ -1,18 +1,23 @@
 /**
  * How fast an operator brings a full cluster into shape, and how soon it answers an edit.
  *
- *     npm run bench -- reconcile [--objects 1000,10000] [--concurrency 32] [--rounds 1] [--against ../other-clone] [--json]
+ *     npm run bench -- reconcile [--objects 1000,10000] [--concurrency 32] [--rounds 1] [--against ../other-clone]
+ *                                [--control-plane] [--restart] [--json]
  *
  * Server, operator and load are processes of their own and speak HTTPS. `ratio` compares with a bare client that sends
  * the same mutations, 32 in flight; so the operator reconciles 32 objects at once, each of which has one request in
  * flight (the default of `.queue()` is 10). The operator runs with the options of Node that the start command of
  * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower;
  * a higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone in the same
- * rounds, as `before`; it must be built.
+ * rounds, as `before`; it must be built, and `toBefore` holds the ratios.
+ *
+ * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects by default and
+ * without the bare client. `--restart` then restarts the operator five times, and measures until it has reconciled each object once.
+ * `serverCpuSeconds` includes etcd, and needs Linux.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -24,18 +29,23 @@ import { buildPackage, here, median, startOptions } from './as-installed.ts';
 import { heard } from './child-messages.ts';
 import { type Access, Load, webappPath } from './reconcile-load.ts';
 
-/** Each look costs the server two lists, and the ceiling has no such cost: they are rare until the end is near. */
-const LOOK_EVERY_MS = { min: 10, max: 500 };
+const RESTARTS = 5;
+/** The unit of CPU times in /proc. */
+const TICKS_PER_SECOND = 100;
 const EDITS_PER_SECOND = 100;
 const EDIT_SECONDS = 5;
 
+/** Numbers by name, in groups. */
 interface Figures {
-  readonly seconds: number;
-  readonly reconcilesPerS: number;
-  readonly startP50Ms: number;
-  readonly startP99Ms: number;
-  readonly cpuUsPerReconcile: number;
+  readonly [name: string]: number | Figures;
+}
+
+/** What the operator reports when it has reconciled every object. */
+interface Done {
+  readonly type: string;
+  readonly cpuUs: number;
   readonly peakRssMb: number;
+  readonly requests: Figures;
 }
 
 const crd = customResource({
@@ -47,42 +57,58 @@ const crd = customResource({
 
 const { values: options } = parseArgs({
   options: {
-    objects: { type: 'string', default: '1000,10000' },
+    objects: { type: 'string' },
     concurrency: { type: 'string', default: '32' },
     rounds: { type: 'string', default: '1' },
     against: { type: 'string' },
+    'control-plane': { type: 'boolean', default: false },
+    restart: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 });
 
 buildPackage();
 const clones = [here, ...(options.against === undefined ? [] : [resolve(options.against)])];
+const isReal = options['control-plane'];
 const runs: object[] = [];
-for (const objects of options.objects.split(',').map(Number)) {
+for (const objects of (options.objects ?? (isReal ? '2000' : '1000,10000')).split(',').map(Number)) {
   const ceilings: number[] = [];
   const measured = clones.map((): Figures[] => []);
   for (let round = 0; round < Number(options.rounds); round++) {
-    ceilings.push(await withServer(objects, (load) => load.ceiling(objects)));
+    if (!isReal) ceilings.push(await withServer(objects, (load) => load.ceiling(objects)));
     for (const [index, clone] of clones.entries()) {
-      measured[index]?.push(await withServer(objects, (load, access) => reconcileAll(objects, clone, load, access)));
+      measured[index]?.push(await withServer(objects, (load, access) => measure(objects, clone, load, access)));
     }
   }
   const ceilingSeconds = round(median(ceilings));
-  const [now, before] = measured.map((figures) => {
+  const [now = {}, before] = measured.map((figures): Figures => {
     const medians = mediansOf(figures);
-    return { ...medians, ratio: round(ceilingSeconds / medians.seconds) };
+    return isReal ? medians : { ...medians, ratio: round(ceilingSeconds / Number(medians['seconds'])) };
   });
-  const run = { objects, ...now, ceilingSeconds, ...(before === undefined ? {} : { before }) };
+  const compared = before === undefined ? {} : { before, toBefore: ratiosOf(now, before) };
+  const run = { objects, ...now, ...(isReal ? {} : { ceilingSeconds }), ...compared };
   runs.push(run);
-  if (!options.json) console.log(run);
+  if (!options.json) console.dir(run, { depth: null });
 }
-console.log(JSON.stringify({ bench: 'reconcile', concurrency: Number(options.concurrency), runs }));
+console.log(JSON.stringify({ bench: 'reconcile', controlPlane: isReal, concurrency: Number(options.concurrency), runs }));
+
+/** Combines the numbers that have the same name; a missing one is 0. */
+function combine(all: readonly Figures[], into: (values: number[]) => number): Figures {
+  const names = new Set(all.flatMap((figures) => Object.keys(figures)));
+  const entries = [...names].map((name) => {
+    const values = all.map((figures) => figures[name] ?? 0);
+    const isGroup = values.some((value) => typeof value === 'object');
+    return [name, isGroup ? combine(values as Figures[], into) : into(values as number[])];
+  });
+  return Object.fromEntries(entries) as Figures;
+}
 
 function mediansOf(figures: readonly Figures[]): Figures {
-  const names = Object.keys(figures[0] ?? {}) as (keyof Figures)[];
-  return Object.fromEntries(
-    names.map((name) => [name, median(figures.map((each) => each[name]))]),
-  ) as unknown as Figures;
+  return combine(figures, median);
+}
+
+function ratiosOf(now: Figures, before: Figures): Figures {
+  return combine([now, before], ([dividend = 0, divisor = 0]) => round(dividend / divisor));
 }
 
 /** Starts a file of this folder. */
@@ -100,12 +126,11 @@ function launch(
 
 /** A fresh server with `objects` WebApps. */
 async function withServer<T>(objects: number, body: (load: Load, access: Access) => Promise<T>): Promise<T> {
-  const server = launch('./reconcile-server.ts', { node: ['--conditions=@k8sop/source'] });
-  const [access] = (await once(server, 'message')) as [Access];
+  const server = launch('./reconcile-server.ts', { args: isReal ? ['control-plane'] : [], node: ['--conditions=@k8sop/source'] });
+  const access = await heard<Access>(server, () => true);
   const load = new Load(access);
   try {
-    const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-    await load.call({ method: 'POST', path, body: crd.toJSON() });
+    await load.install(crd.toJSON());
     await load.createWebApps(objects);
     return await body(load, access);
   } finally {
@@ -115,48 +140,58 @@ async function withServer<T>(objects: number, body: (load: Load, access: Access)
   }
 }
 
-async function reconcileAll(objects: number, clone: string, load: Load, access: Access): Promise<Figures> {
+async function measure(objects: number, clone: string, load: Load, access: Access): Promise<Figures> {
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-bench-'));
   const kubeconfig = join(directory, 'kubeconfig');
   await writeFile(kubeconfig, access.kubeconfig);
-  const env = { KUBECONFIG: kubeconfig, CONCURRENCY: options.concurrency };
+  const env = { KUBECONFIG: kubeconfig, CONCURRENCY: options.concurrency, OBJECTS: String(objects) };
   const node = await startOptions(clone);
-  const startedMs = performance.now();
-  const operator = launch('./reconcile-operator.mjs', { args: [clone], env, node });
+  /** Runs the operator until it has reconciled every object, and until `afterwards` has added its figures. */
+  const run = async (afterwards?: (operator: ChildProcess) => Promise<Figures>): Promise<Figures> => {
+    const serverCpuBefore = await cpuSeconds(access.pids);
+    const startedMs = performance.now();
+    const operator = launch('./reconcile-operator.mjs', { args: [clone], env, node });
+    const exited = once(operator, 'exit');
+    try {
+      const { cpuUs, peakRssMb, requests } = await heard<Done>(operator, ({ type }) => type === 'done');
+      const seconds = (performance.now() - startedMs) / 1000;
+      return {
+        seconds: round(seconds),
+        reconcilesPerS: Math.round(objects / seconds),
+        cpuUsPerReconcile: Math.round(cpuUs / objects),
+        serverCpuSeconds: round((await cpuSeconds(access.pids)) - serverCpuBefore),
+        peakRssMb: Math.round(peakRssMb),
+        requests,
+        ...(await afterwards?.(operator)),
+      };
+    } finally {
+      if (operator.connected) operator.send('stop');
+      await exited;
+    }
+  };
   try {
-    const seconds = await secondsUntilComplete(objects, load, startedMs);
-    const { cpuUs, peakRssMb } = await usage(operator);
-    const latencies = await editLatencies(objects, load, operator);
-    return {
-      seconds: round(seconds),
-      reconcilesPerS: Math.round(objects / seconds),
-      startP50Ms: percentile(latencies, 0.5),
-      startP99Ms: percentile(latencies, 0.99),
-      cpuUsPerReconcile: Math.round(cpuUs / objects),
-      peakRssMb: Math.round(peakRssMb),
-    };
+    const first = await run(async (operator) => {
+      const latencies = await editLatencies(objects, load, operator);
+      return { startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
+    });
+    if (!options.restart) return first;
+    const restarts: Figures[] = [];
+    for (let i = 0; i < RESTARTS; i++) restarts.push(await run());
+    return { ...first, restart: mediansOf(restarts) };
   } finally {
-    if (operator.connected) operator.send('stop');
-    await once(operator, 'exit');
     await rm(directory, { recursive: true });
   }
 }
 
-/** Seconds since `startedMs` when all children exist. Looks again after half of the time that the rest should take. */
-async function secondsUntilComplete(objects: number, load: Load, startedMs: number): Promise<number> {
-  for (;;) {
-    const count = await load.childCount();
-    const spentMs = performance.now() - startedMs;
-    if (count >= objects) return spentMs / 1000;
-    const restMs = (spentMs * (objects - count)) / count;
-    await delay(Math.min(Math.max(restMs / 2, LOOK_EVERY_MS.min), LOOK_EVERY_MS.max));
+/** User and system time of the processes together; NaN without /proc. */
+async function cpuSeconds(pids: readonly number[]): Promise<number> {
+  let ticks = 0;
+  for (const pid of pids) {
+    const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
+    const [user, system] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12);
+    ticks += Number(user) + Number(system);
   }
-}
-
-async function usage(operator: ChildProcess): Promise<{ cpuUs: number; peakRssMb: number }> {
-  operator.send('usage');
-  const [answer] = (await once(operator, 'message')) as [{ cpuUs: number; peakRssMb: number }];
-  return answer;
+  return ticks / TICKS_PER_SECOND;
 }
 
 /** Milliseconds from sending an edit to the start of the run it causes. */
