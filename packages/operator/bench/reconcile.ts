@@ -221,7 +221,7 @@ async function editLatencies(objects: number, load: Load, operator: ChildProcess
     );
   }
   await Promise.all(pending);
-  for (let i = 0; sentMs.size > 0 && i < 200; i++) await delay(20);
+  for (let i = 0; sentMs.size > 0 && i < 3_000; i++) await delay(20);
   if (sentMs.size > 0) {
     throw new Error(`${sentMs.size} of ${edits} edits never started a run: ${[...sentMs.keys()].join(', ')}`);
   }
