@@ -7,6 +7,7 @@
  * below it, and there the reset happens: resetting first would pull the connection from under TLS, which crashes Node.
  */
 import type { Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
 import { buildConnector } from 'undici';
 
 export interface ResetConnectorOptions {
@@ -23,10 +24,17 @@ export function resetConnector(options: ResetConnectorOptions): buildConnector.c
   const { timeout, keepAliveInitialDelay, tls } = options;
   const socket = { timeout, keepAlive: true, keepAliveInitialDelay };
   const overTcp = buildConnector(socket as buildConnector.BuildOptions);
-  const overTls = buildConnector({ ...socket, ...tls, allowH2: false });
+  let overTls: buildConnector.connector | undefined;
   return ({ servername, ...target }, connected) => {
     const secure = target.protocol === 'https:';
     const port = target.port === '' ? (secure ? '443' : '80') : target.port;
+    try {
+      // One context for all sockets: creating one parses the CA and the client's key. Invalid material fails each connection.
+      if (secure) overTls ??= buildConnector({ ...socket, ...tls, secureContext: createSecureContext(tls), allowH2: false });
+    } catch (error) {
+      queueMicrotask(() => connected(error as Error, null));
+      return;
+    }
     overTcp({ ...target, port, protocol: 'http:' }, (...[error, tcp]) => {
       if (error !== null) {
         connected(error, null);
@@ -38,7 +46,7 @@ export function resetConnector(options: ResetConnectorOptions): buildConnector.c
         return;
       }
       const named = servername === undefined ? {} : { servername };
-      overTls({ ...target, ...named, port, httpSocket: tcp }, connected);
+      overTls?.({ ...target, ...named, port, httpSocket: tcp }, connected);
     });
   };
 }
