@@ -18,12 +18,14 @@ import { KindRegistry } from '../controller/context/kind-registry.ts';
 import type { Leadership, LeadershipGate } from '../leadership-gate.ts';
 import { unelectedLeadership } from '../leadership-gate.ts';
 import type { Logger } from '../logger.ts';
+import { resourceName } from '../object/resource-kind.ts';
 import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import { transferWhileBlocked } from './blocked-leader.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 import { type CheckResult, type HealthCheck, type HealthEndpoint, startHealthEndpoint } from './health-endpoint.ts';
 import { declareManagerMetrics } from './manager-metrics.ts';
+import { memoryWarning, processMemory } from './memory-warning.ts';
 import { observeFences } from './observe-fences.ts';
 import type { PrometheusMetrics } from './prometheus-metrics.ts';
 import { logStrayRejections } from './stray-rejections.ts';
@@ -115,7 +117,24 @@ export class Manager {
       ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),
       informers: () => ports.informers.statuses(),
     });
-    this.#lag = new EventLoopLag({ clock: ports.clock, onLag });
+    const checkMemory = memoryWarning({
+      logger: ports.logger,
+      ...processMemory,
+      cached: () => {
+        const sizes: Record<string, number> = {};
+        for (const { kind, size } of ports.informers.statuses()) {
+          sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
+        }
+        return sizes;
+      },
+    });
+    this.#lag = new EventLoopLag({
+      clock: ports.clock,
+      onLag: (lagMs) => {
+        onLag(lagMs);
+        checkMemory(); // shares the timer, so that an idle process wakes no more often
+      },
+    });
   }
 
   /**

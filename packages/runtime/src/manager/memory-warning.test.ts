@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { silentLogger } from '../logger.ts';
+import { memoryWarning } from './memory-warning.ts';
+
+const MIB = 1024 * 1024;
+
+/** The fields of the warnings, given the usage in MiB at each check, and the limit at the start and afterwards. */
+function warnings(usage: readonly number[], limits: readonly [number, number]): unknown[] {
+  const logged: unknown[] = [];
+  let [limit] = limits;
+  let used = 0;
+  const check = memoryWarning({
+    logger: { ...silentLogger, warn: (_message, fields) => logged.push(fields) },
+    limitBytes: () => limit * MIB,
+    usedBytes: () => used * MIB,
+    cached: () => ({ secrets: 9 }),
+  });
+  [, limit] = limits;
+  for (used of usage) check();
+  return logged;
+}
+
+it('warns once at 85 % of the limit, and again only after usage has fallen below 70 %', () => {
+  expect(warnings([84, 85, 99, 75, 90, 69, 91], [100, 100])).toMatchObject([
+    { usedMib: 85, limitMib: 100, cached: { secrets: 9 } },
+    { usedMib: 91 },
+  ]);
+});
+
+it('is silent without a limit, and after the limit was raised', () => {
+  expect([warnings([9_000], [0, 0]), warnings([90], [100, 200])]).toEqual([[], []]);
+});
