@@ -100,6 +100,26 @@ describe('informer', () => {
     expect(cluster.server.trace.requests({ ...configMaps, verb: 'list' })).toHaveLength(3);
   });
 
+  it('a large page is cached while it arrives; when it breaks off, its retry drops what was deleted meanwhile', async () => {
+    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+    for (const name of names) await write(name, { k: '🚢'.padEnd(900_000, name) });
+    const lists = { ...configMaps, verb: 'list' };
+    cluster.server.inject(lists, { truncate: 4_000_000, times: 1 });
+    const clock = new ManualClock();
+    await using client = new HttpKubeClient({ auth: tokenAuth(cluster.server, cluster.server.url), clock });
+    await using own = new SharedInformers({ client });
+    const { informer } = own.acquire({ kind: configMapKind, namespaces: ['default'], metadataOnly: false });
+    await until(() => has(informer, 'a'));
+    expect(informer.hasSynced).toBe(false);
+    await cluster.client.delete(configMapKind, { namespace: 'default', name: 'a' }, { signal });
+    await until(() => (clock.advance(50), informer.hasSynced));
+    const { items } = await cluster.client.listPage(configMapKind, { signal, namespace: 'default' });
+    const contents = (objects: readonly ConfigMap[]): unknown[] =>
+      objects.map(({ kind, metadata, data }) => [kind, metadata.name, data?.['k']?.slice(0, 3), data?.['k']?.length]);
+    const expected = names.slice(1).map((name) => ['ConfigMap', name, `🚢${name}`, 900_000]);
+    expect([contents(informer.list()), contents(items)]).toEqual([expected, expected]);
+  });
+
   it('a replaced object is a deletion and an addition', async () => {
     const key = { namespace: 'default', name: 'a' };
     await write('a', { k: '1' });

@@ -14,10 +14,15 @@ interface ListBody {
 
 /** @throws RuntimeError `API_UNREACHABLE` for anything but JSON, such as a login page. */
 export function parseBody<T>(answer: HttpAnswer): T {
+  return parseJson(answer.body.toString('utf8'));
+}
+
+/** @throws RuntimeError `API_UNREACHABLE` */
+export function parseJson<T>(json: string): T {
   try {
-    return JSON.parse(answer.body.toString('utf8')) as T;
+    return JSON.parse(json) as T;
   } catch (cause) {
-    const message = `the response (${answer.body.length} B) is not valid JSON; is the server URL right?`;
+    const message = `the response (${Buffer.byteLength(json)} B) is not valid JSON; is the server URL right?`;
     throw new RuntimeError('API_UNREACHABLE', message, { cause });
   }
 }
@@ -31,8 +36,8 @@ export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, answer: Ht
  * Anything but a list must not pass for an empty one: a caller that relists would report every object as deleted.
  * @throws RuntimeError `API_UNREACHABLE`
  */
-export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, answer: HttpAnswer): ListPage<T> {
-  const { items, metadata } = Object(parseBody(answer)) as ListBody;
+export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, body: unknown): ListPage<T> {
+  const { items, metadata } = Object(body) as ListBody;
   if (typeof metadata !== 'object' || metadata === null || !(items === null || Array.isArray(items))) {
     throw new RuntimeError(
       'API_UNREACHABLE',

@@ -17,6 +17,8 @@ export interface ApiCall {
   readonly accept?: string;
   readonly contentType?: string;
   readonly body?: string;
+  /** Called before each attempt is sent. The returned function receives the body of a 2xx response, which is then not buffered. */
+  readonly openBody?: () => (chunk: Buffer) => void;
 }
 
 export function requestOf(

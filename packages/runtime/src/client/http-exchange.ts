@@ -141,6 +141,8 @@ export function exchange(
   request: HttpRequest,
   options: {
     readonly maxBodyBytes: number;
+    /** Receives the body of a 2xx response instead. */
+    readonly onBody?: ((chunk: Buffer) => void) | undefined;
     readonly control?: (control: ExchangeControl) => void;
   },
 ): Promise<HttpAnswer> {
@@ -155,14 +157,15 @@ export function exchange(
         headers = received;
       },
       data: (chunk) => {
-        chunks.push(chunk);
+        if (options.onBody !== undefined && status >= 200 && status < 300) options.onBody(chunk);
+        else chunks.push(chunk);
         bytes += chunk.length;
         if (bytes > options.maxBodyBytes) {
           control.abort(new RangeError(`the response exceeds ${options.maxBodyBytes} B`));
         }
       },
       end: () => {
-        resolve({ status, headers, body: wholeOf(chunks, bytes) });
+        resolve({ status, headers, body: wholeOf(chunks) });
       },
       fail: reject,
     });
@@ -171,7 +174,7 @@ export function exchange(
 }
 
 /** Most answers come in one piece; joining copies. */
-function wholeOf(chunks: readonly Buffer[], bytes: number): Buffer {
+function wholeOf(chunks: readonly Buffer[]): Buffer {
   const [first] = chunks;
-  return first !== undefined && chunks.length === 1 ? first : Buffer.concat(chunks, bytes);
+  return first !== undefined && chunks.length === 1 ? first : Buffer.concat(chunks);
 }

@@ -9,7 +9,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import { groupOf, type ResourceKind } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
-import { complete, deleteResultOf, listPageOf, objectOf, parseBody } from './answer-body.ts';
+import { complete, deleteResultOf, objectOf, parseBody } from './answer-body.ts';
 import type { ApiCall } from './api-call.ts';
 import { collectionPath, objectPath, queryText, versionPath } from './api-paths.ts';
 import { clientMetrics } from './client-metrics.ts';
@@ -29,6 +29,7 @@ import type {
   WatchStream,
   WriteResult,
 } from './kube-client.ts';
+import { ListReader } from './list-reader.ts';
 import { RequestSender } from './request-sender.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
@@ -109,7 +110,17 @@ export class HttpKubeClient implements KubeClient {
     const read = this.#read(collectionPath(kind, options.namespace) + query, options.signal);
     const timeoutMs = options.limit === undefined ? Math.max(FULL_LIST_TIMEOUT_MS, read.timeoutMs) : read.timeoutMs;
     const accept = acceptHeader(options.metadataOnly === true ? 'PartialObjectMetadataList' : undefined);
-    return listPageOf(kind, await this.#sender.send({ ...read, accept, timeoutMs }));
+    const { receiver } = options;
+    let reader: ListReader<T> | undefined;
+    const openBody = (): ((chunk: Buffer) => void) => {
+      // A continue token returns the same items again. A first page is a new snapshot, which may lack some of them.
+      if (reader?.hasDelivered === true && options.continue === undefined) receiver?.restart();
+      const current = new ListReader(kind, receiver && ((items) => receiver.add(items)));
+      reader = current;
+      return (chunk) => current.push(chunk);
+    };
+    await this.#sender.send({ ...read, accept, timeoutMs, openBody });
+    return (reader as ListReader<T>).end();
   }
 
   async watch<T extends KubeObject>(kind: ResourceKind<T>, options: WatchOptions): Promise<WatchStream<T>> {

@@ -47,6 +47,15 @@ export interface ListOptions extends CallOptions, Scope {
   readonly continue?: string;
   readonly resourceVersion?: string;
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan';
+  /** Receives items while the response arrives; the returned page holds only the others. A client may ignore it. */
+  readonly receiver?: ListReceiver;
+}
+
+/** Its methods must not throw. */
+export interface ListReceiver {
+  add(items: readonly KubeObject[]): void;
+  /** The items so far belong to a response that failed. Called before the list is requested again from its beginning. */
+  restart(): void;
 }
 
 export interface ListPage<T> {

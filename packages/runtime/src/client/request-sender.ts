@@ -111,6 +111,7 @@ export class RequestSender {
     try {
       const answer = await exchange(socket.dispatcher, request, {
         maxBodyBytes: MAX_BODY_BYTES,
+        onBody: call.openBody?.(),
         control: (control) => {
           stopWatching = this.#abortWhenOver(call, control);
         },

@@ -2,7 +2,7 @@
  * Runs the state machine of `watch-state.ts` for one kind in one scope: owns the connection and the timers, passes what arrives to a
  * sink, and retries until it is stopped. Sink calls are synchronous and in stream order.
  */
-import type { KubeClient, Scope, WatchEvent, WatchStream } from '../client/kube-client.ts';
+import type { KubeClient, ListReceiver, Scope, WatchEvent, WatchStream } from '../client/kube-client.ts';
 import { isStatusError } from '../client/status-error.ts';
 import { listChannel, type ListTrace, watchChannel } from '../client/trace-channels.ts';
 import type { Clock, Timer } from '../clock.ts';
@@ -258,9 +258,14 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     const { client, kind, scope, sink } = this.#options;
     try {
       const { limit, continue: token } = effect;
+      const receiver: ListReceiver = {
+        add: (items) => void (signal.aborted || sink.page(items as readonly T[])),
+        restart: () => void (signal.aborted || sink.beginList()),
+      };
       const options = {
         ...scope,
         signal,
+        receiver,
         ...(limit === undefined ? {} : { limit }),
         ...(token === undefined ? {} : { continue: token }),
       };
