@@ -8,8 +8,6 @@ export interface Access {
   readonly ca: string;
   readonly token: string;
   readonly kubeconfig: string;
-  /** The API server, and its etcd. */
-  readonly pids: readonly number[];
 }
 
 export interface Call {

@@ -9,7 +9,7 @@
  * flight (the default of `.queue()` is 10). The operator runs with the options of Node that the start command of
  * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower;
  * a higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone in the same
- * rounds, as `before`; it must be built, and `toBefore` holds the ratios.
+ * rounds, as `before`; it must be built (`node packages/k8sop/build.ts`), and `toBefore` holds the ratios.
  *
  * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects by default and
  * without the bare client. `--restart` then restarts the operator five times, and measures until it has reconciled each object once.
@@ -38,6 +38,11 @@ const EDIT_SECONDS = 5;
 /** Numbers by name, in groups. */
 interface Figures {
   readonly [name: string]: number | Figures;
+}
+
+interface Server extends Access {
+  /** The API server, and its etcd. */
+  readonly pids: readonly number[];
 }
 
 /** What the operator reports when it has reconciled every object. */
@@ -90,7 +95,9 @@ for (const objects of (options.objects ?? (isReal ? '2000' : '1000,10000')).spli
   runs.push(run);
   if (!options.json) console.dir(run, { depth: null });
 }
-console.log(JSON.stringify({ bench: 'reconcile', controlPlane: isReal, concurrency: Number(options.concurrency), runs }));
+console.log(
+  JSON.stringify({ bench: 'reconcile', controlPlane: isReal, concurrency: Number(options.concurrency), runs }),
+);
 
 /** Combines the numbers that have the same name; a missing one is 0. */
 function combine(all: readonly Figures[], into: (values: number[]) => number): Figures {
@@ -125,9 +132,12 @@ function launch(
 }
 
 /** A fresh server with `objects` WebApps. */
-async function withServer<T>(objects: number, body: (load: Load, access: Access) => Promise<T>): Promise<T> {
-  const server = launch('./reconcile-server.ts', { args: isReal ? ['control-plane'] : [], node: ['--conditions=@k8sop/source'] });
-  const access = await heard<Access>(server, () => true);
+async function withServer<T>(objects: number, body: (load: Load, access: Server) => Promise<T>): Promise<T> {
+  const server = launch('./reconcile-server.ts', {
+    args: isReal ? ['control-plane'] : [],
+    node: ['--conditions=@k8sop/source'],
+  });
+  const access = await heard<Server>(server, () => true);
   const load = new Load(access);
   try {
     await load.install(crd.toJSON());
@@ -140,7 +150,7 @@ async function withServer<T>(objects: number, body: (load: Load, access: Access)
   }
 }
 
-async function measure(objects: number, clone: string, load: Load, access: Access): Promise<Figures> {
+async function measure(objects: number, clone: string, load: Load, access: Server): Promise<Figures> {
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-bench-'));
   const kubeconfig = join(directory, 'kubeconfig');
   await writeFile(kubeconfig, access.kubeconfig);

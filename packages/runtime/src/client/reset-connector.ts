@@ -30,7 +30,8 @@ export function resetConnector(options: ResetConnectorOptions): buildConnector.c
     const port = target.port === '' ? (secure ? '443' : '80') : target.port;
     try {
       // One context for all sockets: creating one parses the CA and the client's key. Invalid material fails each connection.
-      if (secure) overTls ??= buildConnector({ ...socket, ...tls, secureContext: createSecureContext(tls), allowH2: false });
+      if (secure)
+        overTls ??= buildConnector({ ...socket, ...tls, secureContext: createSecureContext(tls), allowH2: false });
     } catch (error) {
       queueMicrotask(() => connected(error as Error, null));
       return;
