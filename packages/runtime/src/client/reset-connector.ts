@@ -7,7 +7,7 @@
  * below it, and there the reset happens: resetting first would pull the connection from under TLS, which crashes Node.
  */
 import type { Socket } from 'node:net';
-import { createSecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { buildConnector } from 'undici';
 
 export interface ResetConnectorOptions {
@@ -31,7 +31,7 @@ export function resetConnector(options: ResetConnectorOptions): buildConnector.c
     try {
       // One context for all sockets: creating one parses the CA and the client's key. Invalid material fails each connection.
       if (secure)
-        overTls ??= buildConnector({ ...socket, ...tls, secureContext: createSecureContext(tls), allowH2: false });
+        overTls ??= buildConnector({ ...socket, ...tls, secureContext: secureContextOf(tls), allowH2: false });
     } catch (error) {
       queueMicrotask(() => connected(error as Error, null));
       return;
@@ -59,4 +59,9 @@ function resetWhenDestroyed(tcp: Socket): void {
     tcp.destroy = destroy;
     return tcp.writableEnded ? tcp.destroy(error) : tcp.resetAndDestroy();
   };
+}
+
+/** An `import` of `node:tls` would read all of its exports, and so load the bundled root certificates. */
+function secureContextOf(tls: ResetConnectorOptions['tls']): SecureContext {
+  return process.getBuiltinModule('node:tls').createSecureContext(tls);
 }
