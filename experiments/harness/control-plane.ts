@@ -46,7 +46,11 @@ export class ControlPlane implements AsyncDisposable {
   }
 
   /** Resolves when the API server is ready. `controllers: false` leaves out kube-controller-manager. */
-  static async start(programs: Programs, limit: AbortSignal, { controllers = true }: { readonly controllers?: boolean } = {}): Promise<ControlPlane> {
+  static async start(
+    programs: Programs,
+    limit: AbortSignal,
+    { controllers = true }: { readonly controllers?: boolean } = {},
+  ): Promise<ControlPlane> {
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-control-plane-'));
     const [clients = 0, peers = 0, port = 0] = await freePorts(3);
     const processes: ChildProcess[] = [];

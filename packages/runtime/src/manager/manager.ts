@@ -25,7 +25,7 @@ import { transferWhileBlocked } from './blocked-leader.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 import { type CheckResult, type HealthCheck, type HealthEndpoint, startHealthEndpoint } from './health-endpoint.ts';
 import { declareManagerMetrics } from './manager-metrics.ts';
-import { memoryWarning, processMemory } from './memory-warning.ts';
+import { memoryWarning, processLimits } from './memory-warning.ts';
 import { observeFences } from './observe-fences.ts';
 import type { PrometheusMetrics } from './prometheus-metrics.ts';
 import { logStrayRejections } from './stray-rejections.ts';
@@ -117,22 +117,12 @@ export class Manager {
       ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),
       informers: () => ports.informers.statuses(),
     });
-    const checkMemory = memoryWarning({
-      logger: ports.logger,
-      ...processMemory,
-      cached: () => {
-        const sizes: Record<string, number> = {};
-        for (const { kind, size } of ports.informers.statuses()) {
-          sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
-        }
-        return sizes;
-      },
-    });
+    const memoryChecks = processLimits.map((limit) => memoryWarning(limit, ports.logger, () => cacheSizes(ports.informers)));
     this.#lag = new EventLoopLag({
       clock: ports.clock,
       onLag: (lagMs) => {
         onLag(lagMs);
-        checkMemory(); // shares the timer, so that an idle process wakes no more often
+        for (const check of memoryChecks) check(); // shares the timer, so that an idle process wakes no more often
       },
     });
   }
@@ -308,6 +298,12 @@ export class Manager {
     );
     if (!(await within(this.#ports.clock, flushed, limitMs))) stop.abort(new Error('no time left for events'));
   }
+}
+
+function cacheSizes(informers: InformerRegistry): Record<string, number> {
+  const sizes: Record<string, number> = {};
+  for (const { kind, size } of informers.statuses()) sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
+  return sizes;
 }
 
 function checkController(controller: Controller): CheckResult {

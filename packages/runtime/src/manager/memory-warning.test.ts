@@ -9,12 +9,11 @@ function warnings(usage: readonly number[], limits: readonly [number, number]): 
   const logged: unknown[] = [];
   let [limit] = limits;
   let used = 0;
-  const check = memoryWarning({
-    logger: { ...silentLogger, warn: (_message, fields) => logged.push(fields) },
-    limitBytes: () => limit * MIB,
-    usedBytes: () => used * MIB,
-    cached: () => ({ secrets: 9 }),
-  });
+  const check = memoryWarning(
+    { name: 'container', limitBytes: () => limit * MIB, usedBytes: () => used * MIB },
+    { ...silentLogger, warn: (_message, fields) => logged.push(fields) },
+    () => ({ secrets: 9 }),
+  );
   [, limit] = limits;
   for (used of usage) check();
   return logged;

@@ -1,4 +1,8 @@
-/** Warns before the kernel kills the container for exceeding its memory limit, because a killed process logs nothing. */
+/**
+ * Warns before the process runs out of memory, because it cannot log the cause afterwards. There are two limits: the kernel kills a
+ * container at its memory limit, and V8 aborts at its heap limit, which it derives from the container's and which is lower.
+ */
+import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../logger.ts';
 
 const WARN_AT_SHARE = 0.85;
@@ -6,31 +10,41 @@ const WARN_AT_SHARE = 0.85;
 const REARM_AT_SHARE = 0.7;
 const MIB = 1024 * 1024;
 
-export interface MemoryWarningOptions {
-  readonly logger: Logger;
+export interface MemoryLimit {
+  readonly name: string;
   /** 0 when there is no limit. */
   readonly limitBytes: () => number;
   readonly usedBytes: () => number;
-  /** Number of cached objects by resource. */
-  readonly cached: () => Readonly<Record<string, number>>;
 }
 
-export const processMemory: Pick<MemoryWarningOptions, 'limitBytes' | 'usedBytes'> = {
-  limitBytes: () => {
-    const limit = process.constrainedMemory();
-    return Number.isSafeInteger(limit) ? limit : 0; // a cgroup without a limit reports 2^64
+export const processLimits: readonly MemoryLimit[] = [
+  {
+    name: 'container',
+    limitBytes: () => {
+      const limit = process.constrainedMemory();
+      return Number.isSafeInteger(limit) ? limit : 0; // a cgroup without a limit reports 2^64
+    },
+    usedBytes: () => {
+      try {
+        return process.memoryUsage.rss();
+      } catch {
+        return 0; // it opens a file in /proc, which fails when no descriptor is free
+      }
+    },
   },
-  usedBytes: () => {
-    try {
-      return process.memoryUsage.rss();
-    } catch {
-      return 0; // it opens a file in /proc, which fails when no descriptor is free
-    }
+  {
+    name: 'heap',
+    limitBytes: () => getHeapStatistics().heap_size_limit,
+    usedBytes: () => getHeapStatistics().used_heap_size,
   },
-};
+];
 
-/** Returns the check, to be called periodically. */
-export function memoryWarning({ logger, limitBytes, usedBytes, cached }: MemoryWarningOptions): () => void {
+/** Returns the check, to be called periodically. `cached` returns the number of cached objects by resource. */
+export function memoryWarning(
+  { name, limitBytes, usedBytes }: MemoryLimit,
+  logger: Logger,
+  cached: () => Readonly<Record<string, number>>,
+): () => void {
   let limit = limitBytes();
   let hasWarned = false;
   return () => {
@@ -41,11 +55,12 @@ export function memoryWarning({ logger, limitBytes, usedBytes, cached }: MemoryW
     limit = limitBytes(); // a pod can be resized in place
     if (limit === 0 || used < limit * WARN_AT_SHARE) return;
     hasWarned = true;
-    logger.warn("memory usage is near the container's limit", {
+    logger.warn('memory usage is near the limit', {
+      limit: name,
       usedMib: Math.round(used / MIB),
       limitMib: Math.round(limit / MIB),
       cached: cached(),
-      remedy: 'raise the memory limit, or watch fewer objects with a selector',
+      remedy: "raise the container's memory limit, or watch fewer objects with a selector",
     });
   };
 }
