@@ -2,6 +2,7 @@
  * `KubeClient` over HTTP/1.1 and JSON: each verb builds its path, query and body, and parses the response. `request-sender.ts` sends
  * and retries, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';
@@ -111,11 +112,13 @@ export class HttpKubeClient implements KubeClient {
     const timeoutMs = options.limit === undefined ? Math.max(FULL_LIST_TIMEOUT_MS, read.timeoutMs) : read.timeoutMs;
     const accept = acceptHeader(options.metadataOnly === true ? 'PartialObjectMetadataList' : undefined);
     const { receiver } = options;
+    // A pooled socket calls back in the async context of the request that opened it, which may be another reconcile.
+    const add = receiver && AsyncLocalStorage.bind((items: readonly T[]) => receiver.add(items));
     let reader: ListReader<T> | undefined;
     const openBody = (): ((chunk: Buffer) => void) => {
       // A continue token returns the same items again. A first page is a new snapshot, which may lack some of them.
       if (reader?.hasDelivered === true && options.continue === undefined) receiver?.restart();
-      const current = new ListReader(kind, receiver && ((items) => receiver.add(items)));
+      const current = new ListReader(kind, add);
       reader = current;
       return (chunk) => current.push(chunk);
     };
