@@ -67,6 +67,20 @@ export class Load {
     }
   }
 
+  async #count(path: string): Promise<number> {
+    const list = (await this.call({ method: 'GET', path: `${path}?limit=1`, body: undefined })) as {
+      items: unknown[];
+      metadata: { remainingItemCount?: number };
+    };
+    return list.items.length + (list.metadata.remainingItemCount ?? 0);
+  }
+
+  /** WebApps that have both children. */
+  async childCount(): Promise<number> {
+    const [one, other] = await Promise.all([this.#count(deployments), this.#count(services)]);
+    return Math.min(one, other - 1); // without the Service of the API server itself
+  }
+
   createWebApps(count: number): Promise<void> {
     return this.all(
       Array.from({ length: count }, (_, i) => () => {

@@ -117,7 +117,9 @@ export class Manager {
       ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),
       informers: () => ports.informers.statuses(),
     });
-    const memoryChecks = processLimits.map((limit) => memoryWarning(limit, ports.logger, () => cacheSizes(ports.informers)));
+    const memoryChecks = processLimits.map((limit) =>
+      memoryWarning(limit, ports.logger, () => cacheSizes(ports.informers)),
+    );
     this.#lag = new EventLoopLag({
       clock: ports.clock,
       onLag: (lagMs) => {
@@ -302,7 +304,8 @@ export class Manager {
 
 function cacheSizes(informers: InformerRegistry): Record<string, number> {
   const sizes: Record<string, number> = {};
-  for (const { kind, size } of informers.statuses()) sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
+  for (const { kind, size } of informers.statuses())
+    sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
   return sizes;
 }
 
