@@ -157,7 +157,7 @@ describe('kubeconfig', () => {
       {
         what: 'a client certificate that is damaged',
         broken: () => ({ user: { 'client-certificate-data': encode(pem('s3cret')), 'client-key-data': 's3cret' } }),
-        says: 'users["u"].client-certificate-data: certificate 1 of 1 is damaged',
+        says: 'users["u"].client-certificate-data: certificate 1 of 1 is corrupt',
       },
       {
         what: 'a client key that is none',
