@@ -19,9 +19,9 @@ function warnings(usage: readonly number[], limits: readonly [number, number]): 
   return logged;
 }
 
-it('warns once at 85 % of the limit, and again only after usage has fallen below 70 %', () => {
-  expect(warnings([84, 85, 99, 75, 90, 69, 91], [100, 100])).toMatchObject([
-    { usedMib: 85, limitMib: 100, cached: { secrets: 9 } },
+it('warns once at 80 % of the limit, and again only after usage has fallen below 70 %', () => {
+  expect(warnings([79, 80, 99, 75, 90, 69, 91], [100, 100])).toMatchObject([
+    { usedMib: 80, limitMib: 100, cached: { secrets: 9 } },
     { usedMib: 91 },
   ]);
 });

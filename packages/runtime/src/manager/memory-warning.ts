@@ -5,7 +5,8 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../logger.ts';
 
-const WARN_AT_SHARE = 0.85;
+/** The heap limit includes the young generation, so V8 aborts at about 90 % of it. */
+const WARN_AT_SHARE = 0.8;
 /** Usage must fall below this share before the next warning. */
 const REARM_AT_SHARE = 0.7;
 const MIB = 1024 * 1024;
