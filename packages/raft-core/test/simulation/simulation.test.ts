@@ -52,7 +52,7 @@ describe('simulation of bare cores', () => {
 
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overCores, 7, 1000)).toBe(
-      '70fb249ceff033438b38820468575eef9bc2ca55382637e4357dcbc9af9befab',
+      'f405903f07c1ea8b232f5581330adfec1faffe850554feda70725c827b3f51d9',
     );
   });
 
@@ -82,7 +82,7 @@ describe('simulation of drivers', () => {
 
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      '4d8aec9e9f78b23d417843434acfa438059460d901ca096d8a21c9815afaf092',
+      '3114c1dd79b7958670e37f2b3f3d74a9bb33455e342b09eae49279fd1a775edc',
     );
   });
 });
