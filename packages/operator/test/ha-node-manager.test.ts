@@ -15,11 +15,14 @@ function configFor(peers: Record<number, string>, ordinal: number): RaftConfig {
 }
 
 describe('nodes without an operator', () => {
-  it('found one cluster, elect one leader that commits, and hand over on shutdown', async () => {
+  it('bootstrap one cluster, elect one leader that commits, and transfer leadership on shutdown', async () => {
     const peers = Object.fromEntries((await freePorts(3)).map((port, ordinal) => [ordinal, `127.0.0.1:${port}`]));
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-nodes-'));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));
-    const nodes = [0, 1, 2].map((i) => RaftNodeManager.withLevel(configFor(peers, i), join(directory, `${i}`)));
+    // Three nodes share this thread, and on a busy machine the default lease of 120 ms lapses between two assertions.
+    const nodes = [0, 1, 2].map((i) =>
+      RaftNodeManager.withLevel(configFor(peers, i).electionTimeout('2s'), join(directory, `${i}`)),
+    );
     await Promise.all(nodes.map((node) => node.start()));
     await Promise.all(nodes.map((node) => node.bootstrapOrJoin()));
     const signal = AbortSignal.timeout(40_000);
