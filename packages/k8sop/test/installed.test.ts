@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
-import { copyFile, mkdir, cp, readdir, readFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -305,6 +305,7 @@ describe('the installed package k8sop', () => {
     beforeAll(async () => {
       started = await EmptyProject.create();
       await mkdir(join(started.folder, 'checkout'));
+      await started.write('checkout/package.json', '{}\n'); // npx resolves the file against the nearest project
       await copyFile(join(project.folder, packed), join(started.folder, 'checkout', packed));
     });
     afterAll(() => started[Symbol.asyncDispose]());

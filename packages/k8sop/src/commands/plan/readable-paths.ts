@@ -1,5 +1,5 @@
 /** The files that the guarded process may read: the code of the user's project and of k8sop, but not the home directory. */
-import { existsSync, globSync, realpathSync } from 'node:fs';
+import fs, { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 
@@ -8,7 +8,7 @@ export function readablePaths(modules: readonly string[]): readonly string[] {
   // Linked packages, as from `npm link`, are elsewhere.
   const linked = projects
     .flatMap((project) =>
-      globSync(['node_modules/*', 'node_modules/@*/*'], { cwd: project }).map((path) => join(project, path)),
+      fs.globSync(['node_modules/*', 'node_modules/@*/*'], { cwd: project }).map((path) => join(project, path)),
     )
     .map(realPath)
     .filter((path) => !projects.some((project) => contains(project, path)))
