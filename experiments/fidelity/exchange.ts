@@ -44,7 +44,9 @@ export class Exchange implements AsyncDisposable {
       signal,
     });
     const text = await response.text();
-    const content: unknown = response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text;
+    const content: unknown = response.headers.get('content-type')?.includes('json')
+      ? JSON.parse(text, inStableOrder)
+      : text;
     return new Map([
       ['code', String(response.status)],
       ...flatten(response.headers.get('warning'), 'warning'),
@@ -55,6 +57,14 @@ export class Exchange implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#agent.close();
   }
+}
+
+/** Servers order `managedFields` by the second of each write, and two servers cross a second at different requests. */
+function inStableOrder(key: string, value: unknown): unknown {
+  if (key !== 'managedFields' || !Array.isArray(value)) return value;
+  const idOf = ({ operation, manager, subresource = '' }: Record<string, string>): string =>
+    `${operation} ${manager} ${subresource}`;
+  return (value as Record<string, string>[]).toSorted((a, b) => idOf(a).localeCompare(idOf(b)));
 }
 
 function flatten(value: unknown, path: string): [string, string][] {
