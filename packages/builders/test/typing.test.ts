@@ -12,11 +12,11 @@ const root = createRequire(new URL('../../../package.json', import.meta.url));
 /** Written next to the fixtures for one test, and removed after it. */
 const scratch = join(project, 'scratch.test-d.ts');
 
-type Compiler = 'typescript-7' | 'typescript' | 'typescript-5.9' | 'typescript-5.4';
+type Compiler = 'typescript-7' | 'typescript-5.9' | 'typescript-5.4';
 
 function check(compiler: Compiler, config: string = project): Promise<{ code: number | string; output: string }> {
   const home = dirname(root.resolve(`${compiler}/package.json`));
-  const bin = join(home, 'bin', compiler === 'typescript' ? 'tsc6' : 'tsc');
+  const bin = join(home, 'bin', 'tsc');
   return new Promise((done) => {
     execFile(process.execPath, [bin, '-p', config, '--pretty', 'false'], (error, stdout, stderr) =>
       done({ code: error?.code ?? 0, output: stdout + stderr }),
@@ -27,7 +27,8 @@ function check(compiler: Compiler, config: string = project): Promise<{ code: nu
 describe('types', () => {
   afterEach(() => rmSync(scratch, { force: true }));
 
-  it.concurrent.each(['typescript-7', 'typescript', 'typescript-5.9'] as const)(
+  // One version of each compiler: the native one, and the one in JavaScript, which takes half a minute of CPU time.
+  it.concurrent.each(['typescript-7', 'typescript-5.9'] as const)(
     'hold under %s',
     { timeout: 240_000 },
     async (compiler) => {

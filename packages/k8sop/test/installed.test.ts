@@ -228,7 +228,7 @@ describe('the installed package k8sop', () => {
       const folder = join(outside.folder, 'mine');
       await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder, '--sample', sample);
       expect(await readFile(join(folder, 'README.md'), 'utf8')).not.toMatch(/\.\.\/|apps\/|pnpm|@k8sop\/source/);
-      await mustRun(folder, 'npm', 'install', '--prefer-offline', '--no-audit');
+      await pnpm(folder, 'install', '--prefer-offline'); // links instead of unpacking; the first hour below uses npm
       await mustRun(folder, 'npm', 'run', 'typecheck');
       expect(await mustRun(folder, 'npm', 'test')).toMatch(/Tests.*\d passed/);
     },
