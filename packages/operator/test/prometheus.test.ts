@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Secret, Service } from '@k8sop/builders';
 import { LeaseElection, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findProgram } from '../../apiserver/test/find-program.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { Authority, writeSecret } from './certificates.ts';
@@ -31,7 +31,8 @@ const app = (name: string) => WebApp.manifest(name, { spec: { image: 'nginx', re
 /** The rules and the dashboard of the operator `web` in `namespace`. */
 async function monitoringOf(namespace: string) {
   const operator = new Operator(WebApp).reconcile(async () => {});
-  const elected = operator.withLeaderElection(namespace === 'leased' ? new LeaseElection('web') : raft);
+  const leased = operator.withLeaderElection(new LeaseElection('web'));
+  const elected = { leased, hooked: leased.validate(() => undefined) }[namespace] ?? operator.withLeaderElection(raft);
   const { objects } = await elected.manifests({ namespace, monitoring: true });
   const find = (kind: string) => JSON.parse(JSON.stringify(objects.find((object) => object.kind === kind)));
   const rules: { alert: string }[] = find('PrometheusRule').spec.groups[0].rules;
@@ -61,8 +62,15 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'k8sop-prometheus-'));
     cleanups.push(() => rm(folder, { recursive: true }));
-    const [port = 0, healthyPeer = 0, sickPeer = 0, healthyProbe = 0, sickProbe = 0, exporterPort = 0] =
-      await freePorts(6);
+    const [
+      port = 0,
+      healthyPeer = 0,
+      sickPeer = 0,
+      healthyProbe = 0,
+      sickProbe = 0,
+      exporterPort = 0,
+      hookedProbe = 0,
+    ] = await freePorts(7);
     [url, sickPeerPort] = [`http://127.0.0.1:${port}`, sickPeer];
     const exporter = createServer((_, response) => response.end(clusterSeries)).listen(exporterPort, '127.0.0.1');
     cleanups.push(() => exporter.close());
@@ -91,7 +99,16 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
       .owns(Service)
       .watches(Secret, () => [])
       .withLeaderElection(alone(sickPeer).tls(TlsConfig.mtls(files)));
+    const { certificate, key } = await signer.issue(['web-webhooks.default.svc']);
+    const stringData = { 'tls.crt': certificate, 'tls.key': key };
+    await calm.create('/api/v1/namespaces/default/secrets', { metadata: { name: 'web-webhooks-tls' }, stringData });
+    vi.stubEnv('K8SOP_WEBHOOK_NAME', 'web');
+    vi.stubEnv('K8SOP_WEBHOOK_ADDRESS', '127.0.0.1:0');
+    vi.stubEnv('K8SOP_WEBHOOK_CERTIFICATES', 'external');
+    cleanups.push(() => vi.unstubAllEnvs());
+    const hooked = webApps(async () => {}).validate(() => undefined);
     const running = [
+      RunningOperator.launch(calm.kubeconfig, hooked.probes({ port: hookedProbe, host: '127.0.0.1' })),
       RunningOperator.launch(calm.kubeconfig, healthy.probes({ port: healthyProbe, host: '127.0.0.1' })),
       RunningOperator.launch(troubled.kubeconfig, sick.probes({ port: sickProbe, host: '127.0.0.1' })),
     ];
@@ -99,7 +116,10 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
     await Promise.all(running.map((operator) => operator.leads()));
 
     const groups = await Promise.all(
-      ['healthy', 'leased', 'sick', 'gone'].map(async (name) => ({ name, rules: (await monitoringOf(name)).rules })),
+      ['healthy', 'leased', 'sick', 'gone', 'hooked'].map(async (name) => ({
+        name,
+        rules: (await monitoringOf(name)).rules,
+      })),
     );
     const target = (probe: number, labels = {}) => ({ targets: [`127.0.0.1:${probe}`], labels });
     const targets = [
@@ -108,6 +128,7 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
       target(healthyProbe, { namespace: 'leased', pod: 'web-7d9f8b6c5-x2x4z' }),
       target(healthyProbe, { namespace: 'leased', pod: 'web-admin-7d9f8b6c5-x2x4z' }),
       target(sickProbe, { namespace: 'sick', pod: 'web-0' }),
+      target(hookedProbe, { namespace: 'hooked', pod: 'web-7d9f8b6c5-x2x4z' }),
       target(exporterPort),
     ];
     const configuration = {
@@ -161,6 +182,10 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
 
   it('an operator without pods has no leader and is not ready', async () => {
     await expect.poll(() => active('gone'), patience).toEqual(['PodNotReady ok', 'NotOneLeader ok']);
+  });
+
+  it('a webhook certificate that expires tomorrow raises its alert', async () => {
+    await expect.poll(() => active('hooked'), patience).toContain('WebhookCertificateExpires ok');
   });
 
   it('every other alert is active for an operator with that problem', async () => {

@@ -10,10 +10,18 @@ interface Alert {
   readonly summary: string;
 }
 
+/** What an operator has beyond its controllers. */
+export interface Features {
+  /** Its leader election. */
+  readonly by: ElectionNeeds['by'] | undefined;
+  readonly webhooks: boolean;
+}
+
 /** `pods` holds the label matchers of the operator's pods. */
-export function alertsOf(deployment: Deployment, pods: string, by: ElectionNeeds['by'] | undefined): readonly Alert[] {
+export function alertsOf(deployment: Deployment, pods: string, { by, webhooks }: Features): readonly Alert[] {
   return [
     ...controllerAlerts(pods),
+    ...(webhooks ? webhookAlerts(pods) : []),
     ...(by === undefined ? [] : electionAlerts(pods)),
     ...(by === 'raft' ? raftAlerts(deployment, pods) : []),
   ];
@@ -58,6 +66,17 @@ function controllerAlerts(pods: string): readonly Alert[] {
       expr: `histogram_quantile(0.99, sum by (pod, le) (${lag})) > 0.1`,
       wait: '10m',
       summary: 'the event loop lags, so reconciles are late',
+    },
+  ];
+}
+
+function webhookAlerts(pods: string): readonly Alert[] {
+  return [
+    {
+      alert: 'WebhookCertificateExpires',
+      expr: `k8sop_webhook_certificate_expiry_timestamp_seconds{${pods}} - time() < 14 * 86400`, // it rotates 30 days before
+      wait: '1h',
+      summary: "the webhooks' certificate was not rotated, and expires within two weeks",
     },
   ];
 }

@@ -1,15 +1,14 @@
 /** Monitoring objects: a PodMonitor and a PrometheusRule for the Prometheus operator, and a dashboard for Grafana's sidecar. */
 import { ConfigMap, type KubeObject, type ManifestsInput } from '@k8sop/builders';
-import type { ElectionNeeds } from '../leader-election/election.ts';
-import { alertsOf } from './alerts.ts';
+import { alertsOf, type Features } from './alerts.ts';
 import { dashboardOf } from './dashboard.ts';
 import type { Deployment } from './deploy-options.ts';
 
-export function monitoringOf(deployment: Deployment, by: ElectionNeeds['by'] | undefined): readonly ManifestsInput[] {
+export function monitoringOf(deployment: Deployment, features: Features): readonly ManifestsInput[] {
   const { name, namespace, monitoringLabels: labels } = deployment;
   // Exactly the pod names of this workload: `web-.*` would also match those of `web-admin`. A long name costs a Deployment's pods the dash.
-  const pods = `namespace="${namespace}",pod=~"${name}-${by === 'raft' ? '[0-9]+' : '[a-z0-9]+-?[a-z0-9]{5}'}"`;
-  const rules = alertsOf(deployment, pods, by).map(({ alert, expr, wait, summary }) => ({
+  const pods = `namespace="${namespace}",pod=~"${name}-${features.by === 'raft' ? '[0-9]+' : '[a-z0-9]+-?[a-z0-9]{5}'}"`;
+  const rules = alertsOf(deployment, pods, features).map(({ alert, expr, wait, summary }) => ({
     alert,
     expr,
     for: wait,

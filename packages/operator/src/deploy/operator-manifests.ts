@@ -53,7 +53,7 @@ export function operatorManifests(
         : new ClusterRoleBinding(name, role).serviceAccount(account, namespace),
     ),
     ...(election === undefined ? [] : electionRbac(election, name, account, namespace)),
-    ...(deployment.monitoring ? monitoringOf(deployment, election?.by) : []),
+    ...(deployment.monitoring ? monitoringOf(deployment, { by: election?.by, webhooks: hasWebhooks(specs) }) : []),
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
   return withRecommendedLabels(withWebhooks(bundle, specs, deployment, account), deployment);
