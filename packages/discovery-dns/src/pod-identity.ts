@@ -23,8 +23,8 @@ export interface HeadlessService {
   readonly clusterDomain: string;
 }
 
+/** A host name's label, by RFC 1123. This package depends only on raft-core, so it cannot import the builders' name rules. */
 const label = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
-const domain = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?(\.[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$/;
 const highestOrdinal = 2 ** 31 - 1;
 
 /**
@@ -72,7 +72,7 @@ export function assertHeadlessService(service: HeadlessService): void {
       );
     }
   }
-  if (!domain.test(service.clusterDomain)) {
+  if (!service.clusterDomain.split('.').every((part) => label.test(part))) {
     throw new DiscoveryError(
       'DNS_NAME_INVALID',
       `clusterDomain "${service.clusterDomain}" is not a DNS name: use labels such as "cluster.local", without a dot at the end`,

@@ -5,6 +5,7 @@
 export { type CronField, type CronFields, type CronProblem, type CronSchedule, parseCron } from './cron.ts';
 export { type Cidr, containsCidr, type IpAddress, maskCidr, parseCidr, parseIp } from './ip-address.ts';
 export {
+  formatSelector,
   LabelSelectorError,
   matchesSelector,
   meetsRequirement,

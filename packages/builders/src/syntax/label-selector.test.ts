@@ -1,10 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { LabelSelectorError, matchesSelector, meetsRequirement, parseLabelRequirements } from './label-selector.ts';
+import { formatSelector, LabelSelectorError, matchesSelector, meetsRequirement, parseLabelRequirements } from './label-selector.ts';
 
 const labels = { app: 'web', tier: 'front', n: '7', none: '', 'example.com/team': 'a' };
 const matches = (text: string): boolean => parseLabelRequirements(text).every((one) => meetsRequirement(one, labels));
 
 describe('label selectors in query form', () => {
+  it('are printed sorted by key and value', () => {
+    const matchExpressions = [
+      { key: 'zone', operator: 'NotIn', values: ['y', 'x'] },
+      { key: 'tier', operator: 'In', values: ['front'] },
+      { key: 'old', operator: 'DoesNotExist' },
+      { key: 'app', operator: 'Exists' },
+    ];
+    expect(formatSelector({ matchLabels: { n: '7' }, matchExpressions })).toBe(
+      'app,n=7,!old,tier in (front),zone notin (x,y)',
+    );
+  });
+
   it.each([
     '',
     'app=web',

@@ -44,6 +44,22 @@ export function meetsRequirement({ key, operator, values }: Requirement, labels:
   }
 }
 
+/** The query form of `selector`, sorted by key and value as the API server prints it. An empty selector gives `''`. */
+export function formatSelector({ matchLabels, matchExpressions }: V1LabelSelector): string {
+  return [
+    ...Object.entries(matchLabels ?? {}).map(([key, value]) => ({ key, term: `${key}=${value}` })),
+    ...(matchExpressions ?? []).map((requirement) => ({ key: requirement.key, term: formatRequirement(requirement) })),
+  ]
+    .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+    .map(({ term }) => term)
+    .join();
+}
+
+function formatRequirement({ key, operator, values }: Requirement): string {
+  if (operator !== 'In' && operator !== 'NotIn') return operator === 'DoesNotExist' ? `!${key}` : key;
+  return `${key} ${operator.toLowerCase()} (${(values ?? []).toSorted().join()})`;
+}
+
 /** A selector in query form is malformed. The message has the API server's wording. */
 export class LabelSelectorError extends SyntaxError {
   override readonly name = 'LabelSelectorError';

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { isDns1035Label } from '@k8sop/builders/syntax';
 import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
@@ -46,7 +47,7 @@ folder's name.
     }
     if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
     const name = basename(resolve(folder));
-    if (!/^[a-z]([-a-z0-9]{0,40}[a-z0-9])?$/.test(name)) {
+    if (name.length > 42 || !isDns1035Label(name)) {
       throw new UsageError(
         `${JSON.stringify(name)} is also the project's name: use at most 42 of a-z, 0-9 and "-", beginning with a letter`,
       );

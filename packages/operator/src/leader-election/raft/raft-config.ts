@@ -2,6 +2,7 @@
  * Raft leader election among the operator's replicas, described fluently. Immutable; nothing happens before the operator runs.
  */
 import { join } from 'node:path';
+import { namePatterns } from '@k8sop/builders/syntax';
 import { clusterDomainFrom, parsePodName } from '@k8sop/discovery-dns';
 import { nodeIdOf, RaftError } from '@k8sop/raft-core';
 import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
@@ -36,7 +37,8 @@ export class RaftConfig implements Election {
 
   /** @param clusterName names the membership ConfigMap, `raft-<clusterName>`. */
   constructor(clusterName: string, choices: Omit<Choices, 'clusterName'> = {}) {
-    if (!/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(clusterName) || clusterName.length > 200) {
+    // A dot is allowed wherever a dash is.
+    if (!namePatterns.dnsLabel.test(clusterName.replaceAll('.', '-')) || clusterName.length > 200) {
       throw invalid(`clusterName "${clusterName}" is not a valid name: use at most 200 of a-z, 0-9, "-" and "."`);
     }
     this.#choices = { ...choices, clusterName };

@@ -8,6 +8,7 @@ import { keyTextOf } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
+import { formatSelector } from '@k8sop/builders/syntax';
 import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Clock } from '../../clock.ts';
 import type { Logger } from '../../logger.ts';
@@ -92,13 +93,7 @@ function mayListPods({ owns, watches, extraRequests = [] }: ControllerSpec): boo
 
 function selectorOf(child: KubeObject): string {
   const { selector } = Object(asJson(child)['spec']) as { readonly selector?: V1LabelSelector };
-  const labels = Object.entries(selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
-  const expressions = (selector?.matchExpressions ?? []).map(({ key, operator, values = [] }) =>
-    values.length > 0
-      ? `${key} ${operator.toLowerCase()} (${values.join()})`
-      : `${operator === 'Exists' ? '' : '!'}${key}`,
-  );
-  return [...labels, ...expressions].join();
+  return formatSelector(selector ?? {});
 }
 
 /** A termination message is the program's own output and may hold secrets, so only its reason is used. */
