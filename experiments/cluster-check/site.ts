@@ -135,9 +135,9 @@ export class Site implements AsyncDisposable {
       if (object.status?.allowed === allowed) return;
       await delay(50);
     }
-    const answer = allowed ? 'refuses' : 'allows';
+    const verdict = allowed ? 'denies' : 'allows';
     throw new Error(
-      `the server still ${answer} "${verb} ${resource}" after the role was changed; does it enforce RBAC?`,
+      `the server still ${verdict} "${verb} ${resource}" after the role was changed; does it enforce RBAC?`,
     );
   }
 

@@ -305,7 +305,7 @@ describe('a webhook that gives no answer', () => {
     { path: '/half', says: 'unexpected error when reading response body. Please retry. Original error: EOF' },
     {
       path: '/endless',
-      says: 'unexpected error when reading response body. Please retry. Original error: the answer is longer',
+      says: 'unexpected error when reading response body. Please retry. Original error: the response is longer',
     },
   ])('fails the request: $path', async ({ path, says }) => {
     await configure('Validating', { path });

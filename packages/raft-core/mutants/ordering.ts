@@ -141,7 +141,7 @@ export const orderingMutants: readonly Mutant[] = [
     name: 'a node stands whose disk does not answer',
     rule: 'O6',
     within: 'campaignProblem',
-    find: "if (isDiskStalled(state)) return 'its disk does not answer: its own vote would never count';",
+    find: "if (isDiskStalled(state)) return 'its disk is stalled, so its own vote would never count';",
     replace: '',
     test: [ordering, 'O6: a node whose disk'],
   },

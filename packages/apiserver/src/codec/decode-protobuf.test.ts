@@ -119,8 +119,8 @@ describe('what is not an object', () => {
   it.each([
     ['JSON', Buffer.from('{}'), 'expected prefix [107 56 115 0]'],
     ['an unknown kind', bodyOf('v1', 'Boat', {}), 'no kind "Boat" is registered for version "v1"'],
-    ['a number for a text', bodyOf('v1', 'ConfigMap', { 1: { 1: 7 } }), 'where a text or a message belongs'],
-    ['a text for a number', bodyOf('v1', 'ConfigMap', { 1: { 7: 'x' } }), 'where a number belongs'],
+    ['a number for a text', bodyOf('v1', 'ConfigMap', { 1: { 1: 7 } }), 'expected a string or a message'],
+    ['a text for a number', bodyOf('v1', 'ConfigMap', { 1: { 7: 'x' } }), 'expected a number'],
   ])('is refused: %s', (_, bytes, reason) => {
     expect(() => decodeProtobuf(bytes)).toThrow(reason);
   });

@@ -151,12 +151,12 @@ function entries(message: Uint8Array): (readonly [number: number, wire: Wire])[]
 }
 
 function bytes(wire: Wire | undefined): Uint8Array {
-  if (typeof wire === 'number') throw new Error(`${wire} stands where a text or a message belongs`);
+  if (typeof wire === 'number') throw new Error(`expected a string or a message, got the number ${wire}`);
   return wire ?? new Uint8Array();
 }
 
 function numeric(wire: Wire | undefined): number {
-  if (typeof wire === 'object') throw new Error('a text or a message stands where a number belongs');
+  if (typeof wire === 'object') throw new Error('expected a number, got a string or a message');
   return wire ?? 0;
 }
 

@@ -68,7 +68,7 @@ export class AtomicSteps {
    */
   ask<Value>(question: string, find: () => Promise<Value>): Value {
     const step = this.#current;
-    if (step === undefined) throw new TypeError('only a step can wait for an answer');
+    if (step === undefined) throw new TypeError('only a step can wait for a response');
     const { answers, asked } = (step.questions ??= { answers: new Map(), asked: new Map() });
     const answer = answers.get(question);
     if (answer?.ok === true) return answer.value as Value;

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { formatSelector, LabelSelectorError, matchesSelector, meetsRequirement, parseLabelRequirements } from './label-selector.ts';
+import {
+  formatSelector,
+  LabelSelectorError,
+  matchesSelector,
+  meetsRequirement,
+  parseLabelRequirements,
+} from './label-selector.ts';
 
 const labels = { app: 'web', tier: 'front', n: '7', none: '', 'example.com/team': 'a' };
 const matches = (text: string): boolean => parseLabelRequirements(text).every((one) => meetsRequirement(one, labels));

@@ -49,7 +49,7 @@ export function answerPreVote(state: RaftState, request: PreVoteRequest): void {
   const waitMs = state.role === 'leader' ? state.timing.electionTimeoutMs : refusalMs(state, false);
   const headStart = headStartMs(state, request);
   const refusal =
-    preVoteRefusal(state, request, waitMs) ?? (headStart > 0 ? `stands itself, before ${request.from}` : undefined);
+    preVoteRefusal(state, request, waitMs) ?? (headStart > 0 ? `campaigns before ${request.from}` : undefined);
   const granted = refusal === undefined;
   trace(state, {
     type: 'preVote',
@@ -137,9 +137,9 @@ function campaignProblem(state: RaftState, transferred: boolean): string | undef
   if (state.role === 'leader') return 'leads already';
   if (!isPromotable(state)) return 'is not a voter';
   if (hasUnappliedConfiguration(state)) return 'a committed configuration is not applied yet';
-  if (isDiskStalled(state)) return 'its disk does not answer: its own vote would never count';
+  if (isDiskStalled(state)) return 'its disk is stalled, so its own vote would never count';
   const waitMs = refusalMs(state, transferred);
-  return waitMs > 0 ? `a promise lasts ${Math.ceil(waitMs)} ms more` : undefined;
+  return waitMs > 0 ? `a vote promise lasts ${Math.ceil(waitMs)} ms more` : undefined;
 }
 
 function startElection(state: RaftState, transfer: boolean, reason: string): void {
@@ -179,7 +179,7 @@ function noteRetry(state: RaftState, remainingMs: number): void {
 }
 
 function preVoteRefusal(state: RaftState, request: PreVoteRequest, waitMs: number): string | undefined {
-  if (waitMs > 0) return `a promise lasts ${Math.ceil(waitMs)} ms more`;
+  if (waitMs > 0) return `a vote promise lasts ${Math.ceil(waitMs)} ms more`;
   if (request.term <= state.term) return `term ${request.term} is not above ${state.term}`;
   return isUpToDate(state, request.lastTerm, request.lastIndex) ? undefined : 'log is behind';
 }
@@ -189,6 +189,6 @@ function voteRefusal(state: RaftState, request: VoteRequest): string | undefined
   if (state.vote !== 0) return `voted for ${state.vote}`;
   if (state.leaderId !== 0) return `follows ${state.leaderId}`;
   const waitMs = refusalMs(state, request.transfer);
-  if (waitMs > 0) return `a promise lasts ${Math.ceil(waitMs)} ms more`;
+  if (waitMs > 0) return `a vote promise lasts ${Math.ceil(waitMs)} ms more`;
   return isUpToDate(state, request.lastTerm, request.lastIndex) ? undefined : 'log is behind';
 }

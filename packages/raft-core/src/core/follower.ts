@@ -55,7 +55,7 @@ export function takeTimeoutNow(state: RaftState, message: TimeoutNow): void {
 /** The leader of this term gave up: the successor campaigns at once, others a few ticks later. */
 export function takeGoodbye(state: RaftState): void {
   releasePromise(state);
-  if (state.successor === state.id) campaign(state, 'the leader said goodbye');
+  if (state.successor === state.id) campaign(state, 'the leader stepped down');
 }
 
 /** One tick of a follower or candidate. */
@@ -74,7 +74,7 @@ function dueReason(state: RaftState): string | undefined {
     const wait = state.successor === state.id ? suspectWait.successor : suspectWait.other;
     if (state.ticksPastPromise >= wait) return 'the leader is lost';
   }
-  if (state.retryAtMs > 0 && state.nowMs >= state.retryAtMs) return 'refused promises are over';
+  if (state.retryAtMs > 0 && state.nowMs >= state.retryAtMs) return 'the vote promises of its peers have expired';
   return state.electionElapsed >= silenceWait(state) ? 'heard no leader' : undefined;
 }
 

@@ -15,7 +15,7 @@ import { trace, type LeaderState } from './raft-state.ts';
 import { sendHeartbeats } from './replication.ts';
 import { becomeFollower } from './role-change.ts';
 
-/** Begins a hand-over to `target`, 0 for the best-matched live voter. @throws `RAFT_TRANSFER_REFUSED`. */
+/** Begins a leadership transfer to `target`, 0 for the best-matched live voter. @throws `RAFT_TRANSFER_REFUSED`. */
 export function beginTransfer(state: LeaderState, target: NodeId, reason: string): void {
   const chosen = target === 0 ? bestSuccessor(state) : target;
   const problem = transferProblem(state, chosen);
@@ -43,7 +43,7 @@ export function continueTransfer(state: LeaderState): void {
   send(state, { type: 'timeoutNow', from: state.id, to: transfer.target, term: state.term, stopped: true });
 }
 
-/** One tick of a hand-over: repeats TimeoutNow each heartbeat, gives up after two election timeouts, but never before the lease is over. */
+/** One tick of a transfer: resends TimeoutNow each heartbeat, gives up after two election timeouts, but never before the lease is over. */
 export function tickTransfer(state: LeaderState): void {
   const { transfer } = state.leading;
   if (transfer === null) return;

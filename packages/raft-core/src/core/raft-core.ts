@@ -37,7 +37,7 @@ export interface RaftCore {
   status(): RaftStatus;
   /**
    * True on a leader when a majority of the members in force knows that they are, and no joint phase is about to be left
-   * by itself: members that were removed are needed no more.
+   * automatically: members that were removed are needed no more.
    */
   isConfigurationKnown(): boolean;
   /** Sets this node's random election wait until the next draw; for scripts and tests. Integer ≥ 1. */

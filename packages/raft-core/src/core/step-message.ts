@@ -144,7 +144,7 @@ function enterTermOfCandidate(state: RaftState, message: Extract<Message, { type
   const waitMs = refusalMs(state, message.transfer);
   const leads = state.role === 'leader' && !message.transfer;
   if (waitMs > 0 || leads) {
-    ignore(state, message, leads ? 'leads' : `a promise lasts ${Math.ceil(waitMs)} ms more`);
+    ignore(state, message, leads ? 'leads' : `a vote promise lasts ${Math.ceil(waitMs)} ms more`);
     return false;
   }
   becomeFollower(state, message.term, 0, `candidate ${message.from} has a higher term`);

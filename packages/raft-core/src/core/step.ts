@@ -28,7 +28,7 @@ export function step(state: RaftState, event: RaftEvent): void {
       tick(state, event.lateMs);
       break;
     case 'campaign':
-      campaign(state, 'was told to');
+      campaign(state, 'on request');
       break;
     case 'message':
       stepMessage(state, event.message, event.senderUuid);

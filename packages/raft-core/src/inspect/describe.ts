@@ -69,7 +69,7 @@ export function describeEffects(effects: Effects): string {
   if (effects.sendAfterPersist.length > 0) parts.push(`then send ${effects.sendAfterPersist.length}`);
   if (effects.needEntries.length > 0)
     parts.push(`read for ${effects.needEntries.map(({ peer }) => `n${peer}`).join(' ')}`);
-  if (effects.readStates.length > 0) parts.push(`answer ${effects.readStates.length} reads`);
+  if (effects.readStates.length > 0) parts.push(`serve ${effects.readStates.length} reads`);
   return parts.length === 0 ? 'nothing' : parts.join(', ');
 }
 
@@ -81,10 +81,10 @@ export function describeTrace(event: CoreTrace | DriverTrace): string {
     case 'leader':
       return `follows n${event.leaderId} t${event.term}`;
     case 'suspect':
-      return `suspects n${event.leaderId}, promise lasts ${ms(event.promiseLeftMs)} more`;
+      return `suspects n${event.leaderId}, vote promise lasts ${ms(event.promiseLeftMs)} more`;
     case 'vote':
     case 'preVote':
-      return `${event.granted ? 'grants' : 'refuses'} ${event.type} to n${event.candidate} t${event.term}: ${event.reason}`;
+      return `${event.granted ? 'grants' : 'denies'} ${event.type} to n${event.candidate} t${event.term}: ${event.reason}`;
     case 'revoke':
       return `revokes t${event.term}: ${event.reason}`;
     case 'lease':
@@ -132,7 +132,7 @@ function describeDriverTrace(event: DriverTrace): string {
     case 'snapshotTransfer':
       return `snapshot i${event.index} to n${event.peer}: ${event.outcome}`;
     case 'refused':
-      return `refuses n${event.from}: ${event.reason}`;
+      return `rejects n${event.from}: ${event.reason}`;
   }
 }
 
@@ -155,11 +155,11 @@ function messageDetails(message: Message): string {
     case 'preVoteResponse':
       return message.granted
         ? ' granted'
-        : ` refused${message.remainingMs > 0 ? ` for ${ms(message.remainingMs)}` : ''}`;
+        : ` denied${message.remainingMs > 0 ? ` for ${ms(message.remainingMs)}` : ''}`;
     case 'voteResponse':
       return message.granted
         ? ` granted${message.remainingMs > 0 ? `, promised others ${ms(message.remainingMs)}` : ''}`
-        : ' refused';
+        : ' denied';
     case 'snapshot':
       return ` ${message.snapshot.index}/${message.snapshot.term} ${describeConfiguration(message.snapshot.configuration)}`;
     case 'timeoutNow':

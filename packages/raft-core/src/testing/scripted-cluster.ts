@@ -56,7 +56,7 @@ export class ScriptedNode {
   part: PendingPart | null = null;
   applyTo: LogIndex = 0;
   install: SnapshotRef | null = null;
-  /** Everything the node was told to act on, newest last. */
+  /** Everything that the node had to act on, newest last. */
   readonly leases: { readonly term: number; readonly validUntilMs: number }[] = [];
   readonly revoked: number[] = [];
   readonly reads: { readonly requestId: number; readonly index: LogIndex }[] = [];

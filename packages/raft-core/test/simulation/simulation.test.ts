@@ -52,7 +52,7 @@ describe('simulation of bare cores', () => {
 
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overCores, 7, 1000)).toBe(
-      'f405903f07c1ea8b232f5581330adfec1faffe850554feda70725c827b3f51d9',
+      '4f7bfe3dc37f370cbf00ca84206483e3d7a9ae20933b2e8a82876ff2e6e6ed1b',
     );
   });
 
@@ -82,7 +82,7 @@ describe('simulation of drivers', () => {
 
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      '3114c1dd79b7958670e37f2b3f3d74a9bb33455e342b09eae49279fd1a775edc',
+      '03d8921cc28d25fbd2f8b6e890f7ea1b1f1510d661fa0a2e5a18c4f070201278',
     );
   });
 });

@@ -141,7 +141,7 @@ async function readResponse(response: IncomingMessage, maxBytes: number): Promis
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > maxBytes) throw new Error(`the answer is longer than ${maxBytes} bytes`); // ends the connection
+    if (size > maxBytes) throw new Error(`the response is longer than ${maxBytes} bytes`); // ends the connection
     chunks.push(chunk);
   }
   const contentType = response.headers['content-type'] ?? '';
@@ -159,6 +159,7 @@ function readAnswer({ status, contentType, body }: Answer): JsonObject {
     throw new Error(`0-length response with status code: ${status} and content type: ${contentType}`);
   }
   if (!decoded.ok) throw new Error(`couldn't get version/kind; json parse error: ${decoded.message}`);
-  if (value === undefined) throw new Error("couldn't get version/kind; json parse error: the answer is not an object");
+  if (value === undefined)
+    throw new Error("couldn't get version/kind; json parse error: the response is not an object");
   return value;
 }

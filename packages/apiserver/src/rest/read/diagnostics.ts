@@ -56,7 +56,7 @@ function metrics({ registry, watches, requests }: Diagnostics): string {
     ({ labels, count }): Sample => [{ component: 'apiserver', ...labels }, count],
   );
   return [
-    metric('apiserver_request_total', 'counter', 'Requests that have been answered.', answered),
+    metric('apiserver_request_total', 'counter', 'Completed requests.', answered),
     metric('apiserver_longrunning_requests', 'gauge', 'Open watches.', [[{ verb: 'WATCH' }, watches.size]]),
     metric('apiserver_resource_objects', 'gauge', 'Stored objects.', objects.values()),
     metric('process_start_time_seconds', 'gauge', 'When the process started.', [[{}, performance.timeOrigin / 1000]]),

@@ -193,7 +193,7 @@ export class CoreWatch {
   }
 
   #coverIgnored(event: Extract<CoreTrace, { type: 'ignored' }>): void {
-    if (!event.reason.startsWith('a promise lasts')) return;
+    if (!event.reason.startsWith('a vote promise lasts')) return;
     const { world, lease } = this.#node;
     if (lease.known) world.cover('h8ExLeaderRefuses');
     if (this.#core.leaderId === 0 && this.#core.status().leaderSeenMsAgo < 0) world.cover('h3StartRefusal');
