@@ -64,18 +64,39 @@ describe('an object of a user', { timeout: 60_000 }, () => {
     expect(await t.get(Secret, 'a')).toEqual(theirs);
   });
 
-  it('does not become our own by an apply with owned: false', async () => {
+  it.each([
+    { when: 'a minute after its creation', waits: '1m', of: 'user' },
+    { when: 'in the second of its creation', waits: '0s', of: 'user' },
+    { when: 'before the user edits it', waits: '1m', of: 'another-user' },
+  ] as const)('does not become our own by an apply with owned: false $when', async ({ waits, of }) => {
     const log = new CapturedLog();
     const operator = sites(async (ctx) => {
       await ctx.apply(new ConfigMap('a').label('seen', 'yes'), { owned: ctx.resource.spec.pages.length > 0 });
     });
     await using t = await testOperator(operator.adoptExisting(false).logger(log.logger()), options);
     await t.apply(map('a', { labels: { of: 'user' } }));
-    await t.advance('1m');
+    await t.advance(waits);
     await after(t, site());
+    await t.advance('1m');
+    await after(t, map('a', { labels: { of } }));
     await t.apply(site('a'));
     expect(await firstError(log)).toMatchObject(rejection);
   });
+});
+
+it('a restored child stays with its restored owner, although another owner asks for it first', async () => {
+  const log = new CapturedLog();
+  await using t = await testOperator(sites(applyPages).withFinalizer().logger(log.logger()), options);
+  await t.apply(other);
+  await after(t, site('other/a'));
+  const { labels, annotations } = (await t.until(ConfigMap, 'a', undefined, { namespace: 'other' })).metadata;
+  await t.delete(Site, 'shop');
+  await t.untilGone(Site, 'shop');
+  const restored = await t.apply(map('a', { namespace: 'other', labels, annotations }));
+  await after(t, site());
+  await t.apply({ ...site('other/a'), metadata: { name: 'second' } });
+  expect(await firstError(log)).toMatchObject({ code: 'OWNER_TAKEN' });
+  expect(await t.get(ConfigMap, 'a', { namespace: 'other' })).toEqual(restored);
 });
 
 describe('with adoption off, a new owner of the same name reclaims', { timeout: 60_000 }, () => {

@@ -15,9 +15,10 @@ import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf } from '../../object/object-key.ts';
-import { controllerRef, isOwnedBy } from '../../object/owner-ref.ts';
+import { controllerRef, isOwnedBy, OWNER_UID_LABEL } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { applyEntry } from '../../write/field-set.ts';
+import { applyEntry, type FieldSet } from '../../write/field-set.ts';
+import { KEEPER } from '../../write/kept-replicas.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
@@ -66,9 +67,10 @@ export class ChildClaim {
       );
     }
     if (isOwnedBy(present, uid)) return undefined;
+    const isReleased = holders.length === 0 && isManagedBy(present, this.#ports.spec);
+    if (isReleased && deletionTimestamp !== undefined) throw new OrphanedChild();
     const isOwn = this.isOwn(present);
     if (!isOwn && !mayAdopt) throw adoptionRejected(present, owner);
-    if (isOwn && holders.length === 0 && deletionTimestamp !== undefined) throw new OrphanedChild();
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to its successor.
     await existence.confirm();
     await this.#replaceRestoredReference(kind, present);
@@ -77,8 +79,7 @@ export class ChildClaim {
 
   /** Whether `object` is the owner's own, although it does not carry the owner's UID. */
   isOwn(object: KubeObject): boolean {
-    const { spec } = this.#ports;
-    return namesOwner(object, this.#parent.owner) || (isManagedBy(object, spec) && !wasCreatedByOther(object, spec));
+    return namesOwner(object, this.#parent.owner) || wasMadeBy(object, this.#ports.spec);
   }
 
   /** An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
@@ -98,7 +99,7 @@ export class ChildClaim {
     });
   }
 
-  /** A holder counts as gone only when the server says so: then its successor takes the child over. */
+  /** A holder counts as gone only when the server has no object of its name: one with another UID may have been restored with the child. */
   async #exists({ uid, key }: Holder): Promise<boolean> {
     const { kind } = this.#ports.spec;
     const { owner, write } = this.#parent;
@@ -107,10 +108,9 @@ export class ChildClaim {
     if (key === 'unknown')
       return informers.some((informer) => informer.list().some(({ metadata }) => metadata.uid === uid));
     if (formatKey(key) === formatKey(keyOf(owner))) return false; // the owner had a predecessor of the same name
-    if (informers.some((informer) => informer.get(key)?.metadata.uid === uid)) return true;
+    if (informers.some((informer) => informer.get(key) !== undefined)) return true;
     try {
-      const live = await readListed(this.#ports.client, kind, key, write.signal);
-      return live?.metadata.uid === uid;
+      return (await readListed(this.#ports.client, kind, key, write.signal)) !== undefined;
     } catch (error) {
       if (isStatusError(error, 403) || isStatusError(error, 404)) return true;
       throw error;
@@ -118,13 +118,20 @@ export class ChildClaim {
   }
 }
 
-/** Whether another manager wrote the object when it was created and we only later, as with `{ owned: false }` on a user's object. */
-function wasCreatedByOther(object: KubeObject, spec: ControllerSpec): boolean {
+/**
+ * Whether `managedFields` proves that this controller created `object` or made it a child. Our entry alone does not: `{ owned: false }`
+ * leaves one on a user's object, too. An entry has only the time of its last change, and a restore renews the creation time.
+ */
+function wasMadeBy(object: KubeObject, spec: ControllerSpec): boolean {
+  const own = applyEntry(object, spec);
+  if (own === undefined) return isManagedBy(object, spec);
+  const marks = (own.fieldsV1 as FieldSet | undefined)?.['f:metadata'];
+  if ((marks?.['f:ownerReferences'] ?? marks?.['f:labels']?.[`f:${OWNER_UID_LABEL}`]) !== undefined) return true;
   const { creationTimestamp = '', managedFields = [] } = object.metadata;
-  const { time = '' } = applyEntry(object, spec) ?? {};
-  return (
-    time > creationTimestamp && managedFields.some((entry) => entry.time === creationTimestamp && !entry.subresource)
+  const others = managedFields.filter(
+    ({ manager, subresource }) => !subresource && manager !== spec.fieldManager && manager !== KEEPER,
   );
+  return others.every(({ time = '' }) => own.time === creationTimestamp && time > creationTimestamp);
 }
 
 function adoptionRejected(present: KubeObject, owner: KubeObject): RuntimeError {
