@@ -139,25 +139,27 @@ describe('regressions', () => {
     expect(second - first).toBeGreaterThanOrEqual(268);
   }, 60_000);
 
-  it('adding a finalizer never wipes those of another writer', async () => {
-    const names = Array.from({ length: 1000 }, (_, i) => `race-${i}`);
-    await using _running = await RunningOperator.start(
-      cluster,
-      webApps(async () => Action.awaitChange()).withFinalizer(),
+  it('adding a finalizer never wipes those that another writer added after the cache was filled', async () => {
+    const before = { none: [], one: ['first.io/x'] };
+    for (const [name, finalizers] of Object.entries(before))
+      await cluster.create(paths.webapps, { ...webApp(name), metadata: { name, finalizers } });
+    const stalled = cluster.api.inject({ verb: 'watch', resource: 'webapps.example.com' }, { delayMs: 600_000 });
+    const gate = new ManualGate();
+    const reconciled = new Tally<string>();
+    const operator = webApps(async (ctx) => reconciled.add(ctx.name));
+    await using _running = RunningOperator.launch(
+      cluster.kubeconfig,
+      operator.withFinalizer().withLeaderElection(gate),
     );
-    await Promise.all(
-      names.map(async (name) => {
-        const metadata = { name, finalizers: ['first.io/x'] };
-        await cluster.create(paths.webapps, { ...webApp(name), metadata });
-        const patch = [{ op: 'add', path: '/metadata/finalizers/-', value: 'other.io/x' }];
-        await cluster.patch(`${paths.webapps}/${name}`, patch, 'json');
-      }),
-    );
-    const settled = await cluster.until(paths.webapps, (all) =>
-      names.every((name) => all.get(name)?.metadata.finalizers?.includes('webapp.example.com/finalizer') === true),
-    );
-    const lists = names.map((name) => sortedFinalizers(settled.get(name)));
-    expect(lists).toEqual(names.map(() => ['first.io/x', 'other.io/x', 'webapp.example.com/finalizer']));
+    await expect.poll(() => stalled.hits, { timeout: 30_000 }).toBeGreaterThan(0);
+    for (const [name, finalizers] of Object.entries(before))
+      await cluster.patch(`${paths.webapps}/${name}`, { metadata: { finalizers: [...finalizers, 'other.io/x'] } });
+    gate.open();
+    await reconciled.atLeast(2);
+    expect((await cluster.list(paths.webapps)).map(sortedFinalizers)).toEqual([
+      ['other.io/x', 'webapp.example.com/finalizer'],
+      ['first.io/x', 'other.io/x', 'webapp.example.com/finalizer'],
+    ]);
   }, 60_000);
 
   it('removing a finalizer after the list has changed keeps the foreign entry', async () => {
