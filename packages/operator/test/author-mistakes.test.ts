@@ -174,5 +174,17 @@ describe('a mistake', () => {
     const told = running.log.lines.filter(tellsOfEvents);
     expect(told).toHaveLength(1);
     expect(String(told[0]?.['err'])).toContain('events');
+    expect(told[0]?.['remedy']).toContain('grant the operator `create`');
   }, 30_000);
+
+  it('is not assumed when an event fails with a 500: the warning has no advice about RBAC', async () => {
+    await cluster.create(paths.crds, WebApp.crd().toJSON());
+    cluster.api.inject({ resource: 'events.events.k8s.io', verb: 'create' }, { status: 500 });
+    await using running = await RunningOperator.start(
+      cluster,
+      webApps((ctx) => ctx.event('Seen', 'hello')),
+    );
+    await cluster.create(paths.webapps, webApp('a'));
+    expect(await running.log.logged(tellsOfEvents)).not.toHaveProperty('remedy');
+  });
 });

@@ -16,7 +16,7 @@ export function remedyOf(error: Error, spec: Declarations): string | undefined {
     return 'set them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the CRD';
   }
   if (isStatusError(error, 404) && !isObjectMissing(error)) {
-    return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists and is Established';
+    return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists, serves this version, and has the conditions NamesAccepted and Established';
   }
   if (isStatusError(error, 401)) {
     return 'the API server no longer accepts the credentials of this process; if its ServiceAccount was recreated, restart the pod';
