@@ -16,8 +16,10 @@ import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
 
 const programs = findControlPlane();
 const Thing: AnyKind = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };
+const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const things = '/apis/example.com/v1/namespaces/default/things';
-const limits = { type: 'object', nullable: true, default: { cpu: '1' }, properties: { cpu: { type: 'string' } } };
+const amounts = { cpu: { type: 'string' }, memory: { type: 'string' } };
+const limits = { type: 'object', nullable: true, default: { cpu: '1' }, properties: amounts };
 const port = {
   port: { type: 'integer' },
   protocol: { type: 'string', default: 'TCP' },
@@ -30,10 +32,16 @@ const ports = {
   'x-kubernetes-list-map-keys': ['port', 'protocol'],
   items: { type: 'object', required: ['port'], properties: port },
 };
-const schema = {
-  type: 'object',
-  properties: { spec: { type: 'object', properties: { size: { type: 'integer' }, limits, ports } } },
+/** An item needs no field at all, because its only key has a default. */
+const zones = {
+  type: 'array',
+  'x-kubernetes-list-type': 'map',
+  'x-kubernetes-list-map-keys': ['name'],
+  items: { type: 'object', properties: { name: { type: 'string', default: 'main' }, size: { type: 'integer' } } },
 };
+const notNullable = { type: 'object', properties: amounts };
+const fields = { type: 'object', properties: { size: { type: 'integer' }, limits, ports, zones, notNullable } };
+const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -42,7 +50,9 @@ const crd = {
     group: 'example.com',
     scope: 'Namespaced',
     names: { kind: 'Thing', plural: 'things' },
-    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: schema } }],
+    versions: [
+      { name: 'v1', served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: schema } },
+    ],
   },
 };
 const thing = (name: string, spec: object): KubeObject & { readonly spec: object } => ({
@@ -77,7 +87,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       api = resources.use(
         new ApiClient(plane?.access ?? { url: embedded.url, ca: embedded.ca, token: embedded.token() }),
       );
-      await api.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', crd);
+      await api.create(crds, crd);
       await vi.waitFor(() => api.create(things, thing('owner', {})), { timeout: 60_000 });
     }, 180_000);
     afterAll(() => resources.disposeAsync(), 60_000);
@@ -95,15 +105,32 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     }
     const specOf = async (name: string): Promise<unknown> => (await api.get(`${things}/${name}`))?.['spec'];
 
+    /** Patches a Thing as another field manager, and waits until the operator's cache shows the result. */
+    async function patchAsOther(ctx: Context<AnyKind>, name: string, patch: object, subresource = ''): Promise<void> {
+      const path = `${things}/${name}${subresource}?fieldManager=other`;
+      const { resourceVersion } = (await api.patch(path, patch)).metadata;
+      await expect
+        .poll(async () => (await ctx.get(Thing, name))?.metadata.resourceVersion, { timeout: 60_000 })
+        .toBe(resourceVersion);
+    }
+
     it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>
       inReconcile(async (ctx) => {
         await ctx.apply(thing('yielding', { size: 1 }));
-        const { resourceVersion } = (await api.patch(`${things}/yielding`, { spec: { ports: [] } })).metadata;
-        await expect
-          .poll(async () => (await ctx.get(Thing, 'yielding'))?.metadata.resourceVersion, { timeout: 60_000 })
-          .toBe(resourceVersion);
+        await patchAsOther(ctx, 'yielding', { spec: { ports: [] } });
         await ctx.apply(thing('yielding', { size: 1, ports: [{ port: 53, name: 'dns' }] }), { onConflict: 'yield' });
         expect(await specOf('yielding')).toMatchObject({ ports: [{ port: 53, protocol: 'TCP', name: 'dns' }] });
+      }));
+
+    it('keeps an empty list item whose key has a default, also when yielding has emptied it', () =>
+      inReconcile(async (ctx) => {
+        const apply = (...items: object[]) => ctx.apply(thing('empty', { zones: items }), { onConflict: 'yield' });
+        await apply({ size: 1 });
+        await apply({}, { name: 'b' });
+        expect(await specOf('empty')).toHaveProperty('zones', [{ name: 'main' }, { name: 'b' }]);
+        await patchAsOther(ctx, 'empty', { spec: { zones: [{ name: 'main', size: 2 }] } });
+        await apply({ size: 3 }, { name: 'c' });
+        expect(await specOf('empty')).toHaveProperty('zones', [{ name: 'main', size: 2 }, { name: 'c' }]);
       }));
 
     it('replaces a default by an explicit null, and later by a value without a conflict', () =>
@@ -115,6 +142,62 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
           expect(await specOf('nullable')).toMatchObject(spec);
         }
       }));
+
+    it('replaces a default in the status by an explicit null, whoever fills it later, until the null is omitted', () =>
+      inReconcile(async (ctx) => {
+        const limitsNow = async (): Promise<unknown> => Object((await api.get(`${things}/owner`))?.['status']).limits;
+        await ctx.setStatus({ size: 1 } as never);
+        expect(await limitsNow()).toEqual({ cpu: '1' });
+        await ctx.setStatus({ size: 1, limits: null } as never);
+        expect(await limitsNow()).toBeNull();
+        await patchAsOther(ctx, 'owner', { status: { limits: { memory: '1' } } }, '/status');
+        await ctx.setStatus({ size: 1, limits: null } as never);
+        expect(await limitsNow()).toBeNull();
+        await ctx.setStatus({ size: 1 } as never);
+        expect(await limitsNow()).toEqual({ cpu: '1' });
+      }));
+
+    const shared = { cpu: '1', memory: '2' };
+    it.each([
+      { onConflict: 'owner', left: null, error: undefined },
+      { onConflict: 'yield', left: shared, error: undefined },
+      { onConflict: 'fail', left: shared, error: expect.stringContaining('.spec.limits (owned by "other")') },
+    ] as const)(
+      'treats a null for a map that another manager partly owns as a conflict, with onConflict: $onConflict',
+      ({ onConflict, left, error }) =>
+        inReconcile(async (ctx) => {
+          const name = `shared-${onConflict}`;
+          await ctx.apply(thing(name, { size: 1 }));
+          await patchAsOther(ctx, name, { spec: { limits: { memory: '2' }, notNullable: { memory: '2' } } });
+          const manifest = thing(name, { size: 1, limits: null, notNullable: null });
+          const [result] = await Promise.allSettled([ctx.apply(manifest, { onConflict })]);
+          expect(Object(result).reason?.message).toEqual(error);
+          expect(await specOf(name)).toEqual({ size: 1, limits: left, notNullable: { memory: '2' } });
+        }),
+    );
+
+    it('names the condition of a CRD whose names were not accepted, in the log, in readiness and for a request', async () => {
+      const names = { kind: 'Thing', plural: 'twins' };
+      const Twin: AnyKind = { ...Thing, ...names };
+      await api.create(crds, { ...crd, metadata: { name: 'twins.example.com' }, spec: { ...crd.spec, names } });
+      const isRejected = (twin: unknown): boolean => JSON.stringify(twin).includes('Conflict');
+      const all = await api.until(crds, (byName) => isRejected(byName.get('twins.example.com')?.['status']));
+      expect(Object(all.get('twins.example.com')?.['status']).conditions).toContainEqual(
+        expect.objectContaining({ type: 'NamesAccepted', status: 'False' }),
+      );
+      const advice = expect.stringMatching(/check that (the CRD twins.example.com|its CRD) exists, .* NamesAccepted/);
+      const idle = new Operator(Twin).reconcile(async () => {}).probes({ port: 0, host: '127.0.0.1' });
+      await using waiting = RunningOperator.launch(kubeconfig, idle);
+      expect(await waiting.log.logged(({ msg }) => msg.startsWith('kind is not served'))).toMatchObject({
+        remedy: advice,
+      });
+      await waiting.log.logged(({ reason }) => reason === 'absent');
+      expect(await waiting.probe('/readyz?verbose')).toEqual({ status: 503, text: advice });
+
+      const reader = new Operator(Thing).reconcile(async (ctx) => void (await ctx.get(Twin, 'a', { from: 'live' })));
+      await using failing = RunningOperator.launch(kubeconfig, reader.probes(false));
+      expect(await failing.log.logged(({ msg }) => msg === 'reconcile failed')).toMatchObject({ remedy: advice });
+    });
 
     it("does not take a webhook's 409 for a deleted object", async () => {
       const { certificate: cert = '', key = '' } = { ...(await embedded.authority?.issueServing('127.0.0.1')) };

@@ -12,6 +12,7 @@ import { formatKey, keyOf, type ObjectKey } from '../object/object-key.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
+import { maySetNull } from './explicit-nulls.ts';
 import { applyEntry, type FieldSet, rivalFields } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
@@ -38,7 +39,8 @@ interface Answer {
   readonly owned: ManagedFieldsEntry | undefined;
   /** Leadership that spoke last; another leader with the same manager may have said something else. */
   readonly speaker: string | undefined;
-  /** After `onConflict: 'yield'`: what others owned then, because fields that were left to them can become free. */
+  readonly yields: boolean;
+  /** What other managers owned then, where that matters: yielded fields can become free, and a `null` can be filled without a conflict. */
   readonly others: readonly FieldSet[] | undefined;
 }
 
@@ -100,11 +102,7 @@ export class AppliedConfigurations {
   isUndone<T extends KubeObject>(statement: Statement, live: T | undefined): boolean {
     const answer = this.#answers.get(statement.subject);
     if (answer?.digest !== statement.digest) return false;
-    return (
-      live === undefined ||
-      answer.uid !== live.metadata.uid ||
-      (answer.owned !== undefined && answer.others === undefined)
-    );
+    return live === undefined || answer.uid !== live.metadata.uid || (answer.owned !== undefined && !answer.yields);
   }
 
   /**
@@ -128,7 +126,8 @@ export class AppliedConfigurations {
 
   /** `object` is how the server answered, or what says the same already. */
   note<T extends KubeObject>(statement: Statement, request: ApplyRequest<T>, object: T): void {
-    const { subject, digest } = statement;
+    const { subject, digest, text } = statement;
+    const yields = request.onConflict === 'yield';
     const { uid, resourceVersion } = object.metadata;
     const answeredLater = this.#answers.get(subject);
     if (answeredLater?.uid === uid && isNewerVersion(answeredLater?.resourceVersion, resourceVersion)) return;
@@ -141,7 +140,8 @@ export class AppliedConfigurations {
       resourceVersion,
       owned: applyEntry(object, request),
       speaker: speakerOf(request, object),
-      others: request.onConflict === 'yield' ? rivalFields(object, request) : undefined,
+      yields,
+      others: yields || maySetNull(request.kind, text) ? rivalFields(object, request) : undefined,
     });
     if (this.#answers.size > this.#many) this.#forgetGone();
     if (this.#answers.size > LIMIT) this.#answers.delete(this.#answers.keys().next().value as string);

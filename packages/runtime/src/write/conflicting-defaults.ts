@@ -5,6 +5,7 @@
  */
 import type { KubeClient } from '../client/kube-client.ts';
 import { isServerStatus, isStatusError } from '../client/status-error.ts';
+import { valueAt } from '../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { applyEntry, type FieldSet, unionOf } from './field-set.ts';
@@ -67,10 +68,6 @@ function withLeftDefaults(
   const claimed = left.map((path) => fieldsAt(path, valueAt(asJson(live), path)));
   const fieldsV1 = [own.fieldsV1 as FieldSet, ...claimed].reduce((all, more) => unionOf(all, more));
   return managedFields.map((entry) => (entry === own ? { ...own, fieldsV1 } : entry));
-}
-
-function valueAt(value: JsonValue | undefined, path: readonly string[]): JsonValue | undefined {
-  return path.reduce<JsonValue | undefined>((held, name) => (Object(held) as Record<string, JsonValue>)[name], value);
 }
 
 function isOwned(fields: FieldSet | undefined, path: readonly string[]): boolean {

@@ -14,7 +14,7 @@ import { keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isComparableVersion } from '../object/resource-version.ts';
 import { learnForms, matchesDesired } from './desired-match.ts';
-import { setExplicitNulls } from './explicit-nulls.ts';
+import { maySetNull, setExplicitNulls } from './explicit-nulls.ts';
 import { applyEntry } from './field-set.ts';
 import { isHandedOut } from '../cache/handed-out.ts';
 import type { Informer } from '../cache/informer.ts';
@@ -246,12 +246,12 @@ export class ConsistentWriter implements ObjectWriter {
     };
     if (isStoredObject(request)) this.#statements.forget(statement.subject);
     try {
-      const { result, guarded } = await sendApply(
-        this.#client,
-        { ...request, onConflicts },
-        { live, metadataOnly, isCovered },
-      );
-      const object = (await setExplicitNulls(this.#client, request, result.object)) ?? result.object;
+      const sent = { ...request, onConflicts };
+      const { result, guarded } = await sendApply(this.#client, sent, { live, metadataOnly, isCovered });
+      const object =
+        isStoredObject(request) && maySetNull(kind, statement.text)
+          ? await setExplicitNulls(this.#client, sent, result.object)
+          : result.object;
       const conflicting = told[0]?.manager;
       const moved = live === undefined || live.metadata.resourceVersion !== object.metadata.resourceVersion;
       if (isStoredObject(request)) {
@@ -262,7 +262,7 @@ export class ConsistentWriter implements ObjectWriter {
               object,
               live,
               () =>
-                (guarded && metadataOnly) ||
+                (guarded && metadataOnly && object === result.object) ||
                 (live !== undefined && isOwnApply({ ...request, before: live, after: object })),
             );
         const shown = informer?.get(keyOf(object));

@@ -1,74 +1,124 @@
 /**
  * Makes an explicit `null` in a custom resource take effect. Server-side apply merges `null` into a map or a keyed list like an empty
- * value, so a schema default stays: no manager owns it, and so no apply removes it. Values that another manager owns stay on purpose.
+ * value: a schema default stays, because no manager owns it, and the fields of other managers stay without a conflict. So a JSON patch
+ * follows the apply, and fields of other managers count as conflicts.
  */
 import { kindOf } from '@k8sop/builders/kinds';
-import type { KubeClient } from '../client/kube-client.ts';
-import { pointerTo } from '../object/json-pointer.ts';
+import type { JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
+import { isServerStatus } from '../client/status-error.ts';
+import { pointerTo, valueAt } from '../object/json-pointer.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
+import type { ResourceKind } from '../object/resource-kind.ts';
 import { isObject } from './desired-match.ts';
-import { applyEntry, type FieldSet, itemsNamed, keyedItems, nodesAt, rivalFields } from './field-set.ts';
-import type { ApplyRequest } from './object-writer.ts';
+import { applyEntry, type FieldSet, itemsNamed, keyedItems } from './field-set.ts';
+import type { ApplyRequest, FieldConflict } from './object-writer.ts';
+import { decideConflicts } from './send-apply.ts';
 
 /** One place in the manifest, in the stored object and in `managedFields`. */
 interface Place {
   readonly path: readonly string[];
+  /** The same path as an apply conflict names it. */
+  readonly field: string;
+  /** The names of its nodes in a field set. */
+  readonly nodes: readonly string[];
+  /** Preconditions: the list indexes in `path` still lead to the same items. */
+  readonly tests: readonly JsonPatchOperation[];
   readonly desired: JsonValue | undefined;
   readonly live: JsonValue | undefined;
   readonly owned: FieldSet | undefined;
-  readonly rivals: readonly FieldSet[];
 }
 
-/** `applied` is the response to the apply. Returns the patched object, or undefined if every `null` already took effect. */
+/** Only custom resources store a `null`. `text`: the manifest as JSON. */
+export function maySetNull({ apiVersion, kind }: Pick<ResourceKind, 'apiVersion' | 'kind'>, text: string): boolean {
+  return text.includes(':null') && kindOf(apiVersion, kind) === undefined;
+}
+
+/**
+ * `applied` is the response to the apply. Returns that very object if no patch is needed.
+ * @throws RuntimeError `APPLY_CONFLICT`; the rest of the manifest has been applied by then.
+ */
 export async function setExplicitNulls<T extends KubeObject>(
-  client: Pick<KubeClient, 'jsonPatch'>,
+  client: KubeClient,
   request: ApplyRequest<T>,
   applied: T,
-): Promise<T | undefined> {
-  const { kind, desired, fieldManager, subresource, dryRun, signal, fence } = request;
-  if (subresource !== undefined || dryRun === true || kindOf(kind.apiVersion, kind.kind) !== undefined)
-    return undefined;
-  const owned = applyEntry(applied, request)?.fieldsV1 as FieldSet | undefined;
-  const body = { ...asJson(desired), metadata: undefined };
-  const pointers = lostNulls({
-    path: [],
-    desired: body,
-    live: asJson(applied),
-    owned,
-    rivals: rivalFields(applied, request),
-  });
-  if (pointers.length === 0) return undefined;
-  const replace = async ({ metadata }: T, paths: readonly string[], value: unknown): Promise<T> => {
-    const operations = [
-      { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion } as const,
-      ...paths.map((path) => ({ op: 'replace', path, value }) as const),
-    ];
-    const options = { fieldManager, signal, ...(fence === undefined ? {} : { fence }) };
-    return (await client.jsonPatch(kind, keyOf(applied), operations, options)).object;
+): Promise<T> {
+  const { kind, desired, fieldManager, subresource, signal, fence } = request;
+  const clear = async (places: readonly Place[], dryRun: boolean): Promise<T> => {
+    const operations = places.flatMap(({ path, tests, live }): JsonPatchOperation[] => [
+      ...tests,
+      { op: 'test', path: pointerTo(path), value: live },
+      { op: 'replace', path: pointerTo(path), value: null },
+    ]);
+    const isSame = { op: 'test', path: '/metadata/uid', value: applied.metadata.uid } as const;
+    const options = { fieldManager, signal, dryRun, ...(subresource && { subresource }), ...(fence && { fence }) };
+    return (await client.jsonPatch(kind, keyOf(applied), [isSame, ...operations], options)).object;
   };
-  const cleared = await replace(applied, pointers, null);
-  if (cleared.metadata.resourceVersion === applied.metadata.resourceVersion) return undefined; // the field is not nullable
-  // The patch moved the fields to an Update entry, with which our next apply would conflict.
-  return replace(cleared, ['/metadata/managedFields'], applied.metadata.managedFields);
+  const lost = lostNulls({
+    path: [],
+    field: '',
+    nodes: [],
+    tests: [],
+    desired: { ...asJson(desired), metadata: undefined },
+    live: asJson(applied),
+    owned: applyEntry(applied, request)?.fieldsV1 as FieldSet | undefined,
+  });
+  if (lost.length === 0) return applied;
+  // In a field that is not nullable, the patch would remove the value instead. A dry run tells the two apart.
+  const tried = await clear(lost, true).catch((error: unknown) => {
+    const isRequired = isServerStatus(error, 422) && error.details.causes?.some(isMissingField) === true;
+    if (isRequired) return applied;
+    throw error;
+  });
+  const nullable = lost.filter(({ path }) => valueAt(asJson(tried), path) === null);
+  const conflictsAt = (place: Place): readonly FieldConflict[] => conflictsOf(place, applied, fieldManager);
+  const conflicts = nullable.flatMap(conflictsAt);
+  const yields =
+    conflicts.length > 0 && (await decideConflicts(client, request, { live: applied, conflicts })) === 'yielded';
+  const cleared = yields ? nullable.filter((place) => conflictsAt(place).length === 0) : nullable;
+  return cleared.length === 0 ? applied : clear(cleared, false);
 }
 
-function lostNulls({ path, desired, live, owned, rivals }: Place): readonly string[] {
+function isMissingField({ reason }: { readonly reason?: string }): boolean {
+  return reason === 'FieldValueRequired';
+}
+
+/** The places where the manifest has `null` and the stored object has a map or a list. */
+function lostNulls(place: Place): readonly Place[] {
+  const { path, field, nodes, tests, desired, live, owned } = place;
   if (owned === undefined || typeof live !== 'object' || live === null) return [];
-  if (desired === null) return rivals.length === 0 ? [pointerTo(path)] : [];
-  const below = (step: string, node: string, values: Pick<Place, 'desired' | 'live'>): readonly string[] =>
-    lostNulls({ ...values, path: [...path, step], owned: owned[node], rivals: nodesAt(rivals, node) });
+  if (desired === null) return [place];
+  const below = (
+    step: string,
+    node: string,
+    more: Pick<Place, 'field' | 'tests' | 'desired' | 'live'>,
+  ): readonly Place[] => lostNulls({ ...more, path: [...path, step], nodes: [...nodes, node], owned: owned[node] });
   if (isObject(desired) && isObject(live)) {
     return Object.keys(desired).flatMap((name) =>
-      below(name, `f:${name}`, { desired: desired[name], live: live[name] }),
+      below(name, `f:${name}`, { field: `${field}.${name}`, tests, desired: desired[name], live: live[name] }),
     );
   }
   if (!Array.isArray(desired) || !Array.isArray(live)) return [];
   return keyedItems(owned).flatMap(({ name, keys }) => {
     const [stored] = itemsNamed(live as JsonArray, keys);
-    return below(String(live.indexOf(stored)), name, {
+    const index = String(live.indexOf(stored));
+    const entries = Object.entries(keys);
+    const isItem = entries.map(
+      ([key, value]) => ({ op: 'test', path: pointerTo([...path, index, key]), value }) as const,
+    );
+    return below(index, name, {
+      field: `${field}[${entries.map(([key, value]) => `${key}=${JSON.stringify(value)}`).join()}]`,
+      tests: [...tests, ...isItem],
       desired: itemsNamed(desired as JsonArray, keys)[0],
       live: stored,
     });
+  });
+}
+
+/** One conflict for each other manager that owns something inside the value. */
+function conflictsOf({ field, nodes }: Place, { metadata }: KubeObject, own: string): readonly FieldConflict[] {
+  return (metadata.managedFields ?? []).flatMap(({ manager = '', fieldsV1 }) => {
+    const inside = Object.keys(valueAt(fieldsV1 as FieldSet, nodes) ?? {});
+    return manager !== own && inside.length > 0 ? [{ field, manager }] : [];
   });
 }

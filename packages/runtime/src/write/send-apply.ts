@@ -10,6 +10,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
 import { isOwnedBy, OWNERSHIP_FIELDS } from '../object/owner-ref.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
+import { withKeysOfEmptyItems } from './empty-items.ts';
 import { describeConflicts, fieldConflicts, withoutField } from './field-conflicts.ts';
 import { KEEPER } from './kept-replicas.ts';
 import { claimConflictingDefaults } from './conflicting-defaults.ts';
@@ -139,38 +140,48 @@ async function applyResolving<T extends KubeObject>(
   }
 }
 
+interface Contest<T> {
+  readonly live: T | undefined;
+  readonly conflicts: readonly FieldConflict[];
+  /** The response that named the conflicts. */
+  readonly error?: StatusError;
+}
+
 async function resolve<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
-  refusal: {
-    readonly live: T | undefined;
-    readonly conflicts: readonly FieldConflict[];
-    readonly error: StatusError;
-  },
+  refusal: Contest<T>,
 ): Promise<WriteResult<T>> {
-  const { desired, onConflicts } = request;
-  const { error } = refusal;
+  const { desired } = request;
   // `admit` has decided who owns the object, whichever manager wrote the old marks.
   const isContested = ({ field }: FieldConflict): boolean =>
     request.admit === undefined || !OWNERSHIP_FIELDS.includes(field);
   const conflicts = refusal.conflicts.filter(isContested);
   if (conflicts.every(({ manager }) => manager === KEEPER)) return applyOnce(client, request, desired, true);
-  const policy = request.onConflict ?? 'owner';
-  const take = policy === 'take' || (policy === 'owner' && (await isOurs(client, request, refusal.live)));
-  if (take) {
-    onConflicts?.(conflicts, 'taken');
+  if ((await decideConflicts(client, request, { ...refusal, conflicts })) === 'taken')
     return applyOnce(client, request, desired, true);
-  }
-  if (policy === 'yield') {
-    onConflicts?.(conflicts, 'yielded');
-    const reduced = conflicts.reduce((object, conflict) => withoutField(object, conflict.field), desired);
-    return applyOnce(client, request, reduced, conflicts.length < refusal.conflicts.length);
-  }
-  onConflicts?.(conflicts, 'failed');
+  const reduced = conflicts.reduce((object, conflict) => withoutField(object, conflict.field), desired);
+  return applyOnce(client, request, reduced, conflicts.length < refusal.conflicts.length);
+}
+
+/**
+ * Applies the request's `onConflict` policy, and reports the decision.
+ * @throws RuntimeError `APPLY_CONFLICT`
+ */
+export async function decideConflicts<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  { live, conflicts, error }: Contest<T>,
+): Promise<'taken' | 'yielded'> {
+  const { desired, onConflicts, onConflict = 'owner' } = request;
+  const takes = onConflict === 'take' || (onConflict === 'owner' && (await isOurs(client, request, live)));
+  const action = takes ? 'taken' : onConflict === 'yield' ? 'yielded' : 'failed';
+  onConflicts?.(conflicts, action);
+  if (action !== 'failed') return action;
   throw new RuntimeError(
     'APPLY_CONFLICT',
     `${desired.kind} "${desired.metadata.name ?? ''}": ${describeConflicts(conflicts)}; set onConflict to take or yield these fields, or stop setting them`,
-    { cause: error, details: conflicts },
+    { ...(error && { cause: error }), details: conflicts },
   );
 }
 
@@ -187,7 +198,7 @@ async function isOurs<T extends KubeObject>(
   return live !== undefined && (isOwnedBy(live, ownerUid) || isOwn?.(live) === true);
 }
 
-function applyOnce<T extends KubeObject>(
+async function applyOnce<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
   desired: T,
@@ -196,14 +207,15 @@ function applyOnce<T extends KubeObject>(
   const { kind, fieldManager, subresource, fence, signal, dryRun } = request;
   const stamp = fence?.stamp ?? '';
   const stamped = stamp === '' || subresource !== undefined ? desired : withFence(desired, stamp);
-  return client.apply(kind, stamped, {
+  const options = {
     fieldManager,
     force,
     signal,
     ...(subresource === undefined ? {} : { subresource }),
     ...(fence === undefined ? {} : { fence }),
     ...(dryRun === undefined ? {} : { dryRun }),
-  });
+  };
+  return client.apply(kind, await withKeysOfEmptyItems(client, kind, stamped, options), options);
 }
 
 /** The object as the server has it; nothing where the operator may write the kind and not read it. */
