@@ -72,7 +72,9 @@ export async function operatorTypes(): Promise<void> {
 
   operator.reconcile(async (ctx) => {
     const namespace: string = ctx.namespace;
-    ctx.log.info('typed', { namespace });
+    const found = await ctx.get(Deployment, ctx.name);
+    const name: string = found === undefined ? '' : found.metadata.name;
+    ctx.log.info('typed', { namespace, name });
   });
 }
 
