@@ -302,7 +302,9 @@ for (const { server, title, skip } of servers) {
         uid: (await admin.get(`${v2}/idle`))?.metadata.uid,
       };
       const configMaps = '/api/v1/namespaces/default/configmaps';
-      await admin.create(configMaps, { metadata: { name: 'left-over', ownerReferences: [owner] } });
+      // A real garbage collector that still knows v1 deletes this child; the finalizer keeps it either way.
+      const finalizers = ['example.com/hold'];
+      await admin.create(configMaps, { metadata: { name: 'left-over', ownerReferences: [owner], finalizers } });
 
       const stop = new AbortController();
       await expect(run(hidesV1, stop, () => stop.abort(new Error('interrupted')))).rejects.toThrow('interrupted');
@@ -311,7 +313,7 @@ for (const { server, title, skip } of servers) {
       );
       expect(lines).toContain('databases.example.com: resuming after default/early');
       await has(crd, { status: { storedVersions: ['v1', 'v2'] } });
-      await admin.delete(`${configMaps}/left-over`);
+      await admin.patch(`${configMaps}/left-over`, { metadata: { ownerReferences: null } });
       await eventually(() => run(hidesV1));
       expect(lines.at(-1)).toBe('databases.example.com: v1 can be removed now');
 

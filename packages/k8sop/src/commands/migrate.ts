@@ -6,8 +6,8 @@ import { type Command, onlyOne, readArguments } from './command.ts';
 export const migrateCommand: Command = {
   usage: `Usage: k8sop migrate FILE [options]
 
-Prepares the removal of an old version of the operator's kinds. Deploy a release with served: false for that version, run
-this command, then remove the version. Also run it after you roll back a release that added a version.
+Prepares the removal of an old version of the operator's kinds. Run it before and after you deploy a release with
+served: false for that version, then remove the version. Also run it after you roll back a release that added a version.
 
 It rewrites every object in the storage version, drops the managedFields entries of versions that are not served, checks
 the owner references of children, and updates storedVersions of the CRD. If you interrupt it, the next run resumes.

@@ -1,6 +1,7 @@
 /**
- * Prepares the removal of old versions, and cleans up after a rollback: rewrites every object in the storage version, checks the owner references of children, and
- * then shortens the CRD's `status.storedVersions`. Idempotent. A checkpoint on the CRD lets an interrupted run resume.
+ * Prepares the removal of old versions, and cleans up after a rollback: rewrites every object in the storage version, checks the owner
+ * references of children, and then shortens the CRD's `status.storedVersions`. Idempotent. A checkpoint on the CRD lets an interrupted
+ * run resume.
  */
 import type { CustomResourceDefinition } from '@k8sop/builders/crd';
 import { CustomResourceDefinition as Crd } from '@k8sop/builders/kinds';
@@ -33,6 +34,11 @@ export interface MigrateOptions {
 
 interface Run extends MigrateOptions {
   readonly client: KubeClient;
+}
+
+interface OldReference {
+  readonly apiVersion: string;
+  readonly problem: string;
 }
 
 type InstalledCrd = CustomResourceDefinition & { readonly status?: { readonly storedVersions?: readonly string[] } };
@@ -79,11 +85,14 @@ async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], 
   const children = specs
     .filter((spec) => spec.kind === kind)
     .flatMap(({ owns, namespaces }) => owns.map((owned) => ({ kind: owned.kind, namespaces })));
-  for (const child of children) problems.push(...(await staleOwners(child, storedKind, served, run)));
+  const old = versions.filter((other) => other.name !== stored && `${group}/${other.name}` !== kind.apiVersion);
+  const current = new Set([storedKind.apiVersion, kind.apiVersion].filter((apiVersion) => served.has(apiVersion)));
+  const references: OldReference[] = [];
+  for (const child of children) references.push(...(await oldReferences(child, storedKind, current, run)));
+  problems.push(...references.filter(({ apiVersion }) => !served.has(apiVersion)).map(({ problem }) => problem));
   if (problems.length > 0) {
-    const list = problems.slice(0, shownProblems).map((problem) => `\n  ${problem}`);
     throw blocked(
-      `${name} is not migrated; fix these objects (${problems.length}), then run it again:${list.join('')}`,
+      `${name} is not migrated; fix these objects (${problems.length}), then run it again:${listed(problems)}`,
     );
   }
 
@@ -96,14 +105,24 @@ async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], 
   }
   await setCheckpoint(name, null, run);
   print(`${name}: every object is stored as ${stored}`);
-  for (const version of versions.filter(
-    (other) => other.name !== stored && `${group}/${other.name}` !== kind.apiVersion,
-  )) {
-    const next = version.served
-      ? 'is still served; to remove it, set served: false, deploy, and migrate again'
-      : 'can be removed now';
-    print(`${name}: ${version.name} ${next}`);
+  for (const version of old) {
+    const blocking = references.filter(({ apiVersion }) => apiVersion === `${group}/${version.name}`);
+    print(`${name}: ${version.name} ${nextStep(version.served, blocking)}`);
   }
+}
+
+function nextStep(isServed: boolean, references: readonly OldReference[]): string {
+  if (!isServed) return 'can be removed now';
+  if (references.length === 0) return 'is still served; to remove it, set served: false, deploy, and migrate again';
+  const list = listed(references.map(({ problem }) => problem));
+  return `is still served; fix these children (${references.length}) before you set served: false, or the garbage collector may delete them:${list}`;
+}
+
+function listed(problems: readonly string[]): string {
+  return problems
+    .slice(0, shownProblems)
+    .map((problem) => `\n  ${problem}`)
+    .join('');
 }
 
 /** Resolves with the problems of single objects. The API server lists in the order of `namespace/name`. */
@@ -139,16 +158,19 @@ async function rewriteAll(
   return problems;
 }
 
-/** The garbage collector cannot look up an owner in a version that is not served, and never deletes such a child. */
-async function staleOwners(
+/**
+ * Finds children whose owner reference has none of the `current` versions. Once a version is not served, the garbage collector takes the
+ * 404 for a deleted owner until it refreshes its discovery. From then on it never deletes such a child.
+ */
+async function oldReferences(
   { kind, namespaces }: { readonly kind: AnyKind; readonly namespaces: readonly string[] },
   owner: AnyKind,
-  served: ReadonlySet<string>,
+  current: ReadonlySet<string>,
   run: Run,
-): Promise<readonly string[]> {
+): Promise<readonly OldReference[]> {
   if (!(await run.client.serves(kind, run))) return [];
   const [group] = owner.apiVersion.split('/');
-  const problems: string[] = [];
+  const references: OldReference[] = [];
   for (const scope of kind.namespaced && namespaces.length > 0
     ? namespaces.map((namespace) => ({ namespace }))
     : [{}]) {
@@ -156,15 +178,16 @@ async function staleOwners(
       for (const child of page) {
         const stale = child.metadata.ownerReferences?.find(
           ({ apiVersion, kind: name }) =>
-            name === owner.kind && apiVersion.startsWith(`${group}/`) && !served.has(apiVersion),
+            name === owner.kind && apiVersion.startsWith(`${group}/`) && !current.has(apiVersion),
         );
         if (stale === undefined) continue;
         const fix = `let the operator reconcile ${stale.name}, change the reference to ${owner.apiVersion}, or delete the child`;
-        problems.push(`${kind.kind} ${keyOf(child)}: its owner reference has ${stale.apiVersion}; ${fix}`);
+        const problem = `${kind.kind} ${keyOf(child)}: its owner reference has ${stale.apiVersion}; ${fix}`;
+        references.push({ apiVersion: stale.apiVersion, problem });
       }
     }
   }
-  return problems;
+  return references;
 }
 
 async function* pagesOf(

@@ -1,0 +1,75 @@
+/** `migrate` on the embedded server. `experiments/test/webhooks.test.ts` takes a kind through its whole removal on a real one. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ConfigMap } from '@k8sop/builders';
+import { migrate } from '@k8sop/operator/migrate';
+import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { expect, it, onTestFinished } from 'vitest';
+import { ApiClient } from './api-client.ts';
+import { convertedDatabase, databaseOperator, DatabaseV2 } from './fixtures/databases.ts';
+
+const within = '30s';
+const storesV1 = databaseOperator(convertedDatabase({ stored: 'v1' }));
+const operator = databaseOperator(convertedDatabase());
+const sized = (name: string) => DatabaseV2.builder(name).spec({ storage: { size: '1Gi' }, replicas: 1 });
+
+async function storeV2(t: OperatorTest): Promise<void> {
+  await using client = new ApiClient({ url: t.api.url, ca: t.api.ca, token: 'tester' });
+  const { versions } = convertedDatabase().crd().toJSON().spec;
+  await client.patch('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/databases.example.com', {
+    spec: { versions },
+  });
+}
+
+/** Resolves with the printed lines. */
+async function migrated({ api }: OperatorTest, release: object, onLine = (): void => {}): Promise<readonly string[]> {
+  const directory = await mkdtemp(join(tmpdir(), 'k8sop-migrate-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const kubeconfig = join(directory, 'kubeconfig');
+  await writeFile(kubeconfig, api.kubeconfig());
+  const lines: string[] = [];
+  const print = (line: string): void => {
+    lines.push(line.replace('databases.example.com: ', ''));
+    onLine();
+  };
+  await migrate(release, { kubeconfig, print, pageSize: 2, signal: new AbortController().signal });
+  return lines;
+}
+
+it('rewrites each object once although every continue token expires', async () => {
+  await using t = await testOperator(storesV1, { within });
+  for (const name of 'abcde') await t.apply(sized(name));
+  await t.idle();
+  await storeV2(t);
+  const lines = await migrated(t, operator, () => t.api.compact());
+  expect(t.api.trace.requests().filter(({ code }) => code === 410).length).toBeGreaterThanOrEqual(2);
+  expect(lines.slice(0, 4)).toEqual([
+    '2 rewritten, up to default/b',
+    '4 rewritten, up to default/d',
+    '5 rewritten, up to default/e',
+    'every object is stored as v2',
+  ]);
+});
+
+it('names children that refer to an old version while that version is still served', async () => {
+  await using t = await testOperator(operator, { within });
+  const { metadata } = await t.apply(sized('shop'));
+  await t.until(ConfigMap, 'shop');
+  const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: 'shop', uid: String(metadata.uid) };
+  await t.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'backup', ownerReferences: [owner] } });
+  expect((await migrated(t, operator)).at(-1)).toMatch(
+    /^v1 is still served; fix these children \(1\) before you set served: false.*\n {2}ConfigMap default\/backup: /,
+  );
+});
+
+it('names a stored object whose conversion throws, and repairs it with a corrected conversion', async () => {
+  await using t = await testOperator(storesV1, { within });
+  await t.apply({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'db' }, spec: { size: '13Gi' } });
+  await storeV2(t);
+
+  await expect(migrated(t, operator)).rejects.toThrow(/Database default\/db: cannot convert .*unlucky size/);
+  await migrated(t, databaseOperator(convertedDatabase({ unlucky: 'none' })));
+  const { spec, metadata } = await t.until(DatabaseV2, 'db');
+  expect([spec, metadata.annotations]).toEqual([{ storage: { size: '13Gi' }, replicas: 1 }, undefined]);
+});
