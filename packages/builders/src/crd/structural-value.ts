@@ -16,14 +16,14 @@ export function pruneValue(value: unknown, schema: StructuralSchema): unknown {
     return items === undefined ? value : value.map((item) => pruneValue(item, items));
   }
   if (!isRecord(value)) return value;
-  const entries = Object.entries(value).flatMap(([name, field]) => {
-    const inner = Object.hasOwn(schema.properties ?? {}, name)
-      ? schema.properties?.[name]
-      : schema.additionalProperties;
-    if (inner !== undefined) return [[name, pruneValue(field, inner)]];
-    return keepsField(schema, name) ? [[name, field]] : [];
-  });
-  return Object.fromEntries(entries) as unknown;
+  const { properties = {}, additionalProperties } = schema;
+  const pruned: Record<string, unknown> = { ...value }; // also copies a key named __proto__ as data
+  for (const name of Object.keys(pruned)) {
+    const inner = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
+    if (inner !== undefined) pruned[name] = pruneValue(pruned[name], inner);
+    else if (!keepsField(schema, name)) Reflect.deleteProperty(pruned, name);
+  }
+  return pruned;
 }
 
 /** Reports each field that `schema` does not specify: a create prunes it, server-side apply refuses it. */

@@ -21,7 +21,7 @@ import {
   incompleteAnnotation,
   remainderAnnotation,
 } from './conversion-marks.ts';
-import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
 import { convertPartial, isComplete, partialSchema, withoutNulls } from './partial-object.ts';
 import { type Remainder, remainderOf, restore } from './remainder.ts';
 
@@ -38,6 +38,8 @@ export interface Version extends VersionConversion {
 /** The API server's limit for all keys and values of an object's annotations. */
 const maxAnnotationBytes = 256 * 1024;
 const maxErrorLength = 500;
+
+const withoutMarks = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
 
 const unchanged = (content: VersionContent): VersionContent => content;
 
@@ -87,7 +89,8 @@ export class Converter {
   /** The result of `up` or `down` alone, without any remainder. One of the versions is the operator's. @throws what they throw. */
   call(content: VersionContent, from: Version, to: Version): VersionContent {
     const convert = (input: unknown): unknown => {
-      const result: unknown = from === this.own ? to.down(copyOf(input)) : from.up(copyOf(input));
+      const copy = copyOf(input) as VersionContent;
+      const result: unknown = from === this.own ? to.down(copy) : from.up(copy);
       if (!isJsonObject(result) || result instanceof Promise) {
         throw new TypeError(`${from === this.own ? 'down' : 'up'} must return { spec } synchronously`);
       }
@@ -197,8 +200,10 @@ function restored(value: unknown, remainder: unknown, version: Version, part: 's
 
 function withStatusField(status: unknown, remainder: string | undefined): unknown {
   if (!isJsonObject(status)) return status;
-  const { [statusRemainderField]: _, ...rest } = status;
-  return remainder === undefined ? rest : { ...rest, [statusRemainderField]: remainder };
+  if (remainder === undefined && !Object.hasOwn(status, statusRemainderField)) return status;
+  return objectFrom([...Object.keys(status), statusRemainderField], (name) =>
+    name === statusRemainderField ? remainder : status[name],
+  );
 }
 
 /** `object` in version `to`. Annotations that do not fit are left out, and a mark names `complete`, the version that has the data. */
@@ -210,14 +215,13 @@ function assemble(
   complete: Version,
 ): VersionedObject {
   const { annotations: present, ...metadata } = object.metadata;
-  const dropped = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
   const fitting = (change: JsonObject): Record<string, string> | undefined => {
     const all: JsonObject = { ...present, ...change };
     const changed = objectFrom(Object.keys(all), (key) => all[key]) as Record<string, string>;
     return sizeOf(changed) <= maxAnnotationBytes ? changed : undefined;
   };
   const annotations =
-    fitting(changes) ?? fitting({ ...dropped, [incompleteAnnotation]: complete.name }) ?? present ?? {};
+    fitting(changes) ?? fitting({ ...withoutMarks, [incompleteAnnotation]: complete.name }) ?? present ?? {};
   return {
     apiVersion: to.apiVersion,
     kind: object.kind,
@@ -229,9 +233,4 @@ function assemble(
 
 function sizeOf(annotations: Readonly<Record<string, string>>): number {
   return Object.entries(annotations).reduce((sum, [key, value]) => sum + key.length + Buffer.byteLength(value), 0);
-}
-
-/** Also drops undefined members. */
-function copyOf(content: unknown): VersionContent {
-  return JSON.parse(JSON.stringify(content)) as VersionContent;
 }

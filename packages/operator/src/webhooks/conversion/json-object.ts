@@ -14,13 +14,33 @@ export function memberOf(value: unknown, name: string): unknown {
 /** An object with `value(name)` for each name. Undefined values are left out. */
 export function objectFrom(names: Iterable<string>, value: (name: string) => unknown): JsonObject {
   const object: Record<string, unknown> = {};
-  for (const name of new Set(names)) {
-    const member = value(name);
-    if (member === undefined) continue;
-    if (name !== '__proto__') object[name] = member;
-    else Object.defineProperty(object, name, { value: member, enumerable: true, writable: true, configurable: true });
-  }
+  for (const name of names) if (!Object.hasOwn(object, name)) setMember(object, name, value(name));
   return object;
+}
+
+/** What `JSON.parse(JSON.stringify(value))` returns, several times faster. */
+export function copyOf(value: unknown): unknown {
+  if (
+    typeof value === 'string' ||
+    typeof value === 'boolean' ||
+    value === undefined ||
+    value === null ||
+    Number.isFinite(value)
+  )
+    return value;
+  if (Array.isArray(value)) return Array.from(value, (item) => copyOf(item) ?? null);
+  if (!isJsonObject(value) || Object.getPrototypeOf(value) !== Object.prototype || 'toJSON' in value) {
+    return parseJson(JSON.stringify(value));
+  }
+  const copy: Record<string, unknown> = {};
+  for (const name of Object.keys(value)) setMember(copy, name, copyOf(value[name]));
+  return copy;
+}
+
+function setMember(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (value === undefined) return;
+  if (name !== '__proto__') object[name] = value;
+  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
 }
 
 /** Undefined for a missing string and for one that is not JSON. */
