@@ -92,12 +92,14 @@ describe('informer', () => {
     expect(informer.list().map((object) => object.metadata.name)).toEqual(['b']);
   });
 
-  it('a list of several pages is complete', async () => {
+  it('lists in one large page, and completely in several small ones after that has failed', async () => {
     const names = Array.from({ length: 1_203 }, (_, i) => `m-${String(i).padStart(4, '0')}`);
     await Promise.all(names.map((name) => cluster.client.create(configMapKind, configMap(name), { signal })));
+    cluster.server.inject({ ...configMaps, verb: 'list' }, { status: 400, times: 1 });
     const { informer } = await watchConfigMaps();
     expect(informer.size).toBe(1_203);
-    expect(cluster.server.trace.requests({ ...configMaps, verb: 'list' })).toHaveLength(3);
+    const lists = cluster.server.trace.requests({ ...configMaps, verb: 'list' });
+    expect(lists.map(({ query }) => new URLSearchParams(query).get('limit'))).toEqual(['5000', '500', '500', '500']);
   });
 
   it('a large page is cached while it arrives; when it breaks off, its retry drops what was deleted meanwhile', async () => {

@@ -63,8 +63,8 @@ describe('golden traces', () => {
   it('the return of the server ends every wait, and the backoff begins anew', () => {
     const fails = [watchFails(lost), timer, watchFails(lost), timer, watchFails(lost)];
     expect(delays(trace([start, listed, ...fails, back, watchFails(lost)]))).toEqual(['500', '1000', '2000', '500']);
-    expect(trace([start, listFails(denied), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=500]');
-    expect(trace([start, listFails(absent), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=500]');
+    expect(trace([start, listFails(denied), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=5000]');
+    expect(trace([start, listFails(absent), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=5000]');
   });
 
   it('a server that has just come back serves one kind later than others: its watch is tried again soon', () => {
@@ -88,8 +88,8 @@ describe('golden traces', () => {
         { type: 'watch-ended', early: false },
       ]),
     ).toEqual([
-      'start → listing [begin-list] [list limit=500]',
-      'page → listing [list limit=500 continue=c1]',
+      'start → listing [begin-list] [list limit=5000]',
+      'page → listing [list limit=5000 continue=c1]',
       'page → watching@10 [end-list resourceVersion=10] [watch resourceVersion=10 quiet=false]',
       'event → watching@11',
       'event → watching@20',
@@ -97,11 +97,20 @@ describe('golden traces', () => {
     ]);
   });
 
+  it('lists in small pages after a list has failed', () => {
+    const tooLarge = listFails({ type: 'other', reason: 'network' });
+    const page = { type: 'page', resourceVersion: '10', continue: 'c1' } as const;
+    expect(trace([start, tooLarge, { type: 'timer' }, page]).slice(2)).toEqual([
+      'timer → listing [begin-list] [list limit=500]',
+      'page → listing [list limit=500 continue=c1]',
+    ]);
+  });
+
   it('a continue token that expires leads to one unpaginated list', () => {
     expect(trace([start, { type: 'page', resourceVersion: '10', continue: 'c1' }, listFails(expired), listed])).toEqual(
       [
-        'start → listing [begin-list] [list limit=500]',
-        'page → listing [list limit=500 continue=c1]',
+        'start → listing [begin-list] [list limit=5000]',
+        'page → listing [list limit=5000 continue=c1]',
         'list-failed → listing [restarted reason=continue-expired] [begin-list] [list]',
         'page → watching@10 [end-list resourceVersion=10] [watch resourceVersion=10 quiet=false]',
       ],
@@ -110,7 +119,7 @@ describe('golden traces', () => {
 
   it('410 on the watch relists at once', () => {
     expect(trace([start, listed, watchFails(expired)]).at(-1)).toBe(
-      'watch-failed → listing [restarted reason=expired] [begin-list] [list limit=500]',
+      'watch-failed → listing [restarted reason=expired] [begin-list] [list limit=5000]',
     );
   });
 
@@ -152,11 +161,11 @@ describe('golden traces', () => {
 
   it('a refused list waits and tries the list again', () => {
     expect(trace([start, listFails(denied), timer, listFails(denied), timer, listed])).toEqual([
-      'start → listing [begin-list] [list limit=500]',
+      'start → listing [begin-list] [list limit=5000]',
       'list-failed → denied [restarted reason=denied] [wait maxMs=5000 jitter=slight]',
-      'timer → listing [begin-list] [list limit=500]',
+      'timer → listing [begin-list] [list limit=5000]',
       'list-failed → denied [restarted reason=denied] [wait maxMs=10000 jitter=slight]',
-      'timer → listing [begin-list] [list limit=500]',
+      'timer → listing [begin-list] [list limit=5000]',
       'page → watching@10 [end-list resourceVersion=10] [watch resourceVersion=10 quiet=false]',
     ]);
   });
@@ -171,14 +180,14 @@ describe('golden traces', () => {
   it('a kind that is not served waits, then lists: a CRD may have been installed', () => {
     expect(trace([start, listFails(absent), timer]).slice(-2)).toEqual([
       'list-failed → absent [restarted reason=absent] [wait maxMs=5000 jitter=slight]',
-      'timer → listing [begin-list] [list limit=500]',
+      'timer → listing [begin-list] [list limit=5000]',
     ]);
   });
 
   it('a removed CRD ends the watch; the kind is listed when it is back', () => {
     expect(trace([start, listed, watchFails(absent), timer]).slice(-2)).toEqual([
       'watch-failed → absent [restarted reason=absent] [wait maxMs=5000 jitter=slight]',
-      'timer → listing [begin-list] [list limit=500]',
+      'timer → listing [begin-list] [list limit=5000]',
     ]);
   });
 

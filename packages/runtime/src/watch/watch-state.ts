@@ -21,8 +21,11 @@
  * | `stopped`  | nothing                    | never                                                            |
  */
 
-/** Objects per list page. */
-const PAGE_LIMIT = 500;
+/**
+ * Objects per list page. The API server serves a first page from its watch cache, but often reads later ones from etcd, at four times
+ * the CPU time. So pages are large, until a request fails: large objects may not fit into such a page.
+ */
+const PAGE_LIMIT = { normal: 5_000, afterFailure: 500 } as const;
 /** The server ends a watch after a random number of seconds in this range, so reconnects spread out. */
 export const WATCH_TIMEOUT_SECONDS = { min: 240, max: 300 } as const;
 /** Servers send a bookmark about every 60 s; more silence than this means a dead socket. */
@@ -186,7 +189,7 @@ function stepListing(state: Extract<WatchState, { name: 'listing' }>, input: Wat
   if (input.type === 'page') {
     const more = input.continue !== undefined;
     return more
-      ? { state, effects: [{ type: 'list', limit: PAGE_LIMIT, continue: input.continue }] }
+      ? { state, effects: [{ type: 'list', limit: pageLimit(memory), continue: input.continue }] }
       : openWatch(input.resourceVersion, memory, [{ type: 'end-list', resourceVersion: input.resourceVersion }]);
   }
   if (input.type !== 'list-failed') {
@@ -306,8 +309,12 @@ function resume(target: Resume, memory: WatchMemory): WatchStep {
 }
 
 function beginList(memory: WatchMemory, paginated: boolean): WatchStep {
-  const list: WatchEffect = paginated ? { type: 'list', limit: PAGE_LIMIT } : { type: 'list' };
+  const list: WatchEffect = paginated ? { type: 'list', limit: pageLimit(memory) } : { type: 'list' };
   return { state: { name: 'listing', paginated, memory }, effects: [{ type: 'begin-list' }, list] };
+}
+
+function pageLimit({ failureCount }: WatchMemory): number {
+  return failureCount === 0 ? PAGE_LIMIT.normal : PAGE_LIMIT.afterFailure;
 }
 
 function openWatch(resourceVersion: string, memory: WatchMemory, before: readonly WatchEffect[]): WatchStep {
