@@ -3,28 +3,29 @@ import { defineConfig } from 'vitest/config';
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
-/** Their tests, and those beside sources, keep nothing in module state, so files share a worker: starting one for each takes longer than most of them. */
-const sharing = '{apiserver,builders,discovery-dns,raft-core,runtime}';
+/** All other test files share workers, because loading the packages takes longer than most of them. They restore any global that they change. */
+const isolated = [
+  'packages/raft-{grpc,level}/test/**/*.test.ts', // these replace modules of Node
+  // These are slow, and isolated files start first.
+  'packages/k8sop/test/{git-install,installed}.test.ts',
+  'packages/builders/test/typing.test.ts',
+  'packages/raft-core/test/simulation/simulation.test.ts',
+  'experiments/test/{chaos,real-control-plane}.test.ts',
+];
 
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
     projects: [
+      { extends: true, test: { name: 'own workers', include: isolated } },
       {
         extends: true,
         test: {
           name: 'shared workers',
-          include: ['packages/*/src/**/*.test.ts', `packages/${sharing}/test/**/*.test.ts`, 'scripts/**/*.test.ts'],
+          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{experiments/test,scripts}/**/*.test.ts'],
+          exclude: [...isolated, '**/node_modules/**'],
           isolate: false,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'own workers',
-          include: ['{packages,apps}/*/test/**/*.test.ts', 'experiments/test/**/*.test.ts'],
-          exclude: [`packages/${sharing}/**`, '**/node_modules/**'],
         },
       },
     ],

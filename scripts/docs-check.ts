@@ -11,7 +11,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -85,25 +85,28 @@ function withAssertions(code: string): string {
   return `${head}${asserted}export {};\n`;
 }
 
+/** All blocks as one program, so that the packages are checked once. Each block resolves its imports from its own folder. */
 function typecheck(): void {
-  for (const home of new Set(snippets.map((snippet) => snippet.home))) {
-    const config = join(root, home, '.docs', 'tsconfig.json');
-    const extend = relative(dirname(config), join(root, 'tsconfig.base.json'));
-    writeFileSync(
-      config,
-      JSON.stringify({ extends: extend, compilerOptions: { isolatedDeclarations: false }, include: ['*.ts'] }),
-    );
-    const run = spawnSync('tsc', ['-p', config, '--pretty', 'false'], { cwd: root, encoding: 'utf8' });
-    for (const line of `${run.stdout}${run.stderr}`.split('\n').filter((text) => text !== '')) {
-      const snippet = snippets.find(({ path }) => line.includes(path));
-      problems.push(snippet ? `${snippet.at}: ${line}` : line);
-    }
+  const config = join(root, homeOfRootBlocks, '.docs', 'tsconfig.json');
+  writeFileSync(
+    config,
+    JSON.stringify({
+      extends: join(root, 'tsconfig.base.json'),
+      compilerOptions: { isolatedDeclarations: false },
+      files: snippets.map(({ path }) => join(root, path)),
+    }),
+  );
+  const run = spawnSync('tsc', ['-p', config, '--pretty', 'false'], { cwd: root, encoding: 'utf8' });
+  for (const line of `${run.stdout}${run.stderr}`.split('\n').filter((text) => text !== '')) {
+    const snippet = snippets.find(({ path }) => line.includes(path));
+    problems.push(snippet ? `${snippet.at}: ${line}` : line);
   }
 }
 
 function execute({ at, path }: Snippet): void {
   const run = spawnSync(process.execPath, ['--conditions=@k8sop/source', path], {
     cwd: root,
+    env: { ...process.env, NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compile') }, // shared with the tests
     encoding: 'utf8',
     timeout: runLimitMs,
   });

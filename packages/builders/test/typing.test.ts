@@ -18,7 +18,9 @@ function check(compiler: Compiler, config: string = project): Promise<{ code: nu
   const home = dirname(root.resolve(`${compiler}/package.json`));
   const bin = join(home, 'bin', 'tsc');
   return new Promise((done) => {
-    execFile(process.execPath, [bin, '-p', config, '--pretty', 'false'], (error, stdout, stderr) =>
+    // The native compiler checks the declarations of libraries. TypeScript 5.9 needs 20 s of CPU time for those of TypeBox.
+    const libraries = compiler === 'typescript-5.9' ? ['--skipLibCheck'] : [];
+    execFile(process.execPath, [bin, '-p', config, '--pretty', 'false', ...libraries], (error, stdout, stderr) =>
       done({ code: error?.code ?? 0, output: stdout + stderr }),
     );
   });
@@ -27,7 +29,7 @@ function check(compiler: Compiler, config: string = project): Promise<{ code: nu
 describe('types', () => {
   afterEach(() => rmSync(scratch, { force: true }));
 
-  // One version of each compiler: the native one, and the one in JavaScript, which takes half a minute of CPU time.
+  // One version of each compiler: the native one, and the one in JavaScript.
   it.concurrent.each(['typescript-7', 'typescript-5.9'] as const)(
     'hold under %s',
     { timeout: 240_000 },
