@@ -186,8 +186,10 @@ export abstract class Fluent<T extends object, M extends string = never> {
 
   /** A copy with another state. */
   protected change(state: Partial<FluentState<T>>): this {
+    const { fields = this.state.fields, late = this.state.late, edits = this.state.edits } = state;
+    const { lifted = this.state.lifted, problems = this.state.problems } = state;
     const copy = Object.create(Object.getPrototypeOf(this) as object) as this;
-    Object.defineProperty(copy, 'state', { value: Object.freeze({ ...this.state, ...state }) });
+    Object.defineProperty(copy, 'state', { value: Object.freeze({ fields, late, edits, lifted, problems }) });
     return Object.freeze(copy);
   }
 

@@ -32,6 +32,9 @@ export type SpecOf<T> = T extends { spec?: infer Spec } ? NonNullable<Spec> : ne
 /** A name, or a builder whose object has that name. */
 export type Named = string | { unchecked(): { readonly metadata: ObjectMeta } };
 
+/** By builder class. */
+const apiTypes = new WeakMap<object, string>();
+
 /** Base of builders of cluster-scoped objects. */
 export abstract class ClusterManifest<T extends KubeObject, M extends string = never> extends Fluent<T, M> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
@@ -100,8 +103,10 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
   }
 
   protected override get apiType(): string {
-    const { apiVersion, kind } = this.constructor as unknown as Kind<T>;
-    return typeOfKind(apiVersion, kind);
+    const kind = this.constructor as unknown as Kind<T>;
+    const type = apiTypes.get(kind) ?? typeOfKind(kind.apiVersion, kind.kind);
+    apiTypes.set(kind, type);
+    return type;
   }
 
   /** Identity; subclasses add what their kind derives and call this. */

@@ -34,7 +34,7 @@ export function checkDefinition(
   report: Report,
   path: readonly string[] = [],
 ): void {
-  visitObject(object, type, { ...options, report, steps: [...path] });
+  visitObject(object, type, readingOf(options, report, [...path]));
 }
 
 /** The same for a value of any type, such as `[s`; `path` is that of the value. */
@@ -45,7 +45,12 @@ export function checkValue(
   report: Report,
   path: string,
 ): void {
-  visit(value, type, plainField, { ...options, report, steps: [path] });
+  visit(value, type, plainField, readingOf(options, report, [path]));
+}
+
+/** A spread would give readings different hidden classes, which slows down every step. */
+function readingOf({ nulls, complete }: DefinitionOptions, report: Report, steps: string[]): Reading {
+  return { nulls, complete, report, steps };
 }
 
 const plainField: FieldDefinition = {
