@@ -5,7 +5,7 @@
 import { StringDecoder } from 'node:string_decoder';
 
 /** Characters after which the complete items are split off. */
-const BATCH_LENGTH = 2 * 1024 * 1024;
+const BATCH_LENGTH = 512 * 1024;
 /** Inside the list object and its array. */
 const ITEM_DEPTH = 2;
 const ITEMS_KEY = /"items"\s*:\s*\[$/;
