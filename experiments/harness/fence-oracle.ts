@@ -31,10 +31,14 @@ export function parseStamp(fence: string): Stamp {
 export interface Overlap {
   readonly late: FencedWrite;
   readonly after: FencedWrite;
+  /** Whether a later leader had already written the same object. */
+  readonly overwrote: boolean;
 }
 
 export class FenceOracle {
   readonly #highest = new Map<string, { token: string; write: FencedWrite }>();
+  /** The highest token, by cluster and object. */
+  readonly #tokens = new Map<string, string>();
   #count = 0;
   /** Must stay empty. At most the first hundred are kept. */
   readonly overlaps: Overlap[] = [];
@@ -57,8 +61,11 @@ export class FenceOracle {
   see(write: FencedWrite): void {
     const { clusterId, token } = parseStamp(write.fence);
     this.#count += 1;
+    const object = `${clusterId} ${write.resource} ${write.name}`;
+    const overwrote = token < (this.#tokens.get(object) ?? '');
+    if (!overwrote) this.#tokens.set(object, token);
     const highest = this.#highest.get(clusterId);
     if (highest === undefined || token >= highest.token) this.#highest.set(clusterId, { token, write });
-    else if (this.overlaps.length < 100) this.overlaps.push({ late: write, after: highest.write });
+    else if (this.overlaps.length < 100) this.overlaps.push({ late: write, after: highest.write, overwrote });
   }
 }

@@ -39,11 +39,12 @@ export class LateWrites {
     return fresh.map((overlap) => this.#describe(overlap));
   }
 
-  #describe({ late, after }: Overlap): string {
+  #describe({ late, after, overwrote }: Overlap): string {
     const ms = (late.atMs - after.atMs).toFixed(1);
     const told = this.#find(late);
     const flagged = told === undefined ? 'not logged by its writer' : `flagged by its writer as ${told.lateMs} ms late`;
-    return `${late.verb} ${late.resource}/${late.name} (status ${late.code}) of ${late.fence}, ${ms} ms after one of ${after.fence}; ${flagged}`;
+    const harm = overwrote ? 'it overwrote a later leader' : 'no later leader had written this object';
+    return `${late.verb} ${late.resource}/${late.name} (status ${late.code}) of ${late.fence}, ${ms} ms after one of ${after.fence}; ${flagged}; ${harm}`;
   }
 
   #find({ fence, resource, name }: Written): { readonly lateMs: number } | undefined {

@@ -26,6 +26,11 @@ describe('the fence oracle', () => {
     expect(oracle.overlaps.map(({ late }) => late.fence)).toEqual([write('c', 1).fence, write('c', 2).fence]);
   });
 
+  it('reports whether a late write overwrote a later leader', () => {
+    const oracle = judged(write('c', 3), { ...write('c', 1), name: 'b' }, write('c', 1), write('c', 2));
+    expect(oracle.overlaps.map(({ overwrote }) => overwrote)).toEqual([false, true, true]);
+  });
+
   it('does not compare clusters, but shows that there are two', () => {
     const oracle = judged(write('c', 9), write('d', 1));
     expect(oracle.overlaps).toEqual([]);
