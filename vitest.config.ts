@@ -3,14 +3,13 @@ import { defineConfig } from 'vitest/config';
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
-/** All other test files share workers, because loading the packages takes longer than most of them. They restore any global that they change. */
+/** All other test files share workers, because loading the packages takes longer than most of them. */
 const isolated = [
   'packages/raft-{grpc,level}/test/**/*.test.ts', // these replace modules of Node
   // These are slow, and isolated files start first.
   'packages/k8sop/test/{git-install,installed}.test.ts',
   'packages/builders/test/typing.test.ts',
   'packages/raft-core/test/simulation/simulation.test.ts',
-  'experiments/test/{chaos,real-control-plane}.test.ts',
 ];
 
 export default defineConfig({
@@ -26,6 +25,7 @@ export default defineConfig({
           include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{experiments/test,scripts}/**/*.test.ts'],
           exclude: [...isolated, '**/node_modules/**'],
           isolate: false,
+          setupFiles: ['scripts/restore-globals.ts'],
         },
       },
     ],
