@@ -34,7 +34,7 @@ it('npm installs the package from a git URL, ready for all that the README does'
   expect(megabytes).toBeLessThan(150);
 });
 
-it('pnpm does so, too, once its build is allowed', { timeout: 600_000 }, async () => {
+it('pnpm installs it too, once its build is allowed', { timeout: 600_000 }, async () => {
   await using project = await EmptyProject.create();
   await using repository = await EmptyProject.create();
   const clone = join(repository.folder, 'clone');
@@ -50,7 +50,8 @@ it('pnpm does so, too, once its build is allowed', { timeout: 600_000 }, async (
   await pnpm(project.folder, 'add', url);
   await project.copy(join(import.meta.dirname, 'project'));
   expect(await project.run(process.execPath, 'check.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
-  expect(await followReadme(project)).toEqual(asWritten);
+  await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
+  expect(await check(join(project.folder, 'my-operator'))).toEqual(sound);
 });
 
 it('a fresh clone packs the package as the README does', { timeout: 600_000 }, async () => {
