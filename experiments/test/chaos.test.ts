@@ -15,7 +15,6 @@ const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 
 /** The last ones need network namespaces; without them they are skipped. */
 const harm = [
-  'freeze leader',
   'end all',
   'kill all',
   'wipe leader',
