@@ -116,6 +116,8 @@ it('the manifests grant exactly what the operator uses', async () => {
     const foreign = new Deployment('deployed').replicas(7).container(new Container('app').image('other:1'));
     await meetStranger(server, api, deployments, foreign);
     await meetStranger(server, api, services, new Service('served').port(80, 81));
+    // Event counts are written every 10 s. The write at shutdown has only a second, which a busy machine can miss.
+    await expect.poll(() => used(server), { timeout: 30_000 }).toContain('ClusterRole: patch events.events.k8s.io');
   } // the last requests are those of the end
 
   // Children keep their owner until they are gone, which some clusters allow only to who may finalize it.
