@@ -110,6 +110,6 @@ export default defineConfig({
       rules: { 'oxc/no-barrel-file': 'off' },
     },
     { files: ['**/*.config.ts'], rules: { 'import/no-default-export': 'off' } },
-    { files: ['apps/**', 'experiments/**', 'scripts/**', '**/{bench,bin}/**'], rules: { 'no-console': 'off' } },
+    { files: ['apps/**', '{demo,e2e,scripts}/**', '**/{bench,bin}/**'], rules: { 'no-console': 'off' } },
   ],
 });

@@ -199,7 +199,46 @@ importers:
         specifier: ^5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@26.6.6)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@26.6.6)(esbuild@0.28.2)(jiti@2.7.0)(terser@5.51.4)(yaml@2.9.1))
 
-  experiments:
+  bench:
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../packages/apiserver
+      '@k8sop/app-ha-webapp-operator':
+        specifier: workspace:*
+        version: link:../apps/ha-webapp-operator
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../packages/builders
+      '@k8sop/operator':
+        specifier: workspace:*
+        version: link:../packages/operator
+      typebox:
+        specifier: 1.4.3
+        version: 1.4.3
+      undici:
+        specifier: 8.12.4
+        version: 8.12.4
+
+  demo:
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../packages/apiserver
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../packages/builders
+      '@k8sop/operator':
+        specifier: workspace:*
+        version: link:../packages/operator
+      typebox:
+        specifier: 1.4.3
+        version: 1.4.3
+      webapp-operator:
+        specifier: workspace:*
+        version: link:../apps/webapp-operator
+
+  e2e:
     devDependencies:
       '@k8sop/apiserver':
         specifier: workspace:*

@@ -2,7 +2,9 @@ packages:
   - packages/*
   - packages/k8sop/create
   - apps/*
-  - experiments
+  - e2e
+  - bench
+  - demo
 nodeVersion: 24.21.0
 pmOnFail: ignore
 engineStrict: true

@@ -22,7 +22,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'shared workers',
-          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{experiments/test,scripts}/**/*.test.ts'],
+          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/test,scripts}/**/*.test.ts'],
           exclude: [...isolated, '**/node_modules/**'],
           isolate: false,
           setupFiles: ['scripts/restore-globals.ts'],

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 
 const [name = '', ...options] = process.argv.slice(2);
 const file = 'results/bench.json';
-const [scenario] = globSync(`{packages/*,experiments}/bench/${name}.ts`);
+const [scenario] = globSync(`{packages/*/bench,bench}/${name}.ts`);
 const run = scenario
   ? spawnSync('node', ['--conditions=@k8sop/source', scenario, ...options], { stdio: 'inherit' })
   : spawnSync('vitest', ['bench', '--run', name, `--outputFile.json=${file}`], { stdio: 'inherit' });

@@ -6,7 +6,9 @@
  * last line of stdout is one JSON object with `"violations"`. A broken rule prints its name, the end of the trace, one
  * line per event, and the command that repeats it. Exits 1 on a violation or, from 200 runs on, on a gap in coverage.
  */
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import {
@@ -50,8 +52,22 @@ const maxUnknownShare = 0.01;
 /** Lines of a failed run's trace that are shown; runs below this many prove nothing about coverage. */
 const limits = { tailLines: 120, coverageRuns: 200, reportedFailures: 3, progressMs: 10_000 } as const;
 
-if (isMainThread) await main();
-else await work();
+const [simulation = ''] = process.argv.slice(2);
+if (!isMainThread) await work();
+else if (/^[a-z]+$/.test(simulation)) await runOther(simulation);
+else await main();
+
+/** `npm run sim -- NAME ARGUMENTS…` runs `e2e/sim/NAME.ts` with the arguments. */
+async function runOther(name: string): Promise<void> {
+  const program = new URL(`../e2e/sim/${name}.ts`, import.meta.url);
+  if (existsSync(program)) {
+    process.argv.splice(1, 2, fileURLToPath(program));
+    await import(program.href);
+  } else {
+    process.stderr.write(`there is no simulation "${name}" in e2e/sim; without a name, Raft is simulated\n`);
+    process.exitCode = 2;
+  }
+}
 
 async function main(): Promise<void> {
   const settings = readSettings();

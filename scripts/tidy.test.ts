@@ -9,7 +9,7 @@ const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: '
   .split('\0')
   .filter((file) => file !== '' && statSync(resolve(root, file), { throwIfNoEntry: false })?.isFile());
 const sources = tracked.filter(
-  (file) => /^(packages|apps|experiments|scripts)\/.*\.(ts|mjs)$/.test(file) && !/\/gen\/|\/golden\//.test(file),
+  (file) => /^(packages|apps|bench|demo|e2e|scripts)\/.*\.(ts|mjs)$/.test(file) && !/\/gen\/|\/golden\//.test(file),
 );
 const read = (file: string): string => readFileSync(resolve(root, file), 'utf8');
 

@@ -1,4 +1,4 @@
-/** `migrate` on the embedded server. `experiments/test/webhooks.test.ts` takes a kind through its whole removal on a real one. */
+/** `migrate` on the embedded server. `e2e/test/webhooks.test.ts` takes a kind through its whole removal on a real one. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The renewal of the webhooks' Secret over the years. `experiments/test/webhooks.test.ts` rotates them in a cluster. */
+/** The renewal of the webhooks' Secret over the years. `e2e/test/webhooks.test.ts` rotates them in a cluster. */
 import { X509Certificate } from 'node:crypto';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';

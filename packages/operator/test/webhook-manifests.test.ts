@@ -1,4 +1,4 @@
-/** The manifests of an operator with webhooks. `experiments/test/webhooks.test.ts` applies them. */
+/** The manifests of an operator with webhooks. `e2e/test/webhooks.test.ts` applies them. */
 import type { Manifests } from '@k8sop/builders';
 import { RaftConfig } from '@k8sop/operator';
 import { expect, it } from 'vitest';

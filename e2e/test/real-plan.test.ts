@@ -14,7 +14,7 @@ import { partsOf } from '../../packages/operator/src/operator-settings.ts';
 import { runControllers } from '../../packages/operator/src/run-controllers.ts';
 import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
-import { planNextRelease } from '../demo/plan-next-release.ts';
+import { planNextRelease } from '../../demo/plan-next-release.ts';
 import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 import { WebApp } from 'webapp-operator/src/operator.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleepMs } from 'node:timers/promises';
 import { request } from 'undici';
-import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
+import { freePorts } from '../packages/raft-grpc/test/free-ports.ts';
 
 export interface EtcdTimeouts {
   readonly heartbeatMs: number;

@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { nodeArguments } from '../harness/package-sources.ts';
+import { nodeArguments } from '../e2e/harness/package-sources.ts';
 
-const command = fileURLToPath(new URL('../../packages/k8sop/src/bin/k8sop.ts', import.meta.url));
+const command = fileURLToPath(new URL('../packages/k8sop/src/bin/k8sop.ts', import.meta.url));
 const nextRelease = fileURLToPath(new URL('next-release.ts', import.meta.url));
 
 /** Resolves with the plan as the command prints it. */

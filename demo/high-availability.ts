@@ -7,12 +7,12 @@
  *     npm run demo:ha -- --once --rounds 5       kills, hands over and freezes five times each
  */
 import { parseArgs } from 'node:util';
-import { endOfExperiment } from '../harness/end-of-experiment.ts';
-import type { Replica } from '../harness/replica.ts';
-import { Stage } from '../harness/stage.ts';
-import { createWebApps, startLoad, type SteadyLoad } from '../harness/steady-load.ts';
-import { takeOver, type TakeOver } from '../harness/take-over.ts';
-import { StepError, Storyteller, type Told } from './storyteller.ts';
+import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
+import type { Replica } from '../e2e/harness/replica.ts';
+import { Stage } from '../e2e/harness/stage.ts';
+import { createWebApps, startLoad, type SteadyLoad } from '../e2e/harness/steady-load.ts';
+import { takeOver, type TakeOver } from '../e2e/harness/take-over.ts';
+import { StepError, Storyteller, type Told } from '../e2e/harness/storyteller.ts';
 
 const stepLimitMs = 30_000;
 const objects = 20;

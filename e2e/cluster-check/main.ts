@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util';
 import { isRuntimeError, isStatusError } from '@k8sop/runtime';
-import { Storyteller } from '../demo/storyteller.ts';
+import { Storyteller } from '../harness/storyteller.ts';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
 import { promises } from './promises.ts';
 import { CannotBegin, label, Site } from './site.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** This clone. */
-export const here: string = fileURLToPath(new URL('../../..', import.meta.url));
+export const here: string = fileURLToPath(new URL('..', import.meta.url));
 
 /** Builds the package `k8sop` of this clone. */
 export function buildPackage(): void {

@@ -12,11 +12,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { WebApp } from 'webapp-operator/src/operator.ts';
-import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
-import { endOfExperiment } from '../harness/end-of-experiment.ts';
+import { ApiClient, type Thing } from '../packages/operator/test/api-client.ts';
+import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
 import { type OperatorProcess, startOperator } from './operator-process.ts';
 import { planNextRelease } from './plan-next-release.ts';
-import { StepError, Storyteller } from './storyteller.ts';
+import { StepError, Storyteller } from '../e2e/harness/storyteller.ts';
 
 const stepLimitMs = 10_000;
 const token = 'demo-token';

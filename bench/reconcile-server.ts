@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { startApiServer } from '@k8sop/apiserver';
-import { ControlPlane, findControlPlane } from '../../../experiments/harness/control-plane.ts';
+import { ControlPlane, findControlPlane } from '../e2e/harness/control-plane.ts';
 
 const disconnected = once(process, 'disconnect');
 if (process.argv[2] === 'control-plane') {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { load } from './clone.mjs';
 
 const { Action, Container, customResource, Deployment, Operator, Service, Type } = await load(
-  join(import.meta.dirname, '../../..'),
+  join(import.meta.dirname, '..'),
 );
 
 const WebApp = customResource({

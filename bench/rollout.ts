@@ -8,11 +8,11 @@
  * long. Any overlap, a second cluster, a second generation, a median transfer above 60 ms, or an interruption exits with code 1.
  */
 import { parseArgs } from 'node:util';
-import { endOfExperiment } from '../harness/end-of-experiment.ts';
-import { type Quantiles, quantilesOf } from '../harness/quantiles.ts';
-import { type Continuity, rollingRestart, scaleUpAndDown } from '../harness/rollout.ts';
-import { Stage } from '../harness/stage.ts';
-import { createWebApps, startLoad } from '../harness/steady-load.ts';
+import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
+import { type Quantiles, quantilesOf } from '../e2e/harness/quantiles.ts';
+import { type Continuity, rollingRestart, scaleUpAndDown } from '../e2e/harness/rollout.ts';
+import { Stage } from '../e2e/harness/stage.ts';
+import { createWebApps, startLoad } from '../e2e/harness/steady-load.ts';
 
 type Storage = 'level' | 'memory';
 

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-const program = fileURLToPath(new URL('../../apps/webapp-operator/src/main.ts', import.meta.url));
+const program = fileURLToPath(new URL('../apps/webapp-operator/src/main.ts', import.meta.url));
 const tailLength = 30;
 const endWithDemo = `data:text/javascript,${encodeURIComponent(
   "process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); process.channel.unref();",
