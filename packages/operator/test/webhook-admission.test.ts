@@ -95,9 +95,9 @@ it('times out a handler that hangs, and aborts its signal', async () => {
   const signals: AbortSignal[] = [];
   const operator = databaseOperator(DatabaseV2).validate(({ signal }) => new Promise(() => signals.push(signal)));
   const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}), timeoutMs: 1 };
-  const review = { request: { uid: '1', object: sized('1Gi').toJSON() } };
+  const review = JSON.stringify({ request: { uid: '1', object: sized('1Gi') } });
   const { body } = await reviewHandler(specsOf(operator), ports)('/validate/databases.example.com', review);
-  expect(body).toMatchObject({
+  expect(JSON.parse(body)).toMatchObject({
     response: { allowed: false, status: { message: expect.stringContaining('timed out') } },
   });
   expect(signals[0]?.aborted).toBe(true);

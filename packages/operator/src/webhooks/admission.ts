@@ -1,31 +1,15 @@
 /** Decides AdmissionReview requests: converts the objects to the operator's version and calls the author's handlers. */
-import { defaultValue, valueProblem } from '@k8sop/builders/crd';
+import { valueProblem } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
+import { type KubeClient, type ResourceKind, RuntimeError } from '@k8sop/runtime';
 import type { AdmissionCache, AdmissionRequest, Finding } from './admission-handlers.ts';
-import { conversionFailureOf, failedAnnotation, incompleteAnnotation } from './conversion/conversion-marks.ts';
+import { allowed, denied, type ReviewRequest, type Verdict } from './admission-review.ts';
+import { guardConversion, inOwnVersion } from './conversion/conversion-guard.ts';
+import { conversionFailureOf, incompleteAnnotation } from './conversion/conversion-marks.ts';
 import type { Converter, VersionedObject } from './conversion/converter.ts';
 import { memberOf } from './conversion/json-object.ts';
 import { withDefaults } from './conversion/remainder.ts';
 import type { WebhookSpec } from './webhook-needs.ts';
-
-/** `request` of an AdmissionReview, as far as it is read. */
-export interface ReviewRequest {
-  readonly object: VersionedObject;
-  readonly oldObject?: VersionedObject | null;
-  readonly resource?: { readonly group?: string; readonly version?: string };
-  readonly subResource?: string;
-  readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
-}
-
-/** `response` of an AdmissionReview, without its `uid`. */
-export interface Verdict {
-  readonly allowed: boolean;
-  readonly status?: { readonly code: number; readonly reason: string; readonly message: string; details?: object };
-  readonly warnings?: readonly string[];
-  readonly patchType?: 'JSONPatch';
-  readonly patch?: string;
-}
 
 export interface AdmissionContext {
   readonly spec: WebhookSpec;
@@ -37,27 +21,7 @@ export interface AdmissionContext {
 
 type ScaleContext = Pick<AdmissionContext, 'converter' | 'client' | 'signalOf'>;
 
-export const allowed: Verdict = { allowed: true };
-
-export function denied(code: 422 | 500, message: string): Verdict {
-  return { allowed: false, status: { code, reason: code === 422 ? 'Invalid' : 'InternalError', message } };
-}
-
-/** Denies a write that would store an object without all of its data. The API server sends only objects that have a mark. */
-export function guardConversion({ object }: ReviewRequest): Verdict {
-  const complete = object.metadata.annotations?.[incompleteAnnotation];
-  if (complete !== undefined) {
-    const problem = `this write would lose fields that only ${complete} has, because they exceed the 256 KiB of annotations`;
-    return denied(
-      422,
-      `${problem}; write the object in ${complete} without ${incompleteAnnotation}, or make it smaller`,
-    );
-  }
-  const failure = conversionFailureOf(object);
-  return denied(422, failure ?? `the annotation ${failedAnnotation} is managed by k8sop; remove it`);
-}
-
-/** The same for a write to `/scale`, whose Scale has no marks. */
+/** `guardConversion` for a write to `/scale`, whose Scale has no marks. */
 export async function guardScale(review: ReviewRequest, context: ScaleContext): Promise<Verdict> {
   const whole = await scaled(review, context);
   return whole.object.metadata.annotations?.[incompleteAnnotation] === undefined ? allowed : guardConversion(whole);
@@ -109,15 +73,9 @@ function requestOf(
   review: ReviewRequest,
   { converter, cache, signalOf }: AdmissionContext,
 ): AdmissionRequest<ResourceKind> {
-  const { own } = converter;
-  const inOwnVersion = (object: VersionedObject): KubeObject => {
-    const converted = converter.convert(object, own.apiVersion);
-    const isAsSent = converted === object || conversionFailureOf(converted) !== undefined;
-    return isAsSent ? converted : (defaultValue(converted, own.schema) as KubeObject);
-  };
-  const previous = review.oldObject ? inOwnVersion(review.oldObject) : undefined;
+  const previous = review.oldObject ? inOwnVersion(review.oldObject, converter) : undefined;
   return {
-    object: inOwnVersion(review.object),
+    object: inOwnVersion(review.object, converter),
     previous: previous === undefined || conversionFailureOf(previous) !== undefined ? undefined : previous,
     user: { username: review.userInfo?.username ?? '', groups: review.userInfo?.groups ?? [] },
     cache,

@@ -10,7 +10,7 @@ import {
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { failedAnnotation, incompleteAnnotation, remainderAnnotation } from './conversion/conversion-marks.ts';
+import { losesData, specChanged } from './conversion/conversion-guard.ts';
 import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
 import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
 
@@ -19,23 +19,6 @@ export interface ClientConfig {
   readonly service?: { readonly namespace: string; readonly name: string; readonly path?: string };
   readonly caBundle?: string;
 }
-
-const annotation = (object: string, key: string): string =>
-  `(has(${object}.metadata.annotations) && '${key}' in ${object}.metadata.annotations ? ${object}.metadata.annotations['${key}'] : '')`;
-const changed = (key: string): string => `${annotation('object', key)} != ${annotation('oldObject', key)}`;
-const has = (key: string): string => `has(object.metadata.annotations) && '${key}' in object.metadata.annotations`;
-
-/** The annotations hold the part of the spec that the written version cannot express. */
-const specChanged = [
-  'oldObject == null',
-  'has(object.spec) != has(oldObject.spec)',
-  'has(object.spec) && object.spec != oldObject.spec',
-  changed(remainderAnnotation),
-  changed(failedAnnotation),
-].join(' || ');
-
-/** A stand-in that stays the same passes, so that its finalizers can be removed. */
-const losesData = `${has(incompleteAnnotation)} || ${has(failedAnnotation)} && (oldObject == null || ${changed(failedAnnotation)})`;
 
 /** `name` names the admission configurations. A configuration without webhooks is left out. */
 export function webhookConfigurations(

@@ -4,8 +4,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { RuntimeError } from '@k8sop/runtime';
-import { parseJson } from './conversion/json-object.ts';
-import type { Reply, ReviewHandler } from './reviews.ts';
+import type { ReviewHandler } from './reviews.ts';
+import type { Reply } from './webhook-route.ts';
 
 export interface ListenerAddress {
   /** 0 uses any free port. */
@@ -89,20 +89,18 @@ export class WebhookListener implements AsyncDisposable {
   }
 
   async #respond(url: string, body: Buffer, response: ServerResponse): Promise<void> {
-    const review = parseJson(body.toString());
-    if (review === undefined) return this.#send(response, { code: 400, body: 'the body is not JSON' });
     try {
-      this.#send(response, await this.#handle(url.split('?', 1)[0] ?? '', review));
+      this.#send(response, await this.#handle(url.split('?', 1)[0] ?? '', body.toString()));
     } catch {
       this.#send(response, { code: 400, body: 'the review cannot be processed; it may be nested too deeply' });
     }
   }
 
   #send(response: ServerResponse, { code, body }: Reply): void {
-    const text = typeof body === 'string' ? `${body}\n` : JSON.stringify(body);
+    const text = code === 200 ? body : `${body}\n`;
     if (this.#isDraining) response.setHeader('connection', 'close');
     response.writeHead(code, {
-      'content-type': typeof body === 'string' ? 'text/plain' : 'application/json',
+      'content-type': code === 200 ? 'application/json' : 'text/plain',
       'content-length': Buffer.byteLength(text),
     });
     response.end(text);

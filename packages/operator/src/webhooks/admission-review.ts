@@ -1,0 +1,63 @@
+/** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
+import type { VersionedObject } from './conversion/converter.ts';
+import { isJsonObject, memberOf, parseJson } from './conversion/json-object.ts';
+import type { ReviewOutcomes } from './review-outcomes.ts';
+import { notJson, type Route } from './webhook-route.ts';
+
+/** `request` of an AdmissionReview, as far as it is read. */
+export interface ReviewRequest {
+  readonly object: VersionedObject;
+  readonly oldObject?: VersionedObject | null;
+  readonly resource?: { readonly group?: string; readonly version?: string };
+  readonly subResource?: string;
+  readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
+}
+
+/** `response` of an AdmissionReview, without its `uid`. */
+export interface Verdict {
+  readonly allowed: boolean;
+  readonly status?: { readonly code: number; readonly reason: string; readonly message: string; details?: object };
+  readonly warnings?: readonly string[];
+  readonly patchType?: 'JSONPatch';
+  readonly patch?: string;
+}
+
+export type Decide = (request: ReviewRequest) => Verdict | Promise<Verdict>;
+
+export const allowed: Verdict = { allowed: true };
+
+export function denied(code: 422 | 500, message: string): Verdict {
+  return { allowed: false, status: { code, reason: code === 422 ? 'Invalid' : 'InternalError', message } };
+}
+
+/** Without `decide`, the route allows everything. */
+export function admissionRoute(path: string, decide: Decide | undefined, outcomes: ReviewOutcomes): Route {
+  const admit = async (request: ReviewRequest): Promise<Verdict> => {
+    if (decide === undefined) return allowed;
+    try {
+      const verdict = await decide(request);
+      outcomes.decided(path, verdict.allowed ? 'allowed' : 'denied');
+      return verdict;
+    } catch (error) {
+      return denied(500, `the webhook failed: ${outcomes.failed(path, error)}`);
+    }
+  };
+  return async (body) => {
+    const review = parseJson(body);
+    if (review === undefined) return notJson;
+    const request = memberOf(review, 'request');
+    const [uid, object, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
+    if (typeof uid !== 'string' || !isObject(object) || (old !== undefined && !isObject(old))) {
+      return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
+    }
+    const response = { uid, ...(await admit(request as ReviewRequest)) };
+    return {
+      code: 200,
+      body: JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response }),
+    };
+  };
+}
+
+function isObject(value: unknown): value is VersionedObject {
+  return typeof memberOf(value, 'apiVersion') === 'string' && isJsonObject(memberOf(value, 'metadata'));
+}
