@@ -2,7 +2,7 @@
 import { manualClock } from '@k8sop/apiserver';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ConsistentWriter } from '../src/write/consistent-writer.ts';
-import { handOut } from '../src/cache/handed-out.ts';
+import { markExposed } from '../src/cache/exposed-objects.ts';
 import type { Change, Informer } from '../src/cache/informer.ts';
 import type { ApplyRequest, ApplyResult } from '../src/write/object-writer.ts';
 import { OwnWrites } from '../src/write/own-writes.ts';
@@ -311,7 +311,7 @@ describe('ConsistentWriter', () => {
       await cluster.client.create(configMapKind, configMap('web', { k: '1' }), { signal });
       await apply(configMapKind, configMap('web', { k: '1' }));
       const { informer } = await watch(configMapKind);
-      const read = handOut(informer.get(key) as ConfigMap) as { data: Record<string, string> };
+      const read = markExposed(informer.get(key) as ConfigMap) as { data: Record<string, string> };
       read.data['k'] = '2';
       expect(await apply(configMapKind, configMap('web', read.data), { onConflict: 'take' })).toMatchObject({
         outcome: 'updated',
@@ -349,7 +349,7 @@ describe('ConsistentWriter', () => {
     it('an object that a handler has read before it applies it is not written by a new process', async () => {
       await apply(deploymentKind, deployment(2));
       const { informer } = await watch(deploymentKind);
-      handOut(informer.get(key) as Workload);
+      markExposed(informer.get(key) as Workload);
       const restarted = new ConsistentWriter({ client: cluster.client, informers, ownWrites });
       const request = { kind: deploymentKind, desired: deployment(2), fieldManager, controller, signal };
       expect(await restarted.apply(request)).toMatchObject({ outcome: 'skipped' });

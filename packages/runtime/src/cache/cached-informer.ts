@@ -40,15 +40,15 @@ export interface CachedInformerOptions<T extends KubeObject> {
   readonly presence: ServerPresence;
 }
 
-/** One namespace's stream, or the stream over all of them. */
-interface Part<T extends KubeObject> {
+/** The watch of one namespace, or of all namespaces. */
+interface NamespaceWatch<T extends KubeObject> {
   readonly namespace: string | undefined;
   readonly scope: Scope;
   readonly reflector: Reflector<T>;
   readonly watcher: Watcher<T>;
   listed: boolean;
   /** `undefined` while the namespace can be watched. */
-  trouble: Extract<InformerState, { phase: 'denied' | 'absent' }> | undefined;
+  failure: Extract<InformerState, { phase: 'denied' | 'absent' }> | undefined;
   lastError: string | undefined;
 }
 
@@ -57,10 +57,10 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   readonly metadataOnly: boolean;
   readonly #options: CachedInformerOptions<T>;
   readonly #store = new ObjectStore<T>();
-  /** By namespace; `undefined` for the one part over all namespaces. */
-  readonly #parts = new Map<string | undefined, Part<T>>();
+  /** By namespace; `undefined` for the single watch over all namespaces. */
+  readonly #parts = new Map<string | undefined, NamespaceWatch<T>>();
   readonly #missedEvents: Counter;
-  /** Ends the subscriptions to `selectedNamespaces`. */
+  /** Cancels the subscriptions to `selectedNamespaces`. */
   readonly #unsubscribe: (() => void)[] = [];
   readonly #stoppingParts = new Set<Promise<void>>();
   readonly #matchesLabels: LabelMatcher | undefined;
@@ -116,7 +116,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     const { client, kind, projection } = this.#options;
     for (const part of [...this.#parts.values()].filter(({ listed }) => listed)) {
       for await (const page of livePages(client, kind, { ...part.scope, signal })) {
-        const changes = page.map((object) => this.#store.reform(project(object, projection)));
+        const changes = page.map((object) => this.#store.replaceContent(project(object, projection)));
         for (const change of changes) if (change !== undefined) this.#emit(part, change, true);
       }
     }
@@ -129,8 +129,8 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   stateIn(namespace: string | undefined): InformerState {
     const part = this.#partOf(namespace);
     if (part === undefined || this.#state.phase === 'stopped') return this.#state;
-    const { listed, trouble, lastError } = part;
-    return trouble ?? { phase: listed ? 'synced' : 'syncing', ...(lastError === undefined ? {} : { lastError }) };
+    const { listed, failure, lastError } = part;
+    return failure ?? { phase: listed ? 'synced' : 'syncing', ...(lastError === undefined ? {} : { lastError }) };
   }
 
   /** Whether the informer serves other namespaces, but has never been able to list this one. */
@@ -240,7 +240,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     this.#partOf(key.namespace)?.reflector.observeDelete(key, uid);
   }
 
-  #partOf(namespace: string | undefined): Part<T> | undefined {
+  #partOf(namespace: string | undefined): NamespaceWatch<T> | undefined {
     return this.#parts.get(undefined) ?? this.#parts.get(namespace);
   }
 
@@ -261,7 +261,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     this.#notifyState();
   }
 
-  #createPart(namespace: string | undefined): Part<T> {
+  #createPart(namespace: string | undefined): NamespaceWatch<T> {
     const { client, clock, random, logger, metrics, kind, labelSelector, fieldSelector, projection, presence } =
       this.#options;
     const scope: Scope = {
@@ -294,20 +294,20 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       sink: reflector,
       scope,
     });
-    const part: Part<T> = {
+    const part: NamespaceWatch<T> = {
       namespace,
       scope,
       reflector,
       watcher,
       listed: false,
-      trouble: undefined,
+      failure: undefined,
       lastError: undefined,
     };
     this.#parts.set(namespace, part);
     return part;
   }
 
-  #emit(part: Part<T>, change: StoreChange<T>, listed: boolean): void {
+  #emit(part: NamespaceWatch<T>, change: StoreChange<T>, listed: boolean): void {
     const initial = !this.#hasSynced || !part.listed;
     const relisted = listed && !initial;
     const flagged: Change<T> = { ...change, initial, ...(relisted ? { relisted } : {}) };
@@ -316,7 +316,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     }
   }
 
-  #listed(part: Part<T>): void {
+  #listed(part: NamespaceWatch<T>): void {
     const isNew = !part.listed && this.#hasSynced;
     part.listed = true;
     this.#recovered(part);
@@ -324,9 +324,9 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     if (isNew) this.#notifyState();
   }
 
-  /** A namespace that is refused does not hold up the others; its objects are added when it is listed. */
+  /** A forbidden namespace does not block the others; its objects are added once it has been listed. */
   #noteSync(): void {
-    const isSettled = (part: Part<T>): boolean => part.listed || part.trouble !== undefined;
+    const isSettled = (part: NamespaceWatch<T>): boolean => part.listed || part.failure !== undefined;
     const selected = this.#options.selectedNamespaces;
     const parts = [...this.#parts.values()];
     const hasAny = parts.length === 0 || parts.some((part) => part.listed);
@@ -337,19 +337,19 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     }
   }
 
-  #recovered(part: Part<T>): void {
-    if (part.trouble !== undefined || part.lastError !== undefined) {
-      part.trouble = undefined;
+  #recovered(part: NamespaceWatch<T>): void {
+    if (part.failure !== undefined || part.lastError !== undefined) {
+      part.failure = undefined;
       part.lastError = undefined;
       this.#refreshState();
     }
   }
 
-  /** `trouble` stays until a list or watch succeeds, not only until the next attempt. */
-  #follow(part: Part<T>, state: WatchState): void {
+  /** `failure` stays until a list or watch succeeds, not only until the next attempt. */
+  #follow(part: NamespaceWatch<T>, state: WatchState): void {
     const resource = resourceName(this.kind);
     if (state.name === 'denied' || state.name === 'absent') {
-      part.trouble = { phase: state.name, verb: state.verb, resource, message: state.message };
+      part.failure = { phase: state.name, verb: state.verb, resource, message: state.message };
       this.#noteSync();
     } else if (state.name === 'backoff') {
       part.lastError = state.reason;
@@ -361,10 +361,10 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     const selection = this.#options.selectedNamespaces?.state;
     const parts = [...this.#parts.values()];
     const isUnknown = selection?.phase === 'denied' || selection?.phase === 'absent';
-    const trouble = isUnknown ? selection : parts.find((part) => part.trouble !== undefined)?.trouble;
+    const failure = isUnknown ? selection : parts.find((part) => part.failure !== undefined)?.failure;
     const lastError = parts.find((part) => part.lastError !== undefined)?.lastError;
     const phase = this.#hasSynced ? 'synced' : 'syncing';
-    this.#setState(trouble ?? { phase, ...(lastError === undefined ? {} : { lastError }) });
+    this.#setState(failure ?? { phase, ...(lastError === undefined ? {} : { lastError }) });
   }
 
   #setState(next: InformerState): void {

@@ -1,4 +1,4 @@
-/** Change handlers run authors' code, which may throw. All that call them, at once or later, use this guard. */
+/** Change handlers run user code, which may throw. Every caller, immediate or deferred, uses this guard. */
 import type { Logger } from '../logger.ts';
 import type { Metrics } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -11,7 +11,7 @@ export interface GuardPorts {
   readonly metrics: Metrics;
 }
 
-/** `handler` as a new function that never throws: what `handler` throws is counted and logged. */
+/** Wraps `handler` so that it never throws: its errors are counted and logged. */
 export function guardedHandler<T extends KubeObject, Rest extends readonly unknown[]>(
   kind: ResourceKind<T>,
   handler: (change: Change<T>, ...rest: Rest) => void,

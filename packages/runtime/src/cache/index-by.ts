@@ -5,7 +5,7 @@
 
 export type IndexValues<T> = (object: T) => Iterable<string>;
 
-/** `H`: what stays the same while its object changes. */
+/** `H`: a stable handle that stays the same while its object changes. */
 export class IndexBy<T, H extends object> {
   readonly #values: IndexValues<T>;
   readonly #holders = new Map<string, H | Set<H>>();

@@ -30,7 +30,7 @@ export interface InformerScope {
   readonly preferred?: readonly Informer<KubeObject>[];
 }
 
-/** One holder's share of an informer; the informer stops when the last holder releases. */
+/** One reference to a shared informer; the informer stops when the last reference is released. */
 export interface InformerLease<T extends KubeObject> {
   readonly informer: Informer<T>;
   /** Idempotent. */
@@ -45,7 +45,7 @@ export interface InformerStatus {
 }
 
 export interface InformerRegistry extends AsyncDisposable {
-  /** Starts the informer unless an equal one runs. */
+  /** Starts the informer unless an equal one is running. */
   acquire<T extends KubeObject>(spec: InformerSpec<T>): InformerLease<T>;
   /**
    * A running informer whose scope includes `namespace` (absent: all namespaces), that selects exactly by these selectors

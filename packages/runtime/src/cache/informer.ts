@@ -7,8 +7,8 @@ import type { ObjectKey } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 
 /**
- * What happened to one object. `initial`: replayed or listed at start, not a change made just now.
- * `relisted`: found by listing again, so several writes may hide behind this one change.
+ * A change to one object. `initial`: replayed or listed at start, not a change made just now. `relisted`: found by a
+ * relist, so several writes may be merged into this one change.
  */
 export type Change<T> = { readonly initial: boolean; readonly relisted?: true } & (
   | { readonly type: 'added'; readonly object: T }
@@ -45,21 +45,24 @@ export interface Informer<T extends KubeObject> {
   /** Holds only metadata. */
   readonly metadataOnly: boolean;
   readonly state: InformerState;
-  /** True from the end of the first complete list on. */
+  /** True once the first list has completed. */
   readonly hasSynced: boolean;
   /** The state in one namespace, where it can differ from that of the whole. */
   stateIn?(namespace: string | undefined): InformerState;
-  /** Whether the informer has seen a later state of `object`, or its deletion. Of two informers, one is always ahead of the other. */
+  /**
+   * Whether the informer has seen a later state of `object`, or its deletion. Two informers of one kind are never
+   * exactly in step.
+   */
   contradicts?(object: T): boolean;
-  /** Number of objects held. */
+  /** Number of objects in the cache. */
   readonly size: number;
   /** Resolves after the first complete list. @throws `signal.reason`; RuntimeError `CACHE_NOT_DECLARED` when released before. */
   waitForSync(options: { readonly signal: AbortSignal }): Promise<void>;
   get(key: ObjectKey): T | undefined;
   list(options?: CachedListOptions): readonly T[];
   /**
-   * Objects for which the named index yields `value`. Built in: `namespace`, `owner` (owner UIDs). Of several indexes with the name, the one
-   * that `controller` declared is used, otherwise the first.
+   * Objects for which the named index returns `value`. Built in: `namespace`, `owner` (owner UIDs). Of several indexes
+   * with the name, the one that `controller` declared is used, otherwise the first.
    */
   byIndex(index: string, value: string, controller?: string): readonly T[];
   /**
@@ -70,13 +73,13 @@ export interface Informer<T extends KubeObject> {
   addHandler(handler: ChangeHandler<T>): () => void;
   /** Called after each change of `state`, and when a namespace is added, removed or first listed. Returns the unsubscriber. */
   onState(listener: (state: InformerState) => void): () => void;
-  /** Makes a write of ours visible immediately, unless the stream has delivered a newer state. */
+  /** Makes an own write visible immediately, unless the watch has delivered a newer state. */
   observeWrite(object: T): void;
-  /** Hides this incarnation from reads until its DELETED event or a relist. */
+  /** Hides the object with this UID from reads until its DELETED event or a relist. */
   observeDelete(key: ObjectKey, uid: string): void;
   /**
-   * Lists the objects again, and reports those that the server now gives another form at the same version: after a change of their
-   * CRD they have its new defaults, and no event reports that. @throws as a list.
+   * Relists, and reports objects whose content changed while their resourceVersion did not. This happens when a CRD
+   * gains defaults, and no watch event reports it. @throws the errors of a list.
    */
   reread?(options: { readonly signal: AbortSignal }): Promise<void>;
 }

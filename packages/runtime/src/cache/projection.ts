@@ -1,22 +1,22 @@
 /**
- * What a cached object keeps: everything except the last-applied annotation and the field ownership
- * of managers that no apply of ours can meet. Own writes are applies, never whole objects, so the missing parts are
- * never sent back to the server.
+ * The fields that a cached object keeps: everything except the last-applied annotation and the `managedFields` entries
+ * that cannot conflict with an own apply. Own writes are applies, never updates of whole objects, so the dropped parts
+ * are never sent back to the server.
  */
 import type { KubeObject, ManagedFieldsEntry, ObjectMeta } from '../object/kube-object.ts';
-import { shareOwnership } from './shared-ownership.ts';
+import { shareOwnership } from './shared-managed-fields.ts';
 
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 export interface Projection {
   /** Keep only `apiVersion`, `kind` and `metadata`. */
   readonly metadataOnly: boolean;
   /**
-   * Managers whose `Apply` entries are kept, and what others own beside them, which tells what `onConflict: 'yield'` left to them. May grow
-   * while informers run.
+   * Managers whose `Apply` entries are kept; the entries of other managers on those objects are kept too, because they
+   * show which fields `onConflict: 'yield'` gave up. May grow while informers run.
    */
   readonly ownManagers: ReadonlySet<string>;
-  /** Managers of which every entry is kept, because their fields are to be taken over. */
+  /** Previous field managers. All their entries are kept, because their fields will be adopted. */
   readonly earlierManagers?: ReadonlySet<string>;
   /** Freeze deeply, so that a handler that changes a shared object throws. */
   readonly freeze: boolean;
@@ -36,7 +36,7 @@ export function project<T extends KubeObject>(object: T, projection: Projection)
 
 function projectMetadata(metadata: ObjectMeta, projection: Projection): ObjectMeta {
   const { managedFields = [], annotations } = metadata;
-  const annotated = annotations?.[LAST_APPLIED] !== undefined;
+  const annotated = annotations?.[lastApplied] !== undefined;
   if (metadata.managedFields === undefined && !annotated) {
     return metadata;
   }
@@ -49,7 +49,7 @@ function projectMetadata(metadata: ObjectMeta, projection: Projection): ObjectMe
   return rest;
 }
 
-/** The status and the rest of an object are written apart, and have managers of their own. */
+/** The status subresource and the main resource are written separately, and have separate field managers. */
 function keptEntries(
   entries: readonly ManagedFieldsEntry[],
   { ownManagers, earlierManagers }: Projection,
@@ -70,7 +70,7 @@ function isOfStatus({ subresource }: ManagedFieldsEntry): boolean {
 }
 
 function annotationsWithout(annotations: Readonly<Record<string, string>>): Pick<ObjectMeta, 'annotations'> {
-  const { [LAST_APPLIED]: _dropped, ...kept } = annotations;
+  const { [lastApplied]: _dropped, ...kept } = annotations;
   return { annotations: kept };
 }
 

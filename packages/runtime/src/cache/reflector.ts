@@ -1,6 +1,6 @@
 /**
- * Turns what one watcher delivers into store changes: projects objects, counts the events that were
- * missed, and knows the last version of the stream.
+ * Turns the lists and events of one watcher into store changes. It projects objects, counts missed events, and tracks
+ * the last resourceVersion of the watch.
  */
 import type { Counter } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -18,13 +18,13 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly namespace: string | undefined;
   readonly store: ObjectStore<T>;
   readonly projection: Projection;
-  /** `listed`: found by a list, not reported by the stream. */
+  /** `listed`: found by a list, not reported by the watch. */
   readonly emit: (change: StoreChange<T>, listed: boolean) => void;
   /** After each complete list. */
   readonly onListed: () => void;
   readonly onOpened: () => void;
   readonly onState: (state: WatchState) => void;
-  /** A response contradicts the stream, as it does after a restore of etcd. */
+  /** A response contradicts the watch, as it does after a restore of etcd. */
   readonly onContradiction: () => void;
   readonly missedEvents: Counter;
   readonly logger: Logger;
@@ -32,7 +32,7 @@ export interface ReflectorOptions<T extends KubeObject> {
 
 export class Reflector<T extends KubeObject> implements WatchSink<T> {
   readonly #options: ReflectorOptions<T>;
-  /** Last version that the stream is known to have delivered completely; empty before the first list. */
+  /** Last version that the watch is known to have delivered completely; empty before the first list. */
   #streamVersion = '';
   #listCount = 0;
   /** Number of the list in progress. */
@@ -45,11 +45,11 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
     this.#options = options;
   }
 
-  /** Shows a write of ours until the stream confirms it. `object` is projected already. */
+  /** Overlays an own write until the watch confirms it. `object` is already projected. */
   observeWrite(object: T): void {
     const { store, onContradiction } = this.#options;
     if (store.overlayWrite(object, this.#streamVersion, this.#list)) return;
-    // The stream has passed this version. It has delivered this very state, unless another write followed immediately.
+    // The watch has passed this version, so it has delivered this state, unless another write followed immediately.
     const { resourceVersion } = object.metadata;
     const isDelivered = store.streamed(object)?.metadata.resourceVersion === resourceVersion;
     if (!isDelivered && isNewerVersion(this.#streamVersion, resourceVersion)) onContradiction();
@@ -84,8 +84,8 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
     for (const item of items) {
       const object = project(item, projection);
       this.#countMissed(store.streamed(object), object);
-      const reformed = this.#isRestored ? store.reform(object) : undefined;
-      if (reformed !== undefined) this.#options.emit(reformed, true);
+      const replaced = this.#isRestored ? store.replaceContent(object) : undefined;
+      if (replaced !== undefined) this.#options.emit(replaced, true);
       this.#emitAll(store.upsert(object, list), true);
     }
   }
@@ -114,7 +114,7 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
   event(type: 'ADDED' | 'MODIFIED' | 'DELETED', raw: T): void {
     if (this.#isClosed) return;
     const { store, projection } = this.#options;
-    // A write of ours that the stream recognised is the cached object itself.
+    // If the watch recognised an own write, `raw` is already the cached object.
     const object = store.holds(raw) ? raw : project(raw, projection);
     this.#advance(object.metadata.resourceVersion);
     this.#emitAll(type === 'DELETED' ? store.remove(object) : store.upsert(object), false);
@@ -140,12 +140,12 @@ export class Reflector<T extends KubeObject> implements WatchSink<T> {
     }
   }
 
-  /** Counts a listed state that is newer than the cached one, although the stream had passed its version. */
+  /** Counts a listed state that is newer than the cached one, although the watch had passed its version. */
   #countMissed(known: T | undefined, listed: T): void {
     const version = listed.metadata.resourceVersion;
-    const isNews = isNewerVersion(version, known?.metadata.resourceVersion);
+    const isNewer = isNewerVersion(version, known?.metadata.resourceVersion);
     const passed = isComparableVersion(this.#streamVersion) && !isNewerVersion(version, this.#streamVersion);
-    if (isNews && passed) {
+    if (isNewer && passed) {
       const { kindName, missedEvents, logger } = this.#options;
       const type = known === undefined ? 'added' : 'updated';
       missedEvents.inc({ kind: kindName, type });

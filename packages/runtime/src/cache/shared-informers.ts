@@ -27,7 +27,9 @@ export interface SharedInformersOptions {
   readonly random?: Random;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
-  /** Field managers whose ownership stays in the cache: those of all controllers. May grow until `acquire`. */
+  /**
+   * Field managers whose `managedFields` entries stay in the cache: those of all controllers. May grow until `acquire`.
+   */
   readonly ownManagers?: ReadonlySet<string>;
   /** Field managers of earlier versions, whose fields are to be adopted. */
   readonly earlierManagers?: ReadonlySet<string>;
@@ -37,11 +39,11 @@ export interface SharedInformersOptions {
   readonly onInformer?: (informer: Informer<KubeObject>) => void;
 }
 
-/** More watches than this deserve a warning: one watch over all namespaces is cheaper. */
-const MANY_NAMESPACES = 50;
+/** Above this number of watches a warning is logged: one watch over all namespaces is cheaper. */
+const manyNamespaces = 50;
 /** Kinds whose contents rarely matter and are often large or secret. */
-const METADATA_ONLY_KINDS = new Set(['v1/Secret', 'v1/ConfigMap']);
-const NAMESPACE: ResourceKind = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
+const metadataOnlyKinds = new Set(['v1/Secret', 'v1/ConfigMap']);
+const namespaceKind: ResourceKind = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
 
 interface Entry {
   readonly informer: CachedInformer<KubeObject>;
@@ -160,14 +162,14 @@ export class SharedInformers implements InformerRegistry {
   #start<T extends KubeObject>(id: string, spec: InformerSpec<T>): Entry {
     const { client, clock, random, metrics, ownManagers, earlierManagers, freeze } = this.#options;
     const namespaces = spec.namespaces === undefined || spec.namespaces.length === 0 ? undefined : spec.namespaces;
-    if (namespaces !== undefined && namespaces.length > MANY_NAMESPACES) {
+    if (namespaces !== undefined && namespaces.length > manyNamespaces) {
       const fields = { resource: resourceName(spec.kind), namespaces: namespaces.length };
       this.#log.warn('one watch per namespace; watching all namespaces is cheaper', fields);
     }
     const selected =
       spec.namespaceSelector === undefined
         ? undefined
-        : this.acquire({ kind: NAMESPACE, labelSelector: spec.namespaceSelector, metadataOnly: true });
+        : this.acquire({ kind: namespaceKind, labelSelector: spec.namespaceSelector, metadataOnly: true });
     const informer = new CachedInformer<T>({
       client,
       clock: clock ?? systemClock,
@@ -215,7 +217,7 @@ export class SharedInformers implements InformerRegistry {
 }
 
 function isMetadataOnly<T extends KubeObject>(spec: InformerSpec<T>): boolean {
-  return spec.metadataOnly ?? METADATA_ONLY_KINDS.has(kindId(spec.kind));
+  return spec.metadataOnly ?? metadataOnlyKinds.has(kindId(spec.kind));
 }
 
 function selectionOf({ labelSelector = '', fieldSelector = '' }: InformerScope): string {

@@ -1,12 +1,13 @@
 /**
- * The objects of one informer: what the stream delivered, covered by the controller's own newer writes
- * until the stream has caught up.
+ * The objects of one informer: the state that the watch delivered, overlaid with the controller's own newer writes
+ * until the watch has caught up.
  *
- * Invariants: reads never go behind a write of ours that the store accepted; a write the stream already
- * passed is not accepted, so a late answer cannot resurrect a deleted object; every stream event that
- * differs from the last one of its object yields a change, whatever write hides it; a list is accepted
- * even where it goes back, as after a restore of the server's storage; indexes move in the same step as
- * objects.
+ * Invariants:
+ * - Reads are never older than an own write that the store accepted.
+ * - A write that the watch has already passed is not accepted, so a late response cannot resurrect a deleted object.
+ * - Every watch event that differs from the previous event of its object yields a change, even under an overlay.
+ * - A list is accepted even if its versions go backwards, as after a restore of etcd.
+ * - Indexes are updated in the same step as objects.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -21,34 +22,34 @@ export type StoreChange<T> =
   | { readonly type: 'updated'; readonly object: T; readonly previous: T }
   | { readonly type: 'deleted'; readonly object: T };
 
-/** A write or delete of ours that the stream has not confirmed yet. */
+/** An own write or delete that the watch has not confirmed yet. */
 interface Overlay<T> {
-  /** State by the stream, hidden under our write. */
+  /** The state that the watch delivered, hidden under the own write. */
   base: T | undefined;
   readonly hidden?: Hidden;
-  /** The list during which we wrote: only that one may be older than the write. */
+  /** The list that was in progress during the write. Only that list may be older than the write. */
   readonly inList: number | undefined;
 }
 
-/** Incarnation that a delete of ours hides from reads. */
+/** The object, identified by UID, that an own delete hides from reads. */
 interface Hidden {
   readonly uid: string;
-  /** Its last version. Events of an earlier incarnation are outdated as well. */
+  /** Its last version. Events of an earlier object with the same name are outdated as well. */
   readonly version: string | undefined;
 }
 
-/** All that is known under one name. */
+/** The state stored under one namespace and name. */
 interface Entry<T> {
   readonly key: ObjectKey;
-  /** What reads see. */
+  /** The object that reads return. */
   visible: T | undefined;
   overlay: Overlay<T> | undefined;
-  /** Number of the last list that held it. */
+  /** Number of the last list that contained the object. */
   inList: number | undefined;
 }
 
-/** Always there, because objects are kept by namespace. */
-const NAMESPACE_INDEX = 'namespace';
+/** Always available, because objects are kept by namespace. */
+const namespaceIndex = 'namespace';
 
 export class ObjectStore<T extends KubeObject> {
   /** By namespace, which is empty for cluster-scoped kinds, and by name. */
@@ -72,12 +73,12 @@ export class ObjectStore<T extends KubeObject> {
     return this.#find(key.namespace, key.name)?.visible;
   }
 
-  /** Whether this very instance is what reads see. */
+  /** Whether reads return this exact instance. */
   holds(object: T): boolean {
     return this.#entryOf(object)?.visible === object;
   }
 
-  /** Our write at this version that the stream has not confirmed yet. */
+  /** The own write at this resourceVersion, if the watch has not confirmed it yet. */
   unconfirmed(resourceVersion: string): T | undefined {
     const object = this.#unconfirmed.get(resourceVersion)?.visible;
     return object?.metadata.resourceVersion === resourceVersion ? object : undefined;
@@ -92,10 +93,10 @@ export class ObjectStore<T extends KubeObject> {
     return objects;
   }
 
-  /** Declaring a name again is ignored, unless `declarer` is another one: then each reads its own. */
+  /** Declaring a name again is ignored, unless `declarer` differs: each declarer reads its own index. */
   addIndex(name: string, values: IndexValues<T>, declarer?: string): void {
     const ownName = indexName(name, declarer);
-    if (this.#indexNames.has(ownName) || ownName === NAMESPACE_INDEX) {
+    if (this.#indexNames.has(ownName) || ownName === namespaceIndex) {
       return;
     }
     const index = new IndexBy<T, Entry<T>>(values);
@@ -104,7 +105,7 @@ export class ObjectStore<T extends KubeObject> {
     }
     this.#indexes.push(index);
     this.#indexNames.set(ownName, index);
-    if (!this.#indexNames.has(name) && name !== NAMESPACE_INDEX) {
+    if (!this.#indexNames.has(name) && name !== namespaceIndex) {
       this.#indexNames.set(name, index);
     }
   }
@@ -118,7 +119,7 @@ export class ObjectStore<T extends KubeObject> {
   byIndex(name: string, value: string, reader?: string): T[] | undefined {
     const index = this.#indexNames.get(indexName(name, reader)) ?? this.#indexNames.get(name);
     if (index === undefined) {
-      return name === NAMESPACE_INDEX ? this.list(value) : undefined;
+      return name === namespaceIndex ? this.list(value) : undefined;
     }
     const found: T[] = [];
     for (const { visible } of index.holders(value)) {
@@ -129,7 +130,7 @@ export class ObjectStore<T extends KubeObject> {
     return found;
   }
 
-  /** State by the stream, without own writes, of the object that `object` is a version of. */
+  /** The state of `object` that the watch last delivered, without own writes. */
   streamed(object: T): T | undefined {
     return streamedIn(this.#entryOf(object));
   }
@@ -141,7 +142,8 @@ export class ObjectStore<T extends KubeObject> {
     const previous = streamedIn(entry);
     const { uid, resourceVersion } = object.metadata;
     const sameIncarnation = previous !== undefined && previous.metadata.uid === uid;
-    const known = sameIncarnation && !isNews(resourceVersion, previous.metadata.resourceVersion, list !== undefined);
+    const known =
+      sameIncarnation && !supersedes(resourceVersion, previous.metadata.resourceVersion, list !== undefined);
     const shown = this.#settle(entry, known ? previous : object, list);
     if (known) {
       return [];
@@ -157,8 +159,8 @@ export class ObjectStore<T extends KubeObject> {
         ];
   }
 
-  /** Takes the form that the server gives now to a version which it gave otherwise before. */
-  reform(object: T): StoreChange<T> | undefined {
+  /** Replaces a cached object whose content changed while its resourceVersion did not. */
+  replaceContent(object: T): StoreChange<T> | undefined {
     const entry = this.#entryOf(object);
     const previous = entry?.visible;
     const { uid, resourceVersion } = object.metadata;
@@ -169,7 +171,7 @@ export class ObjectStore<T extends KubeObject> {
     return { type: 'updated', object, previous };
   }
 
-  /** DELETED, with the last state. A newer incarnation that we created stays, or stays hidden. */
+  /** DELETED, with the last state. A newer object that we created under the same name stays, or stays hidden. */
   remove(object: T): StoreChange<T>[] {
     const entry = this.#entryOf(object);
     if (entry === undefined) return [];
@@ -186,8 +188,8 @@ export class ObjectStore<T extends KubeObject> {
   }
 
   /**
-   * Removes what complete list number `list` of a namespace, or of all, did not hold, unless a write of ours is newer than the list. The
-   * next change is made when the one before has been taken.
+   * Removes the objects that the completed list number `list` did not contain, unless an own write is newer than the
+   * list. Lazy: each removal happens after the previous change has been consumed.
    */
   *removeUnlisted(namespace: string | undefined, list: number, listVersion: string): Iterable<StoreChange<T>> {
     const unlisted: Entry<T>[] = [];
@@ -207,7 +209,7 @@ export class ObjectStore<T extends KubeObject> {
     }
   }
 
-  /** Forgets a namespace that is no longer watched, including our unconfirmed writes. */
+  /** Drops a namespace that is no longer watched, including our unconfirmed writes. */
   *removeNamespace(namespace: string): Iterable<StoreChange<T>> {
     for (const entry of this.#entries(namespace)) {
       const gone = entry.visible ?? streamedIn(entry);
@@ -217,9 +219,8 @@ export class ObjectStore<T extends KubeObject> {
   }
 
   /**
-   * Lays the answer to one of our writes over the stream's state, unless it is not newer than what is
-   * visible or than `streamVersion`, the last version the stream delivered. `list`: number of the list
-   * in progress, if any.
+   * Overlays the response to an own write, if it is newer than both the visible object and `streamVersion`, the last
+   * version that the watch delivered. `list`: number of the list in progress, if any.
    */
   overlayWrite(object: T, streamVersion: string, list?: number): boolean {
     const known = this.#entryOf(object);
@@ -237,7 +238,7 @@ export class ObjectStore<T extends KubeObject> {
     return true;
   }
 
-  /** Hides an incarnation after we deleted it. `list`: number of the list in progress, if any. */
+  /** Hides the object with this UID after we deleted it. `list`: number of the list in progress, if any. */
   overlayDelete(key: ObjectKey, uid: string, list?: number): void {
     const entry = this.#find(key.namespace, key.name);
     if (entry?.visible?.metadata.uid !== uid) {
@@ -248,7 +249,7 @@ export class ObjectStore<T extends KubeObject> {
     this.#show(entry, undefined);
   }
 
-  /** Makes the stream's state visible where nothing newer lies over it; returns what the change shows. */
+  /** Makes the watched state visible unless a newer own write overlays it. Returns the object for the change event. */
   #settle(entry: Entry<T>, object: T, list: number | undefined): T {
     const { overlay } = entry;
     if (overlay === undefined) {
@@ -347,12 +348,12 @@ function indexName(name: string, declarer: string | undefined): string {
   return declarer === undefined ? name : `${declarer}|${name}`;
 }
 
-/** Whether version `next` is news after `previous`. Only a list may go back. */
-function isNews(next: string | undefined, previous: string | undefined, listed: boolean): boolean {
+/** Whether version `next` supersedes `previous`. Only a list may go backwards. */
+function supersedes(next: string | undefined, previous: string | undefined, listed: boolean): boolean {
   return next !== previous && (listed || compareKnown(next, previous) > 0);
 }
 
-/** Overlays exist only for comparable versions; a stream that turns incomparable wins. */
+/** Overlays exist only for comparable versions; if a version is not comparable, the watch wins. */
 function compareKnown(a: string | undefined, b: string | undefined): number {
   return isComparableVersion(a) && isComparableVersion(b) ? compareVersions(a, b) : 1;
 }

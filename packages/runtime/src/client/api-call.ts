@@ -1,4 +1,4 @@
-/** One call to the API server as its verb states it, and the HTTP request that it becomes with credentials. */
+/** A call to the API server, and the HTTP request that is built from it and the credentials. */
 import type { Leadership } from '../leadership-gate.ts';
 import type { Credentials } from './cluster-auth.ts';
 import type { HttpRequest } from './http-exchange.ts';
@@ -6,13 +6,13 @@ import type { Repeatability } from './retry-policy.ts';
 
 export interface ApiCall {
   readonly method: HttpRequest['method'];
-  /** With its query. */
+  /** Includes the query. */
   readonly path: string;
   readonly repeatability: Repeatability;
   /** For one attempt, body included. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** The leadership under which a write is allowed. */
+  /** The leadership that fences a write. */
   readonly fence?: Leadership | undefined;
   readonly accept?: string;
   readonly contentType?: string;
@@ -26,7 +26,7 @@ export function requestOf(
   { server, headers, listHeaders }: Credentials,
   userAgent: string,
 ): HttpRequest {
-  const end = server.indexOf('/', 'https://'.length); // of the origin; a URL object for each request costs more than its headers
+  const end = server.indexOf('/', 'https://'.length); // end of the origin; parsing a URL for each request costs more than building its headers
   const origin = end < 0 ? server : server.slice(0, end);
   const prefix = server.slice(origin.length);
   const { method, fence, contentType, body, accept = 'application/json' } = call;

@@ -1,4 +1,4 @@
-/** URL paths and queries of the Kubernetes API. Every segment that came from data is escaped. */
+/** URL paths and queries of the Kubernetes API. Every segment that comes from an object is escaped. */
 import type { ObjectKey } from '../object/object-key.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { RuntimeError } from '../errors.ts';

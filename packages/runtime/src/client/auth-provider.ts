@@ -7,19 +7,19 @@ import type { Clock } from '../clock.ts';
 import type { CredentialIssuer } from './issued-credentials.ts';
 import type { KubeconfigFields } from './kubeconfig-fields.ts';
 
-const PROVIDERS = ['oidc', 'azure', 'gcp'];
-/** The provider is asked again this often; it renews its token where that is due. */
-const ASK_AGAIN_MS = 60_000;
+const providers = ['oidc', 'azure', 'gcp'];
+/** How often the provider is polled; it renews its token when that is due. */
+const pollIntervalMs = 60_000;
 
 /** @throws RuntimeError `KUBECONFIG_INVALID` for a provider that is not supported. */
 export function authProvider(provider: KubeconfigFields, clock: Clock): CredentialIssuer {
   const name = provider.text('name');
-  if (!PROVIDERS.includes(name)) {
-    throw provider.invalid('name', `"${name}" is not supported; use ${PROVIDERS.join(', ')} or an exec plugin`);
+  if (!providers.includes(name)) {
+    throw provider.invalid('name', `"${name}" is not supported; use ${providers.join(', ')} or an exec plugin`);
   }
   const settings = provider.section('config');
   const config = Object.fromEntries((settings?.names ?? []).map((key) => [key, settings?.text(key)]));
-  let loading: Promise<KubeConfig> | undefined; // it remembers the token
+  let loading: Promise<KubeConfig> | undefined; // caches the token
   return {
     name: `${provider.path} "${name}"`,
     issue: async () => {
@@ -28,7 +28,7 @@ export function authProvider(provider: KubeconfigFields, clock: Clock): Credenti
       await (await loading).applyToHTTPSOptions(filled);
       const token = filled.headers?.['Authorization']?.replace(/^Bearer /, '');
       if (token === undefined) throw new Error('it gave no token; log in again');
-      return { token, expiresMs: clock.wallMs() + ASK_AGAIN_MS };
+      return { token, expiresMs: clock.wallMs() + pollIntervalMs };
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The series of the client; names that client-go made customary keep their meaning, so that dashboards fit. */
+/** The client's metrics. Names shared with client-go have the same meaning, so existing dashboards work. */
 import type { Counter, Histogram, Metrics } from '../metrics.ts';
 
 export interface ClientMetrics {

@@ -1,9 +1,9 @@
 /**
- * Port: where the API server is and how to prove who we are. Implemented by `InClusterAuth` (service
- * account volume) and `KubeconfigAuth`.
+ * Port: the API server's address and the credentials for it. Implemented by `InClusterAuth` (service account volume)
+ * and `KubeconfigAuth`.
  */
 
-/** TLS side of a connection; a change of any field opens a new pool and drains the old one. */
+/** TLS settings of a connection; a change of any field opens a new pool and drains the old one. */
 export interface TlsMaterial {
   readonly ca?: string;
   readonly cert?: string;
@@ -23,14 +23,14 @@ export interface Credentials {
   readonly tls: TlsMaterial;
   /** Lower-case names: `authorization`, `impersonate-user`. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Headers that may have several values, each sent in a line of its own: `impersonate-group`. */
+  /** Multi-valued headers, sent as one line per value: `impersonate-group`. */
   readonly listHeaders?: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface ClusterAuth {
   /** The name of the cluster in the kubeconfig, for messages. */
   readonly clusterName?: string;
-  /** Current credentials; cheap, because it is asked before every request. */
+  /** Current credentials; cheap, because it is called before every request. */
   credentials(options: { readonly signal: AbortSignal }): Promise<Credentials>;
   /**
    * Called after a 401 for `rejected`. Resolves `true` when fresh credentials differ or may differ,

@@ -1,37 +1,36 @@
 /**
- * The sockets of one client, HTTP/1.1 only. A short request has a socket of the pool to itself until its answer has come;
- * every watch opens a socket that serves nothing else, before or after, so a dead socket costs one watch and never replaces
- * another. A socket that is destroyed resets its connection (through a proxy: the one to the proxy), so a
- * write that was cut off cannot arrive later. When the server or the TLS material changes, new requests use new sockets
- * and the old ones drain.
+ * The sockets of one client, HTTP/1.1 only. A short request has exclusive use of a pooled socket until its response has
+ * arrived. Every watch opens a dedicated socket, so a dead socket affects only that watch. Destroying a socket resets
+ * its connection (with a proxy: the connection to the proxy), so an aborted write cannot arrive later. When the server
+ * or the TLS material changes, new requests use new sockets and the old sockets drain.
  */
 import { type buildConnector, Client, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import type { TlsMaterial } from './cluster-auth.ts';
 import { resetConnector } from './reset-connector.ts';
 
-const CONNECT_TIMEOUT_MS = 5_000;
-const TCP_KEEP_ALIVE_MS = 15_000;
+const connectTimeoutMs = 5_000;
+const tcpKeepAliveMs = 15_000;
 /** Idle sockets are closed before common load balancers (60 s) drop them silently. */
-const IDLE_SOCKET_MS = 30_000;
+const idleSocketMs = 30_000;
 
-const SOCKET = { timeout: CONNECT_TIMEOUT_MS, keepAliveInitialDelay: TCP_KEEP_ALIVE_MS } as const;
+const socketOptions = { timeout: connectTimeoutMs, keepAliveInitialDelay: tcpKeepAliveMs } as const;
 
-/** Closed as soon as idle: sockets of ended watches are not kept. */
-const WATCH_IDLE_MS = 1;
+/** Closed as soon as idle: sockets of finished watches are not kept. */
+const watchIdleMs = 1;
 
-/** Where the sockets lead. */
+/** The destination of the sockets. */
 export interface Endpoint {
   /** `https://host:port`. */
   readonly origin: string;
   readonly tls: TlsMaterial;
 }
 
-/** A socket that serves one request at a time. Only the first call of `giveBack` or `discard` has an effect. */
+/** A socket that serves one request at a time. Only the first call of `release` or `discard` has an effect. */
 export interface LeasedSocket {
   readonly dispatcher: Dispatcher;
-  /** The whole answer has arrived: the socket may serve the next request. */
-  giveBack(): void;
-  /** Something went wrong: the socket is closed. */
+  /** Call when the whole response has arrived: the socket may serve the next request. */
+  release(): void;
+  /** Call after a failure: the socket is closed. */
   discard(): void;
 }
 
@@ -39,7 +38,7 @@ export class ConnectionPool implements AsyncDisposable {
   readonly #draining = new Set<Sockets>();
   #current: Sockets | undefined;
 
-  /** For a short request. How many there are at once is up to the caller. */
+  /** For a short request. The caller limits concurrency. */
   lease(endpoint: Endpoint): LeasedSocket {
     return this.#socketsOf(endpoint).lease();
   }
@@ -57,7 +56,7 @@ export class ConnectionPool implements AsyncDisposable {
     return this.#socketsOf(endpoint).watches;
   }
 
-  /** Closes every socket; what is in flight fails. */
+  /** Closes every socket; requests in flight fail. */
   async [Symbol.asyncDispose](): Promise<void> {
     const all = [...this.#draining, ...(this.#current === undefined ? [] : [this.#current])];
     this.#current = undefined;
@@ -66,7 +65,7 @@ export class ConnectionPool implements AsyncDisposable {
 
   #socketsOf(endpoint: Endpoint): Sockets {
     const previous = this.#current;
-    if (previous?.leadTo(endpoint) === true) {
+    if (previous?.matches(endpoint) === true) {
       return previous;
     }
     const next = new Sockets(endpoint);
@@ -77,7 +76,7 @@ export class ConnectionPool implements AsyncDisposable {
     return next;
   }
 
-  /** Running requests and watches end by themselves. */
+  /** Requests and watches in flight may finish. */
   #drain(sockets: Sockets): void {
     this.#draining.add(sockets);
     const forget = (): boolean => this.#draining.delete(sockets);
@@ -85,15 +84,15 @@ export class ConnectionPool implements AsyncDisposable {
   }
 }
 
-/** All that lead to one endpoint. */
+/** The sockets of one endpoint. */
 class Sockets {
   readonly watches: Dispatcher;
   readonly #open: () => Dispatcher;
   readonly #fingerprint: string;
-  /** As it was given last; compared by identity first, because it is asked for per request. */
+  /** The endpoint last passed in. It is compared by identity first, because every request checks it. */
   #endpoint: Endpoint;
   readonly #all = new Set<Dispatcher>();
-  /** The last one used comes first, so that surplus sockets become idle and close. */
+  /** Last in, first out, so that surplus sockets become idle and close. */
   readonly #idle: Dispatcher[] = [];
 
   constructor(endpoint: Endpoint) {
@@ -104,7 +103,7 @@ class Sockets {
     this.#open = () => open(openSocket);
   }
 
-  leadTo({ origin, tls }: Endpoint): boolean {
+  matches({ origin, tls }: Endpoint): boolean {
     if (origin !== this.#endpoint.origin) {
       return false;
     }
@@ -127,7 +126,7 @@ class Sockets {
     };
     return {
       dispatcher,
-      giveBack: once(() => this.#idle.push(dispatcher)),
+      release: once(() => this.#idle.push(dispatcher)),
       discard: once(() => this.#discard(dispatcher)),
     };
   }
@@ -150,23 +149,26 @@ class Sockets {
   }
 }
 
-/** For requests that come one by one. */
+/** For sequential requests. */
 function openSocket(origin: string, connect: buildConnector.connector): Dispatcher {
-  // With 1, undici would wait a turn of the event loop before it takes the next request.
-  return new Client(origin, { allowH2: false, pipelining: 2, keepAliveTimeout: IDLE_SOCKET_MS, connect });
+  // With 1, undici would wait a turn of the event loop before it accepts the next request.
+  return new Client(origin, { allowH2: false, pipelining: 2, keepAliveTimeout: idleSocketMs, connect });
 }
 
 /** For any number of requests, each on a socket that is closed as soon as it is idle. */
 function openWatches(origin: string, connect: buildConnector.connector): Dispatcher {
-  return new Pool(origin, { allowH2: false, pipelining: 1, keepAliveTimeout: WATCH_IDLE_MS, connect });
+  return new Pool(origin, { allowH2: false, pipelining: 1, keepAliveTimeout: watchIdleMs, connect });
 }
 
-/** Makes dispatchers to the endpoint, behind a proxy where there is one, by means of an `open` above. */
+/**
+ * Returns a factory of dispatchers for the endpoint, through the proxy if there is one. `open` is one of the two
+ * functions above.
+ */
 function opener({ origin, tls }: Endpoint): (open: typeof openSocket) => Dispatcher {
   if (tls.proxyUrl !== undefined) {
     return (open) => throughProxy(tls, open);
   }
-  const connect = resetConnector({ ...SOCKET, tls: secured(tls) }); // one for all: they resume its TLS sessions
+  const connect = resetConnector({ ...socketOptions, tls: secured(tls) }); // shared, so that sockets resume its TLS sessions
   return (open) => open(origin, connect);
 }
 
@@ -174,13 +176,15 @@ function secured({ proxyUrl: _proxyUrl, servername, ...material }: TlsMaterial):
   return { ...material, ...(servername === undefined ? {} : { servername }) };
 }
 
-/** `open` makes the dispatcher behind the tunnel; for a server without TLS, the one to the proxy, which passes requests on. */
+/**
+ * `open` creates the dispatcher behind the tunnel or, for a server without TLS, the dispatcher to the forwarding proxy.
+ */
 function throughProxy(tls: TlsMaterial, open: typeof openSocket): Dispatcher {
-  const toProxy = resetConnector({ ...SOCKET, tls: {} });
+  const toProxy = resetConnector({ ...socketOptions, tls: {} });
   return new ProxyAgent({
     allowH2: false,
     uri: tls.proxyUrl as string,
-    requestTls: { ...SOCKET, keepAlive: true, ...secured(tls) },
+    requestTls: { ...socketOptions, keepAlive: true, ...secured(tls) },
     clientFactory: (proxy) => new Pool(proxy, { connect: toProxy }),
     factory: (target, { connect }: { readonly connect?: unknown }) =>
       open(String(target), connect as buildConnector.connector),

@@ -1,29 +1,30 @@
 /**
- * What makes the plain credentials of a kubeconfig unusable, found when it is opened instead of at the first request.
- * Pure. A problem names field and fix, and never shows a secret.
+ * Validates the static credentials of a kubeconfig when it is opened, instead of at the first request. Pure. A problem
+ * names the field and the fix, and never contains a secret.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isLoopback } from './environment-proxy.ts';
 
 /** A value and the field it comes from, such as `users["me"].client-key-data`. */
-export interface StatedValue {
+export interface FieldValue {
   readonly field: string;
   readonly value: string;
 }
 
-export interface StatedCredentials {
-  readonly server: StatedValue;
-  readonly ca?: StatedValue | undefined;
-  readonly cert?: StatedValue | undefined;
-  readonly key?: StatedValue | undefined;
-  readonly token?: StatedValue | undefined;
+export interface CredentialFields {
+  readonly server: FieldValue;
+  readonly ca?: FieldValue | undefined;
+  readonly cert?: FieldValue | undefined;
+  readonly key?: FieldValue | undefined;
+  readonly token?: FieldValue | undefined;
 }
 
-const CERTIFICATE = /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----[^-]+-----END (?:X509 |TRUSTED )?CERTIFICATE-----/g;
+const certificatePattern =
+  /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----[^-]+-----END (?:X509 |TRUSTED )?CERTIFICATE-----/g;
 
 /** The first problem, or undefined. */
-export function credentialProblem(stated: StatedCredentials): string | undefined {
-  const { server, ca, cert, key, token } = stated;
+export function credentialProblem(fields: CredentialFields): string | undefined {
+  const { server, ca, cert, key, token } = fields;
   return (
     serverProblem(server) ??
     (ca === undefined ? undefined : certificateProblem(ca)) ??
@@ -34,7 +35,7 @@ export function credentialProblem(stated: StatedCredentials): string | undefined
   );
 }
 
-function serverProblem({ field, value }: StatedValue): string | undefined {
+function serverProblem({ field, value }: FieldValue): string | undefined {
   if (!URL.canParse(value)) return `${field} "${value}" is not a URL; write https://host:port`;
   const url = new URL(value);
   if (url.username !== '' || url.password !== '') {
@@ -44,8 +45,8 @@ function serverProblem({ field, value }: StatedValue): string | undefined {
   return speaksHttp ? undefined : `${field} "${value}" is not HTTPS; write https://host:port`;
 }
 
-function certificateProblem({ field, value }: StatedValue): string | undefined {
-  const blocks = value.match(CERTIFICATE) ?? [];
+function certificateProblem({ field, value }: FieldValue): string | undefined {
+  const blocks = value.match(certificatePattern) ?? [];
   if (blocks.length === 0) {
     return `${field} holds no PEM certificate${hint(field)}; copy it from the kubeconfig your cluster gave you`;
   }
@@ -53,24 +54,24 @@ function certificateProblem({ field, value }: StatedValue): string | undefined {
   return broken < 0 ? undefined : `${field}: certificate ${broken + 1} of ${blocks.length} is corrupt; copy it again`;
 }
 
-function keyProblem({ field, value }: StatedValue): string | undefined {
+function keyProblem({ field, value }: FieldValue): string | undefined {
   return readKey(value) === undefined
     ? `${field} holds no usable PEM private key${hint(field)}; copy it again, without a passphrase`
     : undefined;
 }
 
-function pairProblem(cert: StatedValue | undefined, key: StatedValue | undefined): string | undefined {
+function pairProblem(cert: FieldValue | undefined, key: FieldValue | undefined): string | undefined {
   if (cert === undefined && key === undefined) return undefined;
   if (key === undefined) return `${cert?.field} is set without client-key-data or client-key; add the key`;
   if (cert === undefined) return `${key.field} is set without client-certificate-data or client-certificate; add it`;
-  const [leaf = ''] = cert.value.match(CERTIFICATE) ?? [];
+  const [leaf = ''] = cert.value.match(certificatePattern) ?? [];
   const privateKey = readKey(key.value) as KeyObject;
   return new X509Certificate(leaf).checkPrivateKey(privateKey)
     ? undefined
     : `${key.field} does not belong to ${cert.field}; copy both from the same kubeconfig`;
 }
 
-function tokenProblem({ field, value }: StatedValue): string | undefined {
+function tokenProblem({ field, value }: FieldValue): string | undefined {
   return /^[\x21-\x7e]+$/.test(value)
     ? undefined
     : `${field} holds a line break, blank or other character that an HTTP header cannot carry; write the bare token`;
@@ -97,8 +98,8 @@ function isReadable(read: () => unknown): boolean {
   }
 }
 
-/** Whether what is sent cannot be read on its way to the server. */
-export function isPrivateWay(server: string): boolean {
+/** Whether requests are protected from eavesdropping: HTTPS or loopback. */
+export function isSecureTransport(server: string): boolean {
   const { protocol, hostname } = new URL(server);
   return protocol === 'https:' || isLoopback(hostname.replaceAll(/[[\]]/g, ''));
 }

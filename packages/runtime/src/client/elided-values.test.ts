@@ -5,18 +5,18 @@ import { parseStatusError } from './status-body.ts';
 const template = { spec: { containers: [{ env: [{ name: 'PASSWORD', value: 'hunter2: "]}' }], image: 'nginx:1' }] } };
 const goTemplate = `core.PodTemplateSpec{ObjectMeta:v1.ObjectMeta{Name:""}, Spec:core.PodSpec{Env:[]core.EnvVar{{Value:"hunter2"}}}}`;
 
-describe('what the server says about an invalid object', () => {
+describe('validation errors of the API server', () => {
   it.each([
-    { by: 'a server of today', value: JSON.stringify(template) },
+    { by: 'a current server', value: JSON.stringify(template) },
     { by: 'an older server', value: goTemplate },
-  ])('keeps field and reason, not the template that $by quotes', ({ value }) => {
+  ])('keeps the field and reason, and elides the pod template that $by quotes', ({ value }) => {
     const text = `Job.batch "j" is invalid: [spec.template: Invalid value: ${value}: field is immutable, spec.x: Required value]`;
     expect(withElidedValues(text, false)).toBe(
       'Job.batch "j" is invalid: [spec.template: Invalid value: …: field is immutable, spec.x: Required value]',
     );
   });
 
-  it('keeps short values, but none of a Secret', () => {
+  it('keeps short values, except those of a Secret', () => {
     const text = 'spec.replicas: Invalid value: -4: must be greater than or equal to 0';
     expect(withElidedValues(text, false)).toBe(text);
     expect(withElidedValues('type: Invalid value: "hunter2": field is immutable', true)).toBe(
@@ -24,7 +24,7 @@ describe('what the server says about an invalid object', () => {
     );
   });
 
-  it('shortens message and causes of an answer', () => {
+  it('elides values in the message and causes of a response', () => {
     const message = `data: Invalid value: {"password":"hunter2"}: field is immutable when \`immutable\` is set`;
     const details = { kind: 'Secret', name: 's', causes: [{ message, field: 'data' }] };
     const body = Buffer.from(JSON.stringify({ kind: 'Status', code: 422, reason: 'Invalid', message, details }));
@@ -32,7 +32,7 @@ describe('what the server says about an invalid object', () => {
     expect(JSON.stringify([error.message, error.details])).not.toContain('hunter2');
   });
 
-  it('keeps no value of a Secret that has another type than its field', () => {
+  it("elides a Secret's value that has the wrong type for its field", () => {
     const wrong = (source: string): string => `expected string, got &value.valueUnstructured{Value:${source}}`;
     const subject = 'failed to create typed patch object (default/s; /v1, Kind=Secret): errors:';
     const list = '[]interface {}{"hunter2}}", "b: c"}';

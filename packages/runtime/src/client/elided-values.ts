@@ -1,30 +1,33 @@
 /**
- * Shortens what the API server says about an invalid object. It quotes the refused value, and for a field that must not change that is
- * the whole pod template, with its environment; errors end up in logs and events.
+ * Elides values from the API server's validation errors, because errors end up in logs and events. The server quotes
+ * the rejected value, which for an immutable field can be a whole pod template with its environment variables.
  */
 
-/** Longer values say less than they reveal. */
-const MAX_VALUE_CHARS = 64;
-const VALUE = /(?:Invalid|Unsupported|Duplicate) value: |valueUnstructured\{Value:/g;
-/** An excerpt of the request, as older servers add to what they cannot parse. */
-const EXCERPT = /\.\.\.\|[\s\S]*?\|\.\.\./g;
+/** Longer values are more likely to leak data than to help. */
+const maxValueChars = 64;
+const valuePattern = /(?:Invalid|Unsupported|Duplicate) value: |valueUnstructured\{Value:/g;
+/** An excerpt of the request, which older servers add to parse errors. */
+const excerptPattern = /\.\.\.\|[\s\S]*?\|\.\.\./g;
 
-/** `text` with `…` in place of each long value; of each value at all where the object is a Secret. */
+/** Replaces each long value in `text` with `…`. For a Secret it replaces every value. */
 export function withElidedValues(text: string, isSecret: boolean): string {
   let short = '';
   let from = 0;
-  for (const match of text.matchAll(VALUE)) {
+  for (const match of text.matchAll(valuePattern)) {
     const start = match.index + match[0].length;
     if (start < from) continue; // inside of a value
     const end = endOfValue(text, start);
-    const isShown = !isSecret && end - start <= MAX_VALUE_CHARS;
+    const isShown = !isSecret && end - start <= maxValueChars;
     short += text.slice(from, isShown ? end : start) + (isShown ? '' : '…');
     from = end;
   }
-  return (short + text.slice(from)).replaceAll(EXCERPT, '…');
+  return (short + text.slice(from)).replaceAll(excerptPattern, '…');
 }
 
-/** Values are JSON, or Go syntax in older servers; after one follows a colon, a brace, the next problem, or the end. */
+/**
+ * Values are JSON, or Go syntax in older servers. A value is followed by a colon, a brace, the next problem, or the
+ * end.
+ */
 function endOfValue(text: string, start: number): number {
   let depth = 0;
   let isQuoted = false;

@@ -34,7 +34,7 @@ describe('environmentProxy', () => {
     expect(environmentProxy(server, { httpsProxy, noProxy })).toBeUndefined();
   });
 
-  it('a proxy without protocol speaks HTTP', () => {
+  it('defaults to HTTP for a proxy without a scheme', () => {
     expect(environmentProxy('http://api.example', { httpProxy: 'proxy:3128' })).toBe('http://proxy:3128');
   });
 });

@@ -11,7 +11,7 @@ export interface ProxyVariables {
   readonly noProxy?: string | undefined;
 }
 
-/** Undefined where the server is reached directly, as this machine always is. */
+/** Undefined if the server is reached directly, which is always the case for loopback. */
 export function environmentProxy(server: string, variables: ProxyVariables): string | undefined {
   const url = new URL(server);
   const { httpsProxy, httpProxy, noProxy = '' } = variables;

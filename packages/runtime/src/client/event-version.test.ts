@@ -30,12 +30,12 @@ describe('eventVersion', () => {
     expect(versionOf(event)).toBeUndefined();
   });
 
-  it('is not misled by text that looks like a key', () => {
+  it('ignores a string value that looks like the resourceVersion key', () => {
     const annotations = { note: '{"resourceVersion":"99"}' };
     expect(versionOf({ type: 'ADDED', object: { metadata: { annotations, resourceVersion: '12' } } })).toBe('12');
   });
 
-  it('reads nothing from a line that was cut', () => {
+  it('returns no version for a truncated line', () => {
     expect(eventVersion(Buffer.from('{"type":"ADDED","object":{"metadata":{"resourceVersion":"12'))).toBeUndefined();
   });
 });

@@ -7,42 +7,42 @@ import { isatty } from 'node:tty';
 import type { CredentialIssuer, IssuedCredentials } from './issued-credentials.ts';
 import type { KubeconfigFields } from './kubeconfig-fields.ts';
 
-const API_GROUP = 'client.authentication.k8s.io';
-const API_VERSIONS = [`${API_GROUP}/v1`, `${API_GROUP}/v1beta1`];
-const MODES = ['Never', 'IfAvailable', 'Always'];
-const MAX_OUTPUT_CHARS = 1_000_000;
-const MAX_EXCERPT_CHARS = 300;
+const apiGroup = 'client.authentication.k8s.io';
+const apiVersions = [`${apiGroup}/v1`, `${apiGroup}/v1beta1`];
+const interactiveModes = ['Never', 'IfAvailable', 'Always'];
+const maxOutputChars = 1_000_000;
+const maxExcerptChars = 300;
 
-/** What a plugin with `provideClusterInfo` learns of the cluster. */
+/** The cluster details that a plugin with `provideClusterInfo` receives. */
 export type ClusterInfo = Readonly<Record<string, unknown>>;
 
 /**
- * The plugin as the kubeconfig states it.
+ * The plugin that the kubeconfig configures.
  * @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix.
  */
 export function execPlugin(exec: KubeconfigFields, cluster: ClusterInfo): CredentialIssuer {
-  const stated = exec.text('command');
-  if (stated === '') throw exec.invalid('command', 'is missing; name the program that prints the credentials');
+  const configured = exec.text('command');
+  if (configured === '') throw exec.invalid('command', 'is missing; name the program that prints the credentials');
   const apiVersion = exec.text('apiVersion');
-  if (!API_VERSIONS.includes(apiVersion)) {
-    throw exec.invalid('apiVersion', `"${apiVersion}" is not supported; write ${API_VERSIONS.join(' or ')}`);
+  if (!apiVersions.includes(apiVersion)) {
+    throw exec.invalid('apiVersion', `"${apiVersion}" is not supported; write ${apiVersions.join(' or ')}`);
   }
-  const mode = exec.text('interactiveMode') || (apiVersion === API_VERSIONS[0] ? '' : 'IfAvailable');
-  if (!MODES.includes(mode)) {
+  const mode = exec.text('interactiveMode') || (apiVersion === apiVersions[0] ? '' : 'IfAvailable');
+  if (!interactiveModes.includes(mode)) {
     throw exec.invalid(
       'interactiveMode',
       `${mode === '' ? 'is missing' : `"${mode}" is unknown`}; write Never, IfAvailable or Always`,
     );
   }
-  // A bare name is looked up in PATH; any other relative path starts at the kubeconfig.
-  const command = /[/\\]/.test(stated) ? exec.absolute(stated) : stated;
+  // A bare name is looked up in PATH; any other relative path is resolved from the directory of the kubeconfig.
+  const command = /[/\\]/.test(configured) ? exec.absolute(configured) : configured;
   const variables = Object.fromEntries(exec.sections('env').map((entry) => [entry.text('name'), entry.text('value')]));
   const args = exec.texts('args');
   const spec = exec.flag('provideClusterInfo') ? { cluster } : {};
   const installHint = exec.text('installHint');
 
   return {
-    name: `${exec.path} "${stated}"`,
+    name: `${exec.path} "${configured}"`,
     issue: async (signal) => {
       const interactive = mode !== 'Never' && isatty(0);
       if (mode === 'Always' && !interactive) {
@@ -66,27 +66,27 @@ export function execPlugin(exec: KubeconfigFields, cluster: ClusterInfo): Creden
   };
 }
 
-/** Standard output of a plugin that ended well. What it tells people on standard error is shown while it runs. */
+/** The stdout of a plugin that exits with code 0. Its stderr is forwarded while it runs. */
 function outputOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let output = '';
-    let told = '';
+    let stderrTail = '';
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       output += text;
-      if (output.length > MAX_OUTPUT_CHARS) {
+      if (output.length > maxOutputChars) {
         child.kill();
-        reject(new Error(`it printed more than ${MAX_OUTPUT_CHARS} characters`));
+        reject(new Error(`it printed more than ${maxOutputChars} characters`));
       }
     });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       process.stderr.write(text);
-      told = (told + text).slice(-MAX_EXCERPT_CHARS);
+      stderrTail = (stderrTail + text).slice(-maxExcerptChars);
     });
     child.on('error', reject);
     child.on('close', (code, killedBy) => {
       if (code === 0) return resolve(output);
       const end = code === null ? `it was killed by ${killedBy}` : `it exited with code ${code}`;
-      reject(new Error([end, told.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': ')));
+      reject(new Error([end, stderrTail.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': ')));
     });
   });
 }

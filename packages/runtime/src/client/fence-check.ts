@@ -1,13 +1,13 @@
 /**
- * What a write checks of its leadership when it leaves. A process may be paused at any instruction (SIGSTOP, a suspended virtual
- * machine) and goes on where it stopped, so a write may still leave just after the check. The second look finds that out, and the
- * connection is reset at once.
+ * The fence check of a write, made as the request is sent. A process may be paused at any instruction (SIGSTOP, a
+ * suspended virtual machine) and then resume, so a write may be sent long after the check. A second check after the
+ * write detects that, and the connection is reset immediately.
  */
 import type { Clock } from '../clock.ts';
 import type { Leadership } from '../leadership-gate.ts';
 import type { HttpRequest } from './http-exchange.ts';
 
-/** `onLate` learns by how many milliseconds the lease had ended when the write was out. */
+/** `onLate` receives the milliseconds between the expiry of the lease and the sending of the write. */
 export function fenceCheck(
   fence: Leadership,
   clock: Clock,

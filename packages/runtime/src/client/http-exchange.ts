@@ -1,6 +1,7 @@
 /**
- * One HTTP request over an undici dispatcher, as a promise of the whole answer or as a stream of
- * chunks. Knows which side of "a byte was sent" a failure is on. No retries, no Kubernetes here.
+ * One HTTP request over an undici dispatcher, as a promise of the whole response or as a stream of chunks. Records
+ * whether a failure happened before or after the first byte was sent. It has no retries and nothing specific to
+ * Kubernetes.
  */
 import type { Dispatcher } from 'undici';
 
@@ -8,7 +9,7 @@ export interface HttpRequest {
   readonly origin: string;
   readonly path: string;
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
-  /** Each value of a list is a line of its own. */
+  /** An array is sent as one header line per value. */
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly body?: string | undefined;
   /** Close the socket afterwards. @default false */
@@ -21,19 +22,19 @@ export interface HttpRequest {
 
 export type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>;
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: ResponseHeaders;
   readonly body: Buffer;
 }
 
-/** Ends an exchange from outside. */
+/** Lets the caller abort an exchange. */
 export interface ExchangeControl {
   /** Destroys the socket; the exchange fails with `reason`. */
   abort(reason: Error): void;
 }
 
-/** The exchange failed. `sent` tells whether any byte of the request may have left. */
+/** The exchange failed. `sent` is whether any byte of the request may have been sent. */
 export class ExchangeError extends Error {
   override readonly name = 'ExchangeError';
   readonly sent: boolean;
@@ -51,7 +52,7 @@ interface ExchangeEvents {
   fail(error: ExchangeError): void;
 }
 
-/** Pausing stops reading from the socket, so the server feels the backpressure. */
+/** Pausing stops reading from the socket, which applies backpressure to the server. */
 export interface FlowControl extends ExchangeControl {
   pause(): void;
   resume(): void;
@@ -145,7 +146,7 @@ export function exchange(
     readonly onBody?: ((chunk: Buffer) => void) | undefined;
     readonly control?: (control: ExchangeControl) => void;
   },
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -173,7 +174,7 @@ export function exchange(
   });
 }
 
-/** Most answers come in one piece; joining copies. */
+/** Most responses arrive in one chunk, and concatenating would copy it. */
 function wholeOf(chunks: readonly Buffer[]): Buffer {
   const [first] = chunks;
   return first !== undefined && chunks.length === 1 ? first : Buffer.concat(chunks);

@@ -10,7 +10,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import { groupOf, type ResourceKind } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
-import { complete, deleteResultOf, objectOf, parseBody } from './answer-body.ts';
+import { complete, deleteResultOf, objectOf, parseBody } from './response-body.ts';
 import type { ApiCall } from './api-call.ts';
 import { collectionPath, objectPath, queryText, versionPath } from './api-paths.ts';
 import { clientMetrics } from './client-metrics.ts';
@@ -43,11 +43,11 @@ export interface HttpKubeClientOptions {
   readonly metrics?: Metrics;
   /** Concurrent short requests; watches do not count. Integer ≥ 1. @default 32 */
   readonly maxInflightRequests?: number;
-  /** @deprecated Has no effect: each write that carries a leadership checks it when it leaves. */
+  /** @deprecated Has no effect: each write that carries a leadership checks it as it is sent. */
   readonly fenced?: boolean;
   /**
-   * Milliseconds one attempt of a mutation may take. The API server itself gives up after 34 s, so that each of several slow
-   * admission webhooks has its time. @default 34000
+   * Milliseconds one attempt of a mutation may take. The API server itself times out after 34 s, which leaves time for
+   * several slow admission webhooks. @default 34000
    */
   readonly mutationTimeoutMs?: number;
   /** Milliseconds one attempt of a read may take, body included. @default 30000 */
@@ -56,10 +56,10 @@ export interface HttpKubeClientOptions {
   readonly userAgent?: string;
 }
 
-/** How long the API server works on a mutation at most. */
-const MUTATION_TIMEOUT_MS = 34_000;
+/** The API server's own timeout for a mutation. */
+const defaultMutationTimeoutMs = 34_000;
 /** An unpaginated list of a whole cluster may take as long as the server allows. */
-const FULL_LIST_TIMEOUT_MS = 60_000;
+const fullListTimeoutMs = 60_000;
 
 /** The OpenAPI document of one version of a group, as far as it is read here. */
 interface OpenApiDocument {
@@ -84,7 +84,7 @@ export class HttpKubeClient implements KubeClient {
     const { maxInflightRequests = 32 } = options;
     this.#sender = new RequestSender({ ...ports, random, logger, maxInflightRequests });
     this.#watches = new WatchOpener(ports);
-    this.#mutationTimeoutMs = options.mutationTimeoutMs ?? MUTATION_TIMEOUT_MS;
+    this.#mutationTimeoutMs = options.mutationTimeoutMs ?? defaultMutationTimeoutMs;
     this.#readTimeoutMs = options.readTimeoutMs ?? 30_000;
   }
 
@@ -109,7 +109,7 @@ export class HttpKubeClient implements KubeClient {
       resourceVersionMatch: options.resourceVersionMatch,
     });
     const read = this.#read(collectionPath(kind, options.namespace) + query, options.signal);
-    const timeoutMs = options.limit === undefined ? Math.max(FULL_LIST_TIMEOUT_MS, read.timeoutMs) : read.timeoutMs;
+    const timeoutMs = options.limit === undefined ? Math.max(fullListTimeoutMs, read.timeoutMs) : read.timeoutMs;
     const accept = acceptHeader(options.metadataOnly === true ? 'PartialObjectMetadataList' : undefined);
     const { receiver } = options;
     // A pooled socket calls back in the async context of the request that opened it, which may be another reconcile.
@@ -221,17 +221,17 @@ export class HttpKubeClient implements KubeClient {
       ...(dryRun === true ? { dryRun: ['All'] } : {}),
     };
     try {
-      const answer = await this.#sender.send({
+      const response = await this.#sender.send({
         ...this.#mutation(objectPath(kind, key, options.subresource), options),
         method: 'DELETE',
         repeatability: uid === undefined ? 'once' : 'repeatable',
         contentType: 'application/json',
         body: JSON.stringify(body),
       });
-      return deleteResultOf(kind, answer);
+      return deleteResultOf(kind, response);
     } catch (error) {
-      const otherIncarnation = isServerStatus(error, 409) && uid !== undefined && resourceVersion === undefined;
-      if (isObjectMissing(error) || otherIncarnation) {
+      const isUidMismatch = isServerStatus(error, 409) && uid !== undefined && resourceVersion === undefined;
+      if (isObjectMissing(error) || isUidMismatch) {
         return { outcome: 'absent' };
       }
       throw error;
@@ -240,8 +240,10 @@ export class HttpKubeClient implements KubeClient {
 
   async serves(kind: ResourceKind, options: CallOptions): Promise<boolean> {
     try {
-      const answer = await this.#sender.send(this.#read(versionPath(kind.apiVersion), options.signal));
-      const { resources = [] } = parseBody<{ readonly resources?: readonly { name: string; kind: string }[] }>(answer);
+      const response = await this.#sender.send(this.#read(versionPath(kind.apiVersion), options.signal));
+      const { resources = [] } = parseBody<{ readonly resources?: readonly { name: string; kind: string }[] }>(
+        response,
+      );
       return resources.some((resource) => resource.name === kind.plural && resource.kind === kind.kind);
     } catch (error) {
       if (isStatusError(error, 404)) {
@@ -252,8 +254,8 @@ export class HttpKubeClient implements KubeClient {
   }
 
   async schemaOf(kind: ResourceKind, options: CallOptions): Promise<object | undefined> {
-    const answer = await this.#sender.send(this.#read(`/openapi/v3${versionPath(kind.apiVersion)}`, options.signal));
-    const { components } = parseBody<OpenApiDocument>(answer);
+    const response = await this.#sender.send(this.#read(`/openapi/v3${versionPath(kind.apiVersion)}`, options.signal));
+    const { components } = parseBody<OpenApiDocument>(response);
     return Object.values(components?.schemas ?? {}).find((schema) =>
       schema['x-kubernetes-group-version-kind']?.some((named) => named.kind === kind.kind),
     );
@@ -268,8 +270,8 @@ export class HttpKubeClient implements KubeClient {
   async #groupVersions(group: string, { signal }: CallOptions): Promise<readonly string[]> {
     if (group === '') return ['v1'];
     try {
-      const answer = await this.#sender.send(this.#read(`/apis/${group}`, signal));
-      const { versions = [] } = parseBody<{ readonly versions?: readonly { groupVersion: string }[] }>(answer);
+      const response = await this.#sender.send(this.#read(`/apis/${group}`, signal));
+      const { versions = [] } = parseBody<{ readonly versions?: readonly { groupVersion: string }[] }>(response);
       return versions.map(({ groupVersion }) => groupVersion);
     } catch (error) {
       if (isStatusError(error, 404)) return [];
@@ -294,15 +296,15 @@ export class HttpKubeClient implements KubeClient {
       fieldManager: options.fieldManager,
       ...query,
       dryRun: options.dryRun === true ? 'All' : undefined,
-      // The server gives up when we do: an abandoned write ends there too.
+      // The server uses the same timeout, so it abandons the write when the client does.
       timeout: `${Math.ceil(this.#mutationTimeoutMs / 1_000)}s`,
     });
     return { path: path + text, timeoutMs: this.#mutationTimeoutMs, signal: options.signal, fence: options.fence };
   }
 
   async #write<T extends KubeObject>(kind: ResourceKind<T>, call: ApiCall): Promise<WriteResult<T>> {
-    const answer = await this.#sender.send(call);
-    return { object: objectOf(kind, answer), created: answer.status === 201 };
+    const response = await this.#sender.send(call);
+    return { object: objectOf(kind, response), created: response.status === 201 };
   }
 }
 

@@ -33,7 +33,7 @@ describe('HttpWatchStream', () => {
     expect(await readAll(stream)).toEqual([['ADDED', 'MODIFIED'], ['DELETED']]);
   });
 
-  it('stops reading from the socket while 1 MiB is unread, and goes on once it is taken', async () => {
+  it('pauses the socket while 1 MiB is unread, and resumes once that is consumed', async () => {
     const { stream, calls } = attached();
     stream.receive(event('ADDED', 'x'.repeat(600_000)));
     expect(calls).toEqual([]);
@@ -45,7 +45,7 @@ describe('HttpWatchStream', () => {
     await reading.return(undefined);
   });
 
-  it('yields what arrives while the socket is being resumed', async () => {
+  it('yields events that arrive while the socket is being resumed', async () => {
     const line = event('ADDED');
     const rest = [line.subarray(20)];
     const stream = new HttpWatchStream<KubeObject>({ complete: (object) => object });
@@ -57,7 +57,7 @@ describe('HttpWatchStream', () => {
     await reading.return(undefined);
   });
 
-  it('closes the socket when the consumer leaves', async () => {
+  it('closes the socket when the consumer stops iterating', async () => {
     const { stream, calls } = attached();
     stream.receive(event('ADDED'));
     const reading = stream[Symbol.asyncIterator]();
@@ -67,7 +67,7 @@ describe('HttpWatchStream', () => {
     expect(calls).toEqual(['resume', 'abort']);
   });
 
-  it('throws what broke it, after the events before it', async () => {
+  it("yields the earlier events, then throws the connection's error", async () => {
     const { stream } = attached();
     stream.receive(event('ADDED'));
     stream.fail(new Error('reset'));
@@ -76,14 +76,14 @@ describe('HttpWatchStream', () => {
     await expect(reading.next()).rejects.toThrow('reset');
   });
 
-  it('throws when it ends inside a line', async () => {
+  it('throws when the response ends in the middle of a line', async () => {
     const { stream } = attached();
     stream.receive(event('ADDED').subarray(0, 20));
     stream.finish();
     await expect(readAll(stream)).rejects.toMatchObject({ code: 'STREAM_CORRUPT' });
   });
 
-  it('hands on the status of an ERROR event, and a type it does not know as one', async () => {
+  it('yields the status of an ERROR event, and reports an unknown event type as ERROR', async () => {
     const { stream } = attached();
     stream.receive(Buffer.from('{"type":"ERROR","object":{"kind":"Status","code":410,"message":"too old"}}\n'));
     stream.receive(event('RENAMED'));

@@ -10,12 +10,12 @@ import { NdjsonDecoder } from './ndjson.ts';
 import type { StatusBody } from './status-error.ts';
 
 /** Unread bytes after which the socket is paused. */
-const HIGH_WATER_BYTES = 1024 * 1024;
+const highWaterBytes = 1024 * 1024;
 
 interface RawEvent {
   readonly type?: string;
   readonly object?: unknown;
-  /** Not decoded from the wire: the object is complete, and others hold it. */
+  /** Not decoded from the wire: the object is complete, and already cached. */
   readonly recognised?: true;
 }
 
@@ -64,13 +64,13 @@ export class HttpWatchStream<T extends KubeObject> implements WatchStream<T> {
       return;
     }
     this.#unreadBytes += chunk.length;
-    if (this.#unreadBytes > HIGH_WATER_BYTES) {
+    if (this.#unreadBytes > highWaterBytes) {
       this.#flow?.pause();
     }
     this.#notify();
   }
 
-  /** The server ended the answer. */
+  /** The server finished the response. */
   finish(): void {
     if (this.#ended) {
       return;
@@ -125,7 +125,7 @@ export class HttpWatchStream<T extends KubeObject> implements WatchStream<T> {
   #take(): WatchEvent<T>[][] {
     if (this.#unreadBytes > 0) {
       this.#unreadBytes = 0;
-      this.#flow?.resume(); // may receive at once what the socket holds, so the batches are taken after it
+      this.#flow?.resume(); // may deliver buffered data synchronously, so the batches are read after it
     }
     const batches = this.#batches;
     this.#batches = [];
@@ -158,7 +158,7 @@ export class HttpWatchStream<T extends KubeObject> implements WatchStream<T> {
   }
 }
 
-/** The event of an object that is known at the version the line names. */
+/** Returns the event without decoding it, if the object is already cached at the line's resourceVersion. */
 function recognise(line: Buffer, known: (resourceVersion: string) => unknown): RawEvent | undefined {
   const version = eventVersion(line);
   const object = version === undefined ? undefined : known(version);

@@ -1,4 +1,4 @@
-/** The user that a kubeconfig asks to act as, in the headers that the API server reads. */
+/** The impersonation headers for the `as` fields of a kubeconfig. */
 import type { Credentials } from './cluster-auth.ts';
 import type { KubeconfigFields } from './kubeconfig-fields.ts';
 
@@ -36,7 +36,7 @@ function headerText(user: KubeconfigFields, field: string, value: string): strin
   throw user.invalid(field, 'holds a line break or other control character, which an HTTP header cannot carry');
 }
 
-/** Keys such as `example.com/team`: what a header's name cannot hold is written as `%2f`. */
+/** Keys such as `example.com/team`: characters that a header name cannot contain are percent-encoded, as `%2f`. */
 function headerName(key: string): string {
   return [...Buffer.from(key.toLowerCase(), 'utf8')]
     .map((byte) => {

@@ -8,8 +8,8 @@ import { type Clock, systemClock } from '../clock.ts';
 import { RuntimeError } from '../errors.ts';
 import type { ClusterAuth, Credentials } from './cluster-auth.ts';
 
-const SERVICE_ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
-const REREAD_MS = 60_000;
+const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
+const rereadMs = 60_000;
 
 export interface InClusterAuthOptions {
   /** Value of `KUBERNETES_SERVICE_HOST`. */
@@ -36,13 +36,13 @@ export class InClusterAuth implements ClusterAuth {
   constructor(options: InClusterAuthOptions) {
     const host = options.host.includes(':') ? `[${options.host}]` : options.host;
     this.#server = `https://${host}:${options.port}`;
-    this.#directory = options.directory ?? SERVICE_ACCOUNT_DIRECTORY;
+    this.#directory = options.directory ?? serviceAccountDirectory;
     this.#clock = options.clock ?? systemClock;
   }
 
   async credentials(): Promise<Credentials> {
     const latest = this.#latest;
-    if (latest !== undefined && this.#clock.nowMs() - latest.readMs < REREAD_MS) {
+    if (latest !== undefined && this.#clock.nowMs() - latest.readMs < rereadMs) {
       return latest.credentials;
     }
     return (await this.#read()).credentials;
@@ -57,7 +57,10 @@ export class InClusterAuth implements ClusterAuth {
     if (this.#latest !== undefined) this.#latest = { ...this.#latest, readMs: Number.NEGATIVE_INFINITY };
   }
 
-  /** One read at a time; callers that ask meanwhile share its result. A volume that cannot be read leaves the last one valid. */
+  /**
+   * One read at a time; concurrent callers share its result. If the volume cannot be read, the previous credentials
+   * stay in use.
+   */
   #read(): Promise<Reading> {
     this.#reading ??= this.#readVolume()
       .catch((error: unknown) => {
@@ -73,7 +76,7 @@ export class InClusterAuth implements ClusterAuth {
   }
 
   async #readVolume(): Promise<Reading> {
-    const token = await this.#readFile('token'); // one after the other, so that the error always names the same file
+    const token = await this.#readFile('token'); // sequentially, so that the error always names the same file
     const ca = await this.#readFile('ca.crt');
     const credentials: Credentials = {
       server: this.#server,

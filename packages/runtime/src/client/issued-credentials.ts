@@ -1,4 +1,7 @@
-/** Port: credentials that a program or an identity provider hands out for a while. Implemented by exec and auth-provider plugins. */
+/**
+ * Port: temporary credentials that a program or an identity provider issues. Implemented by exec and auth-provider
+ * plugins.
+ */
 
 export interface IssuedCredentials {
   readonly token?: string;
@@ -11,6 +14,6 @@ export interface IssuedCredentials {
 export interface CredentialIssuer {
   /** For messages, such as `users["me"].exec "aws"`. */
   readonly name: string;
-  /** @throws Error whose message says why there are none; the abort reason of `signal`. */
+  /** @throws Error with the reason why no credentials were issued; the abort reason of `signal`. */
   issue(signal: AbortSignal): Promise<IssuedCredentials>;
 }

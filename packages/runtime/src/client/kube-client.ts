@@ -18,8 +18,8 @@ export interface CallOptions {
 
 export interface MutationOptions extends CallOptions {
   /**
-   * Checked when the request leaves the pool's queue, on every attempt: a lost leadership sends
-   * nothing. The request dies with the leadership's signal. Absent: unfenced.
+   * Checked when the request is sent, on every attempt: nothing is sent after leadership is lost. The leadership's
+   * signal aborts the request. Absent: unfenced.
    */
   readonly fence?: Leadership;
   /** `status`, `scale`, …; absent: the object itself. */
@@ -30,7 +30,7 @@ export interface MutationOptions extends CallOptions {
   readonly dryRun?: boolean;
 }
 
-/** What a list or watch covers. */
+/** The scope of a list or watch. */
 export interface Scope {
   /** Absent: all namespaces, or a cluster-scoped kind. */
   readonly namespace?: string;
@@ -67,13 +67,13 @@ export interface ListPage<T> {
 
 export interface WatchOptions extends CallOptions, Scope {
   readonly resourceVersion: string;
-  /** The server ends the watch after this long. */
+  /** The server closes the watch after this long. */
   readonly timeoutSeconds: number;
-  /** Called for every received chunk, complete event or not: the sign of life a watchdog needs. */
+  /** Called for every received chunk, complete event or not: the liveness signal that a watchdog needs. */
   readonly onBytes?: () => void;
   /**
    * The object at this version, when the caller has it already, such as from the response to its own write. Its event
-   * then carries that very object and need not be decoded. Not asked about deletions.
+   * then carries that same object and need not be decoded. Not called for deletions.
    */
   readonly known?: ((resourceVersion: string) => unknown) | undefined;
 }
@@ -99,7 +99,7 @@ export interface ApplyOptions extends MutationOptions {
 }
 
 export interface DeleteOptions extends MutationOptions {
-  /** Delete only this incarnation. */
+  /** Delete only the object with this UID. */
   readonly uid?: string;
   readonly resourceVersion?: string;
   readonly propagationPolicy?: 'Background' | 'Foreground' | 'Orphan';
@@ -113,8 +113,8 @@ export interface WriteResult<T> {
 }
 
 /**
- * `gone`: removed by this call. `terminating`: accepted, finalizers or grace keep the object for
- * now. `absent`: there was no such object (or not this UID).
+ * `gone`: removed by this call. `terminating`: accepted, finalizers or a grace period keep the object for now.
+ * `absent`: there was no such object (or not this UID).
  */
 export interface DeleteResult<T> {
   readonly outcome: 'gone' | 'terminating' | 'absent';
@@ -158,6 +158,6 @@ export interface KubeClient extends AsyncDisposable {
   serves(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<boolean>;
   /** Every `apiVersion` at which the server serves this resource now (discovery). Absent: only the kind's own version is known. */
   servedVersions?(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<readonly string[]>;
-  /** The OpenAPI schema by which the server reads objects of this kind; undefined when it publishes none. Every user may read it. */
+  /** The OpenAPI schema of this kind; undefined when it publishes none. Every user may read it. */
   schemaOf?(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<object | undefined>;
 }

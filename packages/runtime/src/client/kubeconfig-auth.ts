@@ -8,7 +8,7 @@ import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import type { ClusterAuth, Credentials, TlsMaterial } from './cluster-auth.ts';
 import { authProvider } from './auth-provider.ts';
-import { credentialProblem, isPrivateWay, type StatedValue } from './credential-problem.ts';
+import { credentialProblem, isSecureTransport, type FieldValue } from './credential-problem.ts';
 import { environmentProxy, type ProxyVariables } from './environment-proxy.ts';
 import { type ClusterInfo, execPlugin } from './exec-plugin.ts';
 import { impersonationHeaders } from './impersonation.ts';
@@ -17,12 +17,12 @@ import { type KubeconfigFields, kubeconfigInvalid } from './kubeconfig-fields.ts
 import { type ChosenContext, type KubeconfigChoice, readContext } from './kubeconfig-files.ts';
 import { SharedTask } from './shared-task.ts';
 
-/** Files are read again this often: tokens and certificates rotate. */
-const REREAD_MS = 60_000;
-/** A plugin may wait for a person, so it has no limit; after this long, the log says what everything waits for. */
-const SLOW_PLUGIN_MS = 10_000;
+/** How often the files are reread, because tokens and certificates rotate. */
+const rereadMs = 60_000;
+/** A plugin may wait for user input, so it has no timeout. After this long, a warning is logged. */
+const slowPluginMs = 10_000;
 /** Name of the cluster's extension that is meant for its plugin. */
-const EXEC_EXTENSION = 'client.authentication.k8s.io/exec';
+const execExtension = 'client.authentication.k8s.io/exec';
 
 export interface KubeconfigAuthOptions extends KubeconfigChoice {
   /** Proxies of the environment; `proxy-url` of the kubeconfig wins. */
@@ -31,12 +31,12 @@ export interface KubeconfigAuthOptions extends KubeconfigChoice {
   readonly logger?: Logger;
 }
 
-/** What the files say, without what a plugin adds. */
-interface Stated {
+/** The contents of the files, without the credentials that a plugin adds. */
+interface FileConfig {
   readonly clusterName: string;
   readonly credentials: Credentials;
   readonly issuer: CredentialIssuer | undefined;
-  /** The same text means the same issuer. */
+  /** An equal string means the same issuer. */
   readonly issuerText: string;
 }
 
@@ -49,27 +49,27 @@ export class KubeconfigAuth implements ClusterAuth {
   readonly #options: KubeconfigAuthOptions;
   readonly #clock: Clock;
   readonly #reading: SharedTask<Credentials> = new SharedTask((signal) => this.#read(signal));
-  #stated: Stated;
+  #configured: FileConfig;
   #issued: IssuedCredentials | undefined;
   #latest: Latest | undefined;
 
-  private constructor(options: KubeconfigAuthOptions, clock: Clock, stated: Stated) {
+  private constructor(options: KubeconfigAuthOptions, clock: Clock, configured: FileConfig) {
     this.#options = options;
     this.#clock = clock;
-    this.#stated = stated;
+    this.#configured = configured;
   }
 
   /**
-   * Reads and checks the files. What plugins give is seen with the first request only.
+   * Reads and checks the files. Plugins do not run until the first request.
    * @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix.
    */
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
-    return new KubeconfigAuth(options, clock, await readStated(options, clock));
+    return new KubeconfigAuth(options, clock, await readFileConfig(options, clock));
   }
 
   get clusterName(): string {
-    return this.#stated.clusterName;
+    return this.#configured.clusterName;
   }
 
   async credentials({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Credentials> {
@@ -81,7 +81,7 @@ export class KubeconfigAuth implements ClusterAuth {
 
   async refresh(rejected: Credentials, { signal }: { readonly signal?: AbortSignal } = {}): Promise<boolean> {
     const before = JSON.stringify(rejected);
-    // Of many requests that were refused at once, the first one renews for all.
+    // If many concurrent requests get a 401, the first refreshes the credentials for all.
     if (this.#latest !== undefined && JSON.stringify(this.#latest.credentials) === before) {
       this.#latest = undefined;
       this.#issued = undefined;
@@ -89,22 +89,22 @@ export class KubeconfigAuth implements ClusterAuth {
     return JSON.stringify(await this.credentials(signal === undefined ? {} : { signal })) !== before;
   }
 
-  /** Keeps what an exec plugin has issued: during an outage this is called twice a second. */
+  /** Keeps the credentials of an exec plugin: during an outage this is called twice a second. */
   reload(): void {
     if (this.#latest !== undefined) this.#latest = { ...this.#latest, untilMs: Number.NEGATIVE_INFINITY };
   }
 
   async #read(signal: AbortSignal): Promise<Credentials> {
-    // A file that is being replaced leaves what was read before valid.
-    const stated = await readStated(this.#options, this.#clock).catch(() => this.#stated);
-    const isSameIssuer = stated.issuerText === this.#stated.issuerText;
+    // While a file is being replaced, its previous contents stay in use.
+    const configured = await readFileConfig(this.#options, this.#clock).catch(() => this.#configured);
+    const isSameIssuer = configured.issuerText === this.#configured.issuerText;
     if (!isSameIssuer) this.#issued = undefined;
-    const issuer = isSameIssuer ? this.#stated.issuer : stated.issuer;
-    this.#stated = { ...stated, issuer };
-    const plain = stated.credentials;
+    const issuer = isSameIssuer ? this.#configured.issuer : configured.issuer;
+    this.#configured = { ...configured, issuer };
+    const plain = configured.credentials;
     const credentials = issuer === undefined ? plain : withIssued(plain, await this.#issue(issuer, signal));
     const leftMs = (this.#issued?.expiresMs ?? Infinity) - this.#clock.wallMs();
-    this.#latest = { credentials, untilMs: this.#clock.nowMs() + Math.min(REREAD_MS, leftMs) };
+    this.#latest = { credentials, untilMs: this.#clock.nowMs() + Math.min(rereadMs, leftMs) };
     return credentials;
   }
 
@@ -112,12 +112,12 @@ export class KubeconfigAuth implements ClusterAuth {
     const known = this.#issued;
     if (known !== undefined && this.#clock.wallMs() < (known.expiresMs ?? Infinity)) return known;
     const { files, logger = silentLogger } = this.#options;
-    const slow = this.#clock.setTimer(SLOW_PLUGIN_MS, () => {
-      logger.warn('a credential plugin has not returned yet', { plugin: issuer.name, waitedMs: SLOW_PLUGIN_MS });
+    const slow = this.#clock.setTimer(slowPluginMs, () => {
+      logger.warn('a credential plugin has not returned yet', { plugin: issuer.name, waitedMs: slowPluginMs });
     });
     try {
       const issued = await issuer.issue(signal);
-      const problem = credentialProblem(statedBy(issued, this.#stated.credentials.server));
+      const problem = credentialProblem(issuedFields(issued, this.#configured.credentials.server));
       if (problem !== undefined) throw new Error(problem);
       this.#issued = issued;
       return issued;
@@ -137,8 +137,11 @@ function withIssued(plain: Credentials, { token, cert, key }: IssuedCredentials)
   return { ...plain, tls: { ...plain.tls, ...pair }, headers: { ...plain.headers, ...authorization } };
 }
 
-function statedBy({ token, cert, key }: IssuedCredentials, server: string): Parameters<typeof credentialProblem>[0] {
-  const at = (field: string, value: string | undefined): StatedValue | undefined =>
+function issuedFields(
+  { token, cert, key }: IssuedCredentials,
+  server: string,
+): Parameters<typeof credentialProblem>[0] {
+  const at = (field: string, value: string | undefined): FieldValue | undefined =>
     value === undefined ? undefined : { field: `status.${field}`, value };
   return {
     server: { field: 'server', value: server },
@@ -148,15 +151,15 @@ function statedBy({ token, cert, key }: IssuedCredentials, server: string): Para
   };
 }
 
-async function readStated(options: KubeconfigAuthOptions, clock: Clock): Promise<Stated> {
+async function readFileConfig(options: KubeconfigAuthOptions, clock: Clock): Promise<FileConfig> {
   const context = await readContext(options);
   const { cluster, user } = context;
-  const server: StatedValue = { field: cluster.pathOf('server'), value: cluster.text('server') };
+  const server: FieldValue = { field: cluster.pathOf('server'), value: cluster.text('server') };
   if (server.value === '') throw cluster.invalid('server', 'is missing; write https://host:port');
-  const ca = await statedPem(cluster, 'certificate-authority');
-  const cert = user && (await statedPem(user, 'client-certificate'));
-  const key = user && (await statedPem(user, 'client-key'));
-  const token = user && (await statedToken(user));
+  const ca = await readPem(cluster, 'certificate-authority');
+  const cert = user && (await readPem(user, 'client-certificate'));
+  const key = user && (await readPem(user, 'client-key'));
+  const token = user && (await readToken(user));
   const problem = credentialProblem({ server, ca, cert, key, token });
   if (problem !== undefined) throw kubeconfigInvalid([(user ?? cluster).file], problem);
 
@@ -175,9 +178,9 @@ async function readStated(options: KubeconfigAuthOptions, clock: Clock): Promise
   if (token !== undefined && basic !== undefined) {
     throw kubeconfigInvalid([cluster.file], `${token.field} competes with username and password; remove one of them`);
   }
-  const sendsCredentials = isPrivateWay(server.value);
-  const stated = token === undefined ? basic : `Bearer ${token.value}`;
-  const authorization = sendsCredentials ? stated : undefined;
+  const sendsCredentials = isSecureTransport(server.value);
+  const configured = token === undefined ? basic : `Bearer ${token.value}`;
+  const authorization = sendsCredentials ? configured : undefined;
   return {
     clusterName: context.clusterName,
     credentials: {
@@ -191,7 +194,7 @@ async function readStated(options: KubeconfigAuthOptions, clock: Clock): Promise
 }
 
 /** `FIELD-data` in base64, else the file that `FIELD` names. */
-async function statedPem(fields: KubeconfigFields, name: string): Promise<StatedValue | undefined> {
+async function readPem(fields: KubeconfigFields, name: string): Promise<FieldValue | undefined> {
   const data = fields.text(`${name}-data`);
   if (data !== '') {
     return { field: fields.pathOf(`${name}-data`), value: Buffer.from(data, 'base64').toString('utf8') };
@@ -199,8 +202,8 @@ async function statedPem(fields: KubeconfigFields, name: string): Promise<Stated
   return fields.text(name) === '' ? undefined : { field: fields.pathOf(name), value: await readNamed(fields, name) };
 }
 
-/** The file wins over the inline token, which is its substitute while the file is empty or cannot be read. */
-async function statedToken(user: KubeconfigFields): Promise<StatedValue | undefined> {
+/** The token file takes precedence. The inline token is the fallback while the file is empty or unreadable. */
+async function readToken(user: KubeconfigFields): Promise<FieldValue | undefined> {
   const token = user.text('token');
   const inline = token === '' ? undefined : { field: user.pathOf('token'), value: token };
   if (user.text('tokenFile') === '') return inline;
@@ -235,14 +238,14 @@ function basicAuth(user: KubeconfigFields): string | undefined {
 }
 
 function proxyOf(cluster: KubeconfigFields, variables: ProxyVariables): string | undefined {
-  const stated = cluster.text('proxy-url');
-  const proxy = stated === '' ? environmentProxy(cluster.text('server'), variables) : stated;
+  const configured = cluster.text('proxy-url');
+  const proxy = configured === '' ? environmentProxy(cluster.text('server'), variables) : configured;
   if (proxy === undefined || /^(https?|socks5):$/.test(URL.canParse(proxy) ? new URL(proxy).protocol : ''))
     return proxy;
   // without the value, which may hold a password
   const problem =
     'is not the URL of a supported proxy; write http://host:port, https://host:port or socks5://host:port';
-  throw stated === ''
+  throw configured === ''
     ? kubeconfigInvalid(
         [cluster.file],
         `the proxy that the environment names for ${cluster.pathOf('server')} ${problem}`,
@@ -250,11 +253,14 @@ function proxyOf(cluster: KubeconfigFields, variables: ProxyVariables): string |
     : cluster.invalid('proxy-url', problem);
 }
 
-/** As with kubectl, a plugin is asked only where the files hold no token or password, and `exec` only without certificate, too. */
+/**
+ * As in kubectl, a plugin runs only if the files have no token or password; `exec` also requires that they have no
+ * certificate.
+ */
 function issuerOf(
   { cluster, user }: ChosenContext,
   { isNeeded, tls, clock }: { readonly isNeeded: boolean; readonly tls: TlsMaterial; readonly clock: Clock },
-): Pick<Stated, 'issuer' | 'issuerText'> {
+): Pick<FileConfig, 'issuer' | 'issuerText'> {
   const exec = user?.section('exec');
   const provider = user?.section('auth-provider');
   if (exec !== undefined && provider !== undefined) {
@@ -270,7 +276,7 @@ function issuerOf(
 
 /** `spec.cluster` of an `ExecCredential`. */
 function clusterInfo(cluster: KubeconfigFields, { ca, servername, rejectUnauthorized }: TlsMaterial): ClusterInfo {
-  const extension = cluster.sections('extensions').find((entry) => entry.raw('name') === EXEC_EXTENSION);
+  const extension = cluster.sections('extensions').find((entry) => entry.raw('name') === execExtension);
   const proxyUrl = cluster.text('proxy-url');
   return {
     server: cluster.text('server'),

@@ -1,13 +1,13 @@
 /**
- * The fields of one entry of a kubeconfig, as kubectl reads them: an absent or null field is empty, and a value of another type is
- * refused. Errors name file, field and fix, and never show a value, which may be a secret.
+ * The fields of one entry of a kubeconfig, as kubectl reads them: an absent or null field is empty, and a value of
+ * another type is rejected. Errors name file, field and fix, and never show a value, which may be a secret.
  */
 import { dirname, resolve } from 'node:path';
 import { RuntimeError } from '../errors.ts';
 
 export class KubeconfigFields {
   readonly file: string;
-  /** Where the fields stand in the file, such as `users["me"]`. */
+  /** The location of the fields in the file, such as `users["me"]`. */
   readonly path: string;
   readonly #fields: Readonly<Record<string, unknown>>;
 
@@ -25,7 +25,7 @@ export class KubeconfigFields {
     return Object.keys(this.#fields);
   }
 
-  /** The value as it stands. */
+  /** The unchecked value. */
   raw(name: string): unknown {
     return this.#fields[name] ?? undefined;
   }
@@ -53,7 +53,7 @@ export class KubeconfigFields {
     return this.#listOf(name).map((value, i) => new KubeconfigFields(this.file, this.pathOf(`${name}[${i}]`), value));
   }
 
-  /** What a relative path means: it starts at the kubeconfig. */
+  /** Resolves a relative path from the kubeconfig's directory. */
   absolute(path: string): string {
     return resolve(dirname(this.file), path);
   }

@@ -1,7 +1,7 @@
 /** Parses the body of one list response while it arrives. */
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import { complete, listPageOf, parseJson } from './answer-body.ts';
+import { complete, listPageOf, parseJson } from './response-body.ts';
 import type { ListPage } from './kube-client.ts';
 import { ListSplitter } from './list-splitter.ts';
 

@@ -23,7 +23,7 @@ it.each([
   { order: 'metadata first', list: { metadata, other: [1, 2], items }, indent: 0 },
   { order: 'items first', list: { items, other: [1, 2], metadata }, indent: 0 },
   { order: 'indented', list: { metadata, items }, indent: 2 },
-])('the parts add up to the list wherever the chunks end: $order', ({ list, indent }) => {
+])('the parts reassemble into the list for any chunk boundaries: $order', ({ list, indent }) => {
   const json = JSON.stringify(list, undefined, indent);
   for (let chunkBytes = 1; chunkBytes <= 60; chunkBytes++) {
     for (const batchLength of [1, 50, 150]) {

@@ -5,10 +5,10 @@
 import { StringDecoder } from 'node:string_decoder';
 
 /** Characters after which the complete items are split off. */
-const BATCH_LENGTH = 512 * 1024;
+const defaultBatchLength = 512 * 1024;
 /** Inside the list object and its array. */
-const ITEM_DEPTH = 2;
-const ITEMS_KEY = /"items"\s*:\s*\[$/;
+const itemDepth = 2;
+const itemsKey = /"items"\s*:\s*\[$/;
 
 export class ListSplitter {
   readonly #decoder = new StringDecoder('utf8');
@@ -17,7 +17,7 @@ export class ListSplitter {
   #json = '';
   #splitAtLength: number;
 
-  constructor(batchLength: number = BATCH_LENGTH) {
+  constructor(batchLength: number = defaultBatchLength) {
     this.#batchLength = batchLength;
     this.#splitAtLength = batchLength;
   }
@@ -50,11 +50,11 @@ function completeItems(json: string): { readonly start: number; readonly end: nu
       i = closingQuote(json, i);
     } else if (character === '{' || character === '[') {
       depth += 1;
-      if (depth === ITEM_DEPTH && ITEMS_KEY.test(json.slice(Math.max(0, i - 32), i + 1))) start ??= i + 1;
+      if (depth === itemDepth && itemsKey.test(json.slice(Math.max(0, i - 32), i + 1))) start ??= i + 1;
     } else if (character === '}' || character === ']') {
       depth -= 1;
-      if (depth < ITEM_DEPTH && start !== undefined) break;
-    } else if (character === ',' && depth === ITEM_DEPTH && start !== undefined) {
+      if (depth < itemDepth && start !== undefined) break;
+    } else if (character === ',' && depth === itemDepth && start !== undefined) {
       end = i;
     }
   }

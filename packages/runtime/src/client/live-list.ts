@@ -4,7 +4,7 @@ import type { ObjectKey } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import type { KubeClient, Scope } from './kube-client.ts';
 
-const PAGE_LIMIT = 500;
+const pageLimit = 500;
 
 interface LiveListOptions extends Scope {
   readonly signal: AbortSignal;
@@ -20,7 +20,7 @@ export async function* livePages<T extends KubeObject>(
   do {
     const page = await client.listPage(kind, {
       ...options,
-      limit: PAGE_LIMIT,
+      limit: pageLimit,
       ...(token === undefined ? {} : { continue: token }),
     });
     yield page.items;
@@ -41,7 +41,10 @@ export async function listLive<T extends KubeObject>(
   return items;
 }
 
-/** An object as the server has it now. By a list, because an operator that watches a kind may list it, and perhaps not get it. */
+/**
+ * Reads one object from the API server. It uses a list, because an operator that watches a kind has permission to
+ * `list` it, but perhaps not to `get` it.
+ */
 export async function readListed<T extends KubeObject>(
   client: Pick<KubeClient, 'listPage'>,
   kind: ResourceKind<T>,

@@ -16,7 +16,7 @@ function decodeInChunks(bytes: Buffer, sizes: readonly number[]): unknown[] {
 }
 
 describe('NdjsonDecoder', () => {
-  it('gives the same values however lines and characters are cut into chunks', () => {
+  it('decodes the same values for any chunk boundaries', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 });
     fc.assert(
       fc.property(fc.array(fc.jsonValue()), sizes, (values, cuts) => {
@@ -36,25 +36,25 @@ describe('NdjsonDecoder', () => {
     expect(decodeInChunks(Buffer.from('\n1\n\n'), [64])).toEqual([1]);
   });
 
-  it('refuses a line beyond its limit, before it is complete', () => {
+  it('rejects a line over the limit before it is complete', () => {
     const decoder = new NdjsonDecoder({ maxLineBytes: 10 });
     decoder.push(Buffer.from('"12345678'));
     expect(() => decoder.push(Buffer.from('90'))).toThrow('a line exceeds 10 B (11 B so far); reconnect');
   });
 
-  it('refuses a stream that ends inside a line', () => {
+  it('rejects a stream that ends in the middle of a line', () => {
     const decoder = new NdjsonDecoder();
     decoder.push(Buffer.from('{"type":"ADD'));
     expect(() => decoder.end()).toThrow('the stream ended inside a line after 12 B; reconnect');
   });
 
-  it('refuses a line that is not valid JSON', () => {
+  it('rejects a line that is not valid JSON', () => {
     expect(() => new NdjsonDecoder().push(Buffer.from('<html>\n'))).toThrow(
       'a line of 6 B is not valid JSON; reconnect',
     );
   });
 
-  it('asks for each line whether it is known, and decodes it when not', () => {
+  it('decodes only the lines that `recognise` does not return a value for', () => {
     const recognise = (line: Buffer): unknown => ({ '"a"': 'known' })[line.toString()];
     const decoder = new NdjsonDecoder({ recognise });
     expect(decoder.push(Buffer.from('"a"\n"b"\n'))).toEqual(['known', 'b']);

@@ -1,12 +1,12 @@
 /**
- * Splits a byte stream into lines of JSON. Works on bytes, so a character or a line may be cut
- * anywhere between two chunks.
+ * Splits a byte stream into lines of JSON. Works on bytes, so a character or a line may be split anywhere between two
+ * chunks.
  */
 import { RuntimeError } from '../errors.ts';
 
 /** A longer line cannot be a watch event: objects are limited to a few MiB by the server's storage. */
-const MAX_LINE_BYTES = 32 * 1024 * 1024;
-const NEWLINE = 0x0a;
+const defaultMaxLineBytes = 32 * 1024 * 1024;
+const newline = 0x0a;
 
 export class NdjsonDecoder {
   readonly #maxLineBytes: number;
@@ -16,18 +16,18 @@ export class NdjsonDecoder {
 
   /** `recognise` may know the value of a line without parsing it; undefined when it does not. */
   constructor(options: { readonly maxLineBytes?: number; readonly recognise?: (line: Buffer) => unknown } = {}) {
-    this.#maxLineBytes = options.maxLineBytes ?? MAX_LINE_BYTES;
+    this.#maxLineBytes = options.maxLineBytes ?? defaultMaxLineBytes;
     this.#recognise = options.recognise ?? nothing;
   }
 
   /**
    * The values of all lines completed by `chunk`; blank lines are ignored.
-   * @throws RuntimeError `STREAM_CORRUPT` when a line is too long or no JSON.
+   * @throws RuntimeError `STREAM_CORRUPT` when a line is too long or not valid JSON.
    */
   push(chunk: Buffer): unknown[] {
     const values: unknown[] = [];
     let start = 0;
-    for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
+    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, start)) {
       const line = this.#complete(chunk.subarray(start, end));
       start = end + 1;
       if (line.length > 0) {
@@ -38,7 +38,7 @@ export class NdjsonDecoder {
     return values;
   }
 
-  /** Call at the end of the stream. @throws RuntimeError `STREAM_CORRUPT` when a line was cut short. */
+  /** Call at the end of the stream. @throws RuntimeError `STREAM_CORRUPT` when a line was truncated. */
   end(): void {
     if (this.#partBytes > 0) {
       throw new RuntimeError('STREAM_CORRUPT', `the stream ended inside a line after ${this.#partBytes} B; reconnect`);

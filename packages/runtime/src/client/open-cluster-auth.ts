@@ -25,7 +25,7 @@ export interface ClusterEnvironment {
   /** `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, for kubeconfigs without `proxy-url`; a pod reaches its API server directly. */
   readonly proxies?: ProxyVariables | undefined;
   readonly clock?: Clock;
-  /** Gets a warning when a credential plugin does not return. @default nothing is logged */
+  /** Receives a warning when a credential plugin does not return. @default nothing is logged */
   readonly logger?: Logger;
 }
 
@@ -43,7 +43,7 @@ export async function openClusterAuth(environment: ClusterEnvironment): Promise<
       'no cluster is configured: set KUBECONFIG to a kubeconfig file, or run inside a cluster',
     );
   }
-  const { KubeconfigAuth } = await import('./kubeconfig-auth.ts'); // pods do without it
+  const { KubeconfigAuth } = await import('./kubeconfig-auth.ts'); // not needed in a pod
   return KubeconfigAuth.open({
     files: files.length === 0 ? [join(home, '.kube', 'config')] : files,
     ...(context === undefined ? {} : { context }),

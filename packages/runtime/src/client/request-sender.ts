@@ -1,9 +1,9 @@
 /**
- * Sends one call until it has a response or is given up: a free slot, credentials, a socket, and the attempts that `retry-policy.ts`
- * allows.
+ * Sends one call until it has a response or fails permanently. It acquires a slot, credentials, a socket; it retries as
+ * `retry-policy.ts` allows.
  *
- * Guarantees: at most `maxInflightRequests` concurrent requests; a fenced write checks its leadership each time it is sent, on every
- * attempt, and is aborted when the leadership ends.
+ * Guarantees: at most `maxInflightRequests` concurrent requests; a fenced write checks its leadership each time it is
+ * sent, on every attempt, and is aborted when the leadership ends.
  */
 import { type Clock, sleep } from '../clock.ts';
 import { isRuntimeError, RuntimeError } from '../errors.ts';
@@ -15,7 +15,7 @@ import type { ClientMetrics } from './client-metrics.ts';
 import type { ClusterAuth, Credentials } from './cluster-auth.ts';
 import type { ConnectionPool } from './connection-pool.ts';
 import { fenceCheck } from './fence-check.ts';
-import { exchange, type ExchangeControl, ExchangeError, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
+import { exchange, type ExchangeControl, ExchangeError, type HttpResponse, type HttpRequest } from './http-exchange.ts';
 import { RequestSlots } from './request-slots.ts';
 import { decideRetry, isOutcomeUnknown, parseRetryAfter, type RequestFailure } from './retry-policy.ts';
 import { isCertificateError, serverCertificateHint } from './server-certificate-hint.ts';
@@ -35,7 +35,7 @@ export interface RequestSenderOptions {
 }
 
 type AttemptOutcome =
-  | { readonly type: 'answer'; readonly answer: HttpAnswer }
+  | { readonly type: 'response'; readonly response: HttpResponse }
   | {
       readonly type: 'failed';
       readonly failure: RequestFailure;
@@ -44,7 +44,7 @@ type AttemptOutcome =
     };
 
 /** Just below the longest string V8 can hold, which is what JSON.parse needs. */
-const MAX_BODY_BYTES = 500 * 1024 * 1024;
+const maxResponseBytes = 500 * 1024 * 1024;
 
 export class RequestSender {
   readonly #options: RequestSenderOptions;
@@ -62,13 +62,13 @@ export class RequestSender {
    * @throws StatusError for a response that is final, RuntimeError `API_UNREACHABLE`, `WRITE_OUTCOME_UNKNOWN` or `LEADERSHIP_LOST`,
    * and the reason of `call.signal`.
    */
-  async send(call: ApiCall): Promise<HttpAnswer> {
+  async send(call: ApiCall): Promise<HttpResponse> {
     const { auth, clock, random, metrics } = this.#options;
     let refreshed = false;
     let wasUnknown = false;
     for (let attempt = 1; ; attempt++) {
       const outcome = await this.#attempt(call);
-      if (outcome.type === 'answer') return outcome.answer;
+      if (outcome.type === 'response') return outcome.response;
       const { failure, error, credentials } = outcome;
       if (failure.type === 'status' && failure.code === 401 && !refreshed) {
         refreshed = true;
@@ -109,18 +109,18 @@ export class RequestSender {
     const startedMs = clock.nowMs();
     let stopWatching: (() => void) | undefined;
     try {
-      const answer = await exchange(socket.dispatcher, request, {
-        maxBodyBytes: MAX_BODY_BYTES,
+      const response = await exchange(socket.dispatcher, request, {
+        maxBodyBytes: maxResponseBytes,
         onBody: call.openBody?.(),
         control: (control) => {
-          stopWatching = this.#abortWhenOver(call, control);
+          stopWatching = this.#scheduleAbort(call, control);
         },
       });
-      socket.giveBack();
-      metrics.requests.inc({ code: String(answer.status), method });
+      socket.release();
+      metrics.requests.inc({ code: String(response.status), method });
       metrics.durations.observe((clock.nowMs() - startedMs) / 1_000, { method });
-      this.#warnings.report(answer.headers, describeCall(call));
-      return this.#judge(call, answer, credentials);
+      this.#warnings.report(response.headers, describeCall(call));
+      return this.#classify(call, response, credentials);
     } catch (error) {
       socket.discard();
       const failure = error instanceof ExchangeError ? error : new ExchangeError(true, error as Error);
@@ -149,19 +149,22 @@ export class RequestSender {
     return { ...request, ...fenceCheck(fence, clock, onLate) };
   }
 
-  #judge(call: ApiCall, answer: HttpAnswer, credentials: Credentials): AttemptOutcome {
-    if (answer.status >= 200 && answer.status < 300) return { type: 'answer', answer };
-    const retryAfterMs = parseRetryAfter(answer.headers['retry-after'], this.#options.clock.wallMs());
-    const error = parseStatusError({ ...answer, retryAfterMs }, describeCall(call), credentials.server);
+  #classify(call: ApiCall, response: HttpResponse, credentials: Credentials): AttemptOutcome {
+    if (response.status >= 200 && response.status < 300) return { type: 'response', response };
+    const retryAfterMs = parseRetryAfter(response.headers['retry-after'], this.#options.clock.wallMs());
+    const error = parseStatusError({ ...response, retryAfterMs }, describeCall(call), credentials.server);
     const failure: RequestFailure = isDenied(error)
       ? { type: 'denied' }
-      : { type: 'status', code: answer.status, retryAfterMs };
+      : { type: 'status', code: response.status, retryAfterMs };
     if (isOutcomeUnknown(failure)) call.fence?.unanswered?.();
     return { type: 'failed', failure, error, credentials };
   }
 
-  /** Aborts the attempt at its deadline, with the caller's signal, and when its leadership ends. Returns how to stop watching. */
-  #abortWhenOver({ signal, fence, timeoutMs }: ApiCall, control: ExchangeControl): () => void {
+  /**
+   * Aborts the attempt at its deadline, with the caller's signal, and when its leadership ends. Returns a function that
+   * cancels this.
+   */
+  #scheduleAbort({ signal, fence, timeoutMs }: ApiCall, control: ExchangeControl): () => void {
     const ignoreSignal = onAbort(signal, () => control.abort(abortReason(signal)));
     const ignoreFence =
       fence &&

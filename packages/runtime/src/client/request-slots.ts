@@ -13,12 +13,12 @@ export class RequestSlots {
     this.#free = count;
   }
 
-  /** Requests that wait for a slot. Bounded by the callers, each of which waits for its own answer. */
+  /** Requests that wait for a slot. Bounded by the callers, each of which waits for its own response. */
   get waitingCount(): number {
     return this.#waiters.size;
   }
 
-  /** Resolves with the function that gives the slot back (idempotent). @throws `signal.reason` */
+  /** Resolves with the function that releases the slot (idempotent). @throws `signal.reason` */
   async acquire(signal: AbortSignal): Promise<() => void> {
     signal.throwIfAborted();
     if (this.#free > 0) {
@@ -30,7 +30,7 @@ export class RequestSlots {
     return () => {
       if (held) {
         held = false;
-        this.#giveBack();
+        this.#release();
       }
     };
   }
@@ -52,7 +52,7 @@ export class RequestSlots {
   }
 
   /** The slot passes straight to the longest waiter, if there is one. */
-  #giveBack(): void {
+  #release(): void {
     const [next] = this.#waiters;
     if (next === undefined) {
       this.#free += 1;

@@ -1,10 +1,10 @@
 /**
- * Opens sockets that reset their TCP connection when they are destroyed: what the kernel has not delivered by then, it
- * never will. An ordinary close delivers everything that was written, even minutes later when a broken network heals,
- * and a write under a leadership that is long over would still be carried out.
+ * Opens sockets that reset their TCP connection when they are destroyed, so the kernel discards undelivered data. An
+ * ordinary close delivers everything that was written, even minutes later when a partition heals. The API server would
+ * then execute a write whose leadership expired long ago.
  *
- * Only TCP itself can be reset, so TLS is put on a TCP connection of our own. Destroying TLS destroys the connection
- * below it, and there the reset happens: resetting first would pull the connection from under TLS, which crashes Node.
+ * Only a TCP socket can be reset, so TLS is layered on a separately opened TCP connection. Destroying the TLS socket
+ * destroys that connection, which triggers the reset. Resetting it first, while TLS still uses it, crashes Node.
  */
 import type { Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
@@ -13,7 +13,7 @@ import { buildConnector } from 'undici';
 export interface ResetConnectorOptions {
   /** Milliseconds that TCP and then the TLS handshake may take. */
   readonly timeout: number;
-  /** Milliseconds without traffic until TCP asks whether the other side is there. */
+  /** Milliseconds without traffic until TCP sends a keepalive probe. */
   readonly keepAliveInitialDelay: number;
   /** Certificates, as in `tls.connect`. */
   readonly tls: Readonly<Record<string, unknown>>;
@@ -52,7 +52,7 @@ export function resetConnector(options: ResetConnectorOptions): buildConnector.c
   };
 }
 
-/** Once it has begun to close by itself, there is nothing left to take back. */
+/** A socket that has already begun a graceful close is not reset. */
 function resetWhenDestroyed(tcp: Socket): void {
   const destroy = tcp.destroy.bind(tcp);
   tcp.destroy = (error) => {

@@ -46,7 +46,7 @@ describe('decideRetry', () => {
       decision: 'unreachable',
       why: 'five attempts',
     },
-    { failure: lost, attempt: 1, requests: ['read', 'repeatable'], decision: '100 ms', why: 'twice is harmless' },
+    { failure: lost, attempt: 1, requests: ['read', 'repeatable'], decision: '100 ms', why: 'idempotent' },
     { failure: lost, attempt: 1, requests: ['once'], decision: 'outcome-unknown', why: 'a create may have happened' },
     { failure: lost, attempt: 5, requests: ['read'], decision: 'unreachable', why: 'a read changes nothing' },
     {
@@ -61,9 +61,9 @@ describe('decideRetry', () => {
       attempt: 1,
       requests: ['read', 'repeatable', 'once'],
       decision: '3000 ms',
-      why: 'as told',
+      why: 'Retry-After',
     },
-    { failure: status(429), attempt: 1, requests: ['read', 'once'], decision: '1000 ms', why: 'not told how long' },
+    { failure: status(429), attempt: 1, requests: ['read', 'once'], decision: '1000 ms', why: 'no Retry-After' },
     {
       failure: status(429, 300_000),
       attempt: 1,
@@ -77,7 +77,7 @@ describe('decideRetry', () => {
       attempt: 1,
       requests: ['read', 'repeatable', 'once'],
       decision: '2000 ms',
-      why: 'as told',
+      why: 'Retry-After',
     },
     { failure: status(503), attempt: 1, requests: ['read', 'repeatable'], decision: '100 ms', why: 'overloaded' },
     { failure: status(503), attempt: 1, requests: ['once'], decision: 'status', why: 'the author decides' },
@@ -86,21 +86,21 @@ describe('decideRetry', () => {
       attempt: 1,
       requests: ['read', 'repeatable'],
       decision: '100 ms',
-      why: 'a proxy lost the answer',
+      why: 'a proxy lost the response',
     },
     {
       failure: status(504),
       attempt: 1,
       requests: ['once'],
       decision: 'outcome-unknown',
-      why: 'a proxy lost the answer',
+      why: 'a proxy lost the response',
     },
     {
       failure: status(409),
       attempt: 1,
       requests: ['read', 'repeatable', 'once'],
       decision: 'status',
-      why: 'a conflict is an answer',
+      why: 'a conflict is final',
     },
     {
       failure: status(500),
@@ -127,7 +127,7 @@ describe('parseRetryAfter', () => {
   });
 });
 
-describe('a write that uses up its attempts', () => {
+describe('a write that exhausts its attempts', () => {
   it.each([
     { last: status(502), wasUnknown: false, decision: 'outcome-unknown' },
     { last: status(504), wasUnknown: false, decision: 'outcome-unknown' },

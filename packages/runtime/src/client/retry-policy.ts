@@ -3,21 +3,21 @@
  *
  * | Failure                          | read or idempotent write      | other write                    |
  * |----------------------------------|-------------------------------|--------------------------------|
- * | 429, or 503 with Retry-After     | wait as told, ≤ 30 s          | same                           |
+ * | 429, or 503 with Retry-After     | Retry-After, ≤ 30 s           | same                           |
  * | nothing was sent                 | 100 ms × 2ⁿ                   | same                           |
  * | reset, timeout, 502, 504         | 100 ms × 2ⁿ                   | `WRITE_OUTCOME_UNKNOWN`        |
  * | 503 without Retry-After          | 100 ms × 2ⁿ                   | `StatusError`                  |
  * | any other status, or a denial    | `StatusError`                 | `StatusError`                  |
  *
- * A write that uses up its attempts ends in `WRITE_OUTCOME_UNKNOWN` if any of them may have been carried out.
+ * A write that exhausts its attempts fails with `WRITE_OUTCOME_UNKNOWN` if any of them may have been executed.
  */
 
 /** Attempts of one call, the first included. */
-const MAX_ATTEMPTS = 5;
-const BASE_DELAY_MS = 100;
-const MAX_WAIT_MS = 30_000;
+const maxAttempts = 5;
+const baseDelayMs = 100;
+const maxWaitMs = 30_000;
 /** 429 without Retry-After. */
-const DEFAULT_WAIT_MS = 1_000;
+const defaultWaitMs = 1_000;
 
 /**
  * `read` and `repeatable` (apply, guarded patches and deletes) are idempotent; `once`
@@ -29,7 +29,7 @@ export type RequestFailure =
   | { readonly type: 'status'; readonly code: number; readonly retryAfterMs: number | undefined }
   /** An admission webhook or policy denied it, with whichever status code. */
   | { readonly type: 'denied' }
-  /** Failed before a byte of the request left: connection refused, TLS refused, name not found. */
+  /** Failed before a byte of the request left: connection refused, TLS handshake failed, name not found. */
   | { readonly type: 'not-sent' }
   /** Sent, but no complete response came back. */
   | { readonly type: 'lost' };
@@ -38,7 +38,10 @@ export type RetryDecision =
   | { readonly type: 'retry'; readonly delayMs: number }
   | { readonly type: 'throw'; readonly as: 'status' | 'unreachable' | 'outcome-unknown' };
 
-/** Whether the API server may have carried the request out, or still may. A gateway's 502 or 504 is no better than no response. */
+/**
+ * Whether the API server may have executed the request, or still may. A gateway's 502 or 504 is no better than no
+ * response.
+ */
 export function isOutcomeUnknown(failure: RequestFailure): boolean {
   return failure.type === 'lost' || (failure.type === 'status' && (failure.code === 502 || failure.code === 504));
 }
@@ -54,19 +57,19 @@ export function decideRetry(
   if (isUnknown && repeatability === 'once') return { type: 'throw', as: 'outcome-unknown' };
   const delayMs = retryDelayMs(failure, attempt, repeatability);
   if (delayMs === undefined) return { type: 'throw', as: 'status' };
-  if (attempt < MAX_ATTEMPTS) return { type: 'retry', delayMs };
+  if (attempt < maxAttempts) return { type: 'retry', delayMs };
   if (isUnknown) return { type: 'throw', as: 'outcome-unknown' };
   return { type: 'throw', as: failure.type === 'status' ? 'status' : 'unreachable' };
 }
 
 /** Undefined for a response that is final. */
 function retryDelayMs(failure: RequestFailure, attempt: number, repeatability: Repeatability): number | undefined {
-  const backoffMs = BASE_DELAY_MS * 2 ** (attempt - 1);
+  const backoffMs = baseDelayMs * 2 ** (attempt - 1);
   if (failure.type === 'denied') return undefined;
   if (failure.type !== 'status' || isOutcomeUnknown(failure)) return backoffMs;
   const { code, retryAfterMs } = failure;
   if (code === 429 || (code === 503 && retryAfterMs !== undefined)) {
-    return Math.min(retryAfterMs ?? DEFAULT_WAIT_MS, MAX_WAIT_MS);
+    return Math.min(retryAfterMs ?? defaultWaitMs, maxWaitMs);
   }
   return code === 503 && repeatability !== 'once' ? backoffMs : undefined;
 }

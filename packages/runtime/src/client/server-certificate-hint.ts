@@ -1,6 +1,6 @@
 /** Certificate errors of a connection to the API server, and what to change in a kubeconfig. Pure. */
 
-const HINTS: readonly (readonly [codes: RegExp, hint: string])[] = [
+const hints: readonly (readonly [codes: RegExp, hint: string])[] = [
   [
     /^(?:SELF_SIGNED_CERT_IN_CHAIN|DEPTH_ZERO_SELF_SIGNED_CERT|UNABLE_TO_|CERT_SIGNATURE_FAILURE$)/,
     'its certificate was not issued by the certificate-authority in the kubeconfig; fetch the kubeconfig again',
@@ -11,10 +11,10 @@ const HINTS: readonly (readonly [codes: RegExp, hint: string])[] = [
   ],
 ];
 
-/** To follow the message of `error`; empty for any other failure. */
+/** A suffix for the message of `error`; empty for any other failure. */
 export function serverCertificateHint(error: unknown): string {
   const { code = '' } = (error ?? {}) as NodeJS.ErrnoException;
-  const hint = HINTS.find(([codes]) => codes.test(code))?.[1];
+  const hint = hints.find(([codes]) => codes.test(code))?.[1];
   return hint === undefined ? '' : `; ${hint}`;
 }
 

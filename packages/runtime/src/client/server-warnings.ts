@@ -1,9 +1,9 @@
-/** Logs what the API server warns about (`Warning` headers), once per text. */
+/** Logs the API server's `Warning` headers, each distinct warning once. */
 import type { Logger } from '../logger.ts';
 import type { ResponseHeaders } from './http-exchange.ts';
 
-/** Texts remembered; when full, memory starts afresh and a text may be logged again. */
-const MAX_REMEMBERED = 1_000;
+/** Maximum number of cached warnings. At the limit the cache is cleared, and a warning may be logged again. */
+const maxCachedWarnings = 1_000;
 
 export class ServerWarnings {
   readonly #log: Logger;
@@ -27,7 +27,7 @@ export class ServerWarnings {
     if (this.#seen.has(text)) {
       return;
     }
-    if (this.#seen.size >= MAX_REMEMBERED) {
+    if (this.#seen.size >= maxCachedWarnings) {
       this.#seen.clear();
     }
     this.#seen.add(text);
@@ -35,7 +35,7 @@ export class ServerWarnings {
   }
 }
 
-/** `299 - "text", 299 - "more"` → the texts. */
+/** `299 - "text", 299 - "more"` → the strings. */
 function parseWarnings(header: string): string[] {
   const texts: string[] = [];
   for (const match of header.matchAll(/\d{3} \S+ "((?:[^"\\]|\\.)*)"/g)) {

@@ -1,4 +1,4 @@
-/** One run of a task for all who ask for it meanwhile. It is aborted when all of them have given up. */
+/** Single flight: concurrent callers share one execution of a task. It is aborted when all of them have aborted. */
 import { abortReason, onAbort } from '../on-abort.ts';
 
 interface Run<T> {
@@ -15,7 +15,7 @@ export class SharedTask<T> {
     this.#task = task;
   }
 
-  /** The result of the run under way, or of a new one. @throws the reason of `signal` as soon as it aborts. */
+  /** The result of the execution in progress, or of a new one. @throws the reason of `signal` as soon as it aborts. */
   join(signal?: AbortSignal): Promise<T> {
     if (signal?.aborted === true) return Promise.reject(abortReason(signal));
     const run = (this.#run ??= this.#start());

@@ -10,7 +10,7 @@ it.each([
   [401, 'https://api.example', 'no entry'],
   [401, 'http://127.0.0.1:1', 'no entry'],
   [403, 'http://api.example', 'no entry'],
-])('HTTP %i from %s tells why credentials were missing', (status, origin, message) => {
-  const answer = { status, body: Buffer.from('no entry'), retryAfterMs: undefined };
-  expect(parseStatusError(answer, 'GET /api', origin).message).toBe(message);
+])('HTTP %i from %s has the missing-TLS hint only if credentials were withheld', (status, origin, message) => {
+  const response = { status, body: Buffer.from('no entry'), retryAfterMs: undefined };
+  expect(parseStatusError(response, 'GET /api', origin).message).toBe(message);
 });

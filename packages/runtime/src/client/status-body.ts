@@ -1,28 +1,28 @@
 /** Parses the response to a failed request into a `StatusError`, even when it comes from a proxy. */
-import { isPrivateWay } from './credential-problem.ts';
+import { isSecureTransport } from './credential-problem.ts';
 import { withElidedValues } from './elided-values.ts';
 import { type StatusBody, type StatusDetails, StatusError } from './status-error.ts';
 
 /** Enough of a proxy's error page to recognise it, short enough for a log line. */
-const MAX_EXCERPT_CHARS = 200;
-const BARE_HINT = 'without TLS no credentials are sent to other machines; write https: as server of the kubeconfig';
+const maxExcerptChars = 200;
+const noTlsHint = 'without TLS no credentials are sent to other machines; write https: as server of the kubeconfig';
 
-/** `request` is `GET /path`, for answers that say nothing themselves; `server` is where it went. */
+/** `request` is `GET /path`, for responses without a message; `server` is its destination. */
 export function parseStatusError(
-  answer: { readonly status: number; readonly body: Buffer; readonly retryAfterMs: number | undefined },
+  response: { readonly status: number; readonly body: Buffer; readonly retryAfterMs: number | undefined },
   request: string,
   server?: string,
 ): StatusError {
-  const status = parseStatus(answer.body);
+  const status = parseStatus(response.body);
   const retryAfterMs =
-    answer.retryAfterMs ??
+    response.retryAfterMs ??
     (status?.details?.retryAfterSeconds === undefined ? undefined : status.details.retryAfterSeconds * 1_000);
   const isSecret = /^secrets?$/i.test(status?.details?.kind ?? '') || / Kind=Secret\)/.test(status?.message ?? '');
-  const message = status?.message === undefined ? excerpt(answer.body) : withElidedValues(status.message, isSecret);
-  const said = message === '' ? `${request} failed with HTTP ${answer.status}` : message;
-  const isBare = answer.status === 401 && server !== undefined && !isPrivateWay(server);
-  return new StatusError(isBare ? `${said}; ${BARE_HINT}` : said, {
-    code: status?.code ?? answer.status,
+  const message = status?.message === undefined ? excerpt(response.body) : withElidedValues(status.message, isSecret);
+  const summary = message === '' ? `${request} failed with HTTP ${response.status}` : message;
+  const lacksTls = response.status === 401 && server !== undefined && !isSecureTransport(server);
+  return new StatusError(lacksTls ? `${summary}; ${noTlsHint}` : summary, {
+    code: status?.code ?? response.status,
     reason: status?.reason ?? '',
     ...(status?.details === undefined ? {} : { details: withShortCauses(status.details, isSecret) }),
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
@@ -47,5 +47,5 @@ function parseStatus(body: Buffer): StatusBody | undefined {
 }
 
 function excerpt(body: Buffer): string {
-  return body.toString('utf8', 0, MAX_EXCERPT_CHARS).replaceAll(/\s+/g, ' ').trim();
+  return body.toString('utf8', 0, maxExcerptChars).replaceAll(/\s+/g, ' ').trim();
 }

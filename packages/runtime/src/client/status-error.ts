@@ -1,4 +1,4 @@
-/** `StatusError`: an error response of the API server, in the server's own words. */
+/** `StatusError`: an error response of the API server, with the server's message. */
 
 export interface StatusCause {
   readonly reason?: string;
@@ -73,10 +73,7 @@ export function isOvertaken(error: unknown): error is StatusError {
   return isServerStatus(error, 409) || isServerStatus(error, 422);
 }
 
-/**
- * Whether a 404 says that the *object* is missing; a 404 for an unknown kind or path carries no
- * object name.
- */
+/** Whether a 404 means that the *object* is missing; a 404 for an unknown kind or path carries no object name. */
 export function isObjectMissing(error: unknown): error is StatusError {
   return isServerStatus(error, 404) && error.reason === 'NotFound' && (error.details.name ?? '') !== '';
 }

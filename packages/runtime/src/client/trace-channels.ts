@@ -1,5 +1,5 @@
 /**
- * Tracing hooks: `diagnostics_channel.tracingChannel` names a subscriber listens to. Free without a
+ * Tracing hooks: `diagnostics_channel.tracingChannel` names a subscriber listens to. They cost nothing without a
  * subscriber. Each context object lives from `start` to `asyncEnd`.
  */
 import { tracingChannel, type TracingChannel } from 'node:diagnostics_channel';
@@ -13,7 +13,7 @@ export interface ListTrace {
 /** One watch connection, from the request to its end. */
 export type WatchTrace = ListTrace & { readonly resourceVersion: string };
 
-/** One apply or delete, whether a request is sent or not. */
+/** One apply or delete, even if no request is sent. */
 export interface WriteTrace {
   readonly controller: string;
   readonly kind: string;

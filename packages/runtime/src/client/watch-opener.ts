@@ -10,7 +10,7 @@ import { type ApiCall, describeCall, requestOf } from './api-call.ts';
 import type { ClientMetrics } from './client-metrics.ts';
 import type { ClusterAuth, Credentials } from './cluster-auth.ts';
 import type { ConnectionPool } from './connection-pool.ts';
-import { type FlowControl, type HttpAnswer, startExchange } from './http-exchange.ts';
+import { type FlowControl, type HttpResponse, startExchange } from './http-exchange.ts';
 import { HttpWatchStream, type HttpWatchStreamOptions } from './http-watch-stream.ts';
 import { parseRetryAfter } from './retry-policy.ts';
 import { isCertificateError, serverCertificateHint } from './server-certificate-hint.ts';
@@ -26,7 +26,7 @@ export interface WatchOpenerOptions {
 }
 
 /** How long to wait for the response headers. */
-const HEAD_TIMEOUT_MS = 30_000;
+const headTimeoutMs = 30_000;
 
 export class WatchOpener {
   readonly #options: WatchOpenerOptions;
@@ -59,11 +59,11 @@ export class WatchOpener {
     const request = { ...requestOf(call, credentials, userAgent), lastOnSocket: true };
     const dispatcher = pool.watchDispatcher({ origin: request.origin, tls: credentials.tls });
     return new Promise((resolve, reject) => {
-      let refusal: Omit<HttpAnswer, 'body'> | undefined;
-      const refusalBody: Buffer[] = [];
+      let rejection: Omit<HttpResponse, 'body'> | undefined;
+      const rejectionBody: Buffer[] = [];
       let flow: FlowControl | undefined;
-      const headTimer = clock.setTimer(HEAD_TIMEOUT_MS, () => {
-        flow?.abort(new Error(`no response to a watch within ${HEAD_TIMEOUT_MS} ms`));
+      const headTimer = clock.setTimer(headTimeoutMs, () => {
+        flow?.abort(new Error(`no response to a watch within ${headTimeoutMs} ms`));
       });
       const ignoreSignal = onAbort(signal, () => flow?.abort(abortReason(signal)));
       const settle = (): void => {
@@ -75,16 +75,16 @@ export class WatchOpener {
           headTimer.cancel();
           metrics.requests.inc({ code: String(status), method: 'GET' });
           if (status === 200) resolve(stream);
-          else refusal = { status, headers };
+          else rejection = { status, headers };
         },
-        data: (chunk) => (refusal === undefined ? stream.receive(chunk) : void refusalBody.push(chunk)),
+        data: (chunk) => (rejection === undefined ? stream.receive(chunk) : void rejectionBody.push(chunk)),
         end: () => {
           settle();
           stream.finish();
-          if (refusal === undefined) return;
-          const retryAfterMs = parseRetryAfter(refusal.headers['retry-after'], clock.wallMs());
-          const answer = { ...refusal, body: Buffer.concat(refusalBody), retryAfterMs };
-          reject(parseStatusError(answer, describeCall(call), credentials.server));
+          if (rejection === undefined) return;
+          const retryAfterMs = parseRetryAfter(rejection.headers['retry-after'], clock.wallMs());
+          const response = { ...rejection, body: Buffer.concat(rejectionBody), retryAfterMs };
+          reject(parseStatusError(response, describeCall(call), credentials.server));
         },
         fail: (error) => {
           settle();

@@ -3,7 +3,7 @@
  */
 
 import type { Change } from '../cache/informer.ts';
-import { fitName } from '../object/fitted-text.ts';
+import { fitName } from '../object/truncate.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
 import { groupOf, isSameKind, type ResourceKind } from '../object/resource-kind.ts';

@@ -12,12 +12,12 @@ const ready: StoredCondition = {
 const options = { now: '2026-06-01T00:00:00Z', observedGeneration: 2 };
 
 describe('mergeConditions', () => {
-  it('keeps the transition time while the status stays', () => {
+  it('keeps the transition time while the status is unchanged', () => {
     const merged = mergeConditions([ready], [{ type: 'Ready', status: 'True', reason: 'Still' }], options);
     expect(merged).toEqual([{ ...ready, reason: 'Still', observedGeneration: 2 }]);
   });
 
-  it('moves the transition time when the status flips', () => {
+  it('updates lastTransitionTime when the status changes', () => {
     const [merged] = mergeConditions([ready], [{ type: 'Ready', status: 'False', reason: 'Broken' }], options);
     expect(merged?.lastTransitionTime).toBe('2026-06-01T00:00:00Z');
   });
@@ -29,7 +29,7 @@ describe('mergeConditions', () => {
     expect(merged.slice(0, 2)).toEqual([other, ready]);
   });
 
-  it('changes nothing the second time', () => {
+  it('is idempotent', () => {
     const change = [{ type: 'Ready', status: 'False', reason: 'Broken', message: 'm' }] as const;
     const once = mergeConditions([ready], change, options);
     expect(mergeConditions(once, change, { ...options, now: '2027-01-01T00:00:00Z' })).toEqual(once);

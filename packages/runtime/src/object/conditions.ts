@@ -1,10 +1,10 @@
-/** Status conditions: one entry per type, whose transition time moves only when the status flips. */
+/** Status conditions: one entry per type, whose transition time is updated only when the status changes. */
 
-import { fitText } from './fitted-text.ts';
+import { fitText } from './truncate.ts';
 import { asJson, type KubeObject } from './kube-object.ts';
 
-/** `metav1.Condition` allows no more. */
-const MAX_MESSAGE_BYTES = 32_768;
+/** The limit of `metav1.Condition`. */
+const maxMessageBytes = 32_768;
 
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
@@ -42,8 +42,8 @@ export interface MergeConditionsOptions {
 }
 
 /**
- * Merges by type: other types stay as they are and in their place, new types are appended, and
- * `lastTransitionTime` is kept unless `status` differs. Merging the same input twice changes nothing.
+ * Merges by type: other types stay as they are and in their place, new types are appended, and `lastTransitionTime` is
+ * kept unless `status` differs. Idempotent.
  */
 export function mergeConditions(
   existing: readonly StoredCondition[],
@@ -58,7 +58,7 @@ export function mergeConditions(
       type: change.type,
       status: change.status,
       reason: change.reason,
-      message: fitText(change.message ?? '', MAX_MESSAGE_BYTES),
+      message: fitText(change.message ?? '', maxMessageBytes),
       lastTransitionTime: before?.status === change.status ? before.lastTransitionTime : options.now,
       ...(options.observedGeneration === undefined ? {} : { observedGeneration: options.observedGeneration }),
     };

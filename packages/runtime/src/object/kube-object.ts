@@ -48,7 +48,7 @@ export interface KubeObject {
   readonly metadata: ObjectMeta;
 }
 
-/** An object of the API server, which has set all of these. */
+/** An object returned by the API server, which has set all these fields. */
 export type Stored<T> = T & {
   readonly metadata: {
     readonly name: string;

@@ -1,4 +1,4 @@
-/** Where an object lives within its kind: namespace (absent for cluster-scoped kinds) and name. */
+/** Identifies an object within its kind: namespace (absent for cluster-scoped kinds) and name. */
 import type { KubeObject } from './kube-object.ts';
 import { kindId } from './resource-kind.ts';
 
@@ -30,7 +30,7 @@ export function keyTextOf(object: KubeObject): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
-/** One text per object, for map keys: `apps/v1/Deployment|shop/web`. */
+/** A unique string per object, for map keys: `apps/v1/Deployment|shop/web`. */
 export function objectId(object: KubeObject): string {
   return `${kindId(object)}|${keyTextOf(object)}`;
 }

@@ -1,4 +1,6 @@
-/** Marks of ownership: a reference, by which garbage collection deletes the object, or a label where none is allowed. */
+/**
+ * Ownership markers: an owner reference, which garbage collection acts on, or a label where a reference is not allowed.
+ */
 import { hash } from 'node:crypto';
 import type { KubeObject, OwnerReference } from './kube-object.ts';
 import { keyTextOf } from './object-key.ts';
@@ -6,9 +8,12 @@ import { groupOf } from './resource-kind.ts';
 
 /** Holds the owner's UID on children outside the owner's scope. */
 export const OWNER_UID_LABEL = 'k8sop.dev/owner-uid';
-/** Names that owner, such as `WebApp.example.com/default/a`: by its UID alone it could not be looked up. */
+/** Names that owner, such as `WebApp.example.com/default/a`: an owner cannot be looked up by UID. */
 export const OWNER_NAME_ANNOTATION = 'k8sop.dev/owner';
-/** Identifies the object that the owner label was put on. A label, so that whatever copies the owner label copies this one, too. */
+/**
+ * Identifies the object that the owner label was put on. It is a label, so that anything that copies the owner label
+ * also copies it.
+ */
 export const CHILD_LABEL = 'k8sop.dev/child';
 
 /** The labels and the annotation, as the API server names them in an apply conflict. */

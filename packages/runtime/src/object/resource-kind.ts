@@ -26,7 +26,7 @@ interface KindName {
   readonly kind: string;
 }
 
-/** One text per kind and version, for map keys: `apps/v1/Deployment`. */
+/** A unique string per kind and version, for map keys: `apps/v1/Deployment`. */
 export function kindId(kind: KindName): string {
   return `${kind.apiVersion}/${kind.kind}`;
 }

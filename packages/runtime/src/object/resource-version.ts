@@ -3,10 +3,10 @@
  * anything but a decimal number (some aggregated APIs) is not.
  */
 
-const DECIMAL = /^(?:0|[1-9]\d*)$/;
+const decimalPattern = /^(?:0|[1-9]\d*)$/;
 
 export function isComparableVersion(version: string | undefined): version is string {
-  return version !== undefined && DECIMAL.test(version);
+  return version !== undefined && decimalPattern.test(version);
 }
 
 /** Negative, zero or positive as `a` is older than, equal to or newer than `b`. Both must be comparable. */
@@ -17,7 +17,7 @@ export function compareVersions(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** Whether `a` is newer than `b`; `false` when that cannot be known. An absent `b` is older than all. */
+/** Whether `a` is newer than `b`; `false` when that cannot be known. An absent `b` is older than any version. */
 export function isNewerVersion(a: string | undefined, b: string | undefined): boolean {
   if (!isComparableVersion(a)) {
     return false;

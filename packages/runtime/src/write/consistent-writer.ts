@@ -8,7 +8,7 @@ import { isServerStatus } from '../client/status-error.ts';
 import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
-import { isKept } from '../object/is-kept.ts';
+import { delaysDeletion } from '../object/delays-deletion.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
@@ -16,7 +16,7 @@ import { isComparableVersion } from '../object/resource-version.ts';
 import { learnForms, matchesDesired } from './desired-match.ts';
 import { maySetNull, setExplicitNulls } from './explicit-nulls.ts';
 import { applyEntry } from './field-set.ts';
-import { isHandedOut } from '../cache/handed-out.ts';
+import { isExposed } from '../cache/exposed-objects.ts';
 import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import { keepReplicas } from './kept-replicas.ts';
@@ -121,7 +121,7 @@ export class ConsistentWriter implements ObjectWriter {
    * because webhooks see it and the new leadership is noted in the object.
    */
   #isEnough<T extends KubeObject>({ isCovered, live, metadataOnly }: Known<T>, request: StatedRequest<T>): boolean {
-    if (live === undefined || !(metadataOnly || isHandedOut(live))) return isCovered || request.admit === undefined;
+    if (live === undefined || !(metadataOnly || isExposed(live))) return isCovered || request.admit === undefined;
     return (
       request.dryRun === true || this.#statements.has(request.statement) || applyEntry(live, request) === undefined
     );
@@ -298,7 +298,7 @@ export class ConsistentWriter implements ObjectWriter {
     const { desired, statement } = request;
     if (live === undefined || !isCurrent || request.dryRun === true) return false;
     if (this.#statements.stands(statement, request, live)) return true;
-    const matches = !metadataOnly && !isHandedOut(live) && matchesDesired(desired, live, request, this.#forms);
+    const matches = !metadataOnly && !isExposed(live) && matchesDesired(desired, live, request, this.#forms);
     if (matches) this.#statements.note(statement, request, live);
     return matches;
   }
@@ -331,7 +331,7 @@ function isStoredObject({ dryRun, subresource }: WriteOptions): boolean {
 
 /** The write removed the last finalizer of a deleted object: its answer shows the object for the last time. */
 function isGone(object: KubeObject): boolean {
-  return object.metadata.deletionTimestamp !== undefined && !isKept(object);
+  return object.metadata.deletionTimestamp !== undefined && !delaysDeletion(object);
 }
 
 function ownVersion(object: KubeObject): WriteProof {

@@ -4,7 +4,7 @@
  * The garbage collector does not know these children, and a later version of the operator may no longer watch their kind or namespace.
  * The annotation outlives both. Users can edit it, so it only says where to look: the labels of an object decide whether it is a child.
  */
-import { fitName } from '../../object/fitted-text.ts';
+import { fitName } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, type ObjectKey } from '../../object/object-key.ts';
 import { refersToKind } from '../../object/owner-ref.ts';

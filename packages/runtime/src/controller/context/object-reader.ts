@@ -6,7 +6,7 @@
  * that has read the past.
  */
 
-import { handOut } from '../../cache/handed-out.ts';
+import { markExposed } from '../../cache/exposed-objects.ts';
 import type { Informer } from '../../cache/informer.ts';
 import type { InformerRegistry, InformerScope } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
@@ -61,7 +61,7 @@ export class ObjectReader {
     if (informer === undefined || (from !== 'cache' && isBehind(informer, own, present(cached), readKey))) {
       return this.#options.client.get(kind, key, { signal });
     }
-    return cached === undefined ? undefined : handOut(cached);
+    return cached === undefined ? undefined : markExposed(cached);
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
@@ -79,7 +79,8 @@ export class ObjectReader {
     };
     if (informer !== undefined) {
       const found = listIn(informer);
-      if (from === 'cache' || index !== undefined || !isBehind(informer, own, found, listIn)) return found.map(handOut);
+      if (from === 'cache' || index !== undefined || !isBehind(informer, own, found, listIn))
+        return found.map(markExposed);
     }
     const selector = labels === undefined ? {} : { labelSelector: labels };
     return (await listLive(client, kind, { ...scope, ...selector, signal })).filter(isWanted);

@@ -2,7 +2,7 @@
  * The implementation of `Context`: one reconcile of one object against the shared cache and writer.
  */
 
-import { copyForAuthor } from '../../cache/handed-out.ts';
+import { copyForAuthor } from '../../cache/exposed-objects.ts';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';

@@ -10,7 +10,7 @@ import { isUnavailable } from '../../client/unavailable.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { formatMicroTime } from '../../object/conditions.ts';
-import { fitName, fitText } from '../../object/fitted-text.ts';
+import { fitName, fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Random } from '../../random.ts';

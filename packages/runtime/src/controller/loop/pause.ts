@@ -3,7 +3,7 @@ import type { Change } from '../../cache/informer.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError } from '../../errors.ts';
 import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
-import { fitText } from '../../object/fitted-text.ts';
+import { fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import { type ContextEnvironment, callHandler } from '../context/reconcile-context.ts';

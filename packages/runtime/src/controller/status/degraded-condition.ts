@@ -5,7 +5,7 @@
 import { isRuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
-import { fitText } from '../../object/fitted-text.ts';
+import { fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';

@@ -1,7 +1,10 @@
 import { asJson, type KubeObject } from './kube-object.ts';
 
-/** Whether an object outlives its deletion: by finalizers, which a Namespace has in its `spec`, too, or by its grace period. */
-export function isKept(object: KubeObject): boolean {
+/**
+ * Whether the deletion of an object is delayed by finalizers (a Namespace also has `spec.finalizers`) or a grace
+ * period.
+ */
+export function delaysDeletion(object: KubeObject): boolean {
   const { deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   const { finalizers: ofNamespace = [] } = Object(object.kind === 'Namespace' && asJson(object)['spec']) as {
     readonly finalizers?: readonly string[];

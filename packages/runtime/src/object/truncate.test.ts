@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { fitName, fitText } from './fitted-text.ts';
+import { fitName, fitText } from './truncate.ts';
 
-describe('texts within limits', () => {
+describe('truncation to API limits', () => {
   it.each([
     { text: 'short', maxBytes: 5, fitted: 'short' },
     { text: 'longer', maxBytes: 5, fitted: 'lo…' },
@@ -12,7 +12,7 @@ describe('texts within limits', () => {
     expect(fitText(text, maxBytes)).toBe(fitted);
   });
 
-  it('long names stay different', () => {
+  it('keeps truncated names distinct', () => {
     const [one, two] = ['a', 'b'].map((end) => fitName(`${'x'.repeat(200)}${end}`, 63));
     expect([one?.length, two?.length, one === two]).toEqual([63, 63, false]);
     expect(fitName('webapps.example.com', 63)).toBe('webapps.example.com');

@@ -1,23 +1,23 @@
 /**
- * Remembers which cached objects authors have received. An author may have changed them in place, unless they are frozen, so they are not
- * compared with the server's state.
+ * Tracks which cached objects were exposed to user code. User code may have mutated them unless they are frozen, so
+ * they are not compared with the server's state.
  */
 import type { KubeObject } from '../object/kube-object.ts';
 
-const handedOut = new WeakSet<object>();
+const exposed = new WeakSet<object>();
 
 /** Marks `object`, and returns it. */
-export function handOut<T extends object>(object: T): T {
-  if (!Object.isFrozen(object)) handedOut.add(object);
+export function markExposed<T extends object>(object: T): T {
+  if (!Object.isFrozen(object)) exposed.add(object);
   return object;
 }
 
-/** Whether its author may have changed `object` in place. */
-export function isHandedOut(object: object): boolean {
-  return handedOut.has(object);
+/** Whether user code may have mutated `object`. */
+export function isExposed(object: object): boolean {
+  return exposed.has(object);
 }
 
-/** A copy that its author may change without touching the cache. */
+/** A copy that user code may mutate without affecting the cache. */
 export function copyForAuthor<T extends KubeObject>(object: T): T {
   const { managedFields } = object.metadata;
   if (managedFields === undefined) return copyOf(object) as T;
@@ -26,7 +26,7 @@ export function copyForAuthor<T extends KubeObject>(object: T): T {
   return copy;
 }
 
-/** Five times faster than JSON.parse() of JSON.stringify(), for each run. `value` is plain JSON. */
+/** Runs on every reconcile, and is five times faster than a JSON round trip. `value` is plain JSON. */
 function copyOf(value: object): object {
   if (Array.isArray(value)) return value.map((item: unknown) => (isNested(item) ? copyOf(item) : item));
   const copy: Record<string, unknown> = { ...value };

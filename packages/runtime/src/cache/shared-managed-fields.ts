@@ -1,13 +1,13 @@
 /**
- * Lets cached objects share equal parts of their field ownership.
+ * Deduplicates the `managedFields` of cached objects.
  *
- * Objects that one controller applies differ in names and UIDs, hardly ever in the set of fields it owns, yet that set
- * is often larger than the rest of the object. Equal `f:spec`, `f:status` and other top-level sets are kept once; of
- * `f:metadata`, which names the owner's UID, every branch but that one.
+ * Objects that one controller applies differ in names and UIDs but rarely in their set of owned fields, and that set is
+ * often larger than the rest of the object. Equal `f:spec`, `f:status` and other top-level sets are stored once. So is
+ * every branch of `f:metadata` except `f:ownerReferences`, which contains the owner's UID.
  */
 
-/** Distinct branches remembered. Beyond it the memory is cleared; objects then share less. */
-const MAX_BRANCHES = 4096;
+/** Maximum number of cached branches. At the limit the cache is cleared, and objects share less. */
+const maxBranches = 4096;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -36,7 +36,7 @@ function shareBranch(branch: unknown): unknown {
   const text = JSON.stringify(branch);
   const known = branches.get(text);
   if (known !== undefined) return known;
-  if (branches.size >= MAX_BRANCHES) branches.clear();
+  if (branches.size >= maxBranches) branches.clear();
   branches.set(text, branch);
   return branch;
 }

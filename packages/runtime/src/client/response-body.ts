@@ -1,9 +1,9 @@
 /** Parses successful responses into objects, and rejects what no API server would send. */
 import { RuntimeError } from '../errors.ts';
-import { isKept } from '../object/is-kept.ts';
+import { delaysDeletion } from '../object/delays-deletion.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import type { HttpAnswer } from './http-exchange.ts';
+import type { HttpResponse } from './http-exchange.ts';
 import type { DeleteResult, ListPage } from './kube-client.ts';
 import type { StatusBody } from './status-error.ts';
 
@@ -13,8 +13,8 @@ interface ListBody {
 }
 
 /** @throws RuntimeError `API_UNREACHABLE` for anything but JSON, such as a login page. */
-export function parseBody<T>(answer: HttpAnswer): T {
-  return parseJson(answer.body.toString('utf8'));
+export function parseBody<T>(response: HttpResponse): T {
+  return parseJson(response.body.toString('utf8'));
 }
 
 /** @throws RuntimeError `API_UNREACHABLE` */
@@ -28,12 +28,12 @@ export function parseJson<T>(json: string): T {
 }
 
 /** @throws RuntimeError `API_UNREACHABLE` when the response is not an object. */
-export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, answer: HttpAnswer): T {
-  return complete(kind, parseBody<T>(answer));
+export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, response: HttpResponse): T {
+  return complete(kind, parseBody<T>(response));
 }
 
 /**
- * Anything but a list must not pass for an empty one: a caller that relists would report every object as deleted.
+ * Another body must not be mistaken for an empty list: a caller that relists would report every object as deleted.
  * @throws RuntimeError `API_UNREACHABLE`
  */
 export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, body: unknown): ListPage<T> {
@@ -52,20 +52,21 @@ export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, body: un
   };
 }
 
-export function deleteResultOf<T extends KubeObject>(kind: ResourceKind<T>, answer: HttpAnswer): DeleteResult<T> {
-  const body = parseBody<KubeObject & StatusBody>(answer);
+export function deleteResultOf<T extends KubeObject>(kind: ResourceKind<T>, response: HttpResponse): DeleteResult<T> {
+  const body = parseBody<KubeObject & StatusBody>(response);
   if (body.kind === 'Status') {
     const uid = body.details?.uid;
     return { outcome: 'gone', ...(uid === undefined ? {} : { uid }) };
   }
   const object = complete(kind, body as KubeObject as T);
   const { deletionTimestamp, uid } = object.metadata;
-  const pending = answer.status === 202 || (deletionTimestamp !== undefined && isKept(object));
+  const pending = response.status === 202 || (deletionTimestamp !== undefined && delaysDeletion(object));
   return { outcome: pending ? 'terminating' : 'gone', object, ...(uid === undefined ? {} : { uid }) };
 }
 
 /**
- * Adds what the server omits or renames: list items lack `apiVersion` and `kind`, metadata-only answers name `PartialObjectMetadata`.
+ * Adds what the server omits or renames: list items lack `apiVersion` and `kind`, metadata-only responses have the kind
+ * `PartialObjectMetadata`.
  * @throws RuntimeError `API_UNREACHABLE` when `object` is not a Kubernetes object.
  */
 export function complete<T extends KubeObject>(kind: ResourceKind<T>, object: T): T {
