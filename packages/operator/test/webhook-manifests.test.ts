@@ -1,6 +1,6 @@
 /** The manifests of an operator with webhooks. `e2e/test/webhooks.test.ts` applies them. */
 import type { Manifests } from '@k8sop/builders';
-import { RaftConfig } from '@k8sop/operator';
+import { LeaseElection, RaftConfig } from '@k8sop/operator';
 import { expect, it } from 'vitest';
 import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from './fixtures/databases.ts';
 
@@ -55,6 +55,77 @@ it('keep Raft as the election, and limit admission to the namespaces of the oper
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject({
     webhooks: [{ namespaceSelector: { matchExpressions: [{ values: ['a'] }] } }],
   });
+});
+
+it.each([{ webhookPort: 10_250 }, { env: { K8SOP_WEBHOOK_ADDRESS: ':10250' } }])(
+  'move the listener, the container port and the NetworkPolicy together for %j',
+  async (options) => {
+    const bundle = await operator.manifests({ name: 'db', ...options });
+    const container = {
+      ports: expect.arrayContaining([{ name: 'webhooks', containerPort: 10_250 }]),
+      env: expect.arrayContaining([{ name: 'K8SOP_WEBHOOK_ADDRESS', value: ':10250' }]),
+    };
+    expect(find(bundle, 'Deployment', 'db')).toMatchObject({
+      spec: { template: { spec: { containers: [container] } } },
+    });
+    expect(find(bundle, 'Service', 'db-webhooks')).toMatchObject({ spec: { ports: [{ targetPort: 'webhooks' }] } });
+    expect(find(bundle, 'NetworkPolicy', 'db-webhooks')).toMatchObject({
+      spec: { ingress: [{ ports: [{ port: 10_250 }] }] },
+    });
+    expect(bundle.toYAML()).not.toContain('9443');
+  },
+);
+
+it('let a process that is not root listen on port 443', async () => {
+  const securityContext = {
+    runAsNonRoot: true,
+    sysctls: [{ name: 'net.ipv4.ip_unprivileged_port_start', value: '0' }],
+  };
+  expect(find(await operator.manifests({ name: 'db', webhookPort: 443 }), 'Deployment', 'db')).toMatchObject({
+    spec: { template: { spec: { securityContext } } },
+  });
+});
+
+it('with hostNetwork, resolve Services, pass Pod Security, and update without a spare node', async () => {
+  const bundle = await operator.manifests({ name: 'db', hostNetwork: true });
+  expect(find(bundle, 'Deployment', 'db')).toMatchObject({
+    spec: {
+      strategy: { rollingUpdate: { maxUnavailable: 1 } },
+      template: { spec: { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } },
+    },
+  });
+  expect(find(bundle, 'Namespace', 'db')).toMatchObject({
+    metadata: { labels: { 'pod-security.kubernetes.io/enforce': 'privileged' } },
+  });
+});
+
+it.each([
+  [{ webhookPort: 0 }, 'webhookPort 0 must be an integer from 1 to 65535'],
+  [{ webhookPort: 8081 }, "webhookPort 8081 is already the pods' port for probes"],
+  [{ webhookPort: 10_250, hostNetwork: true }, 'webhookPort 10250 is reserved on a node'],
+  [{ webhookPort: 10_250, env: { K8SOP_WEBHOOK_ADDRESS: ':8443' } }, '":8443" does not name the port'],
+  [{ env: { K8SOP_WEBHOOK_ADDRESS: '8443' } }, '"8443" does not name the port'],
+])('reject %j', async (options, message) => {
+  await expect(operator.manifests(options)).rejects.toThrow(message);
+});
+
+it('keep each commonName within 64 bytes for the longest name', async () => {
+  const raft = operator.withLeaderElection(new RaftConfig('db').serviceName('peers'));
+  const bundle = await raft.manifests({ name: 'a'.repeat(52), certificates: 'cert-manager' });
+  const names = JSON.stringify(bundle.objects).match(/(?<="commonName":")[^"]+/g);
+  expect(names?.map(({ length }) => length)).toEqual([58, 64]);
+});
+
+it('warn of the implied Lease with the command to run first, until the code names the same Lease', async () => {
+  const warnings: string[] = [];
+  const options = { name: 'db', namespace: 'ops', onWarning: (message: string) => warnings.push(message) };
+  const implied = await operator.manifests(options);
+  const named = await operator.withLeaderElection(new LeaseElection('db')).manifests(options);
+  await databaseOperator(DatabaseV2).manifests(options);
+  expect(warnings).toEqual([
+    expect.stringContaining('kubectl delete deployment db --namespace ops --cascade=foreground'),
+  ]);
+  expect(named.objects).toEqual(implied.objects);
 });
 
 it('need a readiness probe', async () => {

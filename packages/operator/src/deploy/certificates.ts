@@ -15,7 +15,7 @@ export function certificatesOf(name: string, namespace: string, names: readonly 
     object('Issuer', 'root', { selfSigned: {} }),
     object('Certificate', 'ca', {
       isCA: true,
-      commonName: `${name} peers`,
+      commonName: `${name.slice(0, 58)} peers`, // X.509 allows 64 bytes
       secretName: `${name}-ca`,
       duration: '87600h',
       privateKey,

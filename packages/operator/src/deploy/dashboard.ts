@@ -10,7 +10,8 @@ interface Panel {
 
 const columns = 3;
 const size = { w: 24 / columns, h: 8 };
-const datasource = { type: 'prometheus', uid: '${datasource}' };
+/** Without braces: Flux would substitute a variable that has them. */
+const datasource = { type: 'prometheus', uid: '$datasource' };
 
 /** `pods` holds the label matchers of the operator's pods. */
 export function dashboardOf(title: string, pods: string): object {

@@ -37,6 +37,14 @@ export interface DeployOptions {
   readonly certificates?: 'secret' | 'cert-manager';
   /** The cluster's DNS domain, for the names in generated certificates. @default that of `RaftConfig`, otherwise 'cluster.local' */
   readonly clusterDomain?: string;
+  /** The pods' port for webhooks. Private GKE clusters admit only 10250 and 443 from the control plane. @default 9443 */
+  readonly webhookPort?: number;
+  /**
+   * Runs the pods in their node's network, for a control plane that cannot reach pods, such as EKS with another CNI. Each pod then needs
+   * its own node, and its namespace the Pod Security level `privileged`.
+   * @default false
+   */
+  readonly hostNetwork?: boolean;
   /** Omits user and group ids, because OpenShift assigns them from the namespace's range. @default false */
   readonly openshift?: boolean;
   /** Adds a PodMonitor and alerts for the Prometheus operator, and a Grafana dashboard. @default false */
@@ -63,6 +71,8 @@ export interface DeployOptions {
   readonly extraVolumes?: readonly V1Volume[];
   /** Mounts in addition to the generated ones. The root file system is read-only. */
   readonly extraVolumeMounts?: readonly V1VolumeMount[];
+  /** Receives each warning about applying the manifests. `k8sop manifests` prints them. */
+  readonly onWarning?: (message: string) => void;
 }
 
 /** The options with their defaults, and the operator's settings that affect its pods. */
@@ -75,6 +85,7 @@ export interface Deployment extends DeployOptions {
   readonly replicas: number;
   readonly certificates: 'secret' | 'cert-manager';
   readonly openshift: boolean;
+  readonly hostNetwork: boolean;
   readonly monitoring: boolean;
   readonly env: readonly V1EnvVar[];
   /** Undefined if the kubelet cannot reach a probe server. */
@@ -105,6 +116,7 @@ export function resolveDeployment(
     replicas = { raft: 3, lease: 2, none: 1 }[election?.by ?? 'none'],
     certificates = 'secret',
     openshift = false,
+    hostNetwork = false,
     monitoring = options.monitoringLabels !== undefined,
   } = options;
   if (name.length > 52 || !isDns1035Label(name)) {
@@ -157,6 +169,7 @@ export function resolveDeployment(
     replicas,
     certificates,
     openshift,
+    hostNetwork,
     image: options.image ?? `${name}:latest`,
     ownNamespace: options.namespace === undefined && election?.namespace === undefined,
   };

@@ -40,10 +40,12 @@ export function operatorManifests(
       : needsOf(settings.election);
   const deployment = resolveDeployment(options, first, election, settings);
   const { name, namespace } = deployment;
+  if (settings.election === undefined && election !== undefined) options.onWarning?.(impliedLease(name, namespace));
+  const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';
   const account = new ServiceAccount(name).namespace(namespace);
   const roles = rolesOf(specs, name);
   const bundle = manifests(
-    ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity('restricted')] : []),
+    ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity(podSecurity)] : []),
     ...definitionsOf(specs),
     account,
     roles,
@@ -57,6 +59,13 @@ export function operatorManifests(
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
   return withRecommendedLabels(withWebhooks(bundle, specs, deployment, account), deployment);
+}
+
+/** Kubernetes scales the old ReplicaSet to two pods before it starts the update, and pods without an election ignore the Lease. */
+function impliedLease(name: string, namespace: string): string {
+  return `webhooks add a Lease and a second replica. If ${name} is deployed without leader election, old and new pods would reconcile concurrently, so run this first:
+  kubectl delete deployment ${name} --namespace ${namespace} --cascade=foreground
+Then call .withLeaderElection(new LeaseElection('${name}')), which keeps this Lease and removes this warning.`;
 }
 
 /** The CRDs of the kinds that `customResource` defined. */

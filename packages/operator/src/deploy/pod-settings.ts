@@ -20,6 +20,8 @@ export function applyPodSettings(settings: Deployment, template: V1PodTemplateSp
     tolerations,
     affinity,
     imagePullSecrets,
+    // Without the DNS policy, the pod would use its node's resolver, which knows no Service.
+    ...(settings.hostNetwork ? { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } : {}),
     volumes: settings.extraVolumes && [...(pod.volumes ?? []), ...settings.extraVolumes],
   });
   assign((template.metadata ??= {}), { annotations: podAnnotations });

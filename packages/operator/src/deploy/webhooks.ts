@@ -14,15 +14,15 @@ import {
   Service,
   type ServiceAccount,
 } from '@k8sop/builders';
-import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import { RuntimeError } from '@k8sop/runtime';
 import { bundleTargets, convertedScales, crdOf, webhookConfigurations } from '../webhooks/webhook-configurations.ts';
-import { webhookHost, webhookPort, webhookSecretName, webhookServiceName } from '../webhooks/webhook-names.ts';
+import { webhookHost, webhookSecretName, webhookServiceName } from '../webhooks/webhook-names.ts';
 import { convertedKinds, hasWebhooks, type WebhookSpec } from '../webhooks/webhook-needs.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
 import { groupOf } from './rbac.ts';
+import { servingWebhooks, webhookPortOf } from './webhook-pods.ts';
 
 /** Returns `bundle` itself for an operator without webhooks. @throws RuntimeError `OPTION_INVALID` */
 export function withWebhooks(
@@ -49,38 +49,20 @@ export function withWebhooks(
   const isReplaced = ({ kind, metadata }: KubeObject): boolean =>
     configurations.some((other) => other.kind === kind && other.metadata.name === metadata.name);
   return manifests(
-    bundle.objects.filter((object) => !isReplaced(object)).map((object) => serving(object, name, isExternal)),
+    bundle.objects.filter((object) => !isReplaced(object)).map((object) => servingWebhooks(object, deployment)),
     // A named port: pods of a release without webhooks never become endpoints.
     new Service(service).namespace(namespace).namedPort('https', 443, 'webhooks').selector({ app: name }),
     // The API server has no pod labels, and its addresses differ from cluster to cluster.
     new NetworkPolicy(service)
       .namespace(namespace)
       .podSelector({ app: name })
-      .allowIngress(new NetworkPolicyIngress().tcpPort(webhookPort)),
+      .allowIngress(new NetworkPolicyIngress().tcpPort(webhookPortOf(deployment))),
     rbacOf(specs, deployment, account, isExternal),
     isExternal
       ? certificatesOf(service, namespace, [webhookHost(name, namespace)])
       : caBundlePolicy(service, `system:serviceaccount:${namespace}:${name}`, bundleTargets(specs, name)),
     isExternal ? configurations.map(injected) : configurations,
   );
-}
-
-function serving(object: KubeObject, name: string, isExternal: boolean): KubeObject {
-  if (object.kind !== 'Deployment' && object.kind !== 'StatefulSet') return object;
-  const workload = structuredClone(object) as V1Deployment;
-  for (const container of workload.spec?.template.spec?.containers ?? []) {
-    container.ports = [...(container.ports ?? []), { name: 'webhooks', containerPort: webhookPort }];
-    const env = container.env ?? [];
-    const own = [
-      { name: 'K8SOP_WEBHOOK_NAME', value: name },
-      ...(isExternal ? [{ name: 'K8SOP_WEBHOOK_CERTIFICATES', value: 'external' }] : []),
-    ];
-    container.env = [...env, ...own.filter((variable) => env.every((given) => given.name !== variable.name))];
-  }
-  // Kubernetes' 25% would stop a pod before its successor is ready, from four replicas on.
-  const rolling = workload.spec?.strategy?.rollingUpdate;
-  if (rolling !== undefined) rolling.maxUnavailable = 0;
-  return workload as KubeObject;
 }
 
 function rbacOf(

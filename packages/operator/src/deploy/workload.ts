@@ -80,8 +80,9 @@ export function deploymentOf(deployment: Deployment, account: ServiceAccount): r
   const isolation = isolationOf(pods, deployment);
   if (replicas === 1) return [pods.strategy('Recreate'), isolation]; // two pods would both reconcile
   // The API server's defaults, set explicitly: as unowned fields they would block a later change to `Recreate`.
+  // Pods in their node's network cannot share a node, so an update must not depend on a spare one.
   const spread = pods
-    .rollingUpdate({ maxSurge: '25%', maxUnavailable: '25%' })
+    .rollingUpdate({ maxSurge: '25%', maxUnavailable: deployment.hostNetwork ? 1 : '25%' })
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' });
   return [spread, budgetOf(spread), isolation];
 }
