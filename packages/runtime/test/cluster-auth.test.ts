@@ -23,7 +23,7 @@ import { configMap, configMapKind, until } from './test-cluster.ts';
 
 const { signal } = new AbortController();
 const run = promisify(execFile);
-const TOKEN = 'first-token';
+const validToken = 'first-token';
 
 let server: ApiServer;
 let directory: string;
@@ -31,7 +31,7 @@ let file: string;
 
 beforeAll(async () => {
   const admin = { name: 'admin', groups: ['system:masters'] };
-  server = await startApiServer({ controllers: 'none', tokens: { [TOKEN]: admin, 'second-token': admin } });
+  server = await startApiServer({ controllers: 'none', tokens: { [validToken]: admin, 'second-token': admin } });
 });
 
 afterAll(async () => {
@@ -58,13 +58,13 @@ function kubeconfig(parts: {
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: 'c', cluster: { server: server.url, 'certificate-authority-data': ca, ...parts.cluster } }],
-    users: [{ name: 'u', user: parts.user ?? { token: TOKEN } }],
+    users: [{ name: 'u', user: parts.user ?? { token: validToken } }],
     contexts: [{ name: 'x', context: { cluster: 'c', user: 'u', ...parts.context } }],
     'current-context': parts.current ?? 'x',
   });
 }
 
-/** The kind is readable with these credentials. */
+/** Lists ConfigMaps with these credentials. */
 async function listWith(auth: ClusterAuth): Promise<number> {
   await using client = new HttpKubeClient({ auth });
   const { items } = await client.listPage(configMapKind, { signal });
@@ -77,23 +77,23 @@ async function openWith(text: string): Promise<KubeconfigAuth> {
 }
 
 describe('kubeconfig', () => {
-  it('with a token', async () => {
+  it('authenticates with a token', async () => {
     expect(await listWith(await openWith(kubeconfig({})))).toBe(0);
   });
 
-  it('as the server itself writes it', async () => {
+  it('accepts the kubeconfig that the embedded API server writes', async () => {
     expect(await listWith(await openWith(server.kubeconfig()))).toBe(0);
   });
 
-  it('with a CA file relative to the kubeconfig', async () => {
+  it('resolves a CA file relative to the kubeconfig', async () => {
     await writeFile(join(directory, 'ca.pem'), server.ca);
     const cluster = { 'certificate-authority-data': undefined, 'certificate-authority': 'ca.pem' };
     expect(await listWith(await openWith(kubeconfig({ cluster })))).toBe(0);
   });
 
-  it('is read again when a watch meets a certificate error', async () => {
-    await using stranger = await startApiServer({ controllers: 'none' });
-    const cluster = { 'certificate-authority-data': Buffer.from(stranger.ca).toString('base64') };
+  it('is reread after a watch fails with a certificate error', async () => {
+    await using otherServer = await startApiServer({ controllers: 'none' });
+    const cluster = { 'certificate-authority-data': Buffer.from(otherServer.ca).toString('base64') };
     const auth = await openWith(kubeconfig({ cluster }));
     await auth.credentials({ signal });
     await writeFile(file, kubeconfig({}));
@@ -103,7 +103,7 @@ describe('kubeconfig', () => {
     (await watch()).close();
   });
 
-  it('with a client certificate', async () => {
+  it('authenticates with a client certificate', async () => {
     const pair = await server.authority?.issueClient('cert-user', ['system:masters']);
     const encode = (pem: string | undefined): string => Buffer.from(String(pem)).toString('base64');
     const user = { 'client-certificate-data': encode(pair?.certificate), 'client-key-data': encode(pair?.key) };
@@ -111,7 +111,7 @@ describe('kubeconfig', () => {
     expect(server.trace.requests({ user: 'cert-user' })).toHaveLength(1);
   });
 
-  it('with a server name other than the address, and refuses a wrong one', async () => {
+  it('verifies the certificate against tls-server-name, and rejects a wrong name', async () => {
     const named = (name: string): string => kubeconfig({ cluster: { 'tls-server-name': name } });
     expect(await listWith(await openWith(named('localhost')))).toBe(0);
     await expect(listWith(await openWith(named('wrong.example')))).rejects.toMatchObject({
@@ -120,44 +120,44 @@ describe('kubeconfig', () => {
     });
   });
 
-  it('with an unknown CA only when told not to verify', async () => {
+  it('accepts an unknown CA only with insecure-skip-tls-verify', async () => {
     const cluster = { 'certificate-authority-data': undefined };
     await expect(listWith(await openWith(kubeconfig({ cluster })))).rejects.toMatchObject({
       code: 'API_UNREACHABLE',
       message: expect.stringContaining('not issued by the certificate-authority in the kubeconfig') as string,
     });
-    const careless = { ...cluster, 'insecure-skip-tls-verify': true };
-    expect(await listWith(await openWith(kubeconfig({ cluster: careless })))).toBe(0);
+    const insecure = { ...cluster, 'insecure-skip-tls-verify': true };
+    expect(await listWith(await openWith(kubeconfig({ cluster: insecure })))).toBe(0);
   });
 
-  describe('that cannot work fails when it is opened, and shows no secret', () => {
+  describe('is rejected on opening, without leaking a secret, if it has', () => {
     const encode = (text: string): string => Buffer.from(text).toString('base64');
     const pem = (body: string): string => `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----\n`;
-    const cases: { what: string; broken: () => Promise<object> | object; says: string }[] = [
+    const cases: { what: string; broken: () => Promise<object> | object; message: string }[] = [
       {
         what: 'a server of another protocol',
         broken: () => ({ cluster: { server: 'ftp://10.0.0.1' } }),
-        says: 'clusters["c"].server "ftp://10.0.0.1" is not HTTPS; write https://host:port',
+        message: 'clusters["c"].server "ftp://10.0.0.1" is not HTTPS; write https://host:port',
       },
       {
         what: 'credentials in the server URL',
         broken: () => ({ cluster: { server: 'https://me:s3cret@10.0.0.1' } }),
-        says: 'clusters["c"].server holds a user name or password; write https://host:port',
+        message: 'clusters["c"].server holds a user name or password; write https://host:port',
       },
       {
         what: 'a CA that is not PEM in base64',
         broken: () => ({ cluster: { 'certificate-authority-data': 's3cret' } }),
-        says: 'clusters["c"].certificate-authority-data holds no PEM certificate after base64 decoding',
+        message: 'clusters["c"].certificate-authority-data holds no PEM certificate after base64 decoding',
       },
       {
         what: 'a CA that is damaged',
         broken: () => ({ cluster: { 'certificate-authority-data': encode(server.ca + pem('s3cret')) } }),
-        says: 'clusters["c"].certificate-authority-data: certificate 2 of 2 is corrupt; copy it again',
+        message: 'clusters["c"].certificate-authority-data: certificate 2 of 2 is corrupt; copy it again',
       },
       {
         what: 'a client certificate that is damaged',
         broken: () => ({ user: { 'client-certificate-data': encode(pem('s3cret')), 'client-key-data': 's3cret' } }),
-        says: 'users["u"].client-certificate-data: certificate 1 of 1 is corrupt',
+        message: 'users["u"].client-certificate-data: certificate 1 of 1 is corrupt',
       },
       {
         what: 'a client key that is none',
@@ -167,7 +167,7 @@ describe('kubeconfig', () => {
             'client-key-data': encode('s3cret'),
           },
         }),
-        says: 'users["u"].client-key-data holds no usable PEM private key after base64 decoding',
+        message: 'users["u"].client-key-data holds no usable PEM private key after base64 decoding',
       },
       {
         what: "another one's client key",
@@ -177,33 +177,33 @@ describe('kubeconfig', () => {
             'client-key-data': encode((await issued('b')).key),
           },
         }),
-        says: 'users["u"].client-key-data does not belong to users["u"].client-certificate-data',
+        message: 'users["u"].client-key-data does not belong to users["u"].client-certificate-data',
       },
       {
         what: 'a client certificate without key',
         broken: async () => ({ user: { 'client-certificate-data': encode((await issued('a')).certificate) } }),
-        says: 'users["u"].client-certificate-data is set without client-key-data or client-key; add the key',
+        message: 'users["u"].client-certificate-data is set without client-key-data or client-key; add the key',
       },
       {
         what: 'a token with a line break',
         broken: () => ({ user: { token: 's3cret\r\nx-other: header' } }),
-        says: 'users["u"].token holds a line break, blank or other character that an HTTP header cannot carry',
+        message: 'users["u"].token holds a line break, blank or other character that an HTTP header cannot carry',
       },
     ];
     const issued = async (name: string): Promise<{ readonly certificate: string; readonly key: string }> =>
       (await server.authority?.issueClient(name, [])) as { readonly certificate: string; readonly key: string };
 
-    it.each(cases)('$what', async ({ broken, says }) => {
+    it.each(cases)('$what', async ({ broken, message }) => {
       await writeFile(file, kubeconfig(await broken()));
       const failure: unknown = await openClusterAuth({ kubeconfig: file }).catch((error: unknown) => error);
       expect(failure).toMatchObject({ code: 'KUBECONFIG_INVALID' });
       expect(String(failure)).toContain(file);
-      expect(String(failure)).toContain(says);
+      expect(String(failure)).toContain(message);
       expect(inspect(failure, { depth: 10 })).not.toContain('s3cret');
       expect(inspect(failure, { depth: 10 })).not.toContain('PRIVATE KEY');
     });
 
-    it('a token that YAML takes for an alias', async () => {
+    it('a token that YAML parses as an alias', async () => {
       await writeFile(file, kubeconfig({ user: { token: 'TOKEN' } }).replace('"TOKEN"', '*s3cret '));
       const failure: unknown = await openClusterAuth({ kubeconfig: file }).catch((error: unknown) => error);
       expect(failure).toMatchObject({ code: 'KUBECONFIG_INVALID' });
@@ -212,13 +212,13 @@ describe('kubeconfig', () => {
     });
   });
 
-  it('through an HTTP proxy', async () => {
+  it('connects through an HTTP proxy', async () => {
     await using proxy = await ConnectProxy.start();
     expect(await listWith(await openWith(kubeconfig({ cluster: { 'proxy-url': proxy.url } })))).toBe(0);
     expect(proxy.targets).toEqual([`127.0.0.1:${server.port}`]);
   });
 
-  it('through an HTTP proxy to a server without TLS', async () => {
+  it('connects through an HTTP proxy to a server without TLS', async () => {
     const asked: string[] = [];
     const listen = async (name: string): Promise<Server> => {
       const listener = createServer((request, response) => {
@@ -237,7 +237,7 @@ describe('kubeconfig', () => {
     expect(asked).toEqual([`proxy: ${addressOf(plain)}`]);
   });
 
-  it('a write cut off by the end of leadership resets its tunnel through a proxy', async () => {
+  it('resets the proxy tunnel of a write that is aborted by the loss of leadership', async () => {
     await using proxy = await ConnectProxy.start();
     const auth = await openWith(kubeconfig({ cluster: { 'proxy-url': proxy.url } }));
     await using client = new HttpKubeClient({ auth });
@@ -259,17 +259,17 @@ describe('kubeconfig', () => {
     await until(() => proxy.resetCount === 1);
   });
 
-  it('a watch, too, renews credentials after a 401', async () => {
+  it('refreshes credentials after a watch gets a 401', async () => {
     const auth = await openWith(kubeconfig({ user: { token: 'expired' } }));
     await auth.credentials();
     await writeFile(file, kubeconfig({}));
     await using client = new HttpKubeClient({ auth });
     const stream = await client.watch(configMapKind, { signal, resourceVersion: '1', timeoutSeconds: 60 });
     stream.close();
-    expect((await auth.credentials()).headers).toEqual({ authorization: `Bearer ${TOKEN}` });
+    expect((await auth.credentials()).headers).toEqual({ authorization: `Bearer ${validToken}` });
   });
 
-  it('with an exec plugin, run once and again after a 401', async () => {
+  it('runs an exec plugin once, and again after a 401', async () => {
     const plugin = join(directory, 'plugin.sh');
     const calls = join(directory, 'calls');
     const credential = {
@@ -280,7 +280,7 @@ describe('kubeconfig', () => {
     const script = [
       '#!/bin/sh',
       `echo x >> ${calls}`,
-      `if [ "$(wc -l < ${calls})" -gt 1 ]; then t=${TOKEN}; else t=expired; fi`,
+      `if [ "$(wc -l < ${calls})" -gt 1 ]; then t=${validToken}; else t=expired; fi`,
       `printf '%s' '${JSON.stringify(credential)}' | sed "s/TOKEN/$t/"`,
     ];
     await writeFile(plugin, script.join('\n'));
@@ -294,7 +294,7 @@ describe('kubeconfig', () => {
     expect(stdout).toBe('x\nx\n');
   });
 
-  it('reads a rotated token after a minute, and at once after a refusal', async () => {
+  it('reads a rotated token after a minute, and immediately after a 401', async () => {
     const clock = new ManualClock();
     await writeFile(join(directory, 'token'), 'one\n');
     await writeFile(file, kubeconfig({ user: { tokenFile: 'token' } }));
@@ -308,7 +308,7 @@ describe('kubeconfig', () => {
     expect(await auth.refresh(await auth.credentials())).toBe(false);
   });
 
-  it('goes on with what it read last while the file cannot be read', async () => {
+  it('keeps the last credentials while the file cannot be read', async () => {
     const clock = new ManualClock();
     await writeFile(file, kubeconfig({}));
     const auth = await KubeconfigAuth.open({ files: [file], clock });
@@ -318,7 +318,7 @@ describe('kubeconfig', () => {
     expect(await auth.credentials()).toEqual(first);
   });
 
-  it('merges several files, the first one winning, and skips missing ones', async () => {
+  it('merges several files with precedence for the first, and skips missing files', async () => {
     const second = join(directory, 'second');
     await writeFile(file, JSON.stringify({ 'current-context': 'x' }));
     await writeFile(second, kubeconfig({ current: 'other' }));
@@ -326,18 +326,18 @@ describe('kubeconfig', () => {
     expect(await listWith(auth)).toBe(0);
   });
 
-  it('the credentials carry TLS material and headers only', async () => {
+  it('returns only the server, TLS material and headers as credentials', async () => {
     const credentials = await (await openWith(kubeconfig({}))).credentials();
     expect(credentials).toEqual({
       server: server.url,
       tls: { ca: server.ca },
-      headers: { authorization: `Bearer ${TOKEN}` },
+      headers: { authorization: `Bearer ${validToken}` },
     });
   });
 });
 
 describe('a kubeconfig that cannot be used names file, field and fix', () => {
-  it('missing', async () => {
+  it('a missing file', async () => {
     const opening = KubeconfigAuth.open({ files: [file] });
     await expect(opening).rejects.toMatchObject({
       code: 'KUBECONFIG_INVALID',
@@ -346,13 +346,13 @@ describe('a kubeconfig that cannot be used names file, field and fix', () => {
   });
 
   it.each([
-    { fault: 'no YAML', text: 'a: [1', says: 'is not valid YAML' },
-    { fault: 'a text', text: 'hello', says: 'the file does not hold a map of fields' },
-    { fault: 'empty', text: '', says: 'current-context is not set; choose one of: none' },
-  ])('malformed: $fault', async ({ text, says }) => {
+    { fault: 'invalid YAML', text: 'a: [1', message: 'is not valid YAML' },
+    { fault: 'a string', text: 'hello', message: 'the file does not hold a map of fields' },
+    { fault: 'empty', text: '', message: 'current-context is not set; choose one of: none' },
+  ])('malformed: $fault', async ({ text, message }) => {
     await expect(openWith(text)).rejects.toMatchObject({
       code: 'KUBECONFIG_INVALID',
-      message: expect.stringMatching(`"${file}": ${says.replaceAll(/[[\]().]/g, '\\$&')}`) as string,
+      message: expect.stringMatching(`"${file}": ${message.replaceAll(/[[\]().]/g, '\\$&')}`) as string,
     });
   });
 
@@ -370,28 +370,32 @@ describe('a kubeconfig that cannot be used names file, field and fix', () => {
   );
 
   it.each([
-    { fault: 'no current context', parts: { current: '' }, says: 'current-context is not set; choose one of: x' },
-    { fault: 'an unknown context', parts: { current: 'y' }, says: 'current-context "y" is not among the contexts: x' },
+    { fault: 'no current context', parts: { current: '' }, message: 'current-context is not set; choose one of: x' },
+    {
+      fault: 'an unknown context',
+      parts: { current: 'y' },
+      message: 'current-context "y" is not among the contexts: x',
+    },
     {
       fault: 'an unknown cluster',
       parts: { context: { cluster: 'd' } },
-      says: 'contexts["x"].cluster "d" is not among the clusters: c',
+      message: 'contexts["x"].cluster "d" is not among the clusters: c',
     },
     {
       fault: 'an unknown user',
       parts: { context: { user: 'v' } },
-      says: 'contexts["x"].user "v" is not among the users: u',
+      message: 'contexts["x"].user "v" is not among the users: u',
     },
-    { fault: 'no server', parts: { cluster: { server: null } }, says: 'clusters["c"].server is missing' },
+    { fault: 'no server', parts: { cluster: { server: null } }, message: 'clusters["c"].server is missing' },
     {
       fault: 'a server that is not a URL',
       parts: { cluster: { server: 'nowhere' } },
-      says: 'clusters["c"].server "nowhere" is not a URL; write https://host:port',
+      message: 'clusters["c"].server "nowhere" is not a URL; write https://host:port',
     },
-  ])('$fault', async ({ parts, says }) => {
+  ])('$fault', async ({ parts, message }) => {
     await expect(openWith(kubeconfig(parts))).rejects.toMatchObject({
       code: 'KUBECONFIG_INVALID',
-      message: expect.stringContaining(says) as string,
+      message: expect.stringContaining(message) as string,
     });
   });
 
@@ -417,22 +421,22 @@ describe('in a cluster', () => {
   };
 
   it('uses the projected token and CA', async () => {
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     expect(await listWith(new InClusterAuth({ host, port: port(), directory }))).toBe(0);
   });
 
-  it('reads a rotated token after a 401, at once', async () => {
+  it('reads a rotated token immediately after a 401', async () => {
     await writeVolume('expired-token');
     await using client = new HttpKubeClient({ auth: new InClusterAuth({ host, port: port(), directory }) });
     await expect(client.listPage(configMapKind, { signal })).rejects.toMatchObject({ code: 401 });
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     expect((await client.listPage(configMapKind, { signal })).items).toEqual([]);
   });
 
   it('reads a rotated token every minute, before the old one expires', async () => {
     const clock = new ManualClock();
     const auth = new InClusterAuth({ host, port: port(), directory, clock });
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     const first = await auth.credentials();
     await writeVolume('second-token');
     clock.advance(59_000);
@@ -441,17 +445,17 @@ describe('in a cluster', () => {
     expect((await auth.credentials()).headers).toEqual({ authorization: 'Bearer second-token' });
   });
 
-  it('trusts a changed CA only, from the next minute on, and lets open watches end by themselves', async () => {
+  it('trusts only the rotated CA after a minute, and keeps open watches running', async () => {
     const clock = new ManualClock();
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     await using client = new HttpKubeClient({ auth: new InClusterAuth({ host, port: port(), directory, clock }) });
     const { resourceVersion } = await client.listPage(configMapKind, { signal });
     const watch = await client.watch(configMapKind, { signal, resourceVersion, timeoutSeconds: 60 });
-    await using stranger = await startApiServer({ controllers: 'none' });
-    await writeFile(join(directory, 'ca.crt'), stranger.ca);
+    await using otherServer = await startApiServer({ controllers: 'none' });
+    await writeFile(join(directory, 'ca.crt'), otherServer.ca);
     clock.advance(61_000);
     await expect(client.listPage(configMapKind, { signal })).rejects.toMatchObject({ code: 'API_UNREACHABLE' });
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     clock.advance(61_000);
     await client.create(configMapKind, configMap('after'), { signal });
     await client.delete(configMapKind, { namespace: 'default', name: 'after' }, { signal });
@@ -461,19 +465,19 @@ describe('in a cluster', () => {
   }, 30_000);
 
   it('reads a rotated CA immediately after a certificate error', async () => {
-    await using stranger = await startApiServer({ controllers: 'none' });
-    await writeVolume(TOKEN);
-    await writeFile(join(directory, 'ca.crt'), stranger.ca);
+    await using otherServer = await startApiServer({ controllers: 'none' });
+    await writeVolume(validToken);
+    await writeFile(join(directory, 'ca.crt'), otherServer.ca);
     const auth = new InClusterAuth({ host, port: port(), directory, clock: new ManualClock() });
     await auth.credentials();
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     expect(await listWith(auth)).toBe(0);
   });
 
-  it('goes on with the last token while the volume cannot be read', async () => {
+  it('keeps the last token while the volume cannot be read', async () => {
     const clock = new ManualClock();
     const auth = new InClusterAuth({ host, port: port(), directory, clock });
-    await writeVolume(TOKEN);
+    await writeVolume(validToken);
     const first = await auth.credentials();
     await rm(join(directory, 'token'));
     clock.advance(61_000);
@@ -501,11 +505,11 @@ describe('openClusterAuth', () => {
     expect(await openClusterAuth({ home: directory, serviceHost: '10.0.0.1' })).toBeInstanceOf(InClusterAuth);
   });
 
-  it('without anything says what to set', async () => {
+  it('names the variable to set when no cluster is configured', async () => {
     await expect(openClusterAuth({})).rejects.toThrow('no cluster is configured: set KUBECONFIG');
   });
 
-  it('loads neither client-node nor the reader of YAML in a cluster', async () => {
+  it('loads neither client-node nor the YAML parser in a cluster', async () => {
     const entry = new URL('../src/client/open-cluster-auth.ts', import.meta.url).href;
     const script = `
       import { registerHooks } from 'node:module';

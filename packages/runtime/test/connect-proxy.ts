@@ -1,6 +1,6 @@
 /**
- * An HTTP proxy that only tunnels (`CONNECT`), remembers whereto, and counts clients that reset their connection. Whatever host
- * they name, it leads to this machine.
+ * An HTTP proxy that only tunnels (`CONNECT`). It records the targets, and counts clients that reset their connection.
+ * Every target host is mapped to loopback.
  */
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';

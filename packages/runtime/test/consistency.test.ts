@@ -1,4 +1,4 @@
-/** Properties of the consistency layer over random interleavings of writes, answers and events. */
+/** Properties of the consistency layer over random interleavings of writes, responses and events. */
 import { setImmediate as settle } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -8,11 +8,11 @@ import { OwnWrites } from '../src/write/own-writes.ts';
 import { SharedInformers } from '../src/cache/shared-informers.ts';
 import { seededRandom } from '../src/random.ts';
 import { ManualClock } from '../src/testing/manual-clock.ts';
-import { NAMESPACE, OWN_MANAGER, SimulatedCluster, type Thing, thing, thingKind } from './simulated-cluster.ts';
+import { thingNamespace, ownManager, SimulatedCluster, type Thing, thing, thingKind } from './simulated-cluster.ts';
 
 /** More cases for a thorough run: `K8SOP_PROPERTY_RUNS=100000 vitest run packages/runtime/test/consistency.test.ts`. */
 const runs = Number(process.env['K8SOP_PROPERTY_RUNS'] ?? 2_000);
-const NAMES = ['a', 'b'] as const;
+const objectNames = ['a', 'b'] as const;
 
 type Action =
   | 'apply'
@@ -35,14 +35,14 @@ interface Step {
   readonly pick: number;
 }
 
-/** What reached the controller behind its own-event window. */
+/** A change that reached the controller after its own writes were filtered out. */
 interface Dispatch {
   readonly type: Change<Thing>['type'];
   readonly uid: string;
   readonly version: number;
 }
 
-/** A write of ours whose answer arrived. */
+/** An own write whose response arrived. */
 interface Answered {
   readonly name: string;
   readonly uid: string;
@@ -60,7 +60,7 @@ class Run {
     client: this.cluster,
     clock: this.#clock,
     random: seededRandom(1),
-    ownManagers: new Set([OWN_MANAGER]),
+    ownManagers: new Set([ownManager]),
   });
   readonly #writer = new ConsistentWriter({
     client: this.cluster,
@@ -68,7 +68,7 @@ class Run {
     ownWrites: this.#ownWrites,
   });
   readonly informer: Informer<Thing>;
-  /** Incarnations the stream or a list ever showed. */
+  /** The UIDs that a watch or list ever delivered. */
   readonly shownUids = new Set<string>();
   readonly #deletedByUs = new Set<string>();
   readonly #applying = new Set<string>();
@@ -85,14 +85,14 @@ class Run {
     );
   }
 
-  /** The first list is in; what it delivered is not a change. */
+  /** Completes the first list, whose objects do not count as changes. */
   async start(): Promise<void> {
     await this.#finishRequests();
     this.dispatched.length = 0;
   }
 
   async step(step: Step): Promise<void> {
-    const name = NAMES[step.pick % 2] as string;
+    const name = objectNames[step.pick % 2] as string;
     const { cluster } = this;
     const actions: Record<Action, () => void> = {
       apply: () => void this.#apply(name, `v${step.pick % 3}`),
@@ -115,7 +115,7 @@ class Run {
     this.#checkReads();
   }
 
-  /** Everything arrives. */
+  /** Completes all requests and delivers all events. */
   async drain(): Promise<void> {
     const { cluster } = this;
     const isIdle = (): boolean =>
@@ -130,7 +130,7 @@ class Run {
     this.#checkReads();
   }
 
-  heardDeleted(uid: string): boolean {
+  sawDeletion(uid: string): boolean {
     return this.dispatched.some((dispatch) => dispatch.uid === uid && dispatch.type === 'deleted');
   }
 
@@ -146,7 +146,7 @@ class Run {
     }
   }
 
-  /** One write per object at a time, as within one run of a reconcile that awaits each call. */
+  /** One write per object at a time, as within one reconcile that awaits each call. */
   async #apply(name: string, own: string): Promise<void> {
     if (this.#applying.has(name)) {
       return;
@@ -156,7 +156,7 @@ class Run {
       const { object } = await this.#writer.apply({
         kind: thingKind,
         desired: thing(name, { data: { own } }),
-        fieldManager: OWN_MANAGER,
+        fieldManager: ownManager,
         controller: 'controller',
         onConflict: 'take',
         signal: new AbortController().signal,
@@ -164,7 +164,7 @@ class Run {
       const { uid = '', resourceVersion } = object.metadata;
       this.answered.push({ name, uid, version: Number(resourceVersion) });
     } catch {
-      // A lost answer or a conflict after a race: the controller would run again.
+      // A lost response or a conflict after a race: the controller would requeue.
     } finally {
       this.#applying.delete(name);
     }
@@ -172,10 +172,10 @@ class Run {
 
   async #delete(name: string): Promise<void> {
     try {
-      const key = { namespace: NAMESPACE, name };
+      const key = { namespace: thingNamespace, name };
       const signal = new AbortController().signal;
       const { uid } = await this.#writer.delete(thingKind, key, { controller: 'controller', signal });
-      // An incarnation the cache never held cannot be hidden: its DELETED event may come at any time.
+      // An object that was never cached cannot be hidden: its DELETED event may come at any time.
       if (uid !== undefined && this.shownUids.has(uid)) {
         this.#deletedByUs.add(uid);
       }
@@ -184,7 +184,7 @@ class Run {
     }
   }
 
-  /** The informer told its handlers, so the stream or a list proved it. */
+  /** The informer called its handlers, so a watch or list confirmed the change. */
   #observe(change: Change<Thing>): void {
     this.shownUids.add(change.object.metadata.uid ?? '');
     if (change.type === 'deleted') {
@@ -193,8 +193,8 @@ class Run {
   }
 
   #checkReads(): void {
-    for (const name of NAMES) {
-      const visible = this.informer.get({ namespace: NAMESPACE, name });
+    for (const name of objectNames) {
+      const visible = this.informer.get({ namespace: thingNamespace, name });
       const uid = visible?.metadata.uid ?? '';
       if (visible !== undefined && this.#goneUids.has(uid)) {
         this.violations.push(`${name}: ${uid} was resurrected`);
@@ -252,30 +252,32 @@ async function execute(plan: readonly Step[]): Promise<Run> {
   return run;
 }
 
-/** Foreign writes after which the controller heard nothing about that incarnation. */
-function unheardForeign(run: Run): string[] {
+/** Foreign writes after which the controller received no event for that UID. */
+function missedForeignWrites(run: Run): string[] {
   return run.cluster.log
     .filter(({ foreign }) => foreign)
-    .filter(({ object, version }) => !heardOf(run, object.metadata.uid ?? '', version))
+    .filter(({ object, version }) => !wasDispatched(run, object.metadata.uid ?? '', version))
     .map(({ type, object, version }) => `${type} ${object.metadata.uid ?? ''}@${version}`);
 }
 
-/** Heard at that version or later; an incarnation no list or stream ever showed cannot be heard of. */
-function heardOf(run: Run, uid: string, version: number): boolean {
+/**
+ * Whether an event at that version or later was dispatched. A UID that no list or watch delivered counts as dispatched.
+ */
+function wasDispatched(run: Run, uid: string, version: number): boolean {
   const heard = run.dispatched.some(
     (dispatch) => dispatch.uid === uid && (dispatch.version >= version || dispatch.type === 'deleted'),
   );
   return heard || !run.shownUids.has(uid);
 }
 
-/** Incarnations that are gone without the controller having heard so. */
-function unheardDeletions(run: Run): string[] {
-  const alive = new Set(NAMES.map((name) => run.cluster.stored(name)?.metadata.uid));
-  return [...run.shownUids].filter((uid) => !alive.has(uid) && !run.heardDeleted(uid));
+/** Deleted objects for which the controller received no event. */
+function missedDeletions(run: Run): string[] {
+  const alive = new Set(objectNames.map((name) => run.cluster.stored(name)?.metadata.uid));
+  return [...run.shownUids].filter((uid) => !alive.has(uid) && !run.sawDeletion(uid));
 }
 
-/** Our own incarnation follows one that we deleted, and is deleted too, before the stream has told of any of it. */
-const twoDeletesBeforeTheStream: Step[] = [
+/** The controller deletes an object, recreates it and deletes it again, all before the watch delivers any event. */
+const twoDeletesBeforeAnyEvent: Step[] = [
   { action: 'foreign-create', pick: 0 },
   { action: 'apply', pick: 0 },
   { action: 'deliver', pick: 0 },
@@ -295,27 +297,27 @@ const twoDeletesBeforeTheStream: Step[] = [
 ];
 
 describe('consistency layer (random interleavings)', () => {
-  it('reads never go behind our own writes, and nothing deleted comes back', async () => {
+  it('reads are never older than own writes, and deleted objects never reappear', async () => {
     await fc.assert(
       fc.asyncProperty(steps(everything), async (plan) => {
         const run = await execute(plan);
         expect(run.violations).toEqual([]);
       }),
-      { numRuns: runs, examples: [[twoDeletesBeforeTheStream]] },
+      { numRuns: runs, examples: [[twoDeletesBeforeAnyEvent]] },
     );
   });
 
   it.each([
     { mix: 'everything', weights: everything },
     {
-      mix: 'lost answers, whose repetition is a no-op with a foreign version',
+      mix: 'lost responses, whose retry is a no-op with a foreign version',
       weights: { apply: 6, 'foreign-write': 3, commit: 8, answer: 3, lose: 3, deliver: 1 },
     },
   ])('every foreign write reaches the controller: $mix', async ({ weights }) => {
     await fc.assert(
       fc.asyncProperty(steps(weights), async (plan) => {
         const run = await execute(plan);
-        expect(unheardForeign(run)).toEqual([]);
+        expect(missedForeignWrites(run)).toEqual([]);
       }),
       { numRuns: runs },
     );
@@ -325,13 +327,13 @@ describe('consistency layer (random interleavings)', () => {
     await fc.assert(
       fc.asyncProperty(steps(everything), async (plan) => {
         const run = await execute(plan);
-        expect(unheardDeletions(run)).toEqual([]);
+        expect(missedDeletions(run)).toEqual([]);
       }),
       { numRuns: runs },
     );
   });
 
-  it('own writes alone cause no run', async () => {
+  it('own writes alone cause no reconcile', async () => {
     const own = steps({ apply: 5, commit: 8, answer: 6, deliver: 8, bookmark: 1 });
     await fc.assert(
       fc.asyncProperty(own, async (plan) => {
@@ -342,12 +344,14 @@ describe('consistency layer (random interleavings)', () => {
     );
   });
 
-  it('the cache ends equal to the cluster, also when that went back to a backup', async () => {
+  it('the cache converges to the cluster, even after a restore from a backup', async () => {
     await fc.assert(
       fc.asyncProperty(steps({ ...everything, restore: 1 }), async (plan) => {
         const run = await execute(plan);
-        const cached = NAMES.map((name) => run.informer.get({ namespace: NAMESPACE, name })?.metadata.resourceVersion);
-        expect(cached).toEqual(NAMES.map((name) => run.cluster.stored(name)?.metadata.resourceVersion));
+        const cached = objectNames.map(
+          (name) => run.informer.get({ namespace: thingNamespace, name })?.metadata.resourceVersion,
+        );
+        expect(cached).toEqual(objectNames.map((name) => run.cluster.stored(name)?.metadata.resourceVersion));
       }),
       { numRuns: runs },
     );

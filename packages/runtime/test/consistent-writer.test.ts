@@ -65,7 +65,7 @@ describe('ConsistentWriter', () => {
   let informers: SharedInformers;
   let ownWrites: OwnWrites;
   let writer: ConsistentWriter;
-  /** What `k8sop_apply_total` counted. */
+  /** The `result` labels of `k8sop_apply_total`. */
   let results: (string | undefined)[];
 
   beforeEach(async () => {
@@ -104,7 +104,7 @@ describe('ConsistentWriter', () => {
     desired: T,
     options: Partial<ApplyRequest<T>> = {},
   ): Promise<ApplyResult<T>> => writer.apply({ kind, desired, fieldManager, controller, signal, ...options });
-  /** Applies as a process does that has just started: with a cache of its own, and no memory. */
+  /** Applies like a process that has just started: with a new cache, and no record of earlier applies. */
   const applyAfterRestart = async <T extends KubeObject>(
     kind: ResourceKind<T>,
     desired: T,
@@ -120,8 +120,8 @@ describe('ConsistentWriter', () => {
     await cluster.client.mergePatch(configMapKind, key, { data }, { signal, fieldManager: 'kubectl' });
   };
 
-  describe('matches before it writes', () => {
-    it('a list that the server replaces as a whole, and fills with defaults, costs a new process one request for all objects', async () => {
+  describe('skipping no-op applies', () => {
+    it('needs one request after a restart for all objects with the same defaulted atomic list', async () => {
       const policyKind = {
         apiVersion: 'networking.k8s.io/v1',
         kind: 'NetworkPolicy',
@@ -144,7 +144,7 @@ describe('ConsistentWriter', () => {
       expect(outcomes).toEqual(['noop', 'skipped', 'updated']);
     });
 
-    it('an object of which nothing but its existence is wanted is not written', async () => {
+    it('skips an existing object whose manifest sets only its name', async () => {
       const bare = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'web', namespace: 'default' } };
       const accountKind = { apiVersion: 'v1', kind: 'ServiceAccount', plural: 'serviceaccounts', namespaced: true };
       await apply(accountKind, bare);
@@ -154,7 +154,7 @@ describe('ConsistentWriter', () => {
       expect(await applyAfterRestart(accountKind, bare)).toMatchObject({ outcome: 'updated' });
     });
 
-    it('an equal Deployment is not written, whatever the server defaulted, even by a new process', async () => {
+    it('skips an equal Deployment despite server defaults, also after a restart', async () => {
       const { events } = await watch(deploymentKind);
       expect(await apply(deploymentKind, deployment(2))).toMatchObject({ outcome: 'created' });
       await until(() => events.length === 1);
@@ -185,7 +185,7 @@ describe('ConsistentWriter', () => {
       expect(await apply(deploymentKind, next)).toMatchObject({ outcome: 'updated' });
     });
 
-    it('what is dropped from a value that the server replaces as a whole is gone, and order counts', async () => {
+    it('applies removals and reordering within an atomic value', async () => {
       await watch(deploymentKind);
       const spec = (pod: Readonly<Record<string, unknown>>): Workload => {
         const { spec: stated, ...rest } = deployment(2);
@@ -207,7 +207,7 @@ describe('ConsistentWriter', () => {
       expect(podOf(reversed)['initContainers']).toMatchObject([{ name: 'two' }, { name: 'one' }]);
     });
 
-    it('defaults inside such a value cost one request, not one for each change of the object', async () => {
+    it('needs one request for defaults inside an atomic value, not one per change of the object', async () => {
       const { triggers } = await watch(deploymentKind);
       const valueFrom = { fieldRef: { fieldPath: 'metadata.name' } }; // the server adds its apiVersion
       const desired = deployment(2, { env: [{ name: 'A', valueFrom }] });
@@ -225,7 +225,7 @@ describe('ConsistentWriter', () => {
       expect(await restarted.apply(request)).toMatchObject({ outcome: 'skipped' });
     });
 
-    it('drift is repaired: a foreign edit of our field is taken back', async () => {
+    it('repairs drift: reverts a foreign edit of an owned field', async () => {
       const { informer, triggers } = await watch(configMapKind);
       await apply(configMapKind, configMap('web', { k: 'ours' }));
       await kubectl({ k: 'theirs' });
@@ -237,7 +237,7 @@ describe('ConsistentWriter', () => {
       });
     });
 
-    it('a cache that may not watch any more is not believed', async () => {
+    it('does not trust a cache whose watch is forbidden', async () => {
       const { informer } = await watch(configMapKind);
       await apply(configMapKind, configMap('web', { k: 'ours' }));
       cluster.server.inject({ resource: 'configmaps', verb: 'watch' }, { status: 403 });
@@ -250,7 +250,7 @@ describe('ConsistentWriter', () => {
       });
     });
 
-    it('empty values and other words for a quantity match, after a restart, too', async () => {
+    it('treats empty values and equivalent quantities as equal, also after a restart', async () => {
       await watch(deploymentKind);
       const empty = { args: [], stdin: false, workingDir: '', securityContext: {}, env: [{ name: 'A', value: '' }] };
       const resources = { limits: { memory: '1024Mi', cpu: '0.50' } };
@@ -269,14 +269,14 @@ describe('ConsistentWriter', () => {
           return { ...rest, metadata: { ...metadata, annotations: { capacity } } };
         },
       },
-    ])('$text is a text, whatever its name and however it reads as a number', async ({ field }) => {
+    ])('compares $text as a string, even if it looks like a quantity', async ({ field }) => {
       await watch(configMapKind);
       await apply(configMapKind, field('007'));
       expect(await applyAfterRestart(configMapKind, field('7'))).toMatchObject({ outcome: 'updated' });
       expect(await apply(configMapKind, field('07'))).toMatchObject({ outcome: 'updated' });
     });
 
-    it('what is yielded costs nothing while it is held, and is taken when it becomes free', async () => {
+    it('sends no request for a yielded field until its manager releases it', async () => {
       const { triggers } = await watch(configMapKind);
       await cluster.client.create(configMapKind, configMap('web', { k: 'theirs' }), { signal, fieldManager: 'helm' });
       const yielding = (): Promise<ApplyResult<ConfigMap>> =>
@@ -289,7 +289,7 @@ describe('ConsistentWriter', () => {
       expect(await yielding()).toMatchObject({ outcome: 'updated', object: { data: { k: 'ours', l: '1' } } });
     });
 
-    it('what is yielded costs a new process nothing, and is taken when it has become free', async () => {
+    it('sends no request for a yielded field after a restart, until its manager releases it', async () => {
       const scaler = { signal, fieldManager: 'autoscaler' };
       const noted = (replicas: number, note: string): Workload => {
         const { metadata, ...rest } = deployment(replicas);
@@ -307,7 +307,7 @@ describe('ConsistentWriter', () => {
       expect(freed.object).toMatchObject({ metadata: { annotations: { note: 'ours' } }, spec: { replicas: 5 } });
     });
 
-    it('a cached object that an author has changed in place proves nothing', async () => {
+    it('does not compare with a cached object that user code has mutated', async () => {
       await cluster.client.create(configMapKind, configMap('web', { k: '1' }), { signal });
       await apply(configMapKind, configMap('web', { k: '1' }));
       const { informer } = await watch(configMapKind);
@@ -319,7 +319,7 @@ describe('ConsistentWriter', () => {
       });
     });
 
-    it('a cache that is behind another one of the kind does not pass for the state of the server', async () => {
+    it('does not compare with a cache that lags behind another cache of the kind', async () => {
       const { informer: ahead } = await watch(configMapKind, true);
       const { informer: behind } = await watch(configMapKind);
       const { object } = await apply(configMapKind, configMap('web', { k: '1' }));
@@ -330,7 +330,7 @@ describe('ConsistentWriter', () => {
       expect(await apply(configMapKind, configMap('web', { k: '1' }))).toMatchObject({ outcome: 'created' });
     });
 
-    it('an object that its author changes afterwards is sent as it was, and compared as it was', async () => {
+    it('sends and compares a manifest as it was at the call, even if user code mutates it later', async () => {
       await watch(configMapKind);
       const data = { k: '1' };
       const applying = apply(configMapKind, { ...configMap('web'), data });
@@ -339,14 +339,14 @@ describe('ConsistentWriter', () => {
       expect(await apply(configMapKind, { ...configMap('web'), data })).toMatchObject({ outcome: 'updated' });
     });
 
-    it('what no apply states any more is removed', async () => {
+    it('removes a field that the manifest no longer sets', async () => {
       await watch(configMapKind);
       await apply(configMapKind, configMap('web', { k: '1', l: '2' }));
       const { object } = await apply(configMapKind, configMap('web', { k: '1' }));
       expect(object.data).toEqual({ k: '1' });
     });
 
-    it('an object that a handler has read before it applies it is not written by a new process', async () => {
+    it('skips an equal object after a restart, even if a handler read it from the cache first', async () => {
       await apply(deploymentKind, deployment(2));
       const { informer } = await watch(deploymentKind);
       markExposed(informer.get(key) as Workload);
@@ -356,7 +356,7 @@ describe('ConsistentWriter', () => {
       expect(patches()).toBe(1);
     });
 
-    it('an object of which only metadata is cached costs a new process one read, also under a new leader', async () => {
+    it('needs one read for a metadata-only object after a restart, also under a new leader', async () => {
       const ledBy = (stamp: string): Partial<ApplyRequest<ConfigMap>> => ({ fence: { ...unelectedLeadership, stamp } });
       const { object } = await apply(configMapKind, configMap('web', { k: '1' }), ledBy('c.1'));
       const settled = await applyAfterRestart(configMapKind, configMap('web', { k: '1' }), ledBy('c.2'));
@@ -376,7 +376,7 @@ describe('ConsistentWriter', () => {
     });
   });
 
-  describe('own echoes', () => {
+  describe('watch events of own writes', () => {
     it('100 applies of changing values trigger nothing; the first foreign edit does', async () => {
       const { triggers, events } = await watch(deploymentKind);
       for (let replicas = 0; replicas < 100; replicas++) {
@@ -390,7 +390,7 @@ describe('ConsistentWriter', () => {
       expect(ownWrites.size).toBe(0);
     });
 
-    it('their events carry the objects the answers brought, foreign ones do not', async () => {
+    it("reuses the response's object for the event of an own write, but not of a foreign write", async () => {
       const { informer, events } = await watch(configMapKind);
       const versions = Array.from({ length: 20 }, (_, i) => String(i));
       for (const a of versions) {
@@ -407,7 +407,7 @@ describe('ConsistentWriter', () => {
       expect(informer.get(key)?.data).toEqual({ a: '19', b: '1' });
     });
 
-    it('a deletion that the answer of our write shows first is not our doing', async () => {
+    it('triggers a reconcile for a deletionTimestamp that first appears in the response to an own write', async () => {
       const metadata = { ...configMap('web').metadata, finalizers: ['example.com/f'] };
       await cluster.client.create(configMapKind, { ...configMap('web', { k: '1' }), metadata }, { signal });
       const { triggers } = await watch(configMapKind);
@@ -436,7 +436,7 @@ describe('ConsistentWriter', () => {
   });
 
   describe('reads after writes', () => {
-    it('an apply is readable at once, by key and by index', async () => {
+    it('an apply is readable immediately, by key and by index', async () => {
       const { informer } = await watch(configMapKind);
       const owner = await cluster.client.create(configMapKind, configMap('owner'), { signal });
       const child = configMap('web', { k: '1' });
@@ -447,7 +447,7 @@ describe('ConsistentWriter', () => {
       expect(children.map((object) => object.metadata.name)).toEqual(['web']);
     });
 
-    it('the answer of a scale is not read as the workload', async () => {
+    it('does not cache the response of the scale subresource as the workload', async () => {
       const { informer } = await watch(deploymentKind);
       const { object } = await apply(deploymentKind, deployment(2));
       const operations = [{ op: 'replace', path: '/spec/replicas', value: 3 }] as const;
@@ -455,7 +455,7 @@ describe('ConsistentWriter', () => {
       expect(informer.get(key)?.spec['template']).toEqual(object.spec['template']);
     });
 
-    it('a dry run that lets the last finalizer go leaves the object readable', async () => {
+    it('a dry run that removes the last finalizer leaves the object readable', async () => {
       const metadata = { ...configMap('web').metadata, finalizers: ['example.com/f'] };
       await cluster.client.create(configMapKind, { ...configMap('web'), metadata }, { signal });
       await cluster.client.delete(configMapKind, key, { signal });
@@ -465,7 +465,7 @@ describe('ConsistentWriter', () => {
       expect(informer.get(key)).toBeDefined();
     });
 
-    it('a deleted object that a finalizer keeps is still there, and is known to end', async () => {
+    it('a deleted object with a finalizer stays readable, with its deletionTimestamp', async () => {
       const { informer } = await watch(configMapKind);
       const metadata = { ...configMap('web').metadata, finalizers: ['example.com/f'] };
       await apply(configMapKind, { ...configMap('web'), metadata });
@@ -473,7 +473,7 @@ describe('ConsistentWriter', () => {
       expect(informer.get(key)?.metadata.deletionTimestamp).toBeDefined();
     });
 
-    it('a Namespace that is being deleted is still there, after an apply, too', async () => {
+    it('a terminating Namespace stays readable, also after an apply', async () => {
       const namespaceKind = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
       const { informer } = await watch(namespaceKind);
       const shop = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
@@ -484,7 +484,7 @@ describe('ConsistentWriter', () => {
       expect(informer.get({ name: 'shop' })?.metadata).toMatchObject({ deletionTimestamp: expect.any(String) });
     });
 
-    it('an object that the server does not have is asked for once, until there is one again', async () => {
+    it('sends one DELETE for a missing object, until the object is recreated', async () => {
       await watch(configMapKind);
       const remove = async (): Promise<string> =>
         (await writer.delete(configMapKind, key, { controller, signal })).outcome;
@@ -495,7 +495,7 @@ describe('ConsistentWriter', () => {
       expect([await remove(), await remove(), deletions()]).toEqual(['gone', 'absent', 2]);
     });
 
-    it('an object that another client deleted first is gone at once, too, so that an apply creates it anew', async () => {
+    it('evicts an object that another client deleted first, so that an apply recreates it', async () => {
       const { informer } = await watch(configMapKind);
       await apply(configMapKind, configMap('web', { a: '1' }));
       const outage = cluster.server.inject({ resource: 'configmaps', verb: 'watch' }, { status: 503 });
@@ -508,7 +508,7 @@ describe('ConsistentWriter', () => {
       expect((await apply(configMapKind, configMap('web', { a: '1' }))).outcome).toBe('created');
     });
 
-    it('a deleted object is gone at once, and its deletion is told', async () => {
+    it('evicts a deleted object immediately, and dispatches its deletion', async () => {
       const { informer, triggers } = await watch(configMapKind);
       await apply(configMapKind, configMap('web'));
       await writer.delete(configMapKind, key, { controller, signal });
@@ -526,7 +526,7 @@ describe('ConsistentWriter', () => {
       await watch(configMapKind);
     };
 
-    it('with a stranger fail, naming field, owner and fix; nothing is stolen', async () => {
+    it('fail on a foreign object, naming the field, its manager and the fix', async () => {
       await contested();
       const applying = apply(configMapKind, configMap('web', { k: 'ours' }), { ownerUid: 'some-uid' });
       await expect(applying).rejects.toMatchObject({
@@ -538,28 +538,29 @@ describe('ConsistentWriter', () => {
       expect(results).toEqual(['conflict']);
     });
 
-    it('over our own child are taken, and told', async () => {
+    it('on an own child are forced and reported', async () => {
       const owner = await cluster.client.create(configMapKind, configMap('owner'), { signal });
       await contested([controllerRef(owner.object)]);
-      const told: string[] = [];
+      const reported: string[] = [];
       const result = await apply(configMapKind, configMap('web', { k: 'ours' }), {
         ownerUid: String(owner.object.metadata.uid),
-        onConflicts: (conflicts, action) => told.push(`${action} ${conflicts[0]?.field} of ${conflicts[0]?.manager}`),
+        onConflicts: (conflicts, action) =>
+          reported.push(`${action} ${conflicts[0]?.field} of ${conflicts[0]?.manager}`),
       });
       expect(result.object.data).toMatchObject({ k: 'ours' });
-      expect(told).toEqual(['taken .data.k of helm']);
+      expect(reported).toEqual(['taken .data.k of helm']);
     });
 
-    it('are told once, also when the object changes meanwhile', async () => {
+    it('are reported once, also when the object changes meanwhile', async () => {
       await contested();
-      const told: string[] = [];
+      const reported: string[] = [];
       const result = await apply(configMapKind, configMap('web', { k: 'ours' }), {
         onConflict: 'take',
         admit: () => kubectl({ free: String(patches()) }),
-        onConflicts: (conflicts, action) => told.push(`${action} ${conflicts[0]?.field}`),
+        onConflicts: (conflicts, action) => reported.push(`${action} ${conflicts[0]?.field}`),
       });
       expect(result.object.data).toMatchObject({ k: 'ours' });
-      expect(told).toEqual(['taken .data.k']);
+      expect(reported).toEqual(['taken .data.k']);
     });
 
     it('can be yielded: the contested field is left out, the others are applied', async () => {
@@ -568,7 +569,7 @@ describe('ConsistentWriter', () => {
       expect(object.data).toEqual({ k: 'theirs', free: '1', l: '2' });
     });
 
-    it('that were yielded are taken when the same apply says so', async () => {
+    it('that were yielded are forced when the same manifest is applied with onConflict: take', async () => {
       await watch(configMapKind);
       await contested();
       const desired = configMap('web', { k: 'ours', l: '2' });
@@ -595,14 +596,14 @@ describe('ConsistentWriter', () => {
     });
   });
 
-  describe('a write under an election that reaches the server late', () => {
-    /** The second attempt finds the leadership lost, as a process does that was frozen on the way of the first. */
+  describe('a fenced write that reaches the API server late', () => {
+    /** The second attempt finds the leadership lost, like a process that was frozen during the first attempt. */
     const frozen = (): Leadership => {
       let attempts = 0;
       const assertHeld = (): void => [() => {}, leadershipOver][attempts++]?.();
       return { ...unelectedLeadership, stamp: 'c.1', assertHeld };
     };
-    /** Applies on what the cache knows, and lets the server handle it only after `meanwhile`. */
+    /** Applies based on the cache, and lets the server handle it only after `meanwhile`. */
     const applyLate = async (fence: Leadership, meanwhile: (client: KubeClient) => Promise<unknown>): Promise<Late> => {
       const clock = manualClock();
       await using slow = await TestCluster.start({ controllers: 'none', clock });
@@ -625,19 +626,19 @@ describe('ConsistentWriter', () => {
     const write = (client: KubeClient): Promise<unknown> =>
       client.mergePatch(configMapKind, key, { data: { l: 'successor' } }, { signal });
 
-    it('is refused where its successor has written', async () => {
+    it('is rejected if the next leader has written the object', async () => {
       const { outcome, found } = await applyLate(frozen(), write);
       expect(outcome).toBe('LEADERSHIP_LOST');
       expect(found?.data).toEqual({ k: '1', l: 'successor' });
     });
 
-    it('does not bring back what its successor has deleted', async () => {
+    it('does not recreate an object that the next leader has deleted', async () => {
       const { outcome, found } = await applyLate(frozen(), (client) => client.delete(configMapKind, key, { signal }));
       expect(outcome).toBe('LEADERSHIP_LOST');
       expect(found).toBeUndefined();
     });
 
-    it('is repeated without that demand by who still leads', async () => {
+    it('is retried without the precondition if leadership is still held', async () => {
       const { outcome, found } = await applyLate({ ...unelectedLeadership, stamp: 'c.1' }, write);
       expect(outcome).toBe('updated');
       expect(found?.data).toEqual({ k: 'late', l: 'successor' });

@@ -1,4 +1,4 @@
-/** Informers and requests against something that answers HTTP but is not a sane API server: proxies, login pages, bugs. */
+/** Informers and requests against an HTTP server that is not a working API server: proxies, login pages, bugs. */
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,21 +10,21 @@ import { type ConfigMap, configMap, configMapKind, until } from './test-cluster.
 
 const { signal } = new AbortController();
 
-type Answer = (response: ServerResponse) => void;
+type Responder = (response: ServerResponse) => void;
 
 const json =
-  (body: unknown): Answer =>
+  (body: unknown): Responder =>
   (response) =>
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 
-const html: Answer = (response) =>
+const html: Responder = (response) =>
   response.writeHead(200, { 'content-type': 'text/html' }).end('<html><body>Please log in</body></html>');
 
 /** Headers, and then nothing. */
-const hangs: Answer = (response) => response.writeHead(200, { 'content-type': 'application/json' }).flushHeaders();
+const hangs: Responder = (response) => response.writeHead(200, { 'content-type': 'application/json' }).flushHeaders();
 
 const stream =
-  (...lines: string[]): Answer =>
+  (...lines: string[]): Responder =>
   (response) => {
     response.writeHead(200, { 'content-type': 'application/json' });
     response.write(lines.map((line) => `${line}\n`).join(''));
@@ -41,17 +41,17 @@ const goodWatch = stream(JSON.stringify({ type: 'MODIFIED', object: next }));
 let server: Server;
 let client: HttpKubeClient;
 let informers: SharedInformers;
-/** What the server answers from now on. */
-let list: Answer;
-let watch: Answer;
-let badAnswers: number;
+/** The server's current responses. */
+let list: Responder;
+let watch: Responder;
+let badResponses: number;
 
 beforeEach(async () => {
-  badAnswers = 0;
+  badResponses = 0;
   server = createServer((request, response) => {
-    const answer = request.url?.includes('watch=true') === true ? watch : list;
-    badAnswers += answer === goodList || answer === goodWatch ? 0 : 1;
-    answer(response);
+    const respond = request.url?.includes('watch=true') === true ? watch : list;
+    badResponses += respond === goodList || respond === goodWatch ? 0 : 1;
+    respond(response);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -72,49 +72,52 @@ afterEach(async () => {
   server.close();
 });
 
-const badLists: readonly { readonly what: string; readonly answer: Answer }[] = [
-  { what: 'a login page', answer: html },
-  { what: 'nothing after the headers', answer: hangs },
-  { what: 'null', answer: json(null) },
-  { what: 'a number', answer: json(42) },
-  { what: 'an empty object', answer: json({}) },
-  { what: 'items that are not a list', answer: json({ metadata: { resourceVersion: '10' }, items: 'many' }) },
-  { what: 'an item that is null', answer: json({ metadata: { resourceVersion: '10' }, items: [null] }) },
-  { what: 'an item without metadata', answer: json({ metadata: { resourceVersion: '10' }, items: [{}] }) },
+const badLists: readonly { readonly what: string; readonly respond: Responder }[] = [
+  { what: 'a login page', respond: html },
+  { what: 'nothing after the headers', respond: hangs },
+  { what: 'null', respond: json(null) },
+  { what: 'a number', respond: json(42) },
+  { what: 'an empty object', respond: json({}) },
+  { what: 'items that are not a list', respond: json({ metadata: { resourceVersion: '10' }, items: 'many' }) },
+  { what: 'an item that is null', respond: json({ metadata: { resourceVersion: '10' }, items: [null] }) },
+  { what: 'an item without metadata', respond: json({ metadata: { resourceVersion: '10' }, items: [{}] }) },
 ];
 
-const badWatches: readonly { readonly what: string; readonly answer: Answer }[] = [
-  { what: 'a login page', answer: html },
-  { what: 'a line that is not valid JSON', answer: stream('<html>') },
-  { what: 'a line that is null', answer: stream('null') },
-  { what: 'a line that is a number', answer: stream('42') },
-  { what: 'an event without object', answer: stream('{"type":"ADDED"}') },
-  { what: 'an event whose object is null', answer: stream('{"type":"MODIFIED","object":null}') },
-  { what: 'an event without metadata', answer: stream('{"type":"DELETED","object":{}}') },
-  { what: 'a bookmark without object', answer: stream('{"type":"BOOKMARK"}') },
-  { what: 'an unknown type', answer: stream('{"type":"RENAMED","object":{"metadata":{}}}') },
-  { what: 'an error without status', answer: stream('{"type":"ERROR"}') },
+const badWatches: readonly { readonly what: string; readonly respond: Responder }[] = [
+  { what: 'a login page', respond: html },
+  { what: 'a line that is not valid JSON', respond: stream('<html>') },
+  { what: 'a line that is null', respond: stream('null') },
+  { what: 'a line that is a number', respond: stream('42') },
+  { what: 'an event without object', respond: stream('{"type":"ADDED"}') },
+  { what: 'an event whose object is null', respond: stream('{"type":"MODIFIED","object":null}') },
+  { what: 'an event without metadata', respond: stream('{"type":"DELETED","object":{}}') },
+  { what: 'a bookmark without object', respond: stream('{"type":"BOOKMARK"}') },
+  { what: 'an unknown type', respond: stream('{"type":"RENAMED","object":{"metadata":{}}}') },
+  { what: 'an error without status', respond: stream('{"type":"ERROR"}') },
 ];
 
 describe('an informer', () => {
-  it.each(badLists)('outlives a list of $what, and goes on once the server is sane', async ({ answer }) => {
-    list = answer;
-    watch = goodWatch;
-    const { informer } = informers.acquire({ kind: configMapKind, metadataOnly: false });
-    await until(() => badAnswers > 1);
-    expect(informer.hasSynced).toBe(false);
-    list = goodList;
-    await until(() => informer.get({ namespace: 'default', name: 'a' })?.data?.['k'] === 'w');
-    expect(informer.size).toBe(1);
-  });
+  it.each(badLists)(
+    'survives a list response of $what, and continues once the server recovers',
+    async ({ respond }) => {
+      list = respond;
+      watch = goodWatch;
+      const { informer } = informers.acquire({ kind: configMapKind, metadataOnly: false });
+      await until(() => badResponses > 1);
+      expect(informer.hasSynced).toBe(false);
+      list = goodList;
+      await until(() => informer.get({ namespace: 'default', name: 'a' })?.data?.['k'] === 'w');
+      expect(informer.size).toBe(1);
+    },
+  );
 
-  it.each(badWatches)('outlives a watch of $what, and misses nothing', async ({ answer }) => {
+  it.each(badWatches)('survives a watch response of $what, and misses no event', async ({ respond }) => {
     list = goodList;
-    watch = answer;
+    watch = respond;
     const { informer } = informers.acquire({ kind: configMapKind, metadataOnly: false });
     const changes: Change<ConfigMap>[] = [];
     informer.addHandler((change) => changes.push(change));
-    await until(() => badAnswers > 1);
+    await until(() => badResponses > 1);
     watch = goodWatch;
     await until(() => changes.length === 2);
     expect(changes.map(({ type, object }) => [type, object.data])).toEqual([
@@ -124,32 +127,32 @@ describe('an informer', () => {
   });
 });
 
-describe('anything but a list', () => {
-  it.each(badLists)('never passes for an empty one: $what deletes nothing', async ({ answer }) => {
+describe('a response that is not a list', () => {
+  it.each(badLists)('is never mistaken for an empty list: $what deletes nothing', async ({ respond }) => {
     list = goodList;
     watch = stream(JSON.stringify({ type: 'ERROR', object: { code: 410 } }));
     const { informer } = informers.acquire({ kind: configMapKind, metadataOnly: false });
     const changes: Change<ConfigMap>[] = [];
     informer.addHandler((change) => changes.push(change));
     await until(() => informer.hasSynced);
-    list = answer;
-    const before = badAnswers;
-    await until(() => badAnswers > before + 2);
+    list = respond;
+    const before = badResponses;
+    await until(() => badResponses > before + 2);
     expect(changes.map(({ type }) => type)).toEqual(['added']);
     expect(informer.size).toBe(1);
   });
 });
 
 describe('a request', () => {
-  it('answered by a login page says so, and asks whether the URL is right', async () => {
+  it('that gets a login page fails with a hint to check the server URL', async () => {
     list = html;
     const page = client.listPage(configMapKind, { signal });
     await expect(page).rejects.toMatchObject({ code: 'API_UNREACHABLE' });
     await expect(page).rejects.toThrow('is not valid JSON; is the server URL right?');
   });
 
-  it.each(badLists.slice(2))('answered by $what fails with a code', async ({ answer }) => {
-    list = answer;
+  it.each(badLists.slice(2))('that gets $what fails with API_UNREACHABLE', async ({ respond }) => {
+    list = respond;
     await expect(client.listPage(configMapKind, { signal })).rejects.toMatchObject({ code: 'API_UNREACHABLE' });
   });
 });

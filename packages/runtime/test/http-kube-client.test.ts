@@ -46,14 +46,14 @@ describe('HttpKubeClient', () => {
     expect(second.object.metadata.resourceVersion).toBe(first.object.metadata.resourceVersion);
   });
 
-  it('deletes only the incarnation it was told', async () => {
+  it('deletes only the object with the given UID', async () => {
     const { client } = cluster;
     await client.create(configMapKind, configMap('a'), { signal });
     expect(await client.delete(configMapKind, key, { signal, uid: 'another' })).toEqual({ outcome: 'absent' });
     expect(await client.get(configMapKind, key, { signal })).toBeDefined();
   });
 
-  it('says whether a kind is served', async () => {
+  it('returns whether a kind is served', async () => {
     const missing = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };
     expect(await cluster.client.serves(configMapKind, { signal })).toBe(true);
     expect(await cluster.client.serves(missing, { signal })).toBe(false);
@@ -74,7 +74,7 @@ describe('HttpKubeClient', () => {
     expect(next.continue).toBeUndefined();
   });
 
-  it('asks for metadata only and still names the kind', async () => {
+  it('lists metadata only, and restores the kind of the items', async () => {
     const { client } = cluster;
     await client.create(configMapKind, configMap('a', { big: 'x' }), { signal });
     const { items } = await client.listPage(configMapKind, { signal, namespace: 'default', metadataOnly: true });
@@ -83,7 +83,7 @@ describe('HttpKubeClient', () => {
   });
 
   describe('failures', () => {
-    it('waits as long as a 429 says, then goes on', async () => {
+    it('retries a 429 after its Retry-After', async () => {
       const fault = cluster.server.inject({ ...configMaps, verb: 'create' }, { status: 429, retryAfter: 1, times: 1 });
       const startedMs = performance.now();
       await cluster.client.create(configMapKind, configMap('a'), { signal });
@@ -91,7 +91,7 @@ describe('HttpKubeClient', () => {
       expect(performance.now() - startedMs).toBeGreaterThan(950);
     });
 
-    it('never repeats a create whose answer was lost', async () => {
+    it('never retries a create whose response was lost', async () => {
       cluster.server.inject({ ...configMaps, verb: 'create' }, { drop: 'after' });
       const create = cluster.client.create(configMapKind, configMap('a'), { signal });
       await expect(create).rejects.toMatchObject({ code: 'WRITE_OUTCOME_UNKNOWN' });
@@ -99,26 +99,26 @@ describe('HttpKubeClient', () => {
       expect(cluster.server.trace.requests({ verb: 'create', resource: 'configmaps' })).toHaveLength(1);
     });
 
-    it('repeats an apply whose answer was lost', async () => {
+    it('retries an apply whose response was lost', async () => {
       cluster.server.inject({ ...configMaps, method: 'PATCH' }, { drop: 'after', times: 1 });
       const options = { signal, fieldManager: 'm' };
       const { object } = await cluster.client.apply(configMapKind, configMap('a', { k: '1' }), options);
       expect(object.data).toEqual({ k: '1' });
     });
 
-    it('repeats a read whose answer was cut short', async () => {
+    it('retries a read whose response was truncated', async () => {
       await cluster.client.create(configMapKind, configMap('a'), { signal });
       cluster.server.inject({ ...configMaps, verb: 'get' }, { truncate: 20, times: 2 });
       expect(await cluster.client.get(configMapKind, key, { signal })).toBeDefined();
     });
 
-    it('passes other answers on as the server worded them', async () => {
+    it('throws other error responses as StatusError', async () => {
       cluster.server.inject({ ...configMaps, verb: 'create' }, { status: 500 });
       const create = cluster.client.create(configMapKind, configMap('a'), { signal });
       await expect(create).rejects.toMatchObject({ name: 'StatusError', code: 500, reason: 'InternalError' });
     });
 
-    it('rejects with the abort reason, at once', async () => {
+    it('rejects immediately with the abort reason', async () => {
       cluster.server.inject({ ...configMaps, verb: 'get' }, { delayMs: 60_000 });
       const aborting = new AbortController();
       const reading = cluster.client.get(configMapKind, key, { signal: aborting.signal });
@@ -126,20 +126,20 @@ describe('HttpKubeClient', () => {
       await expect(reading).rejects.toThrow('shutting down');
     });
 
-    it('waits for a mutation as long as the server works on it, and tells it so', async () => {
+    it("sends the API server's own timeout of 34 s with a mutation", async () => {
       await cluster.client.create(configMapKind, configMap('a'), { signal });
       const [request] = cluster.server.trace.requests({ verb: 'create', resource: 'configmaps' });
       expect(request?.query).toContain('timeout=34s');
     });
 
-    it('gives up a mutation after its timeout', async () => {
+    it('fails a mutation with WRITE_OUTCOME_UNKNOWN after its timeout', async () => {
       await using slow = await TestCluster.start({ controllers: 'none' }, { mutationTimeoutMs: 200 });
       slow.server.inject({ ...configMaps, verb: 'create' }, { delayMs: 60_000 });
       const create = slow.client.create(configMapKind, configMap('a'), { signal });
       await expect(create).rejects.toMatchObject({ code: 'WRITE_OUTCOME_UNKNOWN' });
     });
 
-    it('says that nothing was sent when no server listens', async () => {
+    it('fails with API_UNREACHABLE when the connection is refused', async () => {
       await cluster.server.stop();
       const create = cluster.client.create(configMapKind, configMap('a'), { signal });
       await expect(create).rejects.toMatchObject({ code: 'API_UNREACHABLE' });
@@ -177,7 +177,7 @@ describe('HttpKubeClient', () => {
       expect(cluster.server.trace.requests({ verb: 'create', resource: 'configmaps' })).toHaveLength(1);
     });
 
-    it('cuts a write in flight when the lease ends', async () => {
+    it('aborts a write in flight when the lease expires', async () => {
       const lease = new AbortController();
       cluster.server.inject({ ...configMaps, verb: 'create' }, { delayMs: 60_000 });
       const fence: Leadership = { ...unelectedLeadership, signal: lease.signal, assertHeld: () => lease.abort() };
@@ -185,7 +185,7 @@ describe('HttpKubeClient', () => {
       await expect(create).rejects.toMatchObject({ code: 'LEADERSHIP_LOST' });
     });
 
-    it('is told of writes that left and were not answered', async () => {
+    it('is notified of writes that were sent and got no response', async () => {
       const lease = new AbortController();
       let left = 0;
       let unanswered = 0;
@@ -205,7 +205,7 @@ describe('HttpKubeClient', () => {
       expect(unanswered).toBe(1);
     });
 
-    it('concerns its own write only, not the reads and writes beside it', async () => {
+    it('affects only its own write, not concurrent reads and writes', async () => {
       const over: Leadership = { ...unelectedLeadership, assertHeld: leadershipOver };
       const outcomes = await Promise.allSettled([
         cluster.client.get(configMapKind, key, { signal }),
@@ -216,11 +216,11 @@ describe('HttpKubeClient', () => {
       expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled', 'fulfilled']);
     });
 
-    it('logs and counts a write that left when the lease was over, and takes it for sent', async () => {
-      const told: unknown[] = [];
+    it('logs and counts a write that was sent after the lease expired, and treats its outcome as unknown', async () => {
+      const logged: unknown[] = [];
       const logger = {
         ...silentLogger,
-        warn: (message: string, fields?: object) => void told.push({ message, ...fields }),
+        warn: (message: string, fields?: object) => void logged.push({ message, ...fields }),
       };
       const counted: unknown[] = [];
       const counter: Metrics['counter'] = ({ name }) => ({ inc: (labels) => void counted.push({ name, ...labels }) });
@@ -240,12 +240,12 @@ describe('HttpKubeClient', () => {
       const create = late.client.create(configMapKind, configMap('a'), { signal, fence });
       await expect(create).rejects.toMatchObject({ code: 'LEADERSHIP_LOST' });
       const request = 'POST /api/v1/namespaces/default/configmaps';
-      expect(told).toEqual([expect.objectContaining({ request, fence: 'c.7', lateMs: expect.any(Number) })]);
+      expect(logged).toEqual([expect.objectContaining({ request, fence: 'c.7', lateMs: expect.any(Number) })]);
       expect(counted).toContainEqual({ name: 'k8sop_late_writes_total', method: 'POST' });
       expect(unanswered).toBe(1);
     });
 
-    it('travels as a header', async () => {
+    it('is sent as a header', async () => {
       const fence: Leadership = { ...unelectedLeadership, stamp: 'cluster.0000000007' };
       await cluster.client.create(configMapKind, configMap('a'), { signal, fence });
       const [request] = cluster.server.trace.requests({ verb: 'create', resource: 'configmaps' });
@@ -264,7 +264,7 @@ describe('HttpKubeClient', () => {
   });
 });
 
-/** Answers as each step says, then always as the last. */
+/** Calls one step per call, then always the last step. */
 function inTurn<T>(...steps: readonly (() => T)[]): () => T {
   let turn = 0;
   return () => (steps[turn++] ?? steps.at(-1))?.() as T;

@@ -76,7 +76,7 @@ describe('informer', () => {
   const has = (informer: Informer<ConfigMap>, name: string): boolean =>
     informer.get({ namespace: 'default', name }) !== undefined;
 
-  it('lists, then follows changes, with old and new state', async () => {
+  it('lists, then watches for changes, with old and new state', async () => {
     await write('a', { k: '1' });
     const { informer, changes } = await watchConfigMaps();
     await write('a', { k: '2' });
@@ -102,7 +102,7 @@ describe('informer', () => {
     expect(lists.map(({ query }) => new URLSearchParams(query).get('limit'))).toEqual(['5000', '500', '500', '500']);
   });
 
-  it('a large page is cached while it arrives; when it breaks off, its retry drops what was deleted meanwhile', async () => {
+  it('caches a large page while it arrives; after a truncation, the retry drops objects deleted meanwhile', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     for (const name of names) await write(name, { k: '🚢'.padEnd(900_000, name) });
     const lists = { ...configMaps, verb: 'list' };
@@ -133,7 +133,7 @@ describe('informer', () => {
   });
 
   describe('recovers from', () => {
-    it('410: relists, tells deletions it slept through, and misses nothing', async () => {
+    it('410: relists, and reports the deletions that happened during the outage', async () => {
       await write('old');
       const { informer, changes } = await watchConfigMaps();
       const outage = cluster.server.inject(watches, { status: 503 });
@@ -149,7 +149,7 @@ describe('informer', () => {
       expect(metrics.total('k8sop_watch_missed_events_total')).toBe(0);
     });
 
-    it('a server that went back to a backup: shows and tells the older state', async () => {
+    it('a restore from a backup: caches and reports the older state', async () => {
       await write('a', { k: '1' });
       const backup = cluster.server.snapshot();
       const { informer, changes } = await watchConfigMaps();
@@ -172,7 +172,7 @@ describe('informer', () => {
       expect(fullLists(cluster)).toHaveLength(1);
     });
 
-    it('a stream cut inside an event', async () => {
+    it('a watch response that is truncated inside an event', async () => {
       cluster.server.inject(watches, { truncate: 100, times: 1 });
       const { informer } = await watchConfigMaps();
       await write('a', { k: 'x'.repeat(500) });
@@ -202,14 +202,14 @@ describe('informer', () => {
       expect(fullLists(cluster)).toHaveLength(1);
     });
 
-    it('missing rights: names kind and verb, and goes on once they are granted', async () => {
+    it('missing RBAC permissions: names the resource and verb, and syncs once they are granted', async () => {
       const clock = new ManualClock();
-      await using patient = new SharedInformers({ client: cluster.client, clock });
-      const refusal = cluster.server.inject({ ...configMaps, verb: 'list' }, { status: 403 });
-      const { informer } = patient.acquire({ kind: configMapKind, metadataOnly: false });
+      await using manual = new SharedInformers({ client: cluster.client, clock });
+      const forbidden = cluster.server.inject({ ...configMaps, verb: 'list' }, { status: 403 });
+      const { informer } = manual.acquire({ kind: configMapKind, metadataOnly: false });
       await until(() => informer.state.phase === 'denied');
       expect(informer.state).toMatchObject({ phase: 'denied', verb: 'list', resource: 'configmaps' });
-      refusal.remove();
+      forbidden.remove();
       clock.advance(5_500);
       await informer.waitForSync({ signal });
       expect(informer.state).toEqual({ phase: 'synced' });
@@ -217,9 +217,9 @@ describe('informer', () => {
 
     it('a kind that is not installed yet', async () => {
       const clock = new ManualClock();
-      await using patient = new SharedInformers({ client: cluster.client, clock });
+      await using manual = new SharedInformers({ client: cluster.client, clock });
       const kind: ResourceKind = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };
-      const { informer } = patient.acquire({ kind });
+      const { informer } = manual.acquire({ kind });
       await until(() => informer.state.phase === 'absent');
       expect(informer.state).toMatchObject({ phase: 'absent', verb: 'list', resource: 'things.example.com' });
       await installThings(cluster);
@@ -229,12 +229,12 @@ describe('informer', () => {
     });
   });
 
-  const patientKinds: readonly ResourceKind[] = [
+  const watchedKinds: readonly ResourceKind[] = [
     configMapKind as ResourceKind,
     { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true },
     { apiVersion: 'v1', kind: 'ServiceAccount', plural: 'serviceaccounts', namespaced: true },
   ];
-  /** For the system to answer what the clock let begin. */
+  /** Advances the clock, and lets the requests that this starts complete. */
   const pass = async (clock: ManualClock, ms: number): Promise<void> => {
     clock.advance(ms);
     await new Promise((resolve) => setTimeout(resolve, 5));
@@ -243,7 +243,7 @@ describe('informer', () => {
   it.each<[string, (pause: () => Promise<void>) => Promise<void>]>([
     ['that cannot be reached', (pause) => cluster.server.restart(pause)],
     [
-      'that answers with errors',
+      'that responds with errors',
       async (pause) => {
         const fault = cluster.server.inject({}, { status: 500 });
         cluster.server.closeWatches();
@@ -251,36 +251,31 @@ describe('informer', () => {
         fault.remove();
       },
     ],
-  ])(
-    'after an outage of a server %s, however long, every watch follows changes within a second',
-    async (_what, away) => {
-      const clock = new ManualClock();
-      await using patient = new SharedInformers({ client: cluster.client, clock });
-      const followed = patientKinds.map((kind) => patient.acquire<KubeObject>({ kind }).informer);
-      await Promise.all(followed.map((informer) => informer.waitForSync({ signal })));
-      let returns = 0;
-      patient.onServerBack(() => (returns += 1));
-      await away(async () => {
-        for (let waited = 0; waited < 20; waited++) await pass(clock, 30_000);
-      });
-      for (const kind of patientKinds) {
-        const object = {
-          apiVersion: kind.apiVersion,
-          kind: kind.kind,
-          metadata: { name: 'new', namespace: 'default' },
-        };
-        await cluster.client.create<KubeObject>(kind, object, { signal });
-      }
-      clock.advance(1_000);
-      await until(() =>
-        followed.every((informer) => informer.get({ namespace: 'default', name: 'new' }) !== undefined),
-      );
-      expect(returns).toBe(1);
-    },
-  );
+  ])('after an outage of a server %s, however long, every watch resumes within a second', async (_what, outage) => {
+    const clock = new ManualClock();
+    await using manual = new SharedInformers({ client: cluster.client, clock });
+    const watched = watchedKinds.map((kind) => manual.acquire<KubeObject>({ kind }).informer);
+    await Promise.all(watched.map((informer) => informer.waitForSync({ signal })));
+    let returns = 0;
+    manual.onServerBack(() => (returns += 1));
+    await outage(async () => {
+      for (let waited = 0; waited < 20; waited++) await pass(clock, 30_000);
+    });
+    for (const kind of watchedKinds) {
+      const object = {
+        apiVersion: kind.apiVersion,
+        kind: kind.kind,
+        metadata: { name: 'new', namespace: 'default' },
+      };
+      await cluster.client.create<KubeObject>(kind, object, { signal });
+    }
+    clock.advance(1_000);
+    await until(() => watched.every((informer) => informer.get({ namespace: 'default', name: 'new' }) !== undefined));
+    expect(returns).toBe(1);
+  });
 
   it.each([1, 2, 3])(
-    'soak %i: random churn, cut watches and compactions end in an equal cache, no event missed',
+    'soak %i: the cache converges and misses no event under random churn, closed watches and compactions',
     async (seed) => {
       const random = seededRandom(seed);
       const { informer } = await watchConfigMaps();
@@ -304,44 +299,44 @@ describe('informer', () => {
       expect(describeAll(informer.list())).toEqual(describeAll(items));
       expect(metrics.total('k8sop_watch_missed_events_total')).toBe(0);
     },
-    20_000, // the backoffs between cut watches add up
+    20_000, // the backoffs between closed watches add up
   );
 
-  it('a namespace without rights holds up no other, and joins them when it may be listed', async () => {
+  it('a forbidden namespace blocks no other, and syncs once it may be listed', async () => {
     const clock = new ManualClock();
-    await using patient = new SharedInformers({ client: cluster.client, clock });
+    await using manual = new SharedInformers({ client: cluster.client, clock });
     for (const name of ['open', 'closed']) {
       const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
       await cluster.client.create<KubeObject>(namespaceKind, namespace, { signal });
       const object = { ...configMap('a'), metadata: { name: 'a', namespace: name } };
       await cluster.client.create(configMapKind, object, { signal });
     }
-    const refusal = cluster.server.inject({ ...configMaps, namespace: 'closed' }, { status: 403 });
-    const { informer } = patient.acquire({ kind: configMapKind, namespaces: ['open', 'closed'] });
+    const forbidden = cluster.server.inject({ ...configMaps, namespace: 'closed' }, { status: 403 });
+    const { informer } = manual.acquire({ kind: configMapKind, namespaces: ['open', 'closed'] });
     await informer.waitForSync({ signal });
-    const find = (namespace: string): unknown => patient.find(configMapKind, { namespace, metadataOnly: true });
+    const find = (namespace: string): unknown => manual.find(configMapKind, { namespace, metadataOnly: true });
     expect([informer.size, find('open'), find('closed')]).toEqual([1, informer, undefined]);
     expect([informer.stateIn?.('open').phase, informer.state.phase]).toEqual(['synced', 'denied']);
-    refusal.remove();
+    forbidden.remove();
     clock.advance(5_500);
     await until(() => informer.size === 2);
     await until(() => informer.state.phase === 'synced');
     expect(find('closed')).toBe(informer);
   });
 
-  it('one that may not list all namespaces does not stand before one that watches a single namespace', async () => {
-    await using patient = new SharedInformers({ client: cluster.client, clock: new ManualClock() });
-    const refusal = cluster.server.inject(configMaps, { status: 403 });
-    const { informer: wide } = patient.acquire({ kind: configMapKind, metadataOnly: false });
+  it('prefers a single-namespace informer to a cluster-wide informer that is forbidden', async () => {
+    await using manual = new SharedInformers({ client: cluster.client, clock: new ManualClock() });
+    const forbidden = cluster.server.inject(configMaps, { status: 403 });
+    const { informer: wide } = manual.acquire({ kind: configMapKind, metadataOnly: false });
     await until(() => wide.state.phase === 'denied');
-    refusal.remove();
-    const { informer } = patient.acquire({ kind: configMapKind, namespaces: ['default'], metadataOnly: false });
+    forbidden.remove();
+    const { informer } = manual.acquire({ kind: configMapKind, namespaces: ['default'], metadataOnly: false });
     await informer.waitForSync({ signal });
-    expect(patient.find(configMapKind, { namespace: 'default' })).toBe(informer);
-    expect(patient.find(configMapKind)).toBe(wide);
+    expect(manual.find(configMapKind, { namespace: 'default' })).toBe(informer);
+    expect(manual.find(configMapKind)).toBe(wide);
   });
 
-  it('one failing kind leaves the others alone', async () => {
+  it('a failing kind does not affect the other kinds', async () => {
     cluster.server.inject({ resource: 'secrets' }, { status: 500 });
     const secrets = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
     informers.acquire({ kind: secrets });
@@ -354,7 +349,7 @@ describe('informer', () => {
     ]);
   });
 
-  it('is shared by reference count, and stops with its last holder', async () => {
+  it('is shared by reference count, and stops when the last reference is released', async () => {
     const first = informers.acquire({ kind: configMapKind });
     const second = informers.acquire({ kind: configMapKind });
     expect(second.informer).toBe(first.informer);
@@ -367,7 +362,7 @@ describe('informer', () => {
     expect(first.informer.state.phase).toBe('stopped');
   });
 
-  it('never answers for more than it holds', () => {
+  it('is not used for reads outside its scope', () => {
     informers.acquire({ kind: configMapKind, namespaces: ['default'], metadataOnly: false });
     informers.acquire({ kind: configMapKind, labelSelector: 'app=a', metadataOnly: false });
     expect(informers.find(configMapKind, { namespace: 'default' })).toBeDefined();
@@ -375,7 +370,7 @@ describe('informer', () => {
     expect(informers.find(configMapKind)).toBeUndefined();
   });
 
-  it('a handler that throws is counted, and the others still hear', async () => {
+  it('a handler that throws is counted, and the others still run', async () => {
     const { informer, changes } = await watchConfigMaps();
     informer.addHandler(() => {
       throw new Error('handler bug');
@@ -385,7 +380,7 @@ describe('informer', () => {
     expect(metrics.total('k8sop_handler_errors_total')).toBe(1);
   });
 
-  it('holds only metadata of Secrets and ConfigMaps unless asked', async () => {
+  it('caches only the metadata of Secrets and ConfigMaps by default', async () => {
     await write('a', { k: 'secret' });
     const { informer } = informers.acquire({ kind: configMapKind, namespaces: ['default'] });
     await informer.waitForSync({ signal });
@@ -420,7 +415,7 @@ describe('sockets', () => {
     expect(proxy.connectionCount).toBe(1);
   });
 
-  it('five callers, each of whom asks again at once, use five', async () => {
+  it('five callers of sequential lists use five connections', async () => {
     const caller = async (): Promise<void> => {
       for (let i = 0; i < 20; i++) await client.listPage(configMapKind, { signal, limit: 1 });
     };
@@ -428,19 +423,19 @@ describe('sockets', () => {
     expect(proxy.connectionCount).toBe(5);
   });
 
-  it('a thousand requests at once use no more than 32', async () => {
+  it('a thousand concurrent requests use at most 32 connections', async () => {
     const requests = Array.from({ length: 1_000 }, () => client.listPage(configMapKind, { signal, limit: 1 }));
     await Promise.all(requests);
     expect(proxy.connectionCount).toBeLessThanOrEqual(32);
   });
 
-  it('ten informers hold ten', async () => {
+  it('ten informers keep ten connections', async () => {
     await using informers = new SharedInformers({ client });
     const namespaces = Array.from({ length: 10 }, (_, i) => `ns-${i}`);
     const leases = namespaces.map((namespace) => informers.acquire({ kind: configMapKind, namespaces: [namespace] }));
     await Promise.all(leases.map(({ informer }) => informer.waitForSync({ signal })));
     await until(() => cluster.server.trace.requests({ verb: 'watch' }).length === 10);
-    // The lists' own connections are idle by now and counted too, so watches are what stays busy.
+    // The lists' own connections are idle by now and counted too.
     expect(proxy.openCount).toBeGreaterThanOrEqual(10);
     expect(proxy.openCount).toBeLessThanOrEqual(20);
   });
@@ -458,7 +453,7 @@ describe('sockets', () => {
     expect(fullLists(cluster)).toHaveLength(1);
   });
 
-  it('a watch that loses its connection resumes, and nothing takes that for an outage of the server', async () => {
+  it('a watch that loses its connection resumes, without being treated as an API server outage', async () => {
     await using informers = new SharedInformers({ client });
     let returns = 0;
     informers.onServerBack(() => (returns += 1));
@@ -473,14 +468,14 @@ describe('sockets', () => {
   });
 
   it('after a request times out on a dead connection, its retry opens a new one instead of trying the idle ones', async () => {
-    await using patient = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), readTimeoutMs: 1_500 });
-    const get = (): Promise<unknown> => patient.get(configMapKind, { namespace: 'default', name: 'a' }, { signal });
+    await using manual = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), readTimeoutMs: 1_500 });
+    const get = (): Promise<unknown> => manual.get(configMapKind, { namespace: 'default', name: 'a' }, { signal });
     await Promise.all(Array.from({ length: 8 }, get)); // more idle connections than a call has attempts
     proxy.freeze();
     await expect(get()).resolves.toBeUndefined();
   }, 20_000);
 
-  it('a write that still waits for a connection when the lease ends is never sent', async () => {
+  it('a write that still waits for a connection when the lease expires is never sent', async () => {
     await using narrow = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), maxInflightRequests: 1 });
     let held = true;
     const assertHeld = (): void => [leadershipOver, () => {}][Number(held)]?.();
@@ -509,7 +504,7 @@ describe('sockets', () => {
     },
   );
 
-  it('a write that the lease has ended resets its connection: its bytes cannot arrive later', async () => {
+  it("a write aborted by the lease's expiry resets its connection, so its bytes cannot arrive later", async () => {
     const lease = new AbortController();
     const fence: Leadership = { ...unelectedLeadership, signal: lease.signal, assertHeld: () => setImmediate(end) };
     const end = (): void => lease.abort();

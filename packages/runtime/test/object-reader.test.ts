@@ -1,4 +1,4 @@
-/** Which cache answers `ctx.get` and `ctx.list` when several hold the kind, each at its own pace. */
+/** Which cache serves `ctx.get` and `ctx.list` when several informers cache the kind and lag differently. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Informer } from '../src/cache/informer.ts';
 import { SharedInformers } from '../src/cache/shared-informers.ts';
@@ -56,7 +56,7 @@ describe('ObjectReader', () => {
     await informer.waitForSync({ signal });
     return informer;
   };
-  /** Lets one cache see a state that the others do not know. */
+  /** Puts a state into one cache only. */
   const show = (informer: Informer<ConfigMap>, object: ConfigMap, resourceVersion: string): void =>
     informer.observeWrite({ ...object, metadata: { ...object.metadata, uid: 'u', resourceVersion } });
   const read = async (): Promise<unknown[]> => {
@@ -66,7 +66,7 @@ describe('ObjectReader', () => {
   };
   const reads = (): number => cluster.server.trace.requests().filter(({ verb }) => verb === 'get').length;
 
-  it("answers from the controller's own cache, however far the others are", async () => {
+  it("reads from the controller's own cache, regardless of other caches", async () => {
     await watch();
     own = [await watch({ namespaces: [namespace] })];
     show(own[0]!, configMap('web', { k: 'seen' }), '900000');
@@ -86,7 +86,7 @@ describe('ObjectReader', () => {
     ['a new object', (ahead) => [show(ahead, configMap('web'), '900000')]],
     ['a deletion', (_ahead, behind) => [show(behind, configMap('web', { k: 'old' }), '900000')]],
   ] satisfies [string, (ahead: Informer<ConfigMap>, behind: Informer<ConfigMap>) => void[]][])(
-    'asks the server when another cache of the controller has seen %s',
+    'reads from the API server when another cache of the controller has seen %s',
     async (_what, see) => {
       const behind = await watch();
       const ahead = await watch({ labelSelector: '!other' });

@@ -15,7 +15,7 @@ const secretKind: ResourceKind = { apiVersion: 'v1', kind: 'Secret', plural: 'se
 const serverOptions = { controllers: 'none', tokens: { token: { name: 'admin' } } } as const;
 
 let server: ApiServer;
-/** Where new requests go. */
+/** The server that receives new requests. */
 let target: ApiServer;
 let client: HttpKubeClient;
 let informers: SharedInformers;

@@ -1,7 +1,7 @@
 /**
- * A `KubeClient` in memory whose every answer and event waits for the test: writes are committed,
- * answered or lost, and stream events delivered, one step at a time in any order. Two managers exist:
- * ours applies `data.own`, the other updates `data.foreign`, or takes `data.own`.
+ * An in-memory `KubeClient` that the test steps through: it commits writes, delivers or loses responses, and delivers
+ * watch events, one at a time in any order. There are two field managers: ours applies `data.own`; the other updates
+ * `data.foreign`, or takes over `data.own`.
  */
 import type {
   ApplyOptions,
@@ -31,8 +31,8 @@ export const thingKind: ResourceKind<Thing> = {
   namespaced: true,
 };
 
-export const NAMESPACE = 'default';
-export const OWN_MANAGER = 'things.example.com';
+export const thingNamespace = 'default';
+export const ownManager = 'things.example.com';
 
 export interface LoggedEvent {
   readonly version: number;
@@ -82,13 +82,13 @@ export class SimulatedCluster implements KubeClient {
     return this.#objects.get(name);
   }
 
-  // Steps of the foreign world.
+  // Actions of other clients.
 
   foreignWrite(name: string): void {
     const before = this.#objects.get(name);
     if (before !== undefined) {
       const data = { ...before.data, foreign: `f${this.#version}` };
-      const ours = before.metadata.managedFields?.filter((entry) => entry.manager === OWN_MANAGER) ?? [];
+      const ours = before.metadata.managedFields?.filter((entry) => entry.manager === ownManager) ?? [];
       const fields = before.data['own'] !== undefined && ours.length === 0 ? ['foreign', 'own'] : ['foreign'];
       const metadata = { ...before.metadata, managedFields: [...ours, foreignEntry(fields)] };
       this.#store(name, { ...before, data, metadata }, { type: 'MODIFIED', foreign: true });
@@ -160,7 +160,7 @@ export class SimulatedCluster implements KubeClient {
     this.#stream = undefined;
   }
 
-  /** The server comes back without its last `writes`, under a higher version; whatever was under way is lost. */
+  /** Restores the server without its last `writes`, at a higher version. Requests in flight are lost. */
   restore(writes: number): void {
     this.log.splice(Math.max(0, this.log.length - writes));
     this.#objects.clear();
@@ -259,7 +259,7 @@ export class SimulatedCluster implements KubeClient {
       const created = this.#store(name, thing(name, { data: { own }, metadata }), { type: 'ADDED', foreign: false });
       return () => ({ object: structuredClone(created), created: true });
     }
-    const isOurs = before.metadata.managedFields?.some((entry) => entry.manager === OWN_MANAGER) === true;
+    const isOurs = before.metadata.managedFields?.some((entry) => entry.manager === ownManager) === true;
     if (isOurs && before.data['own'] === own) {
       return () => ({ object: structuredClone(before), created: false });
     }
@@ -373,12 +373,12 @@ export function thing(
   parts: { readonly data: Thing['data']; readonly metadata?: KubeObject['metadata'] },
 ): Thing {
   const { apiVersion, kind } = thingKind;
-  return { apiVersion, kind, metadata: { name, namespace: NAMESPACE, ...parts.metadata }, data: parts.data };
+  return { apiVersion, kind, metadata: { name, namespace: thingNamespace, ...parts.metadata }, data: parts.data };
 }
 
 function ownEntry(): NonNullable<KubeObject['metadata']['managedFields']>[number] {
   return {
-    manager: OWN_MANAGER,
+    manager: ownManager,
     operation: 'Apply',
     apiVersion: thingKind.apiVersion,
     fieldsType: 'FieldsV1',

@@ -1,4 +1,4 @@
-/** A TCP proxy that counts connections and can fall silent, as a dead network does. */
+/** A TCP proxy that counts connections and can drop all traffic, like a network partition. */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
 export class SocketProxy implements AsyncDisposable {
@@ -38,7 +38,7 @@ export class SocketProxy implements AsyncDisposable {
     return this.#sockets.size / 2;
   }
 
-  /** What is connected now stays connected, but no byte passes any more. New connections work. */
+  /** Existing connections stay open but carry no more bytes. New connections work. */
   freeze(): void {
     for (const socket of this.#sockets) {
       socket.unpipe();
@@ -47,7 +47,7 @@ export class SocketProxy implements AsyncDisposable {
     }
   }
 
-  /** Breaks what is connected now. New connections work. */
+  /** Destroys the existing connections. New connections work. */
   cut(): void {
     for (const socket of this.#sockets) socket.destroy();
   }

@@ -38,10 +38,10 @@ const crdKind: ResourceKind = {
 };
 
 /** How the server merges the conditions of a Site. */
-const byType = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['type'] };
-const asOne = { 'x-kubernetes-list-type': 'atomic' };
+const mapList = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['type'] };
+const atomicList = { 'x-kubernetes-list-type': 'atomic' };
 
-function definition(merge: object): KubeObject {
+function crd(merge: object): KubeObject {
   const text = { type: 'string' };
   const required = ['type', 'status', 'reason', 'message', 'lastTransitionTime'];
   const properties = {
@@ -84,8 +84,8 @@ describe('StatusWriter', () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  const site = async (merge: object = byType): Promise<void> => {
-    await cluster.client.create(crdKind, definition(merge), { signal });
+  const site = async (merge: object = mapList): Promise<void> => {
+    await cluster.client.create(crdKind, crd(merge), { signal });
     const { apiVersion, kind } = siteKind;
     await cluster.client.create(siteKind, { apiVersion, kind, metadata: key }, { signal });
   };
@@ -94,8 +94,8 @@ describe('StatusWriter', () => {
     const { status } = await live();
     return Object.fromEntries((status?.conditions ?? []).map(({ type, status: state }) => [type, state]));
   };
-  /** A run that was given `object`. */
-  const run = (object: Site): StatusWriter<Site> =>
+  /** The status writer of a reconcile of `object`. */
+  const reconcile = (object: Site): StatusWriter<Site> =>
     new StatusWriter({
       writer: new ConsistentWriter({
         client: cluster.client,
@@ -111,89 +111,89 @@ describe('StatusWriter', () => {
       onTaken: (conflicts) => taken.push(...conflicts.map(({ field, manager }) => `${field} of ${manager}`)),
       onUndone: () => {},
     });
-  /** Another controller states its whole part of the status. */
+  /** Another controller applies its whole part of the status. */
   const other = async (status: Site['status'] & object): Promise<void> => {
     const { apiVersion, kind } = siteKind;
     const options = { signal, fieldManager: 'other', subresource: 'status', force: true };
     await cluster.client.apply(siteKind, { apiVersion, kind, metadata: key, status }, options);
   };
 
-  describe('conditions of others', () => {
-    it('a change made during the run stays', async () => {
+  describe('conditions of other field managers', () => {
+    it('keep a change made during the reconcile', async () => {
       await site();
       await other({ conditions: [condition('CertIssued', 'False')] });
       const before = await live();
       await other({ conditions: [condition('CertIssued', 'True')] });
-      await run(before).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(before).setConditions([Condition.ready(true, 'Fine')]);
       expect(await states()).toEqual({ CertIssued: 'True', Ready: 'True' });
     });
 
-    it('are still theirs to remove, whatever we set beside them', async () => {
+    it('can still be removed by their manager after we set other conditions', async () => {
       await site();
       await other({ conditions: [condition('CertIssued', 'True')] });
-      await run(await live()).setConditions([Condition.ready(true, 'Fine')]);
-      await run(await live()).setStatus({ url: 'https://shop' });
+      await reconcile(await live()).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(await live()).setStatus({ url: 'https://shop' });
       await other({});
       expect(await states()).toEqual({ Ready: 'True' });
     });
 
-    it('are taken over when the run sets them itself', async () => {
+    it('are taken over when the reconcile sets them itself', async () => {
       await site();
       await other({ conditions: [condition('Ready', 'False')] });
-      await run(await live()).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(await live()).setConditions([Condition.ready(true, 'Fine')]);
       expect(await states()).toEqual({ Ready: 'True' });
       expect(taken).toContain('.status.conditions[type="Ready"].status of other');
     });
   });
 
-  describe('what earlier runs stated', () => {
-    it('stays when a run sets one condition', async () => {
+  describe('status set by earlier reconciles', () => {
+    it('is kept when a reconcile sets one condition', async () => {
       await site();
-      const first = run(await live());
+      const first = reconcile(await live());
       await first.setStatus({ url: 'https://shop', conditions: [Condition.available(true, 'Fine')] });
-      await run(await live()).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(await live()).setConditions([Condition.ready(true, 'Fine')]);
       expect(await states()).toEqual({ Available: 'True', Ready: 'True' });
       expect((await live()).status?.url).toBe('https://shop');
     });
 
-    it('is not taken back from a client that has changed it during the run', async () => {
+    it('is not reverted if another client changed it during the reconcile', async () => {
       await site();
-      await run(await live()).setStatus({ url: 'https://shop', conditions: [Condition.available(true, 'Fine')] });
+      await reconcile(await live()).setStatus({ url: 'https://shop', conditions: [Condition.available(true, 'Fine')] });
       const before = await live();
       await other({ url: 'https://moved', conditions: [condition('Available', 'False')] });
-      await run(before).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(before).setConditions([Condition.ready(true, 'Fine')]);
       expect(await states()).toEqual({ Available: 'False', Ready: 'True' });
       expect((await live()).status?.url).toBe('https://moved');
     });
 
-    it('does not grow by what others wrote beside it', async () => {
+    it('does not adopt sibling fields of other managers', async () => {
       await site();
-      await run(await live()).setStatus({ usage: { cpu: 1 } });
+      await reconcile(await live()).setStatus({ usage: { cpu: 1 } });
       await other({ usage: { disk: 1 } });
-      await run(await live()).setConditions([Condition.ready(true, 'Fine')]);
+      await reconcile(await live()).setConditions([Condition.ready(true, 'Fine')]);
       await other({});
       expect((await live()).status?.usage).toEqual({ cpu: 1 });
     });
   });
 
-  it('a list that the server replaces as a whole keeps the conditions of others', async () => {
-    await site(asOne);
+  it('an atomic conditions list keeps the conditions of other managers', async () => {
+    await site(atomicList);
     await other({ conditions: [condition('CertIssued', 'True')] });
-    const first = run(await live());
+    const first = reconcile(await live());
     await Promise.all([
       first.setConditions([Condition.ready(true, 'Fine')]),
       first.setConditions([Condition.available(true, 'Fine')]),
     ]);
     expect(await states()).toEqual({ CertIssued: 'True', Ready: 'True', Available: 'True' });
-    await run(await live()).setConditions([Condition.ready(false, 'Broken')]);
+    await reconcile(await live()).setConditions([Condition.ready(false, 'Broken')]);
     expect(await states()).toEqual({ CertIssued: 'True', Ready: 'False', Available: 'True' });
     expect(taken).toEqual([]);
   });
 
-  it('what the server refuses is not repeated, so that a condition can tell of it', async () => {
+  it('does not resend a rejected status, so that a condition can report the error', async () => {
     await site();
-    await run(await live()).setStatus({ url: 'https://shop', size: 2 });
-    const next = run(await live());
+    await reconcile(await live()).setStatus({ url: 'https://shop', size: 2 });
+    const next = reconcile(await live());
     await expect(next.setStatus({ size: 0 })).rejects.toMatchObject({ code: 422 });
     await expect(next.setConditions([{ ...Condition.ready(false, 'Refused'), type: 7 as never }])).rejects.toThrow(
       'expected string',

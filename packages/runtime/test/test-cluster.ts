@@ -53,7 +53,7 @@ export function configMap(name: string, data: Readonly<Record<string, string>> =
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' }, data };
 }
 
-/** Resolves once `condition` holds; the runner's timeout bounds it. Looks again after each turn of the event loop. */
+/** Resolves once `condition` holds; the runner's timeout bounds it. Polls every 2 ms. */
 export async function until(condition: () => boolean): Promise<void> {
   while (!condition()) {
     await new Promise((resolve) => {
