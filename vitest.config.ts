@@ -3,29 +3,36 @@ import { defineConfig } from 'vitest/config';
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
-/** All other test files share workers, because loading the packages takes longer than most of them. */
-const isolated = [
-  'packages/raft-{grpc,level}/test/**/*.test.ts', // these replace modules of Node
-  // These are slow, and isolated files start first.
-  'packages/k8sop/test/{git-install,installed}.test.ts',
-  'packages/builders/test/typing.test.ts',
-  'packages/raft-core/test/simulation/simulation.test.ts',
-];
+/** Real processes, Kubernetes binaries, installations and long waits. All other tests are the fast tier. */
+const e2e = ['e2e/test/**/*.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
+/** These replace modules of Node. All other files share workers, because loading the packages takes longer than most tests. */
+const isolated = ['packages/raft-{grpc,level}/test/**/*.test.ts'];
+const shared = { isolate: false, setupFiles: ['scripts/restore-globals.ts'] };
+const installed = '**/node_modules/**';
 
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
     projects: [
-      { extends: true, test: { name: 'own workers', include: isolated } },
+      { extends: true, test: { name: 'fast, isolated', include: isolated, exclude: [...e2e, installed] } },
       {
         extends: true,
         test: {
-          name: 'shared workers',
-          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/test,scripts}/**/*.test.ts'],
-          exclude: [...isolated, '**/node_modules/**'],
-          isolate: false,
-          setupFiles: ['scripts/restore-globals.ts'],
+          name: 'fast',
+          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/harness,scripts}/**/*.test.ts'],
+          exclude: [...isolated, ...e2e, installed],
+          ...shared,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'e2e',
+          include: e2e,
+          exclude: [installed],
+          globalSetup: ['e2e/harness/shared-control-plane.ts'],
+          ...shared,
         },
       },
     ],
@@ -34,8 +41,6 @@ export default defineConfig({
     maxWorkers: 3, // on two cores: tests mostly wait for sockets and processes
     testTimeout: 60_000, // ends what hangs; a slow machine is not a failure
     hookTimeout: 60_000,
-    reporters: ['default', 'json'],
-    outputFile: { json: 'results/vitest.json' },
     coverage: {
       provider: 'v8',
       include: ['packages/*/src/**/*.ts'],

@@ -5,13 +5,11 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { startApiServer } from '@k8sop/apiserver';
-import { ControlPlane, findControlPlane } from '../e2e/harness/control-plane.ts';
+import { ControlPlane } from '../e2e/harness/control-plane.ts';
 
 const disconnected = once(process, 'disconnect');
 if (process.argv[2] === 'control-plane') {
-  const programs = findControlPlane();
-  if (programs === undefined) throw new Error('--control-plane needs its programs on the PATH; see CONTRIBUTING.md');
-  await using plane = await ControlPlane.start(programs, AbortSignal.timeout(120_000), { controllers: false });
+  await using plane = await ControlPlane.start(AbortSignal.timeout(120_000), { controllers: false });
   process.send?.({ ...plane.access, kubeconfig: await readFile(plane.kubeconfig, 'utf8'), pids: plane.pids });
   await disconnected;
 } else {

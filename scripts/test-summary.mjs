@@ -1,16 +1,20 @@
-import { readFileSync } from 'node:fs';
+/** The last line of `.ci/run`: the tests of both tiers, counted. */
+import { existsSync, readFileSync } from 'node:fs';
 
 let passed = 0;
-let failed = 1; // no result file: vitest never finished
-try {
-  const run = JSON.parse(readFileSync('results/vitest.json', 'utf8'));
-  // a file that failed without a failed test (import error, crash) counts as one
+let failed = 0;
+for (const report of ['results/fast.json', 'results/e2e.json']) {
+  if (!existsSync(report)) {
+    console.log(`vitest did not write ${report}`);
+    failed += 1;
+    continue;
+  }
+  const run = JSON.parse(readFileSync(report, 'utf8'));
+  // A file that failed without a failed test (an import error, a crash) counts as one.
   const broken = run.testResults.filter(
     (file) => file.status === 'failed' && file.assertionResults.every((test) => test.status !== 'failed'),
   );
-  passed = run.numPassedTests;
-  failed = run.numFailedTests + broken.length;
-} catch {
-  console.log('vitest did not finish');
+  passed += run.numPassedTests;
+  failed += run.numFailedTests + broken.length;
 }
 console.log(`${passed} passed, ${failed} failed`);

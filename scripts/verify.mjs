@@ -1,18 +1,36 @@
-/** `npm test` once everything is built: the checks run beside the tests, with the processor time that these leave over. */
+/** `verify.mjs fast|e2e [FILTER…]`: one tier of tests, once everything is built. Its checks run beside it, at a lower priority. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { pathWithPrograms } from './kubernetes-programs.mjs';
 
-const checks = spawn('nice', ['-n', '10', 'pnpm', 'run', 'check:built'], { stdio: ['ignore', 'pipe', 'pipe'] });
+const [tier, ...filters] = process.argv.slice(2);
+const PATH = tier === 'e2e' ? pathWithPrograms() : process.env.PATH;
+const report = `results/${tier}.json`;
+rmSync(report, { force: true });
+
+const checks = spawn('nice', ['-n', '10', 'pnpm', 'run', tier === 'e2e' ? 'check:packages' : 'check:built'], {
+  stdio: ['ignore', 'pipe', 'pipe'],
+});
 const output = [];
 for (const stream of [checks.stdout, checks.stderr]) stream.on('data', (chunk) => output.push(chunk));
 const checked = once(checks, 'close');
 
-const tests = spawn('vitest', ['run', ...process.argv.slice(2)], {
+const options = [`--project=${tier}*`, '--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+const tests = spawn('vitest', ['run', ...options, ...filters], {
   stdio: 'inherit',
-  env: { ...process.env, K8SOP_TEST_BUILT: 'yes' },
+  env: { ...process.env, PATH, K8SOP_TEST_BUILT: 'yes' },
 });
 const [testCode] = await once(tests, 'close');
 const [checkCode] = await checked;
 if (checkCode !== 0) process.stderr.write(Buffer.concat(output));
+for (const name of skippedSuites()) console.log(`skipped: ${name}`);
 console.log(`tests ${testCode === 0 ? 'passed' : 'FAILED'}, checks ${checkCode === 0 ? 'passed' : 'FAILED'}`);
 process.exitCode = testCode === 0 && checkCode === 0 ? 0 : 1;
+
+/** A suite that this machine cannot run has the reason in its name. */
+function skippedSuites() {
+  if (!existsSync(report)) return [];
+  const all = JSON.parse(readFileSync(report, 'utf8')).testResults.flatMap((file) => file.assertionResults);
+  return new Set(all.filter(({ status }) => status === 'skipped').map((test) => test.ancestorTitles[0] ?? test.title));
+}

@@ -1,22 +1,19 @@
 /**
  * `npm run fidelity`: sends the same requests to the embedded API server and to a real control plane that it starts on loopback,
- * and prints every field in which the responses differ. Exit codes: 0 no difference, 1 differences, 2 programs missing.
+ * and prints every field in which the responses differ. Exit codes: 0 no difference, 1 differences, 2 no control plane.
  */
-import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
+import { ControlPlane } from '../harness/control-plane.ts';
 import { compareServers } from './compare.ts';
 import { requests } from './requests.ts';
-
-const programs = findControlPlane();
-if (programs === undefined) {
-  console.error('fidelity: etcd, kube-apiserver and kube-controller-manager must be on the PATH; see CONTRIBUTING.md');
-  process.exit(2);
-}
 
 const interrupted = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupted.abort());
 const signal = AbortSignal.any([interrupted.signal, AbortSignal.timeout(5 * 60_000)]);
 
-await using plane = await ControlPlane.start(programs, signal);
+await using plane = await ControlPlane.start(signal).catch((error: Error) => {
+  console.error(`fidelity: ${error.message}`);
+  process.exit(2);
+});
 const differences = Map.groupBy(await compareServers(plane.access, requests, signal), ({ request }) => request);
 for (const [request, fields] of differences) {
   console.log(request);

@@ -9,27 +9,18 @@ import { cp, mkdtemp, open, readFile, rename, rm, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findProgram } from '../../packages/apiserver/test/find-program.ts';
+import { requireProgram } from '../../packages/apiserver/test/find-program.ts';
 import { type ApiAccess, ApiClient } from '../../packages/operator/test/api-client.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
 
 const names = ['etcd', 'kube-apiserver', 'kube-controller-manager'] as const;
-type Programs = Readonly<Record<(typeof names)[number], string>>;
 
 const token = 'control-plane-administrator';
 const host = '127.0.0.1';
 
 /** They need a node or a cloud. */
 const idleControllers = ['node-ipam-controller', 'cloud-node-lifecycle-controller', 'service-lb-controller'];
-
-/** Undefined unless all are on the PATH. */
-export function findControlPlane(): Programs | undefined {
-  const found = names.map(findProgram);
-  return found.includes(undefined)
-    ? undefined
-    : (Object.fromEntries(names.map((name, i) => [name, found[i]])) as Programs);
-}
 
 export class ControlPlane implements AsyncDisposable {
   /** Names its administrator. */
@@ -47,19 +38,19 @@ export class ControlPlane implements AsyncDisposable {
 
   /** Resolves when the API server is ready. `controllers: false` leaves out kube-controller-manager. */
   static async start(
-    programs: Programs,
     limit: AbortSignal,
     { controllers = true }: { readonly controllers?: boolean } = {},
   ): Promise<ControlPlane> {
+    for (const name of names) requireProgram(name);
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-control-plane-'));
     const [clients = 0, peers = 0, port = 0] = await freePorts(3);
     const processes: ChildProcess[] = [];
     const ended = new AbortController();
     const signal = AbortSignal.any([limit, ended.signal]);
-    const run = async (name: keyof Programs, options: Readonly<Record<string, string>>): Promise<void> => {
+    const run = async (name: (typeof names)[number], options: Readonly<Record<string, string>>): Promise<void> => {
       const log = await open(join(directory, `${name}.log`), 'w');
       const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
-      const child = spawn(programs[name], args, { cwd: directory, stdio: ['ignore', log.fd, log.fd] });
+      const child = spawn(name, args, { cwd: directory, stdio: ['ignore', log.fd, log.fd] });
       child.once('exit', (code) => ended.abort(new Error(`${name} exited with code ${code}`)));
       processes.push(child);
       await log.close();

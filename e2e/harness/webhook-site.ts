@@ -14,7 +14,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import type { AnyKind, Operator } from '@k8sop/operator';
 import { type ApiAccess, ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
-import { ControlPlane, findControlPlane } from './control-plane.ts';
+import { ControlPlane } from './control-plane.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
 
 export const operatorName = 'database-operator';
@@ -45,9 +45,8 @@ export class WebhookSite implements AsyncDisposable {
     const site = new WebhookSite();
     await once(site.#proxy.listen(0, '127.0.0.1'), 'listening');
     site.#directory = await mkdtemp(join(tmpdir(), 'k8sop-webhooks-'));
-    const programs = findControlPlane();
-    if (server === 'real' && programs !== undefined) {
-      const plane = await ControlPlane.start(programs, AbortSignal.timeout(120_000));
+    if (server === 'real') {
+      const plane = await ControlPlane.start(AbortSignal.timeout(120_000));
       [site.#server, site.#access] = [plane, plane.access];
     } else {
       const services = { [`${operatorName}/${serviceName}`]: `https://127.0.0.1:${site.#port}` };

@@ -15,13 +15,10 @@ import { runControllers } from '../../packages/operator/src/run-controllers.ts';
 import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { planNextRelease } from '../../demo/plan-next-release.ts';
-import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
+import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 import { WebApp } from 'webapp-operator/src/operator.ts';
 
-const programs = findControlPlane();
-const unless =
-  programs === undefined ? ' (skipped: etcd, kube-apiserver and kube-controller-manager are not on the PATH)' : '';
 const patience = { timeout: 120_000, interval: 200 };
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const roles = '/apis/rbac.authorization.k8s.io/v1';
@@ -116,7 +113,7 @@ function predicted(before: readonly KubeObject[], { findings }: Plan): Map<strin
   return objects;
 }
 
-describe.skipIf(programs === undefined)(`a plan on a real control plane${unless}`, { timeout: 300_000 }, () => {
+describe('a plan on a real control plane', { timeout: 300_000 }, () => {
   const over = new AbortController();
   const { signal } = over;
   let plane: ControlPlane;
@@ -124,7 +121,7 @@ describe.skipIf(programs === undefined)(`a plan on a real control plane${unless}
   let client: HttpKubeClient;
 
   beforeAll(async () => {
-    plane = await ControlPlane.start(programs as NonNullable<typeof programs>, AbortSignal.timeout(170_000));
+    plane = await ControlPlane.start(AbortSignal.timeout(170_000));
     api = new ApiClient(plane.access);
     client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: plane.kubeconfig }) });
   }, 180_000);

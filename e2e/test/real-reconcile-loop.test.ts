@@ -1,14 +1,10 @@
-/** What the reconcile loop assumes of a real API server. Needs the programs of Kubernetes on the PATH; CONTRIBUTING.md says how. */
+/** What the reconcile loop assumes of a real API server. */
 import { Conditions, customResource, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
-import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
-
-const programs = findControlPlane();
-const unless =
-  programs === undefined ? ' (skipped: etcd, kube-apiserver and kube-controller-manager are not on the PATH)' : '';
+import { ControlPlane } from '../harness/control-plane.ts';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const sites = '/apis/example.com/v1/namespaces/default/sites';
@@ -25,7 +21,7 @@ const operator = new Operator(Site)
   .probes(false);
 const patience = { timeout: 60_000, interval: 100 };
 
-describe.skipIf(programs === undefined)(`on a real control plane${unless}`, { timeout: 180_000 }, () => {
+describe('on a real control plane', { timeout: 180_000 }, () => {
   let plane: ControlPlane;
   let api: ApiClient;
   const statusOf = async (): Promise<unknown> => (await api.get(`${sites}/a`))?.['status'];
@@ -35,7 +31,7 @@ describe.skipIf(programs === undefined)(`on a real control plane${unless}`, { ti
   };
 
   beforeAll(async () => {
-    plane = await ControlPlane.start(programs as NonNullable<typeof programs>, AbortSignal.timeout(170_000));
+    plane = await ControlPlane.start(AbortSignal.timeout(170_000));
     api = new ApiClient(plane.access);
     await api.create(crds, Site.crd().toJSON());
     await vi.waitFor(() => api.create(sites, Site.manifest('a', { spec: { text: 'first' } })), patience);

@@ -12,9 +12,8 @@ import { type AnyKind, type Context, type KubeObject, Operator } from '@k8sop/op
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
-import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
+import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
-const programs = findControlPlane();
 const Thing: AnyKind = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const things = '/apis/example.com/v1/namespaces/default/things';
@@ -64,10 +63,8 @@ const thing = (name: string, spec: object): KubeObject & { readonly spec: object
 
 describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout: 120_000 }, (server) => {
   const isReal = server === 'a real control plane';
-  const unless = ' (skipped: etcd, kube-apiserver and kube-controller-manager are not on the PATH)';
-  const isSkipped = isReal && programs === undefined;
 
-  describe.skipIf(isSkipped)(`a reconcile${isSkipped ? unless : ''}`, () => {
+  describe('a reconcile', () => {
     const resources = new AsyncDisposableStack();
     /** Also issues the certificate of the webhook. */
     let embedded: ApiServer;
@@ -79,10 +76,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       const directory = await mkdtemp(join(tmpdir(), 'k8sop-writes-'));
       resources.defer(() => rm(directory, { recursive: true }));
       await writeFile(join(directory, 'kubeconfig'), embedded.kubeconfig());
-      const plane =
-        isReal && programs
-          ? resources.use(await ControlPlane.start(programs, AbortSignal.timeout(170_000)))
-          : undefined;
+      const plane = isReal ? resources.use(await sharedControlPlane()) : undefined;
       kubeconfig = plane?.kubeconfig ?? join(directory, 'kubeconfig');
       api = resources.use(
         new ApiClient(plane?.access ?? { url: embedded.url, ca: embedded.ca, token: embedded.token() }),
@@ -216,15 +210,23 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         caBundle: btoa(embedded.ca),
       };
       const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['DELETE'] }];
+      const labels = { 'example.com/backup': 'true' }; // other tests share the control plane
       const webhooks = [
-        { name: 'backup.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None', clientConfig, rules },
+        {
+          name: 'backup.example.com',
+          admissionReviewVersions: ['v1'],
+          sideEffects: 'None',
+          clientConfig,
+          rules,
+          objectSelector: { matchLabels: labels },
+        },
       ];
       await api.create('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
         metadata: { name: 'backup' },
         webhooks,
       });
       await inReconcile(async (ctx) => {
-        const { uid } = (await ctx.apply(ConfigMap.manifest('kept'))).metadata;
+        const { uid } = (await ctx.apply(ConfigMap.manifest('kept', { metadata: { labels } }))).metadata;
         const dryRun = '/api/v1/namespaces/default/configmaps/kept?dryRun=All';
         await expect.poll(async () => (await api.send('DELETE', dryRun)).status, { timeout: 60_000 }).toBe(409);
         await expect(ctx.delete(ConfigMap, 'kept', { uid })).rejects.toThrow('in use');

@@ -7,10 +7,8 @@ import { WebApp } from '../../packages/operator/test/fixtures/web-app.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
 import { paths, TestCluster } from '../../packages/operator/test/test-cluster.ts';
 import { webApps } from '../../packages/operator/test/web-apps.ts';
-import { ControlPlane, findControlPlane } from '../harness/control-plane.ts';
+import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
-const programs = findControlPlane();
-const unless = programs === undefined ? ' (skipped: its programs are not on the PATH)' : '';
 const apps = '/apis/example.com/v1/namespaces/moving/webapps';
 const children = '/api/v1/namespaces/moving/configmaps';
 const names = Array.from({ length: 10 }, (_, i) => `app-${i}`);
@@ -68,12 +66,8 @@ it('a namespace that moves under load keeps its finalizers and children, and the
   expect(await moveUnderLoad(cluster, cluster.kubeconfig)).toEqual(intact);
 });
 
-it.skipIf(programs === undefined)(
-  `also on a real control plane${unless}`,
-  async ({ signal }) => {
-    await using plane = await ControlPlane.start(programs as NonNullable<typeof programs>, signal);
-    await using api = new ApiClient(plane.access, signal);
-    expect(await moveUnderLoad(api, plane.kubeconfig)).toEqual(intact);
-  },
-  180_000,
-);
+it('also on a real control plane', async ({ signal }) => {
+  await using plane = await sharedControlPlane();
+  await using api = new ApiClient(plane.access, signal);
+  expect(await moveUnderLoad(api, plane.kubeconfig)).toEqual(intact);
+}, 180_000);

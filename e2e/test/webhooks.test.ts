@@ -17,7 +17,6 @@ import {
   guardedOperator,
 } from '../../packages/operator/test/fixtures/databases.ts';
 import { CapturedLog } from '../../packages/operator/test/running-operator.ts';
-import { findControlPlane } from '../harness/control-plane.ts';
 import { operatorName, WebhookSite } from '../harness/webhook-site.ts';
 
 const crd = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/databases.example.com';
@@ -33,16 +32,12 @@ const hidesV1 = guardedOperator(convertedDatabase({ served: false }));
 const eventually = <T>(check: () => Promise<T>): Promise<T> => vi.waitFor(check, { timeout: 30_000, interval: 100 });
 
 const servers = [
-  { server: 'embedded', title: 'the embedded server', skip: false },
-  {
-    server: 'real',
-    title: 'a real control plane (needs etcd, kube-apiserver and kube-controller-manager)',
-    skip: !findControlPlane(),
-  },
+  { server: 'embedded', title: 'the embedded server' },
+  { server: 'real', title: 'a real control plane' },
 ] as const;
 
-for (const { server, title, skip } of servers) {
-  describe.skipIf(skip)(`changing a kind on ${title}`, { timeout: 120_000 }, () => {
+for (const { server, title } of servers) {
+  describe(`changing a kind on ${title}`, { timeout: 120_000 }, () => {
     let site: WebhookSite;
     let admin: ApiClient;
     beforeAll(async () => {

@@ -7,6 +7,13 @@ export function findProgram(name: string): string | undefined {
   return directories.map((directory) => join(directory, name)).find(isExecutable);
 }
 
+/** As `findProgram`, for tests of the end-to-end tier, which fail without their programs. */
+export function requireProgram(name: string): string {
+  const path = findProgram(name);
+  if (path === undefined) throw new Error(`${name} is not on the PATH; CONTRIBUTING.md says how to install it`);
+  return path;
+}
+
 function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);

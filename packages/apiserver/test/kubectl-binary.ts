@@ -6,15 +6,9 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findProgram } from './find-program.ts';
+import { requireProgram } from './find-program.ts';
 
 type Tool = 'kubectl' | 'helm';
-
-/** Why these programs cannot run here, or `undefined` when they can. */
-export function whyNo(...tools: readonly Tool[]): string | undefined {
-  const missing = tools.find((tool) => findProgram(tool) === undefined);
-  return missing && `${missing} is not on the PATH`;
-}
 
 export interface Run {
   readonly code: number;
@@ -37,8 +31,7 @@ export class Kubectl implements AsyncDisposable {
 
   /** `variables` join its environment, such as `HTTPS_PROXY`. */
   static async open(kubeconfig: string, variables: NodeJS.ProcessEnv = {}, tool: Tool = 'kubectl'): Promise<Kubectl> {
-    const binary = findProgram(tool);
-    if (binary === undefined) throw new Error(`${tool} is not on the PATH`);
+    const binary = requireProgram(tool);
     const home = await mkdtemp(join(tmpdir(), 'k8sop-kubectl-'));
     await writeFile(join(home, 'config'), kubeconfig);
     return new Kubectl(binary, home, variables);

@@ -1,4 +1,4 @@
-/** The commands of `k8sop` as far as they run in the process of the test; `installed.test.ts` has the rest. */
+/** The commands of `k8sop` as far as they run in the process of the test; `installed.e2e.test.ts` has the rest. */
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Incomplete builders do not compile where an object is applied. Checked by `typing.test.ts`, never run. */
+/** Incomplete builders do not compile where an object is applied. Checked by `typing.e2e.test.ts`, never run. */
 import {
   ClusterRoleBinding,
   Container,

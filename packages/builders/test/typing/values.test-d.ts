@@ -1,4 +1,4 @@
-/** Wrong values do not compile; right ones infer. Checked by `typing.test.ts`, never run. */
+/** Wrong values do not compile; right ones infer. Checked by `typing.e2e.test.ts`, never run. */
 import {
   ClusterRole,
   ConfigMap,

@@ -20,11 +20,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { goldenPrograms } from './golden-programs.ts';
-
-const reason = whyNo('kubectl');
 
 type Bag = Record<string, unknown>;
 
@@ -93,7 +91,7 @@ function withoutLabels(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value, (key, field: unknown) => (key === 'labels' ? undefined : field)));
 }
 
-describe.skipIf(reason !== undefined)(`kubectl${reason === undefined ? '' : ` (skipped: ${reason})`}`, () => {
+describe('kubectl', () => {
   let kubectl: Kubectl;
   beforeAll(async () => {
     kubectl = await Kubectl.open('');

@@ -1,6 +1,6 @@
 /** The fixtures in `typing/`, and the modules that `from-yaml.test.ts` prints into `gen/`, are checked by real compilers: each `@ts-expect-error` must be one. */
 import { execFile } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -38,16 +38,10 @@ describe('types', () => {
     },
   );
 
-  const built = existsSync(new URL('../dist/index.d.ts', import.meta.url));
-
-  it.skipIf(!built)(
-    'hold for a consumer on typescript 5.4, the oldest supported (needs a build)',
-    { timeout: 240_000 },
-    async () => {
-      const consumer = join(project, 'consumer.tsconfig.json');
-      expect(await check('typescript-5.4', consumer)).toEqual({ code: 0, output: '' });
-    },
-  );
+  it('hold for a consumer on typescript 5.4, the oldest supported', { timeout: 240_000 }, async () => {
+    const consumer = join(project, 'consumer.tsconfig.json');
+    expect(await check('typescript-5.4', consumer)).toEqual({ code: 0, output: '' });
+  });
 
   it.each([
     ["apply(new CronJob('c').schedule('@daily'));", `Type '".container()"' is not assignable to type 'never'`],

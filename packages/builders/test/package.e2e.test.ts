@@ -1,6 +1,6 @@
 /** The packed package, alone in an empty project: what a user gets who installs nothing else. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,7 +9,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const here = fileURLToPath(new URL('..', import.meta.url));
 const root = createRequire(new URL('../../../package.json', import.meta.url));
-const built = existsSync(join(here, 'dist/index.js'));
 
 const consumer = `
 import { Container, Deployment, type Manifestable, type KubeObject } from '@k8sop/builders';
@@ -29,7 +28,7 @@ export const lease: string | undefined = Lease.manifest('leader').metadata.name;
 export const incomplete: V1Deployment = apply(new Deployment('web'));
 `;
 
-describe.skipIf(!built)('the packed package (needs a build: run tsup in packages/builders)', () => {
+describe('the packed package', () => {
   const project = mkdtempSync(join(tmpdir(), 'k8sop-builders-'));
   const installed = join(project, 'node_modules/@k8sop/builders');
 

@@ -9,10 +9,9 @@ import { readWithOidc } from './oidc-kubeconfig.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 const names = ['apiserver', 'builders', 'discovery-dns', 'operator', 'raft-core', 'raft-grpc', 'raft-level', 'runtime'];
-const built = names.every((name) => existsSync(join(checkout, 'packages', name, 'dist/index.js')));
 const passed = { code: 0, stderr: '' };
 
-describe.skipIf(!built)('the separate packages (need a build)', { timeout: 300_000 }, () => {
+describe('the separate packages', { timeout: 300_000 }, () => {
   let project: EmptyProject;
   let files: readonly string[] = [];
   const packed = (name: string): string =>

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { checkout, type Outcome, run } from './empty-project.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'k8sop-webhooks-'));
@@ -63,34 +63,29 @@ it('k8sop dev passes the samples through the webhooks, and prints why one is rej
   expect(code).toBe(1);
 }, 120_000);
 
-const reason = whyNo('helm', 'kubectl');
+describe('a chart with webhooks', () => {
+  it('installs in the namespace of the release, migrates, and leaves no admission configuration behind', async () => {
+    await using api = await startApiServer({ auth: 'rbac' });
+    await using helm = await Kubectl.open(api.kubeconfig(), {}, 'helm');
+    await using kubectl = await Kubectl.open(api.kubeconfig());
+    const chart = join(folder, 'chart');
+    expect(await k8sop('manifests', operator, '--image', 'x:1', '--helm', chart)).toMatchObject({
+      code: 0,
+      stderr: '',
+    });
+    expect(await readFile(join(chart, 'templates/operator.yaml'), 'utf8')).not.toContain('caBundle:');
+    expect(await helm.run(['install', 'db', chart, '--namespace', '123', '--create-namespace'])).toMatchObject({
+      code: 0,
+    });
+    const admission = 'validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicies';
+    const { stdout } = await kubectl.run(['get', `crd,${admission}`, '-o', 'json']);
+    expect(stdout.match(/"namespace": ".*"/g)).toEqual(Array.from({ length: 5 }, () => '"namespace": "123"'));
+    expect(stdout).toContain('system:serviceaccount:123:database-operator');
 
-describe.skipIf(reason !== undefined)(
-  `a chart with webhooks${reason === undefined ? '' : ` (left out: ${reason})`}`,
-  () => {
-    it('installs in the namespace of the release, migrates, and leaves no admission configuration behind', async () => {
-      await using api = await startApiServer({ auth: 'rbac' });
-      await using helm = await Kubectl.open(api.kubeconfig(), {}, 'helm');
-      await using kubectl = await Kubectl.open(api.kubeconfig());
-      const chart = join(folder, 'chart');
-      expect(await k8sop('manifests', operator, '--image', 'x:1', '--helm', chart)).toMatchObject({
-        code: 0,
-        stderr: '',
-      });
-      expect(await readFile(join(chart, 'templates/operator.yaml'), 'utf8')).not.toContain('caBundle:');
-      expect(await helm.run(['install', 'db', chart, '--namespace', '123', '--create-namespace'])).toMatchObject({
-        code: 0,
-      });
-      const admission = 'validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicies';
-      const { stdout } = await kubectl.run(['get', `crd,${admission}`, '-o', 'json']);
-      expect(stdout.match(/"namespace": ".*"/g)).toEqual(Array.from({ length: 5 }, () => '"namespace": "123"'));
-      expect(stdout).toContain('system:serviceaccount:123:database-operator');
+    const migrated = await k8sop('migrate', operator, '--kubeconfig', await write('kubeconfig', api.kubeconfig()));
+    expect(migrated).toMatchObject({ code: 0, stdout: expect.stringContaining('v1 is still served') });
 
-      const migrated = await k8sop('migrate', operator, '--kubeconfig', await write('kubeconfig', api.kubeconfig()));
-      expect(migrated).toMatchObject({ code: 0, stdout: expect.stringContaining('v1 is still served') });
-
-      expect(await helm.run(['uninstall', 'db', '--namespace', '123'])).toMatchObject({ code: 0 });
-      expect((await kubectl.run(['get', admission, '-o', 'name'])).stdout).toBe('');
-    }, 120_000);
-  },
-);
+    expect(await helm.run(['uninstall', 'db', '--namespace', '123'])).toMatchObject({ code: 0 });
+    expect((await kubectl.run(['get', admission, '-o', 'name'])).stdout).toBe('');
+  }, 120_000);
+});

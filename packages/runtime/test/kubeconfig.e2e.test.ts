@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { toYaml } from '@k8sop/builders';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';
 import { openClusterAuth } from '../src/client/open-cluster-auth.ts';
 import { silentLogger } from '../src/logger.ts';
@@ -30,8 +30,6 @@ const reviewKind: ResourceKind<SelfSubjectReview> = {
 };
 const execApi = 'client.authentication.k8s.io/v1';
 const { signal } = new AbortController();
-const reason = whyNo('kubectl');
-const note = reason === undefined ? '' : ` (left out: ${reason})`;
 
 let server: ApiServer;
 let directory: string;
@@ -64,7 +62,7 @@ beforeAll(async () => {
   await writeFile(join(directory, 'hangs.sh'), '#!/bin/sh\necho $$ > "$INFO"\nexec sleep 60\n');
   const plugins = ['plugin.sh', 'windows.sh', 'refuses.sh', 'hangs.sh'];
   await Promise.all(plugins.map((name) => chmod(join(directory, name), 0o755)));
-  if (reason === undefined) kubectl = await Kubectl.open('');
+  kubectl = await Kubectl.open('');
 });
 
 afterAll(async () => {
@@ -103,7 +101,7 @@ const exec = (command: string, more: object = {}): object => ({
 });
 const infoIn = (name: string): object => ({ env: [{ name: 'INFO', value: join(directory, name) }] });
 
-describe.skipIf(reason !== undefined)(`kubectl and we are the same user${note}`, () => {
+describe('kubectl and we are the same user', () => {
   const as = { token: 'inline-token', as: 'Zoë' };
   it.each<{ what: string; user: () => object; name: string }>([
     { what: 'a token', user: () => ({ token: 'inline-token' }), name: 'admin' },
@@ -202,7 +200,7 @@ describe.skipIf(reason !== undefined)(`kubectl and we are the same user${note}`,
   });
 });
 
-describe.skipIf(reason !== undefined)(`what kubectl refuses, we refuse by file, field and fix${note}`, () => {
+describe('what kubectl refuses, we refuse by file, field and fix', () => {
   it.each<{ what: string; user: object; cluster?: object; says: string }>([
     {
       what: 'a number as token',

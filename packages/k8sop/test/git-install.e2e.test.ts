@@ -3,11 +3,8 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { whyNo } from '../../apiserver/test/kubectl-binary.ts';
 import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
 import { check, deploy, deployed, sound } from './new-operator.ts';
-
-const noKubectl = whyNo('kubectl');
 
 /** What the README does with the installed package. The new operator finds it in the folder above its own. */
 async function followReadme(project: EmptyProject): Promise<Record<string, unknown>> {
@@ -15,13 +12,13 @@ async function followReadme(project: EmptyProject): Promise<Record<string, unkno
   const folder = join(project.folder, 'my-operator');
   const checked = await check(folder);
   const ran = await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
-  return { ...checked, ran, ...(noKubectl === undefined && (await deploy(folder))) };
+  return { ...checked, ran, ...(await deploy(folder)) };
 }
 
 const asWritten = {
   ...sound,
   ran: expect.stringContaining('patch deployments.apps default/shop') as string,
-  ...(noKubectl === undefined && deployed),
+  ...deployed,
 };
 
 it('npm installs the package from a git URL, ready for all that the README does', { timeout: 600_000 }, async () => {

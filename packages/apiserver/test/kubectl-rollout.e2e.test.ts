@@ -1,12 +1,9 @@
 /** A real kubectl waits for workloads, and takes a rollout back. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiServer, startApiServer } from '../src/index.ts';
-import { Kubectl, whyNo } from './kubectl-binary.ts';
+import { Kubectl } from './kubectl-binary.ts';
 
-const reason = whyNo('kubectl');
-const note = reason === undefined ? '' : ` (left out: ${reason})`;
-
-describe.skipIf(reason !== undefined)(`kubectl rollout${note}`, { timeout: 60_000 }, () => {
+describe('kubectl rollout', { timeout: 60_000 }, () => {
   let api: ApiServer;
   let kubectl: Kubectl;
   beforeAll(async () => {

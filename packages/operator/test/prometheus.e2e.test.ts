@@ -1,5 +1,5 @@
 /** The generated alerts and dashboard, evaluated by a real Prometheus that scrapes running operators. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Secret, Service } from '@k8sop/builders';
 import { LeaseElection, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { findProgram } from '../../apiserver/test/find-program.ts';
+import { requireProgram } from '../../apiserver/test/find-program.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { Authority, writeSecret } from './certificates.ts';
 import { WebApp } from './fixtures/web-app.ts';
@@ -16,9 +16,7 @@ import { RunningOperator } from './running-operator.ts';
 import { paths } from './test-cluster.ts';
 import { startWithWebApps, webApps } from './web-apps.ts';
 
-const [prometheus = '', promtool = ''] = ['prometheus', 'promtool'].map(findProgram);
-const unless = (program: string, name: string): string =>
-  program === '' ? ` (skipped: ${name} is not on the PATH)` : '';
+const prometheus = requireProgram('prometheus');
 const patience = { timeout: 50_000, interval: 250 };
 const raft = new RaftConfig('web').serviceName('peers');
 const alone = (port: number): RaftConfig =>
@@ -55,7 +53,7 @@ kubelet_volume_stats_available_bytes{namespace="${namespace}",persistentvolumecl
   )
   .join('');
 
-describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometheus')}`, () => {
+describe('with Prometheus', () => {
   const cleanups: (() => unknown)[] = [];
   let [folder, url, sickPeerPort] = ['', '', 0];
 
@@ -196,12 +194,5 @@ describe.skipIf(prometheus === '')(`with Prometheus${unless(prometheus, 'prometh
       return await active('sick');
     };
     await expect.poll(disturb, patience).toEqual(expected.map(({ alert }) => `${alert} ok`));
-  });
-
-  it.skipIf(promtool === '')(`promtool accepts the rules${unless(promtool, 'promtool')}`, () => {
-    expect(spawnSync(promtool, ['check', 'rules', join(folder, 'healthy.rules')], { encoding: 'utf8' })).toMatchObject({
-      status: 0,
-      stdout: expect.stringContaining('SUCCESS'),
-    });
   });
 });

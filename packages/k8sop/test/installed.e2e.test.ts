@@ -6,7 +6,6 @@ import { copyFile, cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { whyNo } from '../../apiserver/test/kubectl-binary.ts';
 import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
 import { DevSession } from './dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from './empty-project.ts';
@@ -14,8 +13,6 @@ import { check, deploy, deployed, fromRoot, shellBlock, sound } from './new-oper
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
-const noKubectl = whyNo('kubectl');
-const note = noKubectl === undefined ? '' : ` (left out: ${noKubectl})`;
 let project: EmptyProject;
 /** Name of the packed file, in the project's folder. */
 let packed = '';
@@ -358,7 +355,7 @@ describe('the installed package k8sop', () => {
       expect(manifests).not.toMatch(/(webapp|shop)-operator/);
     });
 
-    it.skipIf(noKubectl !== undefined)(`deploys it with the RBAC permissions that it needs${note}`, async () => {
+    it('deploys it with the RBAC permissions that it needs', async () => {
       expect(await deploy(folder())).toEqual(deployed);
     });
   });

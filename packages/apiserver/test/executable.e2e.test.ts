@@ -1,6 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,11 +9,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const run = promisify(execFile);
 const packageDirectory = fileURLToPath(new URL('..', import.meta.url));
-const built = existsSync(join(packageDirectory, 'dist/bin/k8sop-apiserver.js'));
 /** Inside the package, so that the packed files find the dependencies they were published with. */
 const scratch = join(packageDirectory, 'node_modules/.packed');
 
-describe.skipIf(!built)('the packed executable (needs a build: run tsup in packages/apiserver)', () => {
+describe('the packed executable', () => {
   const executable = join(scratch, 'package/dist/bin/k8sop-apiserver.js');
   beforeAll(async () => {
     await rm(scratch, { recursive: true, force: true });

@@ -7,17 +7,15 @@ import type { KubeObject } from '@k8sop/builders';
 import { customResource, LeaseElection, Operator, RaftConfig } from '@k8sop/operator';
 import { parseAllDocuments } from 'yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Kubectl, whyNo } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { releaseNamespace } from '../src/commands/helm/chart-template.ts';
 import { writeChart } from '../src/commands/helm/write-chart.ts';
 import { runCommand } from '../src/commands/run-command.ts';
 import { checkout } from './empty-project.ts';
 
-const reason = whyNo('helm', 'kubectl');
-const note = reason === undefined ? '' : ` (left out: ${reason})`;
 const operator = join(checkout, 'apps/ha-webapp-operator/src/operator.ts');
 
-describe.skipIf(reason !== undefined)(`a chart${note}`, () => {
+describe('a chart', () => {
   let folder = '';
   const chart = (): string => join(folder, 'chart');
   const write = (image: string): Promise<number> =>
@@ -55,7 +53,7 @@ describe.skipIf(reason !== undefined)(`a chart${note}`, () => {
   }, 120_000);
 });
 
-describe.skipIf(reason !== undefined)(`the values of a chart${note}`, () => {
+describe('the values of a chart', () => {
   const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: { type: 'object' } });
   const single = new Operator(Site).reconcile(async () => {});
   const leased = single.withLeaderElection(new LeaseElection('sites'));

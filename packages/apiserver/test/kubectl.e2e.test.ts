@@ -4,10 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiServer, startApiServer } from '../src/index.ts';
-import { Kubectl, type Run, whyNo } from './kubectl-binary.ts';
-
-const reason = whyNo('kubectl');
-const note = reason === undefined ? '' : ` (left out: ${reason})`;
+import { Kubectl, type Run } from './kubectl-binary.ts';
 
 const webAppCrd = {
   apiVersion: 'apiextensions.k8s.io/v1',
@@ -58,7 +55,7 @@ function deployment(name: string, replicas: number): string {
   return JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec });
 }
 
-describe.skipIf(reason !== undefined)(`kubectl${note}`, { timeout: 180_000 }, () => {
+describe('kubectl', { timeout: 180_000 }, () => {
   let api: ApiServer;
   let kubectl: Kubectl;
   beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type FencedWrite, FenceOracle } from '../harness/fence-oracle.ts';
+import { type FencedWrite, FenceOracle } from './fence-oracle.ts';
 
 const write = (cluster: string, term: number): FencedWrite => ({
   atMs: 0,

@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiServer, startApiServer } from '../src/index.ts';
 import { ApiClient } from './api-client.ts';
-import { Kubectl, type Run, whyNo } from './kubectl-binary.ts';
+import { Kubectl, type Run } from './kubectl-binary.ts';
 
-const reason = whyNo('helm');
-const note = reason === undefined ? '' : ` (left out: ${reason})`;
 const chart = join(import.meta.dirname, 'chart');
 
-describe.skipIf(reason !== undefined)(`helm${note}`, { timeout: 120_000 }, () => {
+describe('helm', { timeout: 120_000 }, () => {
   let api: ApiServer;
   let client: ApiClient;
   let program: Kubectl;

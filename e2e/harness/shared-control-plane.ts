@@ -1,0 +1,62 @@
+/**
+ * One real control plane for all test files that keep to names of their own. It runs only while a test holds a connection to the
+ * socket of `setup`, and a little longer, because an idle control plane uses CPU too. A test that restores etcd, breaks a conversion
+ * webhook or reads the whole cluster starts a `ControlPlane` of its own.
+ */
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { connect, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { ControlPlane } from './control-plane.ts';
+
+export type SharedControlPlane = Pick<ControlPlane, 'access' | 'kubeconfig'> & AsyncDisposable;
+
+const lingerMs = 60_000;
+
+/** Resolves when the API server is ready. */
+export async function sharedControlPlane(): Promise<SharedControlPlane> {
+  const socket = connect(String(process.env['K8SOP_TEST_CONTROL_PLANE']));
+  const [line] = (await once(createInterface({ input: socket }), 'line')) as [string];
+  const { error, ...plane } = JSON.parse(line) as SharedControlPlane & { readonly error?: string };
+  if (error !== undefined) throw new Error(error);
+  return { ...plane, [Symbol.asyncDispose]: async () => void socket.destroy() };
+}
+
+/** Vitest's global setup. Returns its teardown. */
+export async function setup(): Promise<() => Promise<void>> {
+  const users = new Set<Socket>();
+  let plane: Promise<ControlPlane> | undefined;
+  let stopped: Promise<unknown> = Promise.resolve();
+  let idle: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    clearTimeout(idle);
+    stopped = Promise.allSettled([stopped, plane?.then((started) => started[Symbol.asyncDispose]())]);
+    plane = undefined;
+  };
+  const server = createServer((socket) => {
+    clearTimeout(idle);
+    users.add(socket);
+    socket.on('error', () => socket.destroy());
+    socket.once('close', () => {
+      users.delete(socket);
+      if (users.size === 0) idle = setTimeout(stop, lingerMs).unref();
+    });
+    plane ??= ControlPlane.start(AbortSignal.timeout(170_000));
+    plane.then(
+      ({ access, kubeconfig }) => socket.write(`${JSON.stringify({ access, kubeconfig })}\n`),
+      (error: Error) => socket.end(`${JSON.stringify({ error: error.message })}\n`),
+    );
+  });
+  const directory = await mkdtemp(join(tmpdir(), 'k8sop-shared-')); // private, because the socket gives out credentials
+  process.env['K8SOP_TEST_CONTROL_PLANE'] = join(directory, 'socket');
+  await once(server.listen(join(directory, 'socket')), 'listening');
+  return async () => {
+    server.close();
+    for (const socket of users) socket.destroy();
+    stop();
+    await stopped;
+    await rm(directory, { recursive: true });
+  };
+}
