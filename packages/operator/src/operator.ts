@@ -7,6 +7,7 @@
  */
 
 import {
+  type Action,
   type AnyKind,
   type CachedObjects,
   type Change,
@@ -14,6 +15,7 @@ import {
   type ExternalSource,
   type EarlierVersions,
   type Handler,
+  type HandlerContext,
   type IndexedKind,
   type KubeObject,
   type Logger,
@@ -90,7 +92,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /** The reconcile function, which moves the cluster toward an object's spec. It must be idempotent: it is called again whenever something changes. */
-  reconcile(fn: Handler<K>): Operator<K, Exclude<M, '.reconcile()'>> {
+  reconcile(fn: (ctx: HandlerContext<K>) => Promise<Action | void>): Operator<K, Exclude<M, '.reconcile()'>> {
     return this.#with({ reconcile: fn as unknown as Handler<AnyKind> }) as unknown as Operator<
       K,
       Exclude<M, '.reconcile()'>
@@ -101,7 +103,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Called when an object is deleted, before it is gone; implies `.withFinalizer()`. `Action.requeue` keeps the object
    * and calls again, a throw keeps it and backs off; otherwise the finalizer is removed.
    */
-  onDelete(fn: Handler<K>): this {
+  onDelete(fn: (ctx: HandlerContext<K>) => Promise<Action | void>): this {
     const { finalizer = true } = this.#settings.identity;
     return this.#with({ onDelete: fn as unknown as Handler<AnyKind> }).#withIdentity({ finalizer });
   }

@@ -2,6 +2,7 @@
 import type {
   AnyKind,
   CachedListQuery,
+  KindUnion,
   KubeObject,
   ObjectKey,
   ObjectOf,
@@ -25,9 +26,15 @@ export interface AdmissionRequest<K extends AnyKind> {
 /** The cached objects of the kinds that the operator reconciles, owns or watches. A read waits until that kind has synced. */
 export interface AdmissionCache {
   /** Undefined if the cache does not hold the object. @throws RuntimeError `CACHE_NOT_DECLARED` */
-  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): Promise<T | undefined>;
+  get<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    key: ObjectKey,
+  ): Promise<T | ObjectOf<U> | undefined>;
   /** Lists all namespaces unless the query names one. @throws RuntimeError `CACHE_NOT_DECLARED` */
-  list<T extends KubeObject>(kind: ResourceKind<T>, query?: CachedListQuery): Promise<readonly T[]>;
+  list<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    query?: CachedListQuery,
+  ): Promise<readonly (T | ObjectOf<U>)[]>;
 }
 
 /** A field error, which rejects the request, or a warning, which kubectl prints. */

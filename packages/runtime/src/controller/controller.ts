@@ -133,8 +133,8 @@ export class Controller {
 
   /** Acquires informers and fills the queue; returns immediately, before anything has synced. */
   start(): void {
-    const { kind, owns, watches } = this.spec;
-    for (const declared of [{ kind }, ...owns, ...watches]) this.#kinds.add(declared.kind);
+    const { kind, owns, watches, extraRequests = [] } = this.spec;
+    for (const declared of [{ kind }, ...owns, ...watches, ...extraRequests]) this.#kinds.add(declared.kind);
     this.#sources.start();
     this.#endObserving = this.#sources.informers[0]?.addHandler((change) => this.#orphans.observe(change));
     this.#endListening = this.#informers.onServerBack?.(() => this.#queue.retryFailed());

@@ -9,7 +9,7 @@ import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
 import { delaysDeletion } from '../object/delays-deletion.ts';
-import type { KubeObject } from '../object/kube-object.ts';
+import { asJson, type JsonObject, type KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isComparableVersion } from '../object/resource-version.ts';
@@ -21,6 +21,7 @@ import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import { keepReplicas } from './kept-replicas.ts';
 import { KnownAbsences } from './known-absences.ts';
+import { isPatched, patchedFields } from './merge-patch.ts';
 import type {
   ApplyOutcome,
   ApplyRequest,
@@ -134,8 +135,12 @@ export class ConsistentWriter implements ObjectWriter {
   }
 
   #cached<T extends KubeObject>({ kind, desired }: ApplyRequest<T>): Known<T> {
-    const informer = this.#informers.locate(kind, keyOf(desired));
-    const live = informer?.get(keyOf(desired));
+    return this.#cachedAt(kind, keyOf(desired));
+  }
+
+  #cachedAt<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): Known<T> {
+    const informer = this.#informers.locate(kind, key);
+    const live = informer?.get(key);
     const isOutdated =
       live !== undefined && this.#informers.all(kind).some((other) => other !== informer && other.contradicts?.(live));
     return {
@@ -144,7 +149,7 @@ export class ConsistentWriter implements ObjectWriter {
       metadataOnly: informer?.metadataOnly === true,
       isCovered: informer?.hasSynced === true,
       // A cache that is no longer allowed to watch misses later changes, and another one may have brought about the run that asks.
-      isCurrent: isWatched(informer, desired.metadata.namespace) && !isOutdated,
+      isCurrent: isWatched(informer, key.namespace) && !isOutdated,
     };
   }
 
@@ -163,20 +168,45 @@ export class ConsistentWriter implements ObjectWriter {
     return { object: metadataOnly ? { ...desired, metadata: live.metadata } : live, outcome: 'skipped' };
   }
 
-  async jsonPatch<T extends KubeObject>(
+  jsonPatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     operations: readonly JsonPatchOperation[],
     options: WriteOptions,
   ): Promise<T> {
+    const send = () => this.#client.jsonPatch(kind, key, operations, options);
+    return this.#patch(kind, key, options, send, (before, after) => isOwnPatch(before, after, operations));
+  }
+
+  async mergePatch<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    patch: object,
+    options: WriteOptions,
+  ): Promise<T> {
+    const { live, isCurrent, metadataOnly } = this.#cachedAt(kind, key);
+    const isKnown = live !== undefined && isCurrent && !metadataOnly && !isHandedOut(live);
+    if (isKnown && isPatched(asJson(live), patch as JsonObject)) return live;
+    const written = patchedFields(patch as JsonObject).map(({ path }) => path);
+    const send = () => this.#client.mergePatch(kind, key, patch, options);
+    return this.#patch(kind, key, options, send, (before, after) => changedOnlyWithin(before, after, written));
+  }
+
+  async #patch<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    options: WriteOptions,
+    send: () => Promise<{ readonly object: T }>,
+    isOwn: (before: T, after: T) => boolean,
+  ): Promise<T> {
     const before = this.#informers.locate(kind, key)?.get(key);
     const write = this.#ownWrites.begin(options, kind as ResourceKind, key);
     let proof = NOT_OWN;
     try {
-      const { object } = await this.#client.jsonPatch(kind, key, operations, options);
+      const { object } = await send();
       if (isStoredObject(options)) {
         this.#show(kind, object);
-        proof = proofOf(object, before, () => isOwnPatch(before, object, operations));
+        proof = proofOf(object, before, () => before !== undefined && isOwn(before, object));
       }
       return object;
     } catch (error) {
@@ -345,12 +375,8 @@ function proofOf<T extends KubeObject>(object: T, before: T | undefined, isOwn: 
   return moved && isOwn() ? ownVersion(object) : NOT_OWN;
 }
 
-function isOwnPatch<T extends KubeObject>(
-  before: T | undefined,
-  after: T,
-  operations: readonly JsonPatchOperation[],
-): boolean {
-  if (before === undefined || keyTextOf(before) !== keyTextOf(after)) {
+function isOwnPatch<T extends KubeObject>(before: T, after: T, operations: readonly JsonPatchOperation[]): boolean {
+  if (keyTextOf(before) !== keyTextOf(after)) {
     return false;
   }
   const version = before.metadata.resourceVersion;

@@ -80,6 +80,13 @@ export interface ObjectWriter {
     operations: readonly JsonPatchOperation[],
     options: WriteOptions,
   ): Promise<T>;
+  /** JSON merge patch, unless the cached object already matches. Without this method, `ctx.patch` writes through the client. */
+  mergePatch?<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    patch: object,
+    options: WriteOptions,
+  ): Promise<T>;
   /**
    * Deletes the object, and hides it from reads immediately. A missing object is a result, not an error. Dependents are deleted too,
    * unless `propagationPolicy` is set.

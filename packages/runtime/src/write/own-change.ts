@@ -79,13 +79,15 @@ function onlyWithin(
   if (paths.some((path) => path.length === 0) || sameJson(before, after)) {
     return true;
   }
-  if (!isObject(before) || !isObject(after)) {
+  // A patch creates the map of its first key, and the server drops the map with its last key.
+  const [then, now] = [before ?? {}, after ?? {}];
+  if (paths.length === 0 || !isObject(then) || !isObject(now)) {
     return false;
   }
-  const names = new Set([...Object.keys(before), ...Object.keys(after)]);
+  const names = new Set([...Object.keys(then), ...Object.keys(now)]);
   return [...names].every((name) => {
     const below = paths.filter((path) => path[0] === name).map((path) => path.slice(1));
-    return onlyWithin(before[name], after[name], below);
+    return onlyWithin(then[name], now[name], below);
   });
 }
 

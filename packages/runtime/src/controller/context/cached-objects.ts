@@ -5,6 +5,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
 import type { ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { KindUnion, ObjectOf } from './context.ts';
 
 export interface CachedListQuery extends CachedListOptions {
   /** Only objects for which this index yields `value`. */
@@ -45,15 +46,21 @@ export class CachedObjects {
   }
 
   /** Undefined when the cache does not hold it. @throws RuntimeError `CACHE_NOT_DECLARED` */
-  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): T | undefined {
-    return this.#of(kind).get(kind.namespaced ? key : { name: key.name });
+  get<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    key: ObjectKey,
+  ): T | ObjectOf<U> | undefined {
+    return this.#of<T>(kind).get(kind.namespaced ? key : { name: key.name });
   }
 
   /** @default of all namespaces @throws RuntimeError `CACHE_NOT_DECLARED`, also for an index that the cache does not have */
-  list<T extends KubeObject>(kind: ResourceKind<T>, query: CachedListQuery = {}): readonly T[] {
+  list<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    query: CachedListQuery = {},
+  ): readonly (T | ObjectOf<U>)[] {
     const { index, namespace, ...selection } = query;
     const options = kind.namespaced && namespace !== undefined ? { ...selection, namespace } : selection;
-    const informer = this.#of(kind);
+    const informer = this.#of<T>(kind);
     return index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller);
   }
 

@@ -19,6 +19,13 @@ export type AnyKind = ResourceKind<KubeObject>;
 /** The object type a kind token stands for. */
 export type ObjectOf<K> = K extends ResourceKind<infer T> ? T : never;
 
+/**
+ * Lets a read accept a union of kinds, from which TypeScript infers only one member for `ResourceKind<T>`. With `any`, a read that is
+ * written for `ResourceKind<T>` alone still implements the signature.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type KindUnion = ResourceKind<any>;
+
 /** The `status` of a kind's objects. */
 export type StatusOf<K> = ObjectOf<K> extends { readonly status?: infer S } ? NonNullable<S> : never;
 
@@ -119,8 +126,38 @@ export interface DeleteOptions extends Pick<ClientDeleteOptions, 'uid' | 'resour
   readonly owned?: boolean;
 }
 
+/** A JSON merge patch of a `T`: any of its fields, where `null` removes a field and a list replaces the whole list. */
+export type Patch<T> = T extends Plain
+  ? T
+  : T extends readonly unknown[]
+    ? DeepReadonly<T>
+    : { readonly [P in keyof T]?: Patch<T[P]> | null | undefined };
+
+/** Options of `ctx.patch`. */
+export interface PatchOptions {
+  /** Patches the status, which needs permission to `patch` that subresource. @default the object without its status */
+  readonly subresource?: 'status';
+}
+
 /**
- * One reconcile of one object.
+ * The context that k8sop passes to handlers: a `Context`, and the calls that a hand-written one need not implement. An inline handler
+ * gets this type automatically.
+ */
+export interface HandlerContext<K = AnyKind> extends Context<K> {
+  readonly planning: boolean;
+  /**
+   * Changes some fields of `ctx.resource`, or of a result of `get`, `list` or `apply`, with a JSON merge patch. Other fields stay, also
+   * those of earlier patches, and the object gains no owner. A list is replaced whole, and only if it is still as it was read. Needs
+   * permission to `patch` the kind.
+   * @throws RequeueError when such a list has changed since `object` was read, or the object was deleted.
+   */
+  patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
+  /** Removes the conditions of these types, whoever set them. Sends nothing when the object has none of them. */
+  removeCondition(...types: string[]): Promise<void>;
+}
+
+/**
+ * One reconcile of one object. For `patch` and `removeCondition`, declare the parameter as `HandlerContext`.
  *
  * Every write is fenced: it is rejected once the leadership under which the reconcile began is lost. Reads include the reconcile's
  * own writes. `signal` aborts on timeout, on loss of leadership, on shutdown, and when the object is deleted meanwhile, so that
@@ -178,8 +215,16 @@ export interface Context<K = AnyKind> {
    */
   prune(...kinds: readonly [AnyKind, ...AnyKind[]]): Promise<void>;
   /** Undefined when it does not exist. */
-  get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ReadOptions): Promise<Stored<T> | undefined>;
-  list<T extends KubeObject>(kind: ResourceKind<T>, options?: ListOptions): Promise<readonly Stored<T>[]>;
+  get<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    name: string,
+    options?: ReadOptions,
+  ): Promise<Stored<T | ObjectOf<U>> | undefined>;
+  /** The objects in the namespace of the reconciled object, unless `options` select others. */
+  list<T extends KubeObject, U extends KindUnion = never>(
+    kind: ResourceKind<T> | U,
+    options?: ListOptions,
+  ): Promise<readonly Stored<T | ObjectOf<U>>[]>;
   /**
    * Sets the whole status except its conditions: a field set before and omitted now is removed. An equal status
    * is not sent. `conditions` are merged as by `setCondition`, in the same write.

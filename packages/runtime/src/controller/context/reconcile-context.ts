@@ -10,7 +10,7 @@ import type { KubeClient } from '../../client/kube-client.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import type { ConditionInput } from '../../object/conditions.ts';
+import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
@@ -28,11 +28,12 @@ import { canReference, isChildOf, isSelfOrOwner, withOwner } from '../children/c
 import type {
   AnyKind,
   ApplyOptions,
-  Context,
   DeleteOptions,
   Handler,
+  HandlerContext,
   ListOptions,
   Manifestable,
+  PatchOptions,
   ReadonlyObject,
   ReadOptions,
 } from './context.ts';
@@ -47,6 +48,7 @@ import { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
 import type { ObjectReader } from './object-reader.ts';
 import { ObjectExistence } from './object-existence.ts';
+import { patchObject } from './patch-object.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
@@ -78,7 +80,7 @@ type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead'>;
 /** Delay when the time has passed. Not 0: a handler that names the same time again would never pause. */
 const PASSED_MS = 1_000;
 
-export class ReconcileContext implements Context<AnyKind> {
+export class ReconcileContext implements HandlerContext<AnyKind> {
   readonly resource: Stored<ReadonlyObject<AnyKind>>;
   readonly name: string;
   readonly attempt: number;
@@ -280,6 +282,18 @@ export class ReconcileContext implements Context<AnyKind> {
     return refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object);
   }
 
+  async patch<T extends KubeObject>(object: T, patch: object, { subresource }: PatchOptions = {}): Promise<T> {
+    this.#advice.onWrite();
+    const write = subresource === undefined ? this.#write : { ...this.#write, subresource };
+    const patched = await patchObject(this.#environment, object, patch, write);
+    const { uid, generation } = this.#object.metadata;
+    // The watch event of an own write triggers no reconcile, but this one began with the earlier spec.
+    if ('spec' in patch && patched.metadata.uid === uid && patched.metadata.generation !== generation) {
+      this.#environment.queue.add(keyTextOf(patched), { trigger: { reason: 'updated' } });
+    }
+    return copyForAuthor(patched) as T;
+  }
+
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
     this.#advice.onWrite();
     const { writer, informers } = this.#environment;
@@ -336,6 +350,13 @@ export class ReconcileContext implements Context<AnyKind> {
 
   async setCondition(...conditions: ConditionInput[]): Promise<void> {
     await this.#statusWriter().setConditions(conditions);
+  }
+
+  async removeCondition(...types: string[]): Promise<void> {
+    const object = await this.#statusWriter().removeConditions(types);
+    const conditions = conditionsOf(object).filter(({ type }) => !types.includes(type));
+    if (conditions.length === conditionsOf(object).length) return;
+    await this.patch(object, { status: { conditions } }, { subresource: 'status' });
   }
 
   event(reason: string, message: string): Promise<void> {

@@ -53,6 +53,8 @@ export class StatusWriter<T extends KubeObject> {
   #set: ReadonlySet<string> = new Set();
   /** Why conditions were refused that `setStatus` is still to complete. */
   #postponed: StatusError | undefined;
+  /** The object after the last write. */
+  #written: T | undefined;
   #isOver = false;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -90,13 +92,25 @@ export class StatusWriter<T extends KubeObject> {
     });
   }
 
+  /** Stops applying these conditions. @returns the object afterwards, which keeps a condition that another field manager owns */
+  removeConditions(types: readonly string[]): Promise<T> {
+    return this.#inTurn(async () => {
+      const isRemoved = ({ type }: StoredCondition): boolean => types.includes(type);
+      const wasApplied = statusOf(this.#statement()).conditions?.some(isRemoved) === true;
+      this.#conditions = this.#conditions.filter((condition) => !isRemoved(condition));
+      if (wasApplied && this.#postponed === undefined) await this.#send();
+      if (statusOf(this.#statement()).conditions === undefined) this.#postponed = undefined;
+      return this.#written ?? this.#options.object;
+    });
+  }
+
   /** The run is over. @throws StatusError for conditions that waited for `setStatus` in vain. */
   assertWritten(): void {
     this.#isOver = true;
     if (this.#postponed !== undefined) throw this.#postponed;
   }
 
-  #inTurn(write: () => Promise<void>): Promise<void> {
+  #inTurn<R>(write: () => Promise<R>): Promise<R> {
     const written = this.#last.then(write);
     this.#last = written.catch(() => undefined);
     return written;
@@ -142,7 +156,7 @@ export class StatusWriter<T extends KubeObject> {
   async #apply(conflicts: Pick<ApplyRequest<T>, 'onConflict' | 'onConflicts'>): Promise<void> {
     const { kind, writer, fieldManager, write } = this.#options;
     const desired = this.#statement() as T;
-    const { undoneBy } = await writer.apply({
+    const { object, undoneBy } = await writer.apply({
       kind,
       desired,
       fieldManager,
@@ -150,6 +164,7 @@ export class StatusWriter<T extends KubeObject> {
       ...write,
       subresource: 'status',
     });
+    this.#written = object;
     this.#postponed = undefined;
     if (undoneBy !== undefined) this.#options.onUndone(undoneBy);
   }
