@@ -185,7 +185,7 @@ export class ConsistentWriter implements ObjectWriter {
     options: WriteOptions,
   ): Promise<T> {
     const { live, isCurrent, metadataOnly } = this.#cachedAt(kind, key);
-    const isKnown = live !== undefined && isCurrent && !metadataOnly && !isHandedOut(live);
+    const isKnown = live !== undefined && isCurrent && !metadataOnly && !isExposed(live);
     if (isKnown && isPatched(asJson(live), patch as JsonObject)) return live;
     const written = patchedFields(patch as JsonObject).map(({ path }) => path);
     const send = () => this.#client.mergePatch(kind, key, patch, options);

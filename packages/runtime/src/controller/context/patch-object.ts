@@ -17,10 +17,10 @@ import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import type { KindRegistry } from './kind-registry.ts';
 
-const MAX_ATTEMPTS = 5;
+const maxAttempts = 5;
 /** The API server accepts no longer name. */
-const MAX_MANAGER_LENGTH = 128;
-const MANAGER_SUFFIX = '/patch';
+const maxManagerLength = 128;
+const managerSuffix = '/patch';
 
 export interface PatchPorts {
   readonly client: Pick<KubeClient, 'get' | 'mergePatch'>;
@@ -49,7 +49,7 @@ export async function patchObject(
     } catch (error) {
       if (isObjectMissing(error) || isOtherUid(error)) throw outdated(read, 'was deleted', error);
       if (!isServerStatus(error, 409)) throw error;
-      const mayRetry = attempt < MAX_ATTEMPTS && lists.length > 0 && metadata['resourceVersion'] === undefined;
+      const mayRetry = attempt < maxAttempts && lists.length > 0 && metadata['resourceVersion'] === undefined;
       const live = mayRetry ? await readAgain(ports, kind, read, write) : undefined;
       if (live === undefined || live.metadata.uid !== uid) throw outdated(read, 'has changed', error);
       const changed = lists.find(({ path }) => !sameJson(valueAt(asJson(read), path), valueAt(asJson(live), path)));
@@ -67,7 +67,7 @@ async function send(
   patch: JsonObject,
   { fieldManager = '', ...write }: WriteOptions,
 ): Promise<KubeObject> {
-  const own = fieldManager.slice(0, MAX_MANAGER_LENGTH - MANAGER_SUFFIX.length) + MANAGER_SUFFIX;
+  const own = fieldManager.slice(0, maxManagerLength - managerSuffix.length) + managerSuffix;
   const request = [kind, keyOf(object), patch, { ...write, fieldManager: own }] as const;
   return (await writer.mergePatch?.(...request)) ?? (await client.mergePatch(...request)).object;
 }
