@@ -32,7 +32,7 @@ export { type CachedListQuery, CachedObjects } from './controller/context/cached
 export { parseLabelSelector } from './object/label-selector.ts';
 export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';
 export { currentReconcile, type ReconcileScope } from './controller/context/reconcile-scope.ts';
-export { isStatusError, StatusError, type StatusCause, type StatusDetails } from './client/status-error.ts';
+export { isDenied, isStatusError, StatusError, type StatusCause, type StatusDetails } from './client/status-error.ts';
 export { isRuntimeError, RuntimeError, type RuntimeErrorCode } from './errors.ts';
 export type { Change } from './cache/informer.ts';
 export type { FieldConflict, OnConflict } from './write/object-writer.ts';

@@ -47,3 +47,11 @@ it.each([401, 404])('an admission denial with the code %i has no remedy', (code)
   const denial = new StatusError('admission webhook "a.example.com" denied the request: no', { code, reason: '' });
   expect(remedyOf(denial, spec)).toBeUndefined();
 });
+
+it.each([
+  ['example.com/v2', expect.stringContaining('run k8sop migrate')],
+  ['autoscaling/v1', undefined],
+])('names k8sop migrate only for a managedFields entry of a removed version: %s', (version, remedy) => {
+  const message = `request to convert CR to an invalid group/version: ${version}`;
+  expect(remedyOf(new StatusError(message, { code: 500, reason: '' }), spec)).toEqual(remedy);
+});

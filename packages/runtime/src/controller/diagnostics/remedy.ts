@@ -18,6 +18,10 @@ export function remedyOf(error: Error, spec: Declarations): string | undefined {
   if (isStatusError(error, 404) && !isObjectMissing(error)) {
     return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists, serves this version, and has the conditions NamesAccepted and Established';
   }
+  // A write to /scale names autoscaling/v1, which no migration cures.
+  if (isStatusError(error) && /convert CR to an invalid group\/version: (?!autoscaling\/)/.test(error.message)) {
+    return 'the object has a managedFields entry of a version that its CRD no longer has; run k8sop migrate to remove such entries';
+  }
   if (isStatusError(error, 401)) {
     return 'the API server no longer accepts the credentials of this process; if its ServiceAccount was recreated, restart the pod';
   }
