@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigMap } from '@k8sop/builders';
+import { Operator } from '@k8sop/operator';
 import { migrate } from '@k8sop/operator/migrate';
 import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { expect, it, onTestFinished } from 'vitest';
@@ -10,6 +11,7 @@ import { ApiClient } from './api-client.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2 } from './fixtures/databases.ts';
 
 const within = '30s';
+const crd = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/databases.example.com';
 const storesV1 = databaseOperator(convertedDatabase({ stored: 'v1' }));
 const operator = databaseOperator(convertedDatabase());
 const sized = (name: string) => DatabaseV2.builder(name).spec({ storage: { size: '1Gi' }, replicas: 1 });
@@ -17,9 +19,7 @@ const sized = (name: string) => DatabaseV2.builder(name).spec({ storage: { size:
 async function storeV2(t: OperatorTest): Promise<void> {
   await using client = new ApiClient({ url: t.api.url, ca: t.api.ca, token: 'tester' });
   const { versions } = convertedDatabase().crd().toJSON().spec;
-  await client.patch('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/databases.example.com', {
-    spec: { versions },
-  });
+  await client.patch(crd, { spec: { versions } });
 }
 
 /** Resolves with the printed lines. */
@@ -72,4 +72,45 @@ it('names a stored object whose conversion throws, and repairs it with a correct
   await migrated(t, databaseOperator(convertedDatabase({ unlucky: 'none' })));
   const { spec, metadata } = await t.until(DatabaseV2, 'db');
   expect([spec, metadata.annotations]).toEqual([{ storage: { size: '13Gi' }, replicas: 1 }, undefined]);
+});
+
+it('rewrites nothing while the installed CRD has no conversion for versions that differ', async () => {
+  const idle = new Operator(convertedDatabase({ stored: 'v1' })).reconcile(async () => {});
+  await using t = await testOperator(idle, { within });
+  await t.apply(sized('shop'));
+  await storeV2(t);
+  await using client = new ApiClient({ url: t.api.url, ca: t.api.ca, token: 'tester' });
+  await client.patch(crd, { spec: { conversion: { strategy: 'None', webhook: null } } });
+
+  await expect(migrated(t, operator)).rejects.toThrow(
+    /has no conversion.*\n {2}spec\.size of v1 does not exist in v2/s,
+  );
+  expect(await client.get(crd)).toMatchObject({ status: { storedVersions: ['v1', 'v2'] } });
+  expect((await t.get(convertedDatabase().version('v1'), 'shop'))?.spec.size).toBe('1Gi');
+});
+
+it('continues past objects that a policy denies, and lists them all', async () => {
+  await using t = await testOperator(
+    new Operator(DatabaseV2).reconcile(async () => {}),
+    { within },
+  );
+  const frozen = Array.from({ length: 22 }, (_, index) => `frozen-${index + 10}`);
+  await Promise.all([...frozen, 'other'].map((name) => t.apply(sized(name))));
+  const policy = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'frozen' } };
+  const resourceRules = [{ apiGroups: ['*'], apiVersions: ['*'], operations: ['UPDATE'], resources: ['databases'] }];
+  const validations = [{ expression: "object.metadata.name == 'other'", message: 'is frozen', reason: 'Forbidden' }];
+  await t.apply({
+    ...policy,
+    kind: 'ValidatingAdmissionPolicy',
+    spec: { matchConstraints: { resourceRules }, validations },
+  });
+  await t.apply({
+    ...policy,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    spec: { policyName: 'frozen', validationActions: ['Deny'] },
+  });
+
+  const message = await migrated(t, operator).catch(String);
+  expect(String(message).match(/(?<=Database default\/)\S+(?=:.*is frozen)/g)).toEqual(frozen);
+  expect(t.api.trace.requests({ verb: 'patch' }).at(-1)).toMatchObject({ name: 'other', code: 200 });
 });

@@ -1,5 +1,5 @@
 /** Rewrites one object, so that nothing in it needs a version that is no longer served. */
-import { type AnyKind, isStatusError, type KubeClient, type KubeObject } from '@k8sop/runtime';
+import { type AnyKind, isDenied, isStatusError, type KubeClient, type KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
 import type { Converter, VersionedObject } from '../webhooks/conversion/converter.ts';
 
@@ -17,7 +17,16 @@ export interface ObjectMigration {
 
 const attempts = 5;
 
-/** Resolves with the reason if this object cannot be migrated. @throws errors that concern all objects, such as a denial by RBAC */
+/** Status codes that may concern only one object, or its namespace. */
+const rejections = [400, 403, 413, 422];
+
+/** Why `object` still needs a version that is not served; undefined if the API shows no such need. */
+export function leftOverOf(object: KubeObject, { served }: ObjectMigration): string | undefined {
+  const entry = object.metadata.managedFields?.find(({ apiVersion = '' }) => !served.has(apiVersion));
+  return conversionFailureOf(object) ?? (entry && `${entry.manager} has a managedFields entry of ${entry.apiVersion}`);
+}
+
+/** Resolves with the reason if this object cannot be migrated. @throws errors that concern all objects, such as an outage */
 export async function migrateObject(listed: KubeObject, migration: ObjectMigration): Promise<string | undefined> {
   const { client, kind, converter, served, signal } = migration;
   const { name = '', namespace } = listed.metadata;
@@ -39,10 +48,18 @@ export async function migrateObject(listed: KubeObject, migration: ObjectMigrati
     try {
       // The API server stores even an unchanged object again if its stored version differs.
       const patch = { metadata, ...(converted === object ? {} : { spec: converted.spec }) };
-      await client.mergePatch(kind, key, patch, { fieldManager: migrationManager, signal });
+      const options = { fieldManager: migrationManager, signal };
+      // If the API server cannot convert to the version of an entry, it silently drops all entries.
+      if (metadata.managedFields?.some(({ apiVersion }) => apiVersion !== kind.apiVersion) === true) {
+        const tried = await client.mergePatch(kind, key, patch, { ...options, dryRun: true });
+        if (tried.object.metadata.managedFields === undefined) {
+          return 'a write would wipe its managedFields; check that the conversion webhook responds';
+        }
+      }
+      await client.mergePatch(kind, key, patch, options);
       return undefined;
     } catch (error) {
-      if (isStatusError(error, 422) || isStatusError(error, 400)) return error.message;
+      if (isDenied(error) || (isStatusError(error) && rejections.includes(error.code))) return error.message;
       if (!isStatusError(error, 409) && !isStatusError(error, 404)) throw error;
       object = await client.get(kind, key, { signal });
     }

@@ -1,7 +1,6 @@
 /**
  * Prepares the removal of old versions, and cleans up after a rollback: rewrites every object in the storage version, checks the owner
- * references of children, and then shortens the CRD's `status.storedVersions`. Idempotent. A checkpoint on the CRD lets an interrupted
- * run resume.
+ * references of children, and then shortens the CRD's `status.storedVersions`. Idempotent.
  */
 import type { CustomResourceDefinition } from '@k8sop/builders/crd';
 import { CustomResourceDefinition as Crd } from '@k8sop/builders/kinds';
@@ -9,18 +8,18 @@ import {
   type AnyKind,
   type ControllerSpec,
   HttpKubeClient,
-  isStatusError,
   type KubeClient,
-  type KubeObject,
   openClusterAuth,
   RuntimeError,
 } from '@k8sop/runtime';
 import { readEnvironment } from '../env.ts';
 import { partsOf } from '../operator-settings.ts';
 import { Converter } from '../webhooks/conversion/converter.ts';
-import { memberOf, parseJson } from '../webhooks/conversion/json-object.ts';
 import { definedKinds, type DefinedKind } from '../webhooks/webhook-needs.ts';
-import { migrateObject, migrationManager } from './migrate-object.ts';
+import { migrationManager } from './migrate-object.ts';
+import { keyOf, pagesOf } from './object-pages.ts';
+import { rewriteAll, setCheckpoint } from './rewrite-all.ts';
+import { unconvertedFields } from './unconverted-fields.ts';
 
 export interface MigrateOptions {
   /** Path of a kubeconfig. @default `KUBECONFIG`, else `~/.kube/config` */
@@ -42,11 +41,6 @@ interface OldReference {
 }
 
 type InstalledCrd = CustomResourceDefinition & { readonly status?: { readonly storedVersions?: readonly string[] } };
-
-/** JSON: all objects up to the key `after` were rewritten under this `generation` of the CRD. */
-const checkpointAnnotation = 'k8sop.dev/migrated';
-const concurrency = 10;
-const shownProblems = 20;
 
 /** Migrates every kind whose CRD `operator` installs. @throws RuntimeError `MIGRATION_BLOCKED`, `KUBECONFIG_INVALID`; StatusError */
 export async function migrate(operator: object, options: MigrateOptions): Promise<void> {
@@ -76,12 +70,17 @@ async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], 
       `${name}: migrating to the cluster's ${versionsOf(installed)}; this release has ${versionsOf(converter.crd)}`,
     );
   }
+  const lost = unconvertedFields(installed, installed.status?.storedVersions ?? []);
+  if (lost.length > 0) {
+    const fix = 'deploy a release with up and down, or remove the fields from the old version to discard them';
+    throw blocked(`${name} has no conversion, so a migration would destroy fields; ${fix}:${listed(lost)}`);
+  }
   const { group, versions } = installed.spec;
   const stored = versions.find(({ storage }) => storage)?.name ?? '';
   const served = new Set(versions.filter((version) => version.served).map((version) => `${group}/${version.name}`));
 
   const storedKind = { ...kind, apiVersion: `${group}/${stored}` };
-  const problems = await rewriteAll(storedKind, installed, converter, served, run);
+  const problems = await rewriteAll(installed, { ...run, kind: storedKind, converter, served });
   const children = specs
     .filter((spec) => spec.kind === kind)
     .flatMap(({ owns, namespaces }) => owns.map((owned) => ({ kind: owned.kind, namespaces })));
@@ -103,7 +102,7 @@ async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], 
     const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { storedVersions: [stored] } };
     await client.mergePatch(Crd, { name }, patch, { subresource: 'status', signal });
   }
-  await setCheckpoint(name, null, run);
+  await setCheckpoint(name, undefined, run);
   print(`${name}: every object is stored as ${stored}`);
   for (const version of old) {
     const blocking = references.filter(({ apiVersion }) => apiVersion === `${group}/${version.name}`);
@@ -119,43 +118,7 @@ function nextStep(isServed: boolean, references: readonly OldReference[]): strin
 }
 
 function listed(problems: readonly string[]): string {
-  return problems
-    .slice(0, shownProblems)
-    .map((problem) => `\n  ${problem}`)
-    .join('');
-}
-
-/** Resolves with the problems of single objects. The API server lists in the order of `namespace/name`. */
-async function rewriteAll(
-  kind: AnyKind,
-  { metadata: { name = '', generation, annotations } }: InstalledCrd,
-  converter: Converter,
-  served: ReadonlySet<string>,
-  run: Run,
-): Promise<string[]> {
-  const checkpoint = parseJson(annotations?.[checkpointAnnotation]);
-  const after = memberOf(checkpoint, 'generation') === generation ? memberOf(checkpoint, 'after') : undefined;
-  const done = typeof after === 'string' ? after : '';
-  if (done !== '') run.print(`${name}: resuming after ${done}`);
-  const problems: string[] = [];
-  let count = 0;
-  for await (const page of pagesOf(kind, {}, run)) {
-    const pending = page.filter((object) => keyOf(object) > done);
-    const queue = pending.values();
-    const work = async (): Promise<void> => {
-      for (const object of queue) {
-        const problem = await migrateObject(object, { ...run, kind, converter, served });
-        if (problem !== undefined) problems.push(`${kind.kind} ${keyOf(object)}: ${problem}`);
-      }
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
-    count += pending.length;
-    const last = pending.at(-1);
-    if (last === undefined) continue;
-    if (problems.length === 0) await setCheckpoint(name, JSON.stringify({ generation, after: keyOf(last) }), run);
-    run.print(`${name}: ${count - problems.length} rewritten, up to ${keyOf(last)}`);
-  }
-  return problems;
+  return problems.map((problem) => `\n  ${problem}`).join('');
 }
 
 /**
@@ -190,45 +153,12 @@ async function oldReferences(
   return references;
 }
 
-async function* pagesOf(
-  kind: AnyKind,
-  scope: { readonly namespace?: string; readonly metadataOnly?: boolean },
-  { client, signal, pageSize = 250 }: Run,
-): AsyncGenerator<readonly KubeObject[]> {
-  let last = '';
-  let token: { readonly continue?: string } = {};
-  for (;;) {
-    const page = await client
-      .listPage(kind, { ...scope, ...token, limit: pageSize, signal })
-      .catch((error: unknown) => {
-        if (token.continue !== undefined && isStatusError(error, 410)) return undefined;
-        throw error;
-      });
-    // A token expires after some minutes. The list then starts again, and skips what was seen.
-    token = page?.continue === undefined ? {} : { continue: page.continue };
-    if (page === undefined) continue;
-    const unseen = page.items.filter((object) => keyOf(object) > last);
-    last = unseen.map(keyOf).at(-1) ?? last;
-    yield unseen;
-    if (page.continue === undefined) return;
-  }
-}
-
-async function setCheckpoint(name: string, value: string | null, { client, signal }: Run): Promise<void> {
-  const patch = { metadata: { annotations: { [checkpointAnnotation]: value } } };
-  await client.mergePatch(Crd, { name }, patch, { fieldManager: migrationManager, signal });
-}
-
 /** Such as `v1 (not served), v2 (stored)`. */
 function versionsOf({ spec }: CustomResourceDefinition): string {
   return spec.versions
     .map(({ name, served, storage }) => `${name}${storage ? ' (stored)' : ''}${served ? '' : ' (not served)'}`)
     .sort()
     .join(', ');
-}
-
-function keyOf({ metadata: { namespace, name = '' } }: KubeObject): string {
-  return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
 function blocked(message: string): RuntimeError {
