@@ -58,6 +58,7 @@ describe('the values of a chart', () => {
   const single = new Operator(Site).reconcile(async () => {});
   const leased = single.withLeaderElection(new LeaseElection('sites'));
   const replicated = single.withLeaderElection(new RaftConfig('sites').serviceName('peers'));
+  const validated = leased.validate(() => undefined);
   const base = { name: 'sites', image: 'host:5000/shop:1' };
   let folder = '';
   let api: ApiServer;
@@ -100,12 +101,15 @@ describe('the values of a chart', () => {
     extraVolumes: [{ name: 'scratch', emptyDir: {} }],
     extraVolumeMounts: [{ name: 'scratch', mountPath: '/tmp' }],
     monitoringLabels: { release: 'prometheus' },
+    hostNetwork: true,
   };
 
   it.each([
     ['no values', replicated, {}, {}],
     ['every value', replicated, {}, settings],
     ['the same settings as its defaults', leased, settings, {}],
+    ['webhooks with hostNetwork', validated, {}, { hostNetwork: true }],
+    ['another webhookPort', validated, { webhookPort: 10_250 }, { webhookPort: 443 }],
   ])('renders what manifests() returns for %s, also in a numeric namespace', async (_, operator, defaults, values) => {
     const options = { monitoring: true, certificates: 'cert-manager' as const, ...defaults };
     const { objects, stderr } = await render(
@@ -145,6 +149,55 @@ describe('the values of a chart', () => {
     expect(container.env).toContainEqual({ name: 'PORT', value: '5432' });
     expect(workload.spec).toMatchObject({ replicas: 0, template: { metadata: { annotations: { scrape: 'true' } } } });
   });
+
+  it('keeps label values of --set as strings, and the numbers of scheduling rules as numbers', async () => {
+    const term = 'affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0]';
+    const values = [
+      'nodeSelector.gpu=true,nodeSelector.weight=5,env[0].name=PORT,env[0].value=5432',
+      'tolerations[0].value=true,tolerations[0].tolerationSeconds=30',
+      `${term}.weight=10,${term}.preference.matchExpressions[0].values={1,false,a 2}`,
+    ];
+    const { container, workload } = await render(await chartOf(single), ['--set', values.join()]);
+    const preference = { matchExpressions: [{ values: ['1', 'false', 'a 2'] }] };
+    expect(container.env).toContainEqual({ name: 'PORT', value: '5432' });
+    expect(workload.spec.template.spec).toMatchObject({
+      nodeSelector: { gpu: 'true', weight: '5' },
+      tolerations: [{ value: 'true', tolerationSeconds: 30 }],
+      affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 10, preference }] } },
+    });
+  });
+
+  it.each(['webhookPort=10250', 'env.K8SOP_WEBHOOK_ADDRESS=:10250'])('--set %s moves the whole port', async (value) => {
+    const { objects, container } = await render(await chartOf(validated), ['--set', value]);
+    expect(container.env).toContainEqual({ name: 'K8SOP_WEBHOOK_ADDRESS', value: ':10250' });
+    expect(container.ports).toContainEqual({ name: 'webhooks', containerPort: 10_250 });
+    expect(JSON.stringify(objects)).not.toContain('9443');
+  });
+
+  it.each([
+    ['webhookPort=8081', 'webhookPort 8081 is in use or reserved'],
+    ['webhookPort=10250,hostNetwork=true', 'webhookPort 10250 is in use or reserved'],
+    ['shard=b', 'an operator with webhooks is installed once per cluster'],
+  ])('rejects --set %s for an operator with webhooks', async (value, message) => {
+    expect((await render(await chartOf(validated), ['--set', value])).stderr).toContain(message);
+  });
+
+  it('installs as two shards, each with permissions on its own Lease', async () => {
+    await using cluster = await startApiServer({ auth: 'rbac' });
+    await using installer = await Kubectl.open(cluster.kubeconfig(), {}, 'helm');
+    await using kubectl = await Kubectl.open(cluster.kubeconfig());
+    const chart = await chartOf(leased);
+    const install = (shard: string, values: string) =>
+      installer.run(['install', shard, chart, '-n', shard, '--create-namespace', '--set', `shard=${shard},${values}`]);
+    const read = async (...args: string[]) => JSON.parse((await kubectl.run(['get', ...args, '-o', 'json'])).stdout);
+    expect(await install('sites-a', 'crds=true')).toMatchObject({ code: 0, stderr: '' });
+    expect(await install('sites-b', 'crds=false')).toMatchObject({ code: 0, stderr: '' });
+    expect(await read('clusterrolebinding', 'sites-b')).toMatchObject({
+      roleRef: { name: 'sites-b' },
+      subjects: [{ name: 'sites', namespace: 'sites-b' }],
+    });
+    expect((await read('role', 'sites-lease', '-n', 'sites-b')).rules[1].resourceNames).toEqual(['sites', 'sites-b']);
+  }, 120_000);
 
   it('names the cluster domain in the certificate and in the pods', async () => {
     const chart = await chartOf(replicated, { certificates: 'cert-manager' });

@@ -5,6 +5,7 @@ import { loadOperator, printManifests } from '@k8sop/builders/command';
 import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
 import type { DeployOptions } from '@k8sop/operator';
 import { type Command, onlyOne, type Output, pairsOf, readArguments, UsageError } from './command.ts';
+import { isChartVersion } from './helm/chart-metadata.ts';
 import { isWorkload, releaseNamespace } from './helm/chart-template.ts';
 import { writeChart } from './helm/write-chart.ts';
 
@@ -27,12 +28,15 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
   --env NAME=VALUE         set an environment variable in the pods, and while FILE is loaded; repeatable
   --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable
   --cert-manager           let cert-manager issue the certificates (default with RaftConfig: you create the Secret NAME-tls)
+  --webhook-port PORT      the pods' port for webhooks (default: 9443; a private GKE cluster admits 10250)
+  --host-network           run the pods in their node's network, if the control plane cannot reach pods
   --cluster-domain DOMAIN  with RaftConfig: the cluster's DNS domain, for the certificates (default: cluster.local)
   --openshift              with RaftConfig: let OpenShift assign user and group ids
   --monitoring             add a PodMonitor, alerts and a Grafana dashboard, for Prometheus in the namespace monitoring
   --monitoring-label K=V   a label by which Prometheus selects the PodMonitor and alerts; repeatable, implies --monitoring
   --out DIR                write one file per object into DIR instead of printing
   --helm DIR               write a Helm chart into DIR instead; an existing DIR/values.yaml is kept
+  --chart-version VERSION  with --helm (default: the version that you set in DIR/Chart.yaml, otherwise from the image's tag)
 `,
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
@@ -45,6 +49,9 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
       'cluster-domain': { type: 'string' },
       'monitoring-label': { type: 'string', multiple: true },
       'cert-manager': { type: 'boolean', default: false },
+      'webhook-port': { type: 'string' },
+      'host-network': { type: 'boolean', default: false },
+      'chart-version': { type: 'string' },
       openshift: { type: 'boolean', default: false },
       monitoring: { type: 'boolean', default: false },
       out: { type: 'string' },
@@ -60,13 +67,25 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     if (replicas !== undefined && !/^[1-9]\d{0,3}$/.test(replicas)) {
       throw new UsageError(`--replicas ${replicas} must be a number of at least 1`);
     }
+    const { 'webhook-port': webhookPort, 'chart-version': version } = values;
+    if (webhookPort !== undefined && !/^\d+$/.test(webhookPort)) {
+      throw new UsageError(`--webhook-port ${webhookPort} must be a number, such as 10250`);
+    }
+    if (version !== undefined && (helm === undefined || !isChartVersion(version))) {
+      throw new UsageError(`--chart-version ${version} needs --helm, and must be a version such as 1.2.0`);
+    }
+    const onWarning = (message: string): void =>
+      output.err(`k8sop manifests: warning: ${message.replaceAll(releaseNamespace, 'NAMESPACE')}\n`);
     for (const directory of [out, helm]) await assertNoFile(directory);
     const chosen = helm === undefined ? namespace : releaseNamespace;
     const options: DeployOptions = {
       monitoring: values.monitoring || labels !== undefined,
       env: pairsOf(values.env, '--env', 'LOG_FORMAT=json'),
-      certificates: values['cert-manager'] ? 'cert-manager' : 'secret',
       openshift: values.openshift,
+      hostNetwork: values['host-network'],
+      onWarning,
+      ...(values['cert-manager'] ? { certificates: 'cert-manager' } : {}),
+      ...(webhookPort === undefined ? {} : { webhookPort: Number(webhookPort) }),
       ...(labels === undefined
         ? {}
         : { monitoringLabels: pairsOf(labels, '--monitoring-label', 'release=prometheus') }),
@@ -84,7 +103,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     if (helm === undefined) {
       await printManifests('k8sop manifests', bundle, { directory: out, format: 'yaml', isWhole: true }, output);
     } else {
-      for (const path of await writeChart(helm, bundle)) output.out(`${path}\n`);
+      for (const path of await writeChart(helm, bundle, { version, onWarning })) output.out(`${path}\n`);
     }
     warnOfLostFields(bundle, output);
     remind(bundle, image, output);

@@ -29,7 +29,7 @@ export const newCommand: Command = {
 Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
 folder's name.
 
-  --ha             add Raft leader election to the default sample: three replicas
+  --ha             three replicas with Raft leader election, instead of two with a Lease
   --sample NAME    webapp-operator      an operator with status, events and a finalizer (the default)
                    ha-webapp-operator   an operator with Raft leader election, and its manifests as code
                    manifests            an application's manifests, written with the builders only
@@ -135,13 +135,11 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
   return from === template && basename(file) === 'operator.ts' ? withOwnName(text, name, ha) : text;
 }
 
-/** Without a name of its own, an operator is deployed under the name of its kind. */
+/** Adds the project's name, and a leader election from the first release on: adding one later needs a step by hand. */
 function withOwnName(text: string, name: string, ha: boolean): string {
-  const calls = [
-    `.deployAs('${name}')`,
-    ...(ha ? [`.withLeaderElection(new RaftConfig('${name}').serviceName('${name}-peers'))`] : []),
-  ];
+  const election = ha ? `new RaftConfig('${name}').serviceName('${name}-peers')` : `new LeaseElection('${name}')`;
+  const calls = [`.deployAs('${name}')`, `.withLeaderElection(${election})`];
   return text
-    .replace(/ Operator,(?=[^;]* from 'k8sop';)/, ha ? ' Operator, RaftConfig,' : '$&')
+    .replace(/ Operator,(?=[^;]* from 'k8sop';)/, ha ? ' Operator, RaftConfig,' : ' LeaseElection, Operator,')
     .replace(/^export const operator = [^;]*/m, (chain) => [chain.replaceAll(').', ')\n  .'), ...calls].join('\n  '));
 }

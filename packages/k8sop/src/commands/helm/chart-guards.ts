@@ -1,17 +1,31 @@
-/** The part of a chart's template that makes Helm fail, before it changes anything, if two pods would reconcile concurrently. */
+/** The part of a chart's template that makes Helm fail before it changes anything, for example if two pods would reconcile concurrently. */
 import type { KubeObject } from '@k8sop/builders';
 
-interface Role extends KubeObject {
+export interface Role extends KubeObject {
   readonly rules: readonly { readonly resourceNames?: readonly string[] }[];
 }
 
 export function chartGuards(objects: readonly KubeObject[], workload: KubeObject): string {
   const { name } = workload.metadata;
-  const election = objects.find(
-    ({ kind, metadata }) => kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(metadata.name ?? ''),
-  ) as Role | undefined;
-  return (election === undefined ? singleReplica : '') + fixedPorts + sameElection(workload, election);
+  const election = objects.find((object) => isElectionRole(object, workload));
+  const hasWebhooks = objects.some(({ kind, metadata }) => kind === 'Service' && metadata.name === `${name}-webhooks`);
+  return [
+    election === undefined ? singleReplica : '',
+    fixedPorts,
+    hasWebhooks ? webhookGuards : '',
+    sameElection(workload, election),
+  ].join('');
 }
+
+export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeObject): object is Role {
+  return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
+}
+
+const webhookGuards = `{{- if .Values.shard }}{{ fail "shard cannot be set: an operator with webhooks is installed once per cluster" }}{{ end }}
+{{- if or (lt $port 1) (has (toString $port) $otherPorts) (and $hostNetwork (or (eq $port 10250) (lt $port 1024))) }}
+{{- fail (printf "webhookPort %v is in use or reserved; use another, such as 9443" $port) }}
+{{- end }}
+`;
 
 const singleReplica = `{{- if gt (int .Values.replicas) 1 }}
 {{- fail (printf "replicas %v need leader election, or all of them reconcile; call .withLeaderElection(…)" .Values.replicas) }}

@@ -4,7 +4,7 @@
  */
 import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
 import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
-import { chartGuards } from './chart-guards.ts';
+import { chartGuards, isElectionRole } from './chart-guards.ts';
 
 /** Stands for the release's namespace in the manifests that `chartTemplate` receives. */
 export const releaseNamespace = 'k8sop-release-namespace';
@@ -31,9 +31,16 @@ export function imageParts(workload: Workload): Record<'repository' | 'tag' | 'd
 export function chartTemplate({ objects }: Manifests, workload: Workload): string {
   const expressions: string[] = [];
   const mark = (expression: string): string => `k8sop-value-${expressions.push(expression) - 1}`;
-  const yaml = manifests(objects.map((object) => marked(object, mark))).toYAML();
-  const body = yaml
-    .replaceAll('{{', '{{ "{{" }}')
+  const documents = objects.map((object) => {
+    const yaml = `---\n${manifests(marked(object, workload, mark))
+      .toYAML()
+      .replaceAll('{{', '{{ "{{" }}')}`;
+    return object.kind === 'CustomResourceDefinition'
+      ? `{{- if ${replaced('crds', true)} }}\n${yaml}{{- end }}\n`
+      : yaml;
+  });
+  const body = documents
+    .join('')
     .replaceAll(/^( *)(\S+): k8sop-value-(\d+)$/gm, (_, indent: string, key: string, index: string) => {
       const expression = expressions[Number(index)];
       if (key === 'replicas') return `${indent}${key}: {{ toJson ${expression} }}`; // 0 is a value
@@ -44,10 +51,21 @@ export function chartTemplate({ objects }: Manifests, workload: Workload): strin
   return `${variables(workload)}${chartGuards(objects, workload)}${body}`;
 }
 
+/** Stands for the number `$port` in a `literal`. */
+const port = 'k8sop-webhook-port';
+
 /** A JSON value as an expression. */
 function literal(value: unknown): string {
-  const parts = JSON.stringify(value ?? null).split(releaseNamespace);
-  return `(mustFromJson (print ${parts.map((part) => JSON.stringify(part)).join(' $.Release.Namespace ')}))`;
+  const json = JSON.stringify(JSON.stringify(value ?? null))
+    .replaceAll(releaseNamespace, '" $.Release.Namespace "')
+    .replaceAll(`\\"${port}\\"`, '" $port "');
+  return `(mustFromJson (print ${json}))`;
+}
+
+/** `--set` turns `true` and `5` into a boolean and a number. This quotes every scalar, except the numbers of scheduling rules. */
+function asStrings(expression: string): string {
+  const quoted = `(regexReplaceAll \`"((?:[^"\\\\]|\\\\.)*)"|(true|false|-?\\d[\\d.e+-]*)\` (toJson ${expression}) \`"$1$2"\`)`;
+  return `(mustFromJson (regexReplaceAll \`(},"weight"|"tolerationSeconds"):"(-?\\d+)"\` ${quoted} "$1:$2"))`;
 }
 
 const replaced = (name: string, generated: unknown): string =>
@@ -55,8 +73,12 @@ const replaced = (name: string, generated: unknown): string =>
 const appended = (name: string, generated: unknown): string =>
   `(concat ${literal(generated ?? [])} (default list .Values.${name}))`;
 
-/** Defines `$parts` (of the image), `$image`, `$labels`, `$strings` (maps of values, with strings only) and `$env`. */
+/** Defines `$parts` (of the image), `$image`, `$labels`, `$strings` (maps of values, with strings only), `$env`, `$hostNetwork` and the ports. */
 function variables(workload: Workload): string {
+  const { containers, hostNetwork = false } = workload.spec.template.spec;
+  const [{ env, ports = [] }] = containers;
+  const webhookPort = ports.find(({ name }) => name === 'webhooks')?.containerPort;
+  const otherPorts = ports.map(({ containerPort }) => containerPort).filter((other) => other !== webhookPort);
   const { repository, tag, digest } = imageParts(workload);
   return `{{- $parts := ternary .Values.image dict (kindIs "map" .Values.image) }}
 {{- $tag := ternary (toJson $parts.tag) $parts.tag (has (kindOf $parts.tag) (list "int64" "float64")) }}
@@ -78,21 +100,36 @@ function variables(workload: Workload): string {
 {{- end }}
 {{- end }}
 {{- $ownEnv := ternary .Values.env list (kindIs "slice" .Values.env) }}
+{{- $ownEnv = mustFromJson (regexReplaceAll \`"value":(true|false|-?\\d[\\d.e+-]*)\` (toJson $ownEnv) \`"value":"$1"\`) }}
 {{- range $name, $value := $strings.env }}{{ $ownEnv = append $ownEnv (dict "name" $name "value" $value) }}{{ end }}
 {{- with .Values.clusterDomain }}{{ $ownEnv = append $ownEnv (dict "name" "K8SOP_CLUSTER_DOMAIN" "value" .) }}{{ end }}
-{{- $ownNames := list }}
+{{- $hostNetwork := ${replaced('hostNetwork', hostNetwork)} }}
+{{- $otherPorts := ${literal(otherPorts.map(String))} }}
+${webhookPort === undefined ? '' : portVariable(webhookPort)}{{- $ownNames := list }}
 {{- range $ownEnv }}{{ $ownNames = append $ownNames .name }}{{ end }}
 {{- $env := list }}
-{{- range ${literal(workload.spec.template.spec.containers[0].env)} }}
+{{- range ${literal(env)} }}
 {{- if not (has .name $ownNames) }}{{ $env = append $env . }}{{ end }}
 {{- end }}
 {{- $env = concat $env $ownEnv }}
 `;
 }
 
-type Fields = Record<string, unknown>;
+/** Defines `$port`: the value `webhookPort`, or the port in the variable that moves the listener. */
+function portVariable(generated: number): string {
+  return `{{- $port := int (default ${generated} .Values.webhookPort) }}
+{{- range $ownEnv }}{{ if eq .name "K8SOP_WEBHOOK_ADDRESS" }}
+{{- if $.Values.webhookPort }}{{ fail "env K8SOP_WEBHOOK_ADDRESS and webhookPort exclude each other; set only webhookPort" }}{{ end }}
+{{- $port = int (last (splitList ":" (toString .value))) }}
+{{- end }}{{ end }}
+{{- with .Values.webhookPort }}{{ $ownEnv = append $ownEnv (dict "name" "K8SOP_WEBHOOK_ADDRESS" "value" (print ":" $port)) }}{{ end }}
+`;
+}
 
-function marked(object: KubeObject, mark: (expression: string) => string): KubeObject {
+type Fields = Record<string, unknown>;
+type Mark = (expression: string) => string;
+
+function marked(object: KubeObject, workload: Workload, mark: Mark): KubeObject {
   const draft = structuredClone(object) as unknown as { metadata: Fields; spec: Fields };
   const markLabels = ({ metadata }: { metadata: Fields }, own = ''): void => {
     const { 'app.kubernetes.io/version': _, ...labels } = (metadata['labels'] ?? {}) as Fields;
@@ -109,7 +146,12 @@ function marked(object: KubeObject, mark: (expression: string) => string): KubeO
     const name = `printf "*.${service}.%s.svc.%s" .Release.Namespace (default "${domain}" .Values.clusterDomain)`;
     draft.spec['dnsNames'] = mark(`(list (${name}))`);
   }
+  if (object.kind === 'NetworkPolicy' && object.metadata.name === `${workload.metadata.name}-webhooks`) {
+    draft.spec['ingress'] = mark(literal([{ ports: [{ port, protocol: 'TCP' }] }]));
+  }
+  if (object.apiVersion.startsWith('rbac.')) markShard(object, draft, workload, mark);
   if (isWorkload(object)) {
+    markNetwork(object, draft.spec, mark);
     const template = draft.spec['template'] as { metadata: Fields; spec: Fields & { containers: [Fields] } };
     const { metadata, spec: pod } = template;
     const [container] = pod.containers;
@@ -128,8 +170,41 @@ function marked(object: KubeObject, mark: (expression: string) => string): KubeO
     });
     pod['volumes'] = mark(appended('extraVolumes', pod['volumes']));
     for (const name of ['nodeSelector', 'tolerations', 'affinity', 'imagePullSecrets']) {
-      pod[name] = mark(replaced(name, pod[name]));
+      pod[name] = mark(asStrings(replaced(name, pod[name])));
     }
   }
   return draft as unknown as KubeObject;
+}
+
+/** A shard renames the roles and bindings that are outside its namespace, and may use an election of its own name. */
+function markShard(object: KubeObject, draft: Fields & { metadata: Fields }, workload: Workload, mark: Mark): void {
+  if (isElectionRole(object, workload)) {
+    const lock = `(print "${object.metadata.name?.endsWith('-raft') ? 'raft-' : ''}" .Values.shard)`;
+    const rule = (draft['rules'] as Fields[]).find(({ resourceNames }) => resourceNames !== undefined) ?? {};
+    rule['resourceNames'] = mark(
+      `(concat ${literal(rule['resourceNames'])} (ternary list (list ${lock}) (empty .Values.shard)) | uniq)`,
+    );
+  }
+  if (object.metadata.name !== workload.metadata.name) return;
+  draft.metadata['name'] = mark(`(default "${object.metadata.name}" .Values.shard)`);
+  if ('roleRef' in draft) (draft['roleRef'] as Fields)['name'] = draft.metadata['name'];
+}
+
+/** The effects of `hostNetwork` and `webhookPort` on the workload. */
+function markNetwork(workload: Workload, spec: Fields, mark: Mark): void {
+  const { spec: pod } = spec['template'] as { spec: Fields & { containers: [Fields] } };
+  pod['hostNetwork'] = mark('$hostNetwork');
+  pod['dnsPolicy'] = mark('(ternary "ClusterFirstWithHostNet" "" $hostNetwork)');
+  const strategy = (spec['strategy'] ?? {}) as { rollingUpdate?: unknown };
+  strategy.rollingUpdate &&= mark(
+    `(mergeOverwrite ${literal(strategy.rollingUpdate)} (ternary (dict "maxUnavailable" 1) dict $hostNetwork))`,
+  );
+  const { containers, securityContext: { sysctls: _, ...context } = {} } = workload.spec.template.spec;
+  const [{ ports = [] }] = containers;
+  if (ports.every(({ name }) => name !== 'webhooks')) return;
+  pod.containers[0]['ports'] = mark(
+    literal(ports.map((one) => (one.name === 'webhooks' ? { ...one, containerPort: port } : one))),
+  );
+  const sysctls = [{ name: 'net.ipv4.ip_unprivileged_port_start', value: '0' }];
+  pod['securityContext'] = mark(`(ternary ${literal({ ...context, sysctls })} ${literal(context)} (lt $port 1024))`);
 }

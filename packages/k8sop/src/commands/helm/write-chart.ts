@@ -8,32 +8,26 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Manifests } from '@k8sop/builders';
-import { chartTemplate, imageParts, isWorkload, type Workload } from './chart-template.ts';
+import { chartMetadata, type ChartOptions } from './chart-metadata.ts';
+import { chartTemplate, isWorkload, type Workload } from './chart-template.ts';
 import { valuesFile, valuesSchema } from './chart-values.ts';
 
 const templateName = 'operator.yaml';
 
 /** Writes the chart, replaces the generated files of an earlier one, and returns the paths. */
-export async function writeChart(directory: string, bundle: Manifests): Promise<readonly string[]> {
+export async function writeChart(
+  directory: string,
+  bundle: Manifests,
+  options: ChartOptions = {},
+): Promise<readonly string[]> {
   const workload = bundle.objects.find(isWorkload) as Workload;
-  const chart = {
-    apiVersion: 'v2',
-    name: workload.metadata.name,
-    type: 'application',
-    version: '0.1.0',
-    appVersion: imageParts(workload).tag || 'latest',
-  };
+  const chart = join(directory, 'Chart.yaml');
   const templates = join(directory, 'templates');
   await mkdir(templates, { recursive: true });
   const schema = valuesSchema(await valuesOfOwnTemplates(templates));
   const values = join(directory, 'values.yaml');
   const files = new Map([
-    [
-      join(directory, 'Chart.yaml'),
-      Object.entries(chart)
-        .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
-        .join(''),
-    ],
+    [chart, chartMetadata(existsSync(chart) ? await readFile(chart, 'utf8') : '', workload, options)],
     [join(templates, templateName), chartTemplate(bundle, workload)],
     [join(directory, 'values.schema.json'), `${JSON.stringify(schema, undefined, 2)}\n`],
   ]);

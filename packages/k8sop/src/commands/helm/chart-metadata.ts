@@ -1,0 +1,48 @@
+/** `Chart.yaml`. Flux and chart repositories tell releases apart by its `version`, which therefore follows the image. */
+import { imageParts, type Workload } from './chart-template.ts';
+
+const fallback = '0.1.0';
+const semanticVersion =
+  /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-(?!0\d+(\.|$))[\dA-Za-z-]+(\.(?!0\d+(\.|$))[\dA-Za-z-]+)*)?(\+[\dA-Za-z.-]+)?$/;
+
+export interface ChartOptions {
+  /** Replaces both the derived version and the user's. */
+  readonly version?: string | undefined;
+  readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+export function isChartVersion(version: string): boolean {
+  return semanticVersion.test(version);
+}
+
+/** Keeps every other line of `existing`, and a version that k8sop did not derive. */
+export function chartMetadata(existing: string, workload: Workload, options: ChartOptions): string {
+  const lineOf = (key: string): RegExp => new RegExp(`^${key}:[ \\t]*["']?([^"'\\s#]*).*$`, 'm');
+  const [oldVersion, oldApp = ''] = ['version', 'appVersion'].map((key) => lineOf(key).exec(existing)?.[1]);
+  const { tag, digest } = imageParts(workload);
+  const appVersion = tag || 'latest';
+  const isDerived = !oldVersion || [fallback, versionOf(oldApp)].includes(oldVersion.replace(/\+.*/, ''));
+  const derived = versionOf(appVersion, digest);
+  const version = options.version ?? (isDerived ? derived : oldVersion);
+  if (version === oldVersion && version !== derived && appVersion !== oldApp) {
+    options.onWarning?.(
+      `Chart.yaml keeps your version ${version} for the image ${appVersion}; raise it, or Flux rolls out nothing`,
+    );
+  }
+  const fields = { apiVersion: 'v2', name: workload.metadata.name, type: 'application', version, appVersion };
+  return Object.entries(fields).reduce((text, [key, value]) => {
+    const line = `${key}: ${JSON.stringify(value)}`;
+    return lineOf(key).test(text) ? text.replace(lineOf(key), line) : `${`${text.trimEnd()}\n`.trimStart()}${line}\n`;
+  }, existing);
+}
+
+/** The tag `v1.2` gives `1.2.0`. A digest, or a tag that is no version, becomes build metadata. */
+function versionOf(tag: string, digest = ''): string {
+  const padded = tag.replace(
+    /^v?(\d+)(\.\d+)?(\.\d+)?/,
+    (_, major, minor = '.0', patch = '.0') => major + minor + patch,
+  );
+  const isVersion = isChartVersion(padded);
+  const build = [isVersion || tag === 'latest' ? '' : tag.replaceAll(/[._]/g, '-'), digest.split(':')[1]?.slice(0, 12)];
+  return [isVersion ? padded : fallback, build.filter(Boolean).join('.')].filter(Boolean).join('+');
+}
