@@ -179,6 +179,9 @@ export class GrpcTransport implements Transport {
         problem: (message) => this.#problem(message),
         addresses: () => this.#told(),
         located: (addresses, by) => this.#learn(addresses, by),
+        introduced: (address, client) => {
+          if (this.#addresses.lacks(address.id)) this.#learn([address], { id: address.id, client });
+        },
         heard: (id, client) => {
           strangers.trust(client);
           this.#links.get(id)?.peerIsBack();
@@ -239,7 +242,7 @@ export class GrpcTransport implements Transport {
 
   async identify(to: NodeId, { signal }: WaitOptions): Promise<IdentifyAnswer> {
     return await this.#ask(to, signal, async (client) => {
-      const { answer, addresses } = await askIdentify(client, this.#nodeName(to), signal);
+      const { answer, addresses } = await askIdentify(client, this.#nodeName(to), this.#ownAddress(), signal);
       this.#assertIs(to, answer.hello, 'RAFT_PEER_UNREACHABLE');
       this.#learn(addresses, { id: to });
       return answer;

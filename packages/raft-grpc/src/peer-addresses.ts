@@ -79,6 +79,12 @@ export class PeerAddresses {
     return !isSame(peer.tried, peer.told);
   }
 
+  /** Whether this node has looked for the peer, and no address that a node reported works. */
+  lacks(id: NodeId): boolean {
+    const peer = this.#peers.get(id);
+    return peer !== undefined && (peer.told === undefined || peer.failed);
+  }
+
   /** What other nodes may be told. */
   get known(): readonly NodeAddress[] {
     return [...this.#peers].flatMap(([id, { told, failed }]) =>

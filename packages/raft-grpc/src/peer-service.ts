@@ -42,6 +42,8 @@ export interface PeerServiceOptions {
   readonly addresses: () => readonly NodeAddress[];
   /** Called with the addresses of nodes that an accepted node knows. */
   readonly located: (addresses: readonly NodeAddress[], by: { readonly id: NodeId; readonly client: string }) => void;
+  /** Called with the address that the caller of Identify reports. The caller may belong to another cluster, or to none. */
+  readonly introduced: (address: NodeAddress, client: string) => void;
   /** True once this side has closed: no handler is called any longer. */
   readonly closed: () => boolean;
 }
@@ -72,8 +74,11 @@ export function peerService(options: PeerServiceOptions): RaftServiceHandlers {
         (error: unknown) => call.emit('error', asStatus(error)), // grpc-js answers with the error's status
       );
     },
-    identify: (_call, answer) => {
+    identify: (call, answer) => {
       try {
+        for (const address of askerAddress(call.request)) {
+          if (certificateProblem(options, call, address.id) === undefined) options.introduced(address, call.getPeer());
+        }
         answer(null, identifyResponse(handler.identify(), options.addresses()));
       } catch (error) {
         answer(statusOf(error));
@@ -183,19 +188,24 @@ function acceptHello(options: PeerServiceOptions, call: Call, frame: wire.Hello 
 }
 
 /** With mutual TLS a node is who its certificate says, not who it claims to be. @throws `RAFT_PEER_UNTRUSTED`. */
-function assertCertificate({ certificateName, nodeName }: PeerServiceOptions, call: Call, id: NodeId): void {
-  if (certificateName === undefined) return;
+function assertCertificate(options: PeerServiceOptions, call: Call, id: NodeId): void {
+  const problem = certificateProblem(options, call, id);
+  if (problem !== undefined) throw new RaftError('RAFT_PEER_UNTRUSTED', problem);
+}
+
+function certificateProblem(
+  { certificateName, nodeName }: PeerServiceOptions,
+  call: Call,
+  id: NodeId,
+): string | undefined {
+  if (certificateName === undefined) return undefined;
   const name = certificateName(id);
   const certificate = call.getAuthContext()?.sslPeerCertificate as PeerCertificate | undefined;
   const mismatch = certificate === undefined || checkServerIdentity(name, certificate);
   const shown =
     certificate === undefined ? 'presents none' : `presents one for ${certificate.subjectaltname ?? 'no name'}`;
-  if (mismatch !== undefined) {
-    throw new RaftError(
-      'RAFT_PEER_UNTRUSTED',
-      `${nodeName(id)} must present a certificate for ${name}, and ${shown}: issue one for that name`,
-    );
-  }
+  if (mismatch === undefined) return undefined;
+  return `${nodeName(id)} must present a certificate for ${name}, and ${shown}: issue one for that name`;
 }
 
 function asStatus(error: unknown): Error {

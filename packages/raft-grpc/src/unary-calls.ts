@@ -6,7 +6,7 @@ import { IdentifyRequestSchema } from './gen/k8sop/raft/v1/raft_pb.js';
 import { errorOf } from './grpc-error.ts';
 import type { NodeAddress } from './peer-addresses.ts';
 import { raftService } from './raft-service.ts';
-import { addressesOf } from './wire-codec.ts';
+import { addressesOf, addressFrame } from './wire-codec.ts';
 import { identifyAnswer, joinAnswer, joinRequestFrame } from './unary-codec.ts';
 
 /** Long enough for a join, which waits for a commit. */
@@ -18,8 +18,14 @@ export interface Identified {
   readonly addresses: readonly NodeAddress[];
 }
 
-export async function askIdentify(client: Client, peer: string, signal: AbortSignal): Promise<Identified> {
-  const response = await call(client, raftService.identify, create(IdentifyRequestSchema), peer, signal);
+export async function askIdentify(
+  client: Client,
+  peer: string,
+  own: NodeAddress,
+  signal: AbortSignal,
+): Promise<Identified> {
+  const request = create(IdentifyRequestSchema, { address: addressFrame(own) });
+  const response = await call(client, raftService.identify, request, peer, signal);
   return { answer: identifyAnswer(response), addresses: addressesOf(response.hello) };
 }
 

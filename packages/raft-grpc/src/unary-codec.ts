@@ -51,7 +51,7 @@ export function joinRequestFrame(
 }
 
 /** Where the asker says that it listens; empty from earlier versions. */
-export function askerAddress({ address }: wire.JoinRequest): readonly NodeAddress[] {
+export function askerAddress({ address }: wire.JoinRequest | wire.IdentifyRequest): readonly NodeAddress[] {
   return address === undefined ? [] : usableAddresses([address]);
 }
 

@@ -35,6 +35,12 @@ function laggingDiscovery(book: AddressBook): PeerDiscovery {
   };
 }
 
+/** Knows where node 1 is, and has cached that the others do not exist. */
+function negativeCache(book: AddressBook): PeerDiscovery {
+  const lagging = laggingDiscovery(book);
+  return { ...lagging, resolve: async (id, wait) => (id === 1 ? lagging.resolve(id, wait) : undefined) };
+}
+
 function dialled(): Promise<unknown> {
   return once(former, 'connection');
 }
@@ -84,6 +90,32 @@ it('reaches a node that asked to join where it says that it listens', async () =
   );
   await linked(a, b);
   expect(a.unreachable).toEqual([]);
+});
+
+it('reaches a peer that called Identify, and tells a third node its address, while DNS has no record of it', async () => {
+  const book: AddressBook = new Map();
+  const discovery = negativeCache(book);
+  const wait = { signal: AbortSignal.timeout(20_000) };
+  await using a = await TestNode.start(1, book, { discovery });
+  await using b = await TestNode.start(2, book, { discovery, host: '127.0.0.3' });
+  await using c = await TestNode.start(3, book, { discovery, host: '127.0.0.4' });
+  await expect(a.transport.identify(2, wait)).rejects.toMatchObject({ code: 'RAFT_PEER_UNREACHABLE' });
+  await b.transport.identify(1, wait);
+  await c.transport.identify(1, wait);
+  expect((await a.transport.identify(2, wait)).hello.id).toBe(2);
+  expect((await c.transport.identify(2, wait)).hello.id).toBe(2);
+});
+
+it('keeps the working address of a peer when another process calls Identify with its id', async () => {
+  const book: AddressBook = new Map();
+  let known: readonly NodeAddress[] = [];
+  await using a = await TestNode.start(1, book, { onAddresses: (addresses) => (known = addresses) });
+  await using b = await TestNode.start(2, book, { host: '127.0.0.3' });
+  b.transport.setPeers([1]);
+  await linked(b, a);
+  await using twin = await TestNode.start(2, new Map(book), { host: '127.0.0.4' });
+  await twin.transport.identify(1, { signal: AbortSignal.timeout(20_000) });
+  expect(known).toMatchObject([{ id: 2, host: '127.0.0.3' }]);
 });
 
 it('reaches a peer after its own restart where that peer was before it', async () => {

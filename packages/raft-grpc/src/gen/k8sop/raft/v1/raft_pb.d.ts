@@ -782,6 +782,12 @@ export declare const SnapshotProgressSchema: GenMessage<SnapshotProgress>;
  * @generated from message k8sop.raft.v1.IdentifyRequest
  */
 export declare type IdentifyRequest = Message<"k8sop.raft.v1.IdentifyRequest"> & {
+  /**
+   * Where the caller listens. Absent from earlier versions.
+   *
+   * @generated from field: k8sop.raft.v1.NodeAddress address = 1;
+   */
+  address?: NodeAddress | undefined;
 };
 
 /**
