@@ -5,7 +5,7 @@ import { customResource, Operator, RaftConfig } from '@k8sop/operator';
 import type { KubeClient } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
 import { raftReadiness } from '../src/leader-election/raft/main-thread/raft-readiness.ts';
-import { readReplicas } from '../src/leader-election/raft/main-thread/wanted-replicas.ts';
+import { readReplicas, type ReplicaSet } from '../src/leader-election/raft/main-thread/wanted-replicas.ts';
 import type { NodeView } from '../src/leader-election/raft/protocol/raft-thread-protocol.ts';
 import { nextStep, type PodState, type SetState, type Step } from './stateful-set-rules.ts';
 
@@ -17,10 +17,9 @@ interface StatefulSetObject {
   readonly status?: object;
 }
 
-function waits(object: StatefulSetObject): Promise<boolean> {
+async function read(object: StatefulSetObject): Promise<ReplicaSet> {
   const client = { get: async () => object } as unknown as KubeClient;
-  const read = readReplicas(client, { namespace: 'n', set: 's' }, signal);
-  return read.then((set) => typeof set === 'object' && set.waits);
+  return (await readReplicas(client, { namespace: 'n', set: 's' }, signal)) as ReplicaSet;
 }
 
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: { type: 'object' } });
@@ -38,6 +37,7 @@ const view = {
   term: 3,
   caughtUp: true,
   member: 'voter',
+  voters: 3,
   promotionDue: false,
   displaced: false,
 } as const;
@@ -48,10 +48,12 @@ async function probed(pods: SetState['pods'], down: readonly number[]): Promise<
   const running = pods.filter((pod, ordinal) => pod !== undefined && !down.includes(ordinal)).length;
   const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
   const status = { observedGeneration: 1, replicas: existing };
-  const othersWait = await waits({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
+  const set = await read({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
   const seen: NodeView = { ...view, leaderId: running >= majority ? 1 : 0 };
-  const { ok } = raftReadiness(seen, { doing: 'one is being elected', othersWait });
-  return pods.map((pod, ordinal) => pod && { ...pod, ready: ok && !down.includes(ordinal) });
+  const around = { maxVoters: 5, doing: 'an election is in progress', outlook: undefined, set, wasReady: false };
+  const isReady = (ordinal: number): boolean =>
+    !down.includes(ordinal) && raftReadiness(seen, { ...around, ordinal }).ok;
+  return pods.map((pod, ordinal) => pod && { ...pod, ready: isReady(ordinal) });
 }
 
 /** Lets the controller work until it waits. @returns the fewest pods that ran on the way, and those that there are in the end. */
@@ -113,8 +115,8 @@ interface Pods {
 
 describe.skipIf(!existsSync(recorded))('a recorded controller', () => {
   it('waits for the first pod before it creates the second, and its status says so', async () => {
-    expect(await waits(recording('075-statefulset-waits-for-first'))).toBe(true);
-    expect(await waits(recording('079-statefulset-updated'))).toBe(false);
+    expect((await read(recording('075-statefulset-waits-for-first'))).waits).toBe(true);
+    expect((await read(recording('079-statefulset-updated'))).waits).toBe(false);
     const pods = [{ revision: 'a', ready: false }, undefined];
     expect(nextStep({ replicas: 2, policy: 'OrderedReady', revision: 'a', pods })).toBe('waits');
   });

@@ -27,6 +27,7 @@ const facts = (answers: readonly [number, SelfDescription][], more: Partial<Boot
   heldMs: 0,
   volumesReturn: true,
   isNewSet: false,
+  createsPods: false,
   hasSurplusPods: false,
   agreed: false,
   ...more,
@@ -71,11 +72,12 @@ describe('an empty node without a membership ConfigMap', () => {
     { replicas: 3, silent: [1], isNewSet: false, maxVoters: 5, type: 'ask' },
     { replicas: 3, silent: [2], isNewSet: false, maxVoters: 5, type: 'bootstrap' },
     { replicas: 3, silent: [0], isNewSet: true, maxVoters: 5, type: 'bootstrap' },
-    { replicas: 3, silent: [1, 2], isNewSet: true, maxVoters: 5, type: 'ask' },
-    { replicas: 2, silent: [1], isNewSet: true, maxVoters: 5, type: 'ask' },
+    { replicas: 3, silent: [1, 2], isNewSet: true, maxVoters: 5, type: 'wait' }, // a slow second pod
+    { replicas: 3, silent: [1, 2], isNewSet: false, maxVoters: 5, type: 'ask' },
+    { replicas: 2, silent: [1], isNewSet: true, maxVoters: 5, type: 'wait' },
     { replicas: 5, silent: [3, 4], isNewSet: false, maxVoters: 5, type: 'bootstrap' },
     { replicas: 5, silent: [0, 1], isNewSet: true, maxVoters: 5, type: 'ask' }, // volumes of an earlier set of three
-    { replicas: 5, silent: [3, 4], isNewSet: true, maxVoters: 3, type: 'ask' }, // they may elect among three voters
+    { replicas: 5, silent: [3, 4], isNewSet: true, maxVoters: 3, type: 'wait' }, // they may elect among three voters
   ])(
     'with volumes, after the wait: $replicas replicas, silent $silent, new set $isNewSet, $maxVoters voters: $type',
     ({ replicas, silent, isNewSet, maxVoters, type }) => {
@@ -94,6 +96,7 @@ describe('an empty node without a membership ConfigMap', () => {
     },
     { why: 'what the silent held is gone', more: { heldMs: recreateWaitMs, volumesReturn: false }, type: 'bootstrap' },
     { why: 'the silent may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
+    { why: 'the StatefulSet has yet to create them', more: { heldMs: 1e9, createsPods: true }, type: 'wait' },
     { why: 'a person says that they do not', more: { agreed: true }, type: 'bootstrap' },
   ])('with a silent majority: $type, because $why', ({ more, type }) => {
     expect(bootstrapVerdict(facts([empty(1)], more))).toMatchObject({

@@ -8,7 +8,8 @@
  * 2. bootstraps immediately if every replica reports that it is empty.
  * 3. otherwise waits for `recreateWaitMs`. By then a leader that reaches the API server has recreated the ConfigMap, and an only
  *    voter that does not has stopped writing (`onlyVoterLimitMs`).
- * 4. then bootstraps if no volume can bring a cluster back, or if this looks like a first install. Otherwise a person decides.
+ * 4. then bootstraps if no volume can bring a cluster back, or if this looks like a first install. Otherwise a person decides, but
+ *    not while the StatefulSet is still starting its pods.
  *
  * If an earlier cluster comes back after all, its leader finds the new cluster in the ConfigMap and does not write:
  * see `other-cluster.ts`.
@@ -30,6 +31,8 @@ export interface BootstrapFacts {
   readonly volumesReturn: boolean;
   /** The StatefulSet was never scaled or updated. */
   readonly isNewSet: boolean;
+  /** The StatefulSet has yet to create some pods, and does so once those before them are ready. */
+  readonly createsPods: boolean;
   /** The StatefulSet still has pods that it no longer wants. */
   readonly hasSurplusPods: boolean;
   /** A user has confirmed that no cluster is left. */
@@ -67,7 +70,9 @@ export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
   const why = `of the replicas ${named(replicas)}, silent: ${named(silent)}${surplus}`;
   if (agreed || (silent.length === 0 && !hasSurplusPods)) return { type: 'bootstrap', why };
   if (heldMs < recreateWaitMs) return { type: 'wait', why };
-  return { type: !volumesReturn || isFirstInstall(silent, facts) ? 'bootstrap' : 'ask', why };
+  if (!volumesReturn || isFirstInstall(silent, facts)) return { type: 'bootstrap', why };
+  const isStarting = facts.createsPods || (facts.isNewSet && areLast(silent, replicas));
+  return { type: isStarting ? 'wait' : 'ask', why };
 }
 
 /**
@@ -77,6 +82,10 @@ export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
  */
 function isFirstInstall(silent: readonly NodeId[], { replicas, maxVoters, isNewSet }: BootstrapFacts): boolean {
   if (silent.length * 2 > voterTarget(replicas.length, maxVoters)) return false;
-  const last = replicas.slice(replicas.length - silent.length);
-  return silent.every((id) => last.includes(id)) || (isNewSet && silent.length === 1);
+  return areLast(silent, replicas) || (isNewSet && silent.length === 1);
+}
+
+function areLast(ids: readonly NodeId[], replicas: readonly NodeId[]): boolean {
+  const last = replicas.slice(replicas.length - ids.length);
+  return ids.every((id) => last.includes(id));
 }

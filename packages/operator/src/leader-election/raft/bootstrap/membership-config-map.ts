@@ -24,6 +24,13 @@ export interface MembershipRecord {
    * `k8sop-raft recover`; needed for storages on disk only, and void in the next generation.
    */
   readonly abandon?: number;
+  /** Uid of the StatefulSet that the cluster runs in. Recorded only if that StatefulSet is newer than the ConfigMap. */
+  readonly statefulSet?: string;
+}
+
+interface SetIdentity {
+  readonly uid: string;
+  readonly createdAt: string;
 }
 
 /** What the leader wants the record to say. */
@@ -43,6 +50,8 @@ export interface RecordOptions {
    * either wrote before, and then this rejects, or changes the ConfigMap afterwards, and then the swap fails.
    */
   readonly confirm: () => Promise<void>;
+  /** The StatefulSet of the leader, if it is known. */
+  readonly set?: SetIdentity | undefined;
   /** Why the other cluster that the ConfigMap names may be alive; undefined when it cannot be. */
   readonly signOfLife: (record: MembershipRecord) => Promise<string | undefined>;
 }
@@ -59,6 +68,13 @@ export function nextGeneration({ clusterId, generation }: MembershipRecord, foun
 export interface StoredRecord {
   readonly record: MembershipRecord;
   readonly resourceVersion: string;
+  /** The ConfigMap's `creationTimestamp`. */
+  readonly createdAt: string | undefined;
+}
+
+/** Whether an earlier install left the ConfigMap behind: the StatefulSet is newer, and the cluster has had no leader in it. */
+export function isLeftover({ record, createdAt }: StoredRecord, set: SetIdentity): boolean {
+  return createdAt !== undefined && createdAt < set.createdAt && record.statefulSet !== set.uid;
 }
 
 interface ConfigMap extends KubeObject {
@@ -161,7 +177,7 @@ export class MembershipConfigMap {
     }
   }
 
-  async #record(change: VotersChange, { signal, confirm, signOfLife }: RecordOptions): Promise<RecordOutcome> {
+  async #record(change: VotersChange, { signal, confirm, signOfLife, set }: RecordOptions): Promise<RecordOutcome> {
     const { clusterId, generation, voters, pendingVoters } = change;
     for (let attempt = 0; attempt < 5; attempt++) {
       const stored = await this.read(signal);
@@ -176,9 +192,11 @@ export class MembershipConfigMap {
       if (sign !== undefined) throw this.#displaced(record, change, sign);
       const isStale = isForeign || record.generation < generation;
       const next = isStale ? this.#recreated(change) : { ...record, voters, pendingVoters };
-      if (JSON.stringify(next) === JSON.stringify(record)) return 'kept';
+      const outcome = isStale ? 'replaced' : JSON.stringify(next) === JSON.stringify(record) ? 'kept' : 'changed';
+      const adopted = set !== undefined && isLeftover({ ...stored, record: next }, set) && { statefulSet: set.uid };
+      if (outcome === 'kept' && !adopted) return outcome;
       await confirm();
-      if ((await this.swap(stored, next, signal)) !== undefined) return isStale ? 'replaced' : 'changed';
+      if ((await this.swap(stored, { ...next, ...adopted }, signal)) !== undefined) return outcome;
     }
     throw new RuntimeError('API_UNREACHABLE', `ConfigMap ${this.name} keeps changing`);
   }
@@ -230,7 +248,8 @@ export class MembershipConfigMap {
     try {
       const record = parseRecord(JSON.parse(text ?? 'null'));
       this.#lastRead = record;
-      return { record, resourceVersion: String(configMap.metadata.resourceVersion) };
+      const { resourceVersion, creationTimestamp } = configMap.metadata;
+      return { record, resourceVersion: String(resourceVersion), createdAt: creationTimestamp };
     } catch (error) {
       const why = isRaftError(error) ? error.message : 'it is not valid JSON';
       throw new RaftError(

@@ -20,7 +20,10 @@ class TwoObjects {
     },
     create: async (_kind: unknown, object: KubeObject) => {
       if (this.record !== undefined) throw new StatusError('exists', { code: 409, reason: 'AlreadyExists' });
-      this.record = { ...object, metadata: { ...object.metadata, resourceVersion: '1' } };
+      this.record = {
+        ...object,
+        metadata: { ...object.metadata, resourceVersion: '1', creationTimestamp: '2026-01-02T00:00:00Z' },
+      };
       return { object: this.record };
     },
     jsonPatch: async (_kind: unknown, _key: unknown, [, replace]: readonly { readonly value: string }[]) => {
@@ -46,6 +49,7 @@ class Newcomer implements AsyncDisposable {
   /** Called before a peer answers. */
   whenAsked: () => Promise<unknown> = async () => {};
   doing = '';
+  participation: Participation | undefined;
   readonly #stop = new AbortController();
   #running: Promise<void> = Promise.resolve();
 
@@ -100,6 +104,7 @@ class Newcomer implements AsyncDisposable {
         if (message === 'raft: not admitted') this.refusals.push(fields?.['reason']);
       },
     });
+    this.participation = participation;
     this.#running = participation.run();
   }
 
@@ -151,6 +156,7 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(20_000);
     expect(newcomer.bootstrapped).toBeUndefined();
+    expect(newcomer.participation?.outlook).toBe('forming');
     newcomer.answers = new Map([2, 3].map((id) => [id, answer(id, '')]));
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.bootstrapped).toMatchObject({ generation: 1 });
@@ -259,4 +265,73 @@ it('an empty replica that a stale ConfigMap names as only voter finds the curren
   await newcomer.clock.advanceAsync(60_000);
   expect(newcomer.bootstrapped).toBeUndefined();
   expect(new Set(newcomer.asked)).toEqual(new Set([2]));
+});
+
+describe('a replica with an empty disk, whose ConfigMap names three voters', () => {
+  const { signal } = new AbortController();
+  const founder = { id: 1, uuid: 'old1' };
+  const voters = [founder, { id: 2, uuid: 'old2' }, { id: 3, uuid: 'old3' }];
+  const record = { clusterId: 'old', generation: 1, founder, voters, pendingVoters: null };
+  const newerSet = { uid: 'newer', createdAt: '2026-01-03T00:00:00Z' };
+  const advice = 'raft: the majority is lost; restore the volumes, or run the command';
+
+  /** `peers`: the cluster id that pods 1 and 2 respond with, as far as they respond. */
+  async function started(peers: readonly string[], prepare?: (newcomer: Newcomer) => unknown): Promise<Newcomer> {
+    const newcomer = new Newcomer();
+    await newcomer.configMap.create(record, signal);
+    newcomer.answers = new Map(peers.map((clusterId, index) => [index + 2, answer(index + 2, clusterId)]));
+    await prepare?.(newcomer);
+    newcomer.start('/data');
+    await newcomer.clock.advanceAsync(120_000);
+    return newcomer;
+  }
+
+  function reinstall({ api }: Newcomer): void {
+    api.set = { metadata: { uid: newerSet.uid, creationTimestamp: newerSet.createdAt }, spec: { replicas: 3 } };
+  }
+
+  it.each([
+    { peers: [], outlook: undefined },
+    { peers: ['old', 'old'], outlook: undefined },
+    { peers: ['', 'old'], outlook: 'lost' },
+    { peers: ['', ''], outlook: 'lost' },
+  ])(
+    'has the outlook $outlook when its peers respond with $peers, and bootstraps nothing',
+    async ({ peers, outlook }) => {
+      await using newcomer = await started(peers);
+      expect([newcomer.participation?.outlook, newcomer.bootstrapped]).toEqual([outlook, undefined]);
+    },
+  );
+
+  it('no longer counts the majority as lost when it is partitioned', async () => {
+    await using newcomer = await started(['', 'old']);
+    newcomer.answers = new Map();
+    await newcomer.clock.advanceAsync(1_000);
+    expect(newcomer.participation?.outlook).toBeUndefined();
+  });
+
+  it('bootstraps the next generation after a reinstall without the volumes', async () => {
+    await using newcomer = await started(['', ''], reinstall);
+    expect(newcomer.bootstrapped).toMatchObject({ clusterId: 'old', generation: 2 });
+    expect(newcomer.warnings).not.toContain(advice);
+  });
+
+  it('waits for the last pod of a reinstall, and does not advise a recovery', async () => {
+    await using newcomer = await started([''], reinstall);
+    expect([newcomer.bootstrapped, newcomer.warnings]).toEqual([undefined, []]);
+  });
+
+  it('leaves a reinstall that kept one volume to an administrator', async () => {
+    await using newcomer = await started(['', 'old'], reinstall);
+    expect([newcomer.bootstrapped, newcomer.warnings.at(-1)]).toEqual([undefined, advice]);
+  });
+
+  it('leaves the loss of all volumes to an administrator once the cluster has had a leader in the recreated StatefulSet', async () => {
+    await using newcomer = await started(['', ''], async (prepared) => {
+      reinstall(prepared);
+      const options = { signal, set: newerSet, confirm: async () => {}, signOfLife: async () => undefined };
+      expect(await prepared.configMap.recordVoters({ ...record, leader: founder }, options)).toBe('kept');
+    });
+    expect([newcomer.bootstrapped, newcomer.warnings.at(-1)]).toEqual([undefined, advice]);
+  });
 });

@@ -19,6 +19,7 @@ import { beginningOf, decideBeginning, bootstrapRecord } from './begin-node.ts';
 import { bootstrapVerdict } from './bootstrap-rule.ts';
 import { signOfLife } from './other-cluster.ts';
 import {
+  isLeftover,
   type MembershipConfigMap,
   type MembershipRecord,
   nextGeneration,
@@ -50,6 +51,14 @@ export interface ParticipationOptions {
   ) => void;
 }
 
+/**
+ * What a node without a leader has found out. Undefined: the cluster may have a majority elsewhere.
+ *
+ * - `forming`: there is no cluster of this install yet, or it has only its initial voter.
+ * - `lost`: the majority is proven to be lost.
+ */
+export type Outlook = 'forming' | 'lost' | undefined;
+
 type Look = 'settled' | 'waits' | 'suspects' | 'superseded';
 
 const idleCheckMs = 1_000;
@@ -75,6 +84,7 @@ export class Participation {
   #unrecordedAtMs: number | undefined;
   /** Since when no leader is known. */
   #leaderlessAtMs: number | undefined;
+  #outlook: Outlook;
 
   constructor(options: ParticipationOptions) {
     this.#options = options;
@@ -85,6 +95,10 @@ export class Participation {
   /** Resolves once the node is a member, for the first time. */
   get joined(): Promise<void> {
     return this.#joined.promise;
+  }
+
+  get outlook(): Outlook {
+    return this.#outlook;
   }
 
   /** Until the signal aborts. @throws what makes the node useless: its storage, a broken invariant. */
@@ -141,6 +155,7 @@ export class Participation {
         if (isFatal(error)) throw error;
         this.#suspectedAtMs = undefined;
         this.#unrecordedAtMs = undefined; // the leader cannot write it either
+        this.#outlook = undefined;
         doing(`waiting for the membership ConfigMap: ${messageOf(error)}`);
         this.#report('warn', 'raft: cannot find the cluster; retrying', { error: messageOf(error) });
         look = 'waits';
@@ -156,6 +171,7 @@ export class Participation {
     const standing = await node.standing();
     if (this.#isLed(standing)) {
       doing('an election is in progress'); // of interest only while none is known
+      if (standing.member) this.#outlook = undefined;
       return 'settled';
     }
     const stored = await configMap.read(signal);
@@ -213,6 +229,7 @@ export class Participation {
       heldMs: nowMs - (this.#unrecordedAtMs ?? nowMs),
       volumesReturn: dataDir !== undefined && reading !== 'none',
       isNewSet: set?.isNew ?? false,
+      createsPods: set?.waits ?? false,
       hasSurplusPods: set?.hasSurplus ?? false,
       agreed: await configMap.isVacant(signal),
     });
@@ -221,11 +238,13 @@ export class Participation {
       this.#unrecordedAtMs = undefined;
       const stored = await configMap.read(signal); // created meanwhile: it decides, and may name another cluster
       if (stored !== undefined) return await this.#seek(stored, standing);
+      this.#outlook = undefined;
       doing(`asking ${why} to admit this node`);
       this.#report('warn', 'raft: the membership ConfigMap is missing', { configMap: configMap.name, members: why });
       return (await this.#join(verdict, answers)) ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
+    this.#outlook = verdict.type === 'ask' ? undefined : 'forming';
     if (verdict.type === 'bootstrap') return await this.#bootstrapFirst(why);
     const missing = `there is no membership ConfigMap ${configMap.name} yet; ${why}`;
     if (verdict.type === 'ask') {
@@ -266,6 +285,9 @@ export class Participation {
     const reading = clusterId === '' ? await replicas(signal) : 'none';
     const answers = await this.#askAll(idsToAsk(record, settings, reading), standing);
     if (await this.#join(record, answers)) return 'settled';
+    const isReinstall =
+      typeof reading === 'object' && isLeftover(stored, reading) && [...answers.values()].every(({ empty }) => empty);
+    this.#outlook = isReinstall || record.voters.length === 1 ? 'forming' : undefined;
     if (clusterId !== '') {
       const silent = record.voters.filter(({ id }) => !answers.has(id));
       const why =
@@ -282,20 +304,26 @@ export class Participation {
     doing(`asking to join; ${verdict.why}`);
     if (verdict.type === 'alive') this.#suspectedAtMs = undefined;
     else this.#suspectedAtMs ??= clock.nowMs();
-    if (verdict.type === 'lost') return await this.#bootstrapNext(stored, verdict.why);
-    return verdict.type === 'suspected' ? 'suspects' : 'waits';
-  }
-
-  /** Bootstraps the next generation, if that needs no person's agreement, or a person has agreed. */
-  async #bootstrapNext(stored: StoredRecord, why: string): Promise<Look> {
-    const { configMap, settings, signal, doing, log } = this.#options;
-    const { record } = stored;
-    const command = recoverCommand(settings);
-    if (settings.dataDir !== undefined && record.abandon !== record.generation) {
-      doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
-      this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
+    if (verdict.type !== 'lost') return verdict.type === 'suspected' ? 'suspects' : 'waits';
+    this.#outlook = 'lost';
+    const { why } = verdict;
+    if (settings.dataDir === undefined || record.abandon === record.generation)
+      return await this.#bootstrapNext(stored, why);
+    if (isReinstall) {
+      const silent = wantedIds(settings, reading).filter((id) => !answers.has(id)); // may have kept its volume
+      if (silent.length === 0) return await this.#bootstrapNext(stored, `reinstalled with empty volumes; ${why}`);
+      doing(`reinstalled with empty volumes; no response from ${ordinalsOf(silent.map((id) => ({ id })))} yet`);
       return 'suspects';
     }
+    const command = recoverCommand(settings);
+    doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
+    this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
+    return 'suspects';
+  }
+
+  async #bootstrapNext(stored: StoredRecord, why: string): Promise<Look> {
+    const { configMap, settings, signal, log } = this.#options;
+    const { record } = stored;
     const next = nextGeneration(record, { id: settings.id, uuid: this.#storage.identity.uuid });
     if ((await configMap.swap(stored, next, signal)) === undefined) return 'suspects'; // another replica was first: read again
     log('warn', 'raft: the majority is lost; bootstrapping the next generation', {

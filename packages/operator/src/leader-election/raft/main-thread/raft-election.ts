@@ -20,12 +20,13 @@ import type { ElectionReport } from '../protocol/node-report.ts';
 import { Participation } from '../bootstrap/participation.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
-import { raftReadiness } from './raft-readiness.ts';
+import { raftHealth, raftReadiness } from './raft-readiness.ts';
 import { RaftThread } from './raft-thread.ts';
 import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
+import { RoleLog } from './role-log.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
-import { readReplicas, type ReplicaReading, wants, watchReplicas } from './wanted-replicas.ts';
+import { readReplicas, type ReplicaReading, type ReplicaSet, wants, watchReplicas } from './wanted-replicas.ts';
 import { retryWhileForbidden } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 
@@ -57,12 +58,15 @@ class RaftElection implements OpenElection {
   readonly #configMap: MembershipConfigMap;
   readonly #stop = new AbortController();
   readonly #silence: ApiSilence;
+  readonly #roleLog = new RoleLog();
   #thread: RaftThread | undefined;
+  #participation: Participation | undefined;
   #view: NodeView | undefined;
   #problem = 'the node is starting';
   #failure: Error | undefined;
-  /** The StatefulSet creates further pods only once this one is ready. */
-  #othersWait = false;
+  /** The StatefulSet as it was read last. */
+  #set: ReplicaSet | undefined;
+  #wasReady = false;
   #transferring: Promise<boolean> | undefined;
   /** The StatefulSet does not want this pod any more: its disk will not come back either. */
   #scaledAway = false;
@@ -114,7 +118,7 @@ class RaftElection implements OpenElection {
 
   /** What `k8sop-raft status` shows. */
   readonly pages = {
-    '/raft': async (): Promise<ElectionReport> => ({ ...(await this.#started.report()), health: this.#ready() }),
+    '/raft': async (): Promise<ElectionReport> => ({ ...(await this.#started.report()), health: this.#health() }),
   };
 
   async open(): Promise<void> {
@@ -134,6 +138,7 @@ class RaftElection implements OpenElection {
           this.#configMap.recordVoters(change, {
             signal: this.#stop.signal,
             confirm: () => this.#started.confirmVoters(change.voters),
+            set: this.#set,
             signOfLife: (record) => participation.signOfLife(record),
           }),
         ),
@@ -145,7 +150,8 @@ class RaftElection implements OpenElection {
       });
     }
     void thread.ended.then((error) => this.#ended(error));
-    const participation: Participation = this.#participation(thread, storage);
+    const participation: Participation = this.#participate(thread, storage);
+    this.#participation = participation;
     this.#watchReplicas(thread);
     this.#background = participation.run().catch((error: unknown) => this.#ended(error as Error));
   }
@@ -218,7 +224,7 @@ class RaftElection implements OpenElection {
     });
   }
 
-  #participation(thread: RaftThread, storage: OpenedStorage): Participation {
+  #participate(thread: RaftThread, storage: OpenedStorage): Participation {
     const { clock, client } = this.#ports;
     const { signal } = this.#stop;
     return new Participation({
@@ -244,7 +250,7 @@ class RaftElection implements OpenElection {
       return;
     }
     this.#silence.end(this.#ports.clock.nowMs());
-    this.#othersWait = typeof reading === 'object' && reading.waits;
+    this.#set = typeof reading === 'object' ? reading : undefined;
   }
 
   /** An outage that hits all voters leaves leadership where it is. */
@@ -272,13 +278,29 @@ class RaftElection implements OpenElection {
 
   #seen(view: NodeView, changes: readonly RoleChange[]): void {
     this.#view = view;
-    for (const { role, term, leaderId, atMs } of changes)
+    for (const { role, term, leaderId, atMs } of changes.filter((change) => this.#roleLog.isNews(change)))
       this.#logger.info('raft: role changed', { role, term, leader: leaderId - 1, at: new Date(atMs).toISOString() });
   }
 
-  #ready(): CheckResult {
+  #health(): CheckResult {
     if (this.#failure !== undefined) return { ok: false, detail: this.#failure.message };
-    return raftReadiness(this.#view, { doing: this.#problem, othersWait: this.#othersWait });
+    return raftHealth(this.#view, this.#problem);
+  }
+
+  #ready(): CheckResult {
+    if (this.#failure !== undefined) return this.#health();
+    const { id, maxVoters } = this.#settings;
+    if (this.#view?.member === 'none') this.#wasReady = false;
+    const readiness = raftReadiness(this.#view, {
+      ordinal: ordinalOf(id),
+      maxVoters,
+      doing: this.#problem,
+      outlook: this.#participation?.outlook,
+      set: this.#set,
+      wasReady: this.#wasReady,
+    });
+    this.#wasReady ||= readiness.ok && this.#health().ok && this.#set !== undefined;
+    return readiness;
   }
 
   #ended(error: Error | undefined): void {

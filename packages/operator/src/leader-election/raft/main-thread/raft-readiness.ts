@@ -1,29 +1,55 @@
 /**
- * Whether a replica counts as ready: a leader is known, and it has caught up in the role that it is meant for. Pure.
+ * Whether a replica is healthy, and whether its pod reports ready. Pure.
  *
- * A StatefulSet that creates its pods in order, and updates none while one of them is not ready, never takes the majority. But it
- * creates the next pod only once this one is ready, and without that pod there may never be a leader: so a replica without a
- * leader counts as ready for as long as others wait to be created.
+ * One readiness bit drives the webhook Service, the disruption budget and an ordered StatefulSet, which creates, updates and deletes no
+ * pod while another is unready. So an unhealthy replica is normally unready: that keeps updates and drains from taking the majority.
+ * It reports ready where there is no majority to protect, and waiting would block the StatefulSet or the webhooks. The last pod then
+ * stays unready, so a rollout finishes only with all voters.
  */
 import type { CheckResult } from '@k8sop/runtime';
+import type { Outlook } from '../bootstrap/participation.ts';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
+import { voterTarget } from '../raft-thread/membership-plan.ts';
+import { type ReplicaSet, wants } from './wanted-replicas.ts';
 
 export interface Surroundings {
+  readonly ordinal: number;
+  readonly maxVoters: number;
   /** What the node waits for, in words. */
   readonly doing: string;
-  /** The StatefulSet creates further pods only once this one is ready. */
-  readonly othersWait: boolean;
+  readonly outlook: Outlook;
+  /** Undefined: there is no StatefulSet, or it has not been read. */
+  readonly set: ReplicaSet | undefined;
+  /** The pod has been healthy and ready since it became a member. It then stays ready while another voter is replaced. */
+  readonly wasReady: boolean;
 }
 
-export function raftReadiness(view: NodeView | undefined, { doing, othersWait }: Surroundings): CheckResult {
-  if (view === undefined || view.member === 'none' || view.leaderId === 0) {
-    const why = view === undefined || view.member === 'none' ? doing : `no leader in term ${view.term}: ${doing}`;
-    return othersWait
-      ? { ok: true, detail: `${why}; ready, so that the other pods are created` }
-      : { ok: false, detail: why };
-  }
+/** A leader is known, and the replica has caught up in the role that it is meant for. */
+export function raftHealth(view: NodeView | undefined, doing: string): CheckResult {
+  if (view === undefined || view.member === 'none') return { ok: false, detail: doing };
+  if (view.leaderId === 0) return { ok: false, detail: `no leader in term ${view.term}: ${doing}` };
   if (view.displaced) return { ok: false, detail: 'stopped writing: the membership ConfigMap named another cluster' };
   if (!view.caughtUp) return { ok: false, detail: 'catching up with the leader' };
   if (view.promotionDue) return { ok: false, detail: 'learner, waiting for promotion to voter' };
   return { ok: true, detail: `${view.role} of term ${view.term}, leader ${view.leaderId - 1}` };
+}
+
+export function raftReadiness(view: NodeView | undefined, surroundings: Surroundings): CheckResult {
+  const { ordinal, maxVoters, doing, outlook, set, wasReady } = surroundings;
+  const health = raftHealth(view, doing);
+  if (set === undefined) return health;
+  const { member = 'none', leaderId = 0, voters = 0 } = view ?? {};
+  const target = voterTarget(set.replicas, maxVoters);
+  const gatesRollout = target > 1 && ordinal === set.start + set.replicas - 1;
+  if (health.ok) {
+    const isComplete = !gatesRollout || wasReady || voters >= target;
+    return isComplete ? health : { ok: false, detail: `waiting for ${target} voters; the cluster has ${voters}` };
+  }
+  const ready = (purpose: string): CheckResult => ({ ok: true, detail: `${health.detail}; ready, so that ${purpose}` });
+  if (!wants(set, ordinal)) return ready('the scale-down continues');
+  const isLeaderless = member === 'none' ? !gatesRollout : leaderId === 0;
+  if (set.waits && isLeaderless) return ready('the other pods are created');
+  if (gatesRollout) return health;
+  const isForming = target > 1 && (outlook === 'forming' || (member === 'learner' && voters === 1));
+  return isForming || outlook === 'lost' ? ready('webhooks are served') : health;
 }

@@ -66,6 +66,19 @@ describe('the number of replicas to keep', () => {
       ],
       kept: [undefined, 5, 5, 5, 3, 3, 1],
     },
+    {
+      why: 'scaling to zero removes no member, and the next number needs two readings again',
+      readings: [
+        [0, 3],
+        [10, 3],
+        [15, 0],
+        [30, 0],
+        [600, 0],
+        [605, 1],
+        [615, 1],
+      ],
+      kept: [undefined, 3, undefined, undefined, undefined, undefined, 1],
+    },
   ] as const)('$why', ({ readings, kept }) => {
     expect(keptAfter(readings)).toEqual(kept);
   });

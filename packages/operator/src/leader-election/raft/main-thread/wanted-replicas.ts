@@ -29,6 +29,9 @@ const statefulSets = {
 
 /** A StatefulSet as it is now. */
 export interface ReplicaSet {
+  readonly uid: string;
+  /** Its `creationTimestamp`. */
+  readonly createdAt: string;
   /** Ordinal of its first pod. */
   readonly start: number;
   readonly replicas: number;
@@ -58,12 +61,14 @@ export async function readReplicas(
 ): Promise<ReplicaReading> {
   try {
     const object = await client.get(statefulSets, { namespace, name: set }, { signal });
-    const { creationTimestamp, generation = 0 } = object?.metadata ?? {};
+    const { creationTimestamp, uid = '', generation = 0 } = object?.metadata ?? {};
     if (creationTimestamp === undefined) return 'none';
     const { replicas = 1, ordinals, podManagementPolicy = 'OrderedReady' } = object?.spec ?? {};
     const { replicas: pods = Number.POSITIVE_INFINITY, observedGeneration = -1 } = object?.status ?? {};
     const isObserved = observedGeneration >= generation;
     return {
+      uid,
+      createdAt: creationTimestamp,
       start: ordinals?.start ?? 0,
       replicas,
       trimmed: isObserved && pods <= replicas,
@@ -77,13 +82,21 @@ export async function readReplicas(
   }
 }
 
-/** Turns readings into wanted replicas. Pure. Members are admitted immediately, and removed only after a second reading. */
+/**
+ * Turns readings into wanted replicas. Pure. Members are admitted immediately, and removed only after a second reading. Scaling to
+ * zero removes no member, however slowly the pods stop: the cluster comes back from all of their disks.
+ */
 export class ReplicaJudge {
-  readonly #end = new ConfirmedLimit();
+  #end = new ConfirmedLimit();
   /** Negated: raising the start narrows the range, as lowering the end does. */
-  readonly #start = new ConfirmedLimit();
+  #start = new ConfirmedLimit();
 
   read(admitted: OrdinalRange, nowMs: number): WantedReplicas {
+    if (admitted.end === admitted.start) {
+      this.#end = new ConfirmedLimit();
+      this.#start = new ConfirmedLimit();
+      return { admitted, kept: undefined };
+    }
     const kept = { start: -this.#start.read(-admitted.start, nowMs), end: this.#end.read(admitted.end, nowMs) };
     return { admitted, kept: Number.isFinite(kept.end) ? kept : undefined };
   }

@@ -37,7 +37,7 @@ export interface NodeReport {
   readonly members: readonly MemberReport[];
 }
 
-/** With what readiness says. */
+/** With the replica's health, which is stricter than the readiness of its pod. */
 export interface ElectionReport extends NodeReport {
   readonly health: { readonly ok: boolean; readonly detail?: string };
 }

@@ -30,7 +30,9 @@ export interface NodeView {
   /** Applied what the leader has committed, as far as this node knows. */
   readonly caughtUp: boolean;
   readonly member: 'voter' | 'learner' | 'none';
-  /** It learns, and is meant to vote. */
+  /** How many members vote. During a change, the smaller of the two numbers. */
+  readonly voters: number;
+  /** It is a learner, and is meant to vote. */
   readonly promotionDue: boolean;
   /** It leads, and does not write, because the membership ConfigMap names another cluster that may be alive. */
   readonly displaced: boolean;

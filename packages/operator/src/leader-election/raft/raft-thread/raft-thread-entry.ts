@@ -229,7 +229,9 @@ function viewOf(status: RaftStatus): NodeView {
   const members = configuration.voters.length + configuration.learners.length;
   const promotionDue = member === 'learner' && configuration.voters.length < voterTarget(members, settings.maxVoters);
   const displaced = role === 'leader' && node.displaced;
-  return { role, term, leaderId, caughtUp: commit > 0 && commit - applied < 64, member, promotionDue, displaced };
+  const voters = Math.min(configuration.voters.length, configuration.outgoing.length || Number.POSITIVE_INFINITY);
+  const caughtUp = commit > 0 && commit - applied < 64;
+  return { role, term, leaderId, caughtUp, member, voters, promotionDue, displaced };
 }
 
 async function shutDown(): Promise<void> {
