@@ -115,6 +115,8 @@ export interface RaftEnvironment {
   readonly dataDir: string | undefined;
   /** `K8SOP_RAFT_TLS_DIR`: a mounted Secret with `tls.crt`, `tls.key` and `ca.crt`; turns mTLS on. */
   readonly tlsDir: string | undefined;
+  /** `K8SOP_RAFT_TLS_SECRET`: the Secret that the replicas manage, and copy into `tlsDir`. */
+  readonly tlsSecret: string | undefined;
 }
 
 /** @throws RuntimeError `OPTION_INVALID` naming the variable. */
@@ -129,6 +131,7 @@ export function readRaftEnvironment(env: NodeJS.ProcessEnv = process.env): RaftE
     port: portOf(env['K8SOP_RAFT_PORT'], 'K8SOP_RAFT_PORT'),
     dataDir: env['K8SOP_RAFT_DATA_DIR'] || undefined,
     tlsDir: env['K8SOP_RAFT_TLS_DIR'] || undefined,
+    tlsSecret: env['K8SOP_RAFT_TLS_SECRET'] || undefined,
   };
 }
 

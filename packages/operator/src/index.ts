@@ -96,5 +96,11 @@ export {
 export { TlsConfig, type TlsFiles } from '@k8sop/raft-grpc/tls-config';
 
 // For implementers
-export type { Election, ElectionNeeds, ElectionPorts, OpenElection } from './leader-election/election.ts';
+export type {
+  CertificateSource,
+  Election,
+  ElectionNeeds,
+  ElectionPorts,
+  OpenElection,
+} from './leader-election/election.ts';
 export type { HealthCheck, Leadership, LeadershipGate, ReplicatedState } from '@k8sop/runtime';

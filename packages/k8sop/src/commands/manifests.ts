@@ -27,7 +27,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
   --replicas N             default: 3 with RaftConfig, 2 with LeaseElection or webhooks, otherwise 1
   --env NAME=VALUE         set an environment variable in the pods, and while FILE is loaded; repeatable
   --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable
-  --cert-manager           let cert-manager issue the certificates (default with RaftConfig: you create the Secret NAME-tls)
+  --cert-manager           let cert-manager issue the certificates (default with RaftConfig: as its .certificates() chooses)
   --webhook-port PORT      the pods' port for webhooks (default: 9443; a private GKE cluster admits 10250)
   --host-network           run the pods in their node's network, if the control plane cannot reach pods
   --cluster-domain DOMAIN  with RaftConfig: the cluster's DNS domain, for the certificates (default: cluster.local)
@@ -147,7 +147,7 @@ function remind({ objects }: Manifests, image: string | undefined, { err }: Outp
   for (const { secret } of volumes) {
     if (secret === undefined) continue;
     err(
-      `k8sop manifests: the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; create it, or pass --cert-manager\n`,
+      `k8sop manifests: the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; create it, call .certificates('managed') on RaftConfig, or pass --cert-manager\n`,
     );
   }
 }

@@ -137,7 +137,9 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
 
 /** Adds the project's name, and a leader election from the first release on: adding one later needs a step by hand. */
 function withOwnName(text: string, name: string, ha: boolean): string {
-  const election = ha ? `new RaftConfig('${name}').serviceName('${name}-peers')` : `new LeaseElection('${name}')`;
+  const election = ha
+    ? `new RaftConfig('${name}').serviceName('${name}-peers').certificates('managed')`
+    : `new LeaseElection('${name}')`;
   const calls = [`.deployAs('${name}')`, `.withLeaderElection(${election})`];
   return text
     .replace(/ Operator,(?=[^;]* from 'k8sop';)/, ha ? ' Operator, RaftConfig,' : ' LeaseElection, Operator,')

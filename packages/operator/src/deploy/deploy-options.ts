@@ -11,7 +11,7 @@ import type {
 } from '@k8sop/builders/k8s/core/v1';
 import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
-import type { ElectionNeeds } from '../leader-election/election.ts';
+import type { CertificateSource, ElectionNeeds } from '../leader-election/election.ts';
 import { DEFAULT_PROBE_PORT, type DeployedSpec, type ProcessSettings } from '../operator-settings.ts';
 
 export interface DeployOptions {
@@ -30,11 +30,11 @@ export interface DeployOptions {
    */
   readonly replicas?: number;
   /**
-   * Source of the Raft peers' certificates: the Secret `<name>-tls`, which you create, or cert-manager. With `cert-manager`, it also
-   * issues the webhooks' certificates, which the operator otherwise manages itself.
-   * @default 'secret'
+   * Source of the Raft peers' certificates: `secret` (you create the Secret `<name>-tls`), `managed` (the replicas do), or `cert-manager`,
+   * which then also issues the webhooks' certificates. Otherwise the operator manages those itself.
+   * @default that of `RaftConfig`, otherwise 'secret'
    */
-  readonly certificates?: 'secret' | 'cert-manager';
+  readonly certificates?: CertificateSource;
   /** The cluster's DNS domain, for the names in generated certificates. @default that of `RaftConfig`, otherwise 'cluster.local' */
   readonly clusterDomain?: string;
   /** The pods' port for webhooks. Private GKE clusters admit only 10250 and 443 from the control plane. @default 9443 */
@@ -83,7 +83,7 @@ export interface Deployment extends DeployOptions {
   /** The manifests create the namespace. */
   readonly ownNamespace: boolean;
   readonly replicas: number;
-  readonly certificates: 'secret' | 'cert-manager';
+  readonly certificates: CertificateSource;
   readonly openshift: boolean;
   readonly hostNetwork: boolean;
   readonly monitoring: boolean;
@@ -111,10 +111,11 @@ export function resolveDeployment(
   { probes = {}, drainTimeoutMs }: ProcessSettings,
 ): Deployment {
   const name = options.name ?? election?.name ?? defaultName(spec);
+  const raft = election?.by === 'raft' ? election : undefined;
   const namespace = options.namespace ?? election?.namespace ?? name;
   const {
     replicas = { raft: 3, lease: 2, none: 1 }[election?.by ?? 'none'],
-    certificates = 'secret',
+    certificates = raft?.certificates ?? 'secret',
     openshift = false,
     hostNetwork = false,
     monitoring = options.monitoringLabels !== undefined,
@@ -139,6 +140,12 @@ export function resolveDeployment(
     throw invalid(`replicas ${replicas} must be an integer of at least 1`);
   if (replicas > 1 && election === undefined) {
     throw invalid(`replicas ${replicas} need leader election, or all of them reconcile; call .withLeaderElection(…)`);
+  }
+  if (!['secret', 'managed', 'cert-manager'].includes(certificates)) {
+    throw invalid(`certificates ${JSON.stringify(certificates)} must be "secret", "managed" or "cert-manager"`);
+  }
+  if (certificates === 'managed' && raft?.tls !== undefined) {
+    throw invalid('certificates "managed" and .tls(…) of RaftConfig exclude each other; omit one of them');
   }
   if (options.clusterDomain !== undefined && !isDnsSubdomain(options.clusterDomain)) {
     throw invalid(`clusterDomain ${JSON.stringify(options.clusterDomain)} must be a DNS name, as in "cluster.local"`);

@@ -17,7 +17,7 @@ import { RuntimeError } from '@k8sop/runtime';
 import { type ElectionNeeds, needsOf } from '../leader-election/election.ts';
 import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
 import { definedKinds, hasWebhooks } from '../webhooks/webhook-needs.ts';
-import { type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
+import { type Deployment, type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
 import { withRecommendedLabels } from './recommended-labels.ts';
@@ -54,7 +54,7 @@ export function operatorManifests(
         ? new RoleBinding(name, role).namespace(role.toJSON().metadata.namespace).serviceAccount(account, namespace)
         : new ClusterRoleBinding(name, role).serviceAccount(account, namespace),
     ),
-    ...(election === undefined ? [] : electionRbac(election, name, account, namespace)),
+    ...(election === undefined ? [] : electionRbac(election, deployment, account)),
     ...(deployment.monitoring ? monitoringOf(deployment, { by: election?.by, webhooks: hasWebhooks(specs) }) : []),
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
@@ -77,9 +77,8 @@ function definitionsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[
 /** The permissions of the leader election, in the operator's own namespace. */
 function electionRbac(
   election: ElectionNeeds,
-  name: string,
+  { name, namespace, certificates }: Deployment,
   account: ServiceAccount,
-  namespace: string,
 ): readonly ManifestsInput[] {
   const only = (names: readonly string[], verbs: readonly string[]): PolicyRule =>
     new PolicyRule().resourceNames(names).verbs(verbs);
@@ -98,7 +97,14 @@ function electionRbac(
               .coreApi()
               .resources(['configmaps']),
           )
-          .rule(only([name], ['get']).appsApi().resources(['statefulsets']));
+          .rule(only([name], ['get']).appsApi().resources(['statefulsets']))
+          .when(certificates === 'managed', (raft) =>
+            raft.rule(
+              only([`${name}-tls`], ['get', 'list', 'watch', 'create', 'patch'])
+                .coreApi()
+                .resources(['secrets']),
+            ),
+          );
   return [
     granted,
     new RoleBinding(`${name}-${election.by}`, granted).namespace(namespace).serviceAccount(account, namespace),

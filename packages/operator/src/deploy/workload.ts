@@ -97,6 +97,7 @@ export function statefulSetOf(
   const { service, port, tls } = election;
   const { clusterDomain = election.clusterDomain } = deployment;
   const hasTls = tls?.mode !== 'disabled';
+  const isManaged = certificates === 'managed';
   const tlsPath = (tls?.mode === 'disabled' ? undefined : directoryOf(tls?.files)) ?? defaultTlsPath;
   /** Peers connect before they are ready, so the Service publishes unready pods. */
   const peers = new Service(service)
@@ -110,11 +111,18 @@ export function statefulSetOf(
     .env('UV_THREADPOOL_SIZE', '16') // synced writes and DNS look-ups share the pool
     .env('K8SOP_RAFT_DATA_DIR', `${dataPath}/raft`)
     .env('K8SOP_RAFT_TLS_DIR', hasTls ? tlsPath : undefined)
+    .env('K8SOP_RAFT_TLS_SECRET', isManaged ? `${name}-tls` : undefined)
     .env('K8SOP_CLUSTER_DOMAIN', deployment.clusterDomain)
     // No limit on CPU: a throttled leader misses its heartbeats.
     .resources(new Resources().cpuRequest('250m').memory('256Mi', '512Mi'))
     .volumeMount('data', dataPath)
-    .when(hasTls, (plain) => plain.volumeMountReadonly('tls', tlsPath));
+    .when(hasTls, (plain) =>
+      isManaged ? plain.volumeMount('tls', tlsPath) : plain.volumeMountReadonly('tls', tlsPath),
+    );
+  // The replicas copy a managed Secret into memory themselves.
+  const tlsVolume = isManaged
+    ? Volume.emptyDirMemory('tls', { sizeLimit: '1Mi' })
+    : Volume.secret('tls', `${name}-tls`, { defaultMode: 0o440 });
   const pods = new StatefulSet(name, peers)
     .namespace(namespace)
     .replicas(replicas)
@@ -122,7 +130,7 @@ export function statefulSetOf(
     // five seconds, hence the wait.
     .minReady('10s')
     .container(container)
-    .volume(hasTls ? Volume.secret('tls', `${name}-tls`, { defaultMode: 0o440 }) : undefined)
+    .volume(hasTls ? tlsVolume : undefined)
     .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'))
     .serviceAccount(account)
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' }) // else a drained node keeps its pod Pending

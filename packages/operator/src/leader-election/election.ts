@@ -25,6 +25,9 @@ export interface OpenElection extends AsyncDisposable {
   readonly pages?: Readonly<Record<string, () => Promise<unknown>>>;
 }
 
+/** Who issues the certificates of Raft's peers: the user, cert-manager, or the replicas themselves. */
+export type CertificateSource = 'secret' | 'cert-manager' | 'managed';
+
 /** What the manifests of an operator have to provide for its election. */
 export type ElectionNeeds =
   | { readonly by: 'lease'; readonly name: string; readonly namespace: string | undefined }
@@ -37,6 +40,7 @@ export type ElectionNeeds =
       readonly clusterDomain: string;
       /** Set if the operator's code chooses it; otherwise the manifests mount a Secret for mTLS. */
       readonly tls?: TlsConfig | undefined;
+      readonly certificates?: CertificateSource | undefined;
     };
 
 /** A way to elect a leader. Nothing starts before `open`. */

@@ -7,7 +7,7 @@ import { clusterDomainFrom, parsePodName } from '@k8sop/discovery-dns';
 import { nodeIdOf, RaftError } from '@k8sop/raft-core';
 import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
 import { type Duration, parseDuration } from '@k8sop/runtime';
-import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
+import type { CertificateSource, Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readRaftEnvironment } from '../../env.ts';
 import { assertSettings } from './main-thread/assert-settings.ts';
 import { openRaftElection } from './main-thread/raft-election.ts';
@@ -24,6 +24,7 @@ interface Choices {
   readonly dataDir?: string;
   readonly onCorruptStorage?: 'rejoin' | 'stop';
   readonly tls?: TlsConfig;
+  readonly certificates?: CertificateSource;
   readonly electionTimeoutMs?: number;
   readonly heartbeatMs?: number;
   readonly takeoverGraceMs?: number;
@@ -90,6 +91,14 @@ export class RaftConfig implements Election {
   }
 
   /**
+   * Where the manifests get the peers' certificates. `managed`: the replicas issue and renew them, and never start without mTLS. `secret`:
+   * you create the Secret `<name>-tls`. The option `certificates` of `manifests()` takes precedence. @default 'secret'
+   */
+  certificates(source: CertificateSource): RaftConfig {
+    return this.#with({ certificates: source });
+  }
+
+  /**
    * How long the others wait for a silent leader before they may elect another. 100 ms to 10 s, in steps of 10 ms. A shorter timeout
    * makes failover faster, but slow disks or networks cause more elections. @default '150ms'
    */
@@ -148,15 +157,20 @@ export class RaftConfig implements Election {
 
   /** What the operator's manifests provide. @throws `RAFT_INVALID_OPTION` without a service */
   needs(): ElectionNeeds {
-    const { clusterName: name, namespace, serviceName: service, port = 8080, clusterDomain, tls } = this.#choices;
+    const { clusterName: name, namespace, serviceName: service, port = 8080, tls, certificates } = this.#choices;
+    const { clusterDomain = 'cluster.local' } = this.#choices;
     if (service === undefined)
       throw invalid('call .serviceName(…) with a name for the headless Service of the replicas');
-    return { by: 'raft', name, namespace, service, port, clusterDomain: clusterDomain ?? 'cluster.local', tls };
+    return { by: 'raft', name, namespace, service, port, clusterDomain, tls, certificates };
   }
 
   /** Called by the operator. @throws `RAFT_INVALID_OPTION`, `POD_NAME_INVALID`, `DNS_NAME_INVALID`, `STORAGE_*`. */
   async open(ports: ElectionPorts): Promise<OpenElection> {
-    return await openRaftElection(this.settings(), ports);
+    const settings = this.settings();
+    const { tlsSecret: secretName } = readRaftEnvironment();
+    if (secretName === undefined || settings.tls.mode === 'disabled') return await openRaftElection(settings, ports);
+    const { openWithManagedCertificates } = await import('./main-thread/managed-certificates.ts');
+    return await openWithManagedCertificates(settings, { secretName, files: settings.tls.files }, ports);
   }
 
   /**
@@ -192,6 +206,11 @@ export class RaftConfig implements Election {
       bootstrap: choices.bootstrap ?? 'record',
       peers,
     };
+    if (settings.tls.mode !== 'mtls' && (choices.certificates === 'managed' || environment.tlsSecret !== undefined)) {
+      throw invalid(
+        'managed certificates need mTLS: remove .tls(…), and set K8SOP_RAFT_TLS_DIR to a writable directory and K8SOP_RAFT_TLS_SECRET to the name of a Secret, as k8sop manifests does',
+      );
+    }
     assertSettings(settings);
     return settings;
   }

@@ -1,17 +1,15 @@
 /**
- * Decides the next content of the webhooks' Secret. A CA rotates in three steps, each after the previous one has settled: trust the new
- * CA, serve a certificate from it, stop trusting the old CA. The API server therefore trusts every certificate that a replica serves.
+ * Decides the next content of a Secret with certificates. A CA rotates in three steps, each after the previous one has settled: trust the new
+ * CA, serve a certificate from it, stop trusting the old CA. The API server and the peers therefore trust every certificate that a replica serves.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { KeyPair } from './issue-certificate.ts';
+import type { KeyPair, Purpose } from './issue-certificate.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 
 // The certificate library loads on first use: most starts find a valid Secret.
-const issueCa = async (nowMs: number): Promise<KeyPair> => (await import('./issue-certificate.ts')).issueCa(nowMs);
-const issueLeaf = async (ca: KeyPair, hosts: readonly string[], nowMs: number): Promise<KeyPair> =>
-  (await import('./issue-certificate.ts')).issueLeaf(ca, hosts, nowMs);
+const library = () => import('./issue-certificate.ts');
 
 export interface Certificates {
   /** The newest CA, which issues the next leaf. */
@@ -22,6 +20,8 @@ export interface Certificates {
 }
 
 export interface RenewalFacts {
+  /** @default 'webhook' */
+  readonly purpose?: Purpose;
   readonly hosts: readonly string[];
   readonly nowMs: number;
   /** The API server and all replicas have had time to load the present content. */
@@ -32,26 +32,31 @@ export interface RenewalFacts {
 export async function renew(
   stored: Certificates | undefined,
   served: Certificates | undefined,
-  { hosts, nowMs, isSettled }: RenewalFacts,
+  { purpose = 'webhook', hosts, nowMs, isSettled }: RenewalFacts,
 ): Promise<Certificates> {
+  const issueCa = async (): Promise<KeyPair> => (await library()).issueCa(nowMs, purpose);
+  const issueLeaf = async (ca: KeyPair, names = hosts): Promise<KeyPair> =>
+    (await library()).issueLeaf(ca, names, nowMs, purpose);
   const present = stored ?? served;
   const daysLeft = ({ certificate }: KeyPair): number => (expiryOf(certificate) - nowMs) / dayMs;
   if (present === undefined || daysLeft(present.ca) <= 0) {
-    const ca = await issueCa(nowMs);
-    return { ca, retiring: [], leaf: await issueLeaf(ca, hosts, nowMs) };
+    const ca = await issueCa();
+    return { ca, retiring: [], leaf: await issueLeaf(ca) };
   }
   const { ca, retiring, leaf } = present;
   if (stored === undefined || daysLeft(ca) < 365) {
-    return { ca: await issueCa(nowMs), retiring: [ca.certificate, ...retiring], leaf };
+    return { ca: await issueCa(), retiring: [ca.certificate, ...retiring], leaf };
   }
   const certificate = new X509Certificate(leaf.certificate);
   const isFrom = (issuer: string): boolean => certificate.verify(new X509Certificate(issuer).publicKey);
-  const isUsable =
-    daysLeft(leaf) > 0 &&
-    [ca.certificate, ...retiring].some(isFrom) &&
-    hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)));
+  const isUsable = daysLeft(leaf) > 0 && [ca.certificate, ...retiring].some(isFrom);
   const isDue = isFrom(ca.certificate) ? daysLeft(leaf) < 30 : isSettled;
-  if (!isUsable || isDue) return { ca, retiring, leaf: await issueLeaf(ca, hosts, nowMs) };
+  if (!isUsable || isDue) return { ca, retiring, leaf: await issueLeaf(ca) };
+  if (!hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)))) {
+    // The earlier names stay until the next renewal. Otherwise old and new pods of a rollout would overwrite each other in a loop.
+    const earlier = certificate.subjectAltName?.match(/(?<=DNS:)[^,]+/g) ?? [];
+    return { ca, retiring, leaf: await issueLeaf(ca, [...new Set([...hosts, ...earlier])]) };
+  }
   return isSettled && retiring.length > 0 ? { ca, retiring: [], leaf } : stored;
 }
 
@@ -59,7 +64,7 @@ export function expiryOf(certificate: string): number {
   return Date.parse(new X509Certificate(certificate).validTo);
 }
 
-type SecretData = Readonly<Record<string, string>>;
+export type SecretData = Readonly<Record<string, string>>;
 
 /** `ca.crt` is the `caBundle`. */
 export function secretDataOf({ ca, retiring, leaf }: Certificates): SecretData & { readonly 'ca.crt': string } {
@@ -83,6 +88,17 @@ export function parseCertificates(data: SecretData = {}): Certificates | undefin
     return { ca: { ...ca, certificate }, retiring, leaf };
   } catch {
     return undefined;
+  }
+}
+
+/** Whether a peer can use `data`: it has a key pair and a CA to trust. */
+export function isCompleteForPeers(data: SecretData = {}): boolean {
+  try {
+    return (
+      expiryOf(Buffer.from(data['ca.crt'] ?? '', 'base64').toString()) > 0 && parseKeyPair(data, 'tls') !== undefined
+    );
+  } catch {
+    return false;
   }
 }
 
