@@ -12,10 +12,13 @@ export const driverMutants: readonly Mutant[] = [
     within: 'EffectsLoop.#persist',
     find: 'await persist(part, store, this.retrying());',
     replace: 'await persist({ ...part, commit: this.core.commit }, store, this.retrying());',
-    test: ['test/driver/ordering.test.ts', 'the commit hint stored with entries never names a later one'],
+    test: [
+      'test/driver/ordering.test.ts',
+      'O8: the commit hint stored with entries never exceeds them, whatever commits while they wait',
+    ],
   },
   {
-    name: 'another term’s entry answers a proposal',
+    name: 'another term’s entry resolves a proposal',
     rule: 'pitfall command lost',
     within: 'ProposalTracker.applied',
     find: 'term !== term',
@@ -47,12 +50,12 @@ export const driverMutants: readonly Mutant[] = [
     test: [sessions, 'expires with an error after 10,000 other clients'],
   },
   {
-    name: 'a member adopts the name of another cluster',
+    name: 'a member adopts the id of another cluster',
     rule: 'identity',
     within: 'OwnCluster.#save',
     find: "known.clusterId !== ''",
     replace: 'false',
-    test: ['test/driver/own-cluster.test.ts', 'a member never adopts the name'],
+    test: ['test/driver/own-cluster.test.ts', 'a member never adopts cluster id'],
   },
   {
     name: 'pending storage work survives the installation of a snapshot',
@@ -87,7 +90,7 @@ export const driverMutants: readonly Mutant[] = [
     test: ['test/driver/late-tick.test.ts', 'queued heartbeats are read before a late tick counts'],
   },
   {
-    name: 'missed ticks are made up',
+    name: 'missed ticks are replayed',
     rule: 'pitfall stall starts election',
     within: 'tick',
     find: 'dueMs = Math.max(dueMs + tickMs, nowMs + tickMs / 2)',
@@ -95,7 +98,7 @@ export const driverMutants: readonly Mutant[] = [
     test: [ticks, 'counts a stall as one tick, never as the ticks that were missed'],
   },
   {
-    name: 'messages of another cluster are taken',
+    name: 'messages of another cluster are accepted',
     rule: 'bad input',
     within: 'PeerAdmission.senderProblem',
     find: '!== own.clusterId',
@@ -103,7 +106,7 @@ export const driverMutants: readonly Mutant[] = [
     test: ['test/driver/bad-input.test.ts', 'a message of another cluster'],
   },
   {
-    name: 'messages of another generation are taken',
+    name: 'messages of another generation are accepted',
     rule: 'bad input',
     within: 'PeerAdmission.senderProblem',
     find: '=== own.generation',
@@ -116,7 +119,10 @@ export const driverMutants: readonly Mutant[] = [
     within: 'MemoryLogStore.#keepReceived',
     find: '...others, snapshot',
     replace: 'snapshot',
-    test: ['test/driver/second-snapshot.test.ts', 'neither stops the node nor takes the place of the first'],
+    test: [
+      'test/driver/second-snapshot.test.ts',
+      'a second snapshot neither stops the node nor replaces the first, which is installed',
+    ],
   },
   {
     name: 'a failed store goes unnoticed',
@@ -124,7 +130,7 @@ export const driverMutants: readonly Mutant[] = [
     within: 'BackgroundWork.track',
     find: 'this.#options.onFailure',
     replace: '() => {}',
-    test: [driver, 'stops when the store fails, and says why'],
+    test: [driver, 'stops when the store fails, and reports the error as failure'],
   },
   {
     name: 'a full disk stops the node',
@@ -132,7 +138,7 @@ export const driverMutants: readonly Mutant[] = [
     within: 'retryWhenFull',
     find: "if (!isRaftError(error, 'STORAGE_FULL'))",
     replace: '',
-    test: [driver, 'retries a full disk and goes on'],
+    test: [driver, 'retries a write on a full disk, and continues'],
   },
   {
     name: 'a full disk in compaction stops the node',
@@ -140,7 +146,7 @@ export const driverMutants: readonly Mutant[] = [
     within: 'SnapshotWork.compact',
     find: 'retryWhenFull(() => options.store.compact(firstIndex, this.#loop.wait()), this.#loop.retrying())',
     replace: 'options.store.compact(firstIndex, this.#loop.wait())',
-    test: [driver, 'retries a compaction on a full disk: what gives room back does not stop the node'],
+    test: [driver, 'retries a compaction on a full disk without stopping the node'],
   },
   {
     name: 'entries read for an earlier leadership are sent',
@@ -148,7 +154,10 @@ export const driverMutants: readonly Mutant[] = [
     within: 'EffectsLoop.#load',
     find: 'if (this.core.term === term)',
     replace: '',
-    test: ['test/driver/late-read.test.ts', 'are not sent: another leader may have replaced them in between'],
+    test: [
+      'test/driver/late-read.test.ts',
+      'entries read in an earlier term are not sent, because another leader may have replaced them',
+    ],
   },
   {
     name: 'compaction waits for the write that waits for it',
@@ -156,6 +165,6 @@ export const driverMutants: readonly Mutant[] = [
     within: 'EffectsLoop.retrying',
     find: 'await this.#snapshots.compact();',
     replace: '',
-    test: ['test/driver/ordering.test.ts', 'compaction goes first while a write waits for the room that this makes'],
+    test: ['test/driver/ordering.test.ts', 'O8: compaction goes first while a write waits for disk space'],
   },
 ];

@@ -1,4 +1,4 @@
-/** `hunt.ts SECONDS`: simulates seed after seed until a rule breaks or the time is over; prints the rule, or null. */
+/** `hunt.ts SECONDS`: simulates seed after seed until a rule breaks or the time is up; prints the rule, or null. */
 import { runSimulation } from '../src/testing/simulation/run-simulation.ts';
 
 const endMs = performance.now() + Number(process.argv[2]) * 1000;

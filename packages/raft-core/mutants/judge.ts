@@ -1,7 +1,7 @@
 /**
- * Who notices a broken rule: the test that the mutant names, else any other test of the package, else the simulator.
+ * Finds what kills a mutant: the test that the mutant names, else any other test of the package, else the simulator.
  *
- * Each step is a process of its own with a deadline, because broken code may never come to an end.
+ * Each step is a process of its own with a deadline, because broken code may never terminate.
  */
 import { spawn } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
@@ -21,13 +21,13 @@ export interface Verdict {
 }
 
 export interface JudgeOptions {
-  /** Ends the longest of the three steps. */
+  /** The timeout of the longest of the three steps. */
   readonly deadlineMs: number;
   /** How long the simulator may look; 0: not at all. */
   readonly simulationSeconds: number;
 }
 
-/** Breaks one rule, looks who notices, and repairs it. */
+/** Breaks one rule, finds what kills the mutant, and repairs it. */
 export async function judge(sandbox: Sandbox, mutant: Mutant, place: Place, options: JudgeOptions): Promise<Verdict> {
   const startedMs = performance.now();
   await sandbox.break(place, mutant.replace);

@@ -1,9 +1,10 @@
 /**
- * `npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core one by
- * one and reports which test or simulation noticed, and after how many milliseconds. `--places` only looks for their places.
+ * `npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core
+ * one by one and reports which test or simulation noticed, and after how many milliseconds. `--places` only looks for
+ * their places.
  *
- * Each mutant must fall to the test that it names. Exits 1 when one survives, when only another test or the simulator
- * notices, or when a mutant finds no place. Under `--json` the last line of stdout is one JSON object.
+ * Each mutant must be killed by the test that it names. Exits 1 when one survives, when only another test or the
+ * simulator notices, or when a mutant finds no place. Under `--json` the last line of stdout is one JSON object.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

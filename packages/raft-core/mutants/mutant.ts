@@ -6,7 +6,7 @@ export interface Mutant {
   readonly rule: string;
   /** The declaration that holds the rule: `function`, `Class.method` or `constant`, in whichever file. */
   readonly within: string;
-  /** Tokens that stand there once, in any format; `…` is any balanced run of them. */
+  /** Tokens that occur there once, in any format; `…` is any balanced run of them. */
   readonly find: string;
   readonly replace: string;
   /** The test that must fail: its file below the package, and a part of its name. */

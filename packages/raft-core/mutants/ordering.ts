@@ -1,4 +1,4 @@
-/** Broken rules of the ordering contract, in the core that states it and in the driver that owes it. */
+/** Broken rules of the ordering contract, in the core and in the driver. */
 import type { Mutant } from './mutant.ts';
 
 const ordering = 'test/paper/ordering-contract.test.ts';
@@ -24,7 +24,7 @@ export const orderingMutants: readonly Mutant[] = [
     test: [driver, 'revokes its lease once'],
   },
   {
-    name: 'the core does not tell that a lease is revoked',
+    name: 'the core does not report that a lease is revoked',
     rule: 'O1',
     within: 'revokeLease',
     find: 'state.revokeOut = state.term;',
@@ -54,7 +54,7 @@ export const orderingMutants: readonly Mutant[] = [
     within: 'drainStorage',
     find: 'state.vote',
     replace: "state.role === 'candidate' ? state.vote : 0",
-    test: [election, 'remembers its vote across a crash'],
+    test: [election, 'keeps its vote across a crash right after the response was sent (S2)'],
   },
   {
     name: 'the driver truncates and appends in two writes',
@@ -103,10 +103,10 @@ export const orderingMutants: readonly Mutant[] = [
     within: 'enterTerm',
     find: 'state.held = [];',
     replace: '',
-    test: [ordering, 'O4: an acknowledgement of entries that were truncated meanwhile never leaves'],
+    test: [ordering, 'O4: an acknowledgement of entries that were truncated meanwhile is never sent'],
   },
   {
-    name: 'a heartbeat is answered before the term is durable',
+    name: 'a heartbeat is acknowledged before the term is durable',
     rule: 'O5',
     within: 'mustWait',
     find: "case 'heartbeatResponse': return !isHardStateDurable(state)",
@@ -114,12 +114,12 @@ export const orderingMutants: readonly Mutant[] = [
     test: [ordering, 'O5'],
   },
   {
-    name: 'a refused pre-vote tells a term that is not durable',
+    name: 'a denied pre-vote carries a term that is not durable',
     rule: 'O5',
     within: 'mustWait',
     find: '!message.granted && message.term > state.durable.term',
     replace: 'false',
-    test: [ordering, 'O5: a refused pre-vote'],
+    test: [ordering, 'O5: a denied pre-vote carries no term that is not durable; a granted one names the candidate’s'],
   },
   {
     name: 'vote requests name entries that are not durable',
@@ -138,7 +138,7 @@ export const orderingMutants: readonly Mutant[] = [
     test: [ordering, 'O6: a candidate leads once'],
   },
   {
-    name: 'a node stands whose disk does not answer',
+    name: 'a node with a stalled disk campaigns',
     rule: 'O6',
     within: 'campaignProblem',
     find: "if (isDiskStalled(state)) return 'its disk is stalled, so its own vote would never count';",
@@ -146,15 +146,18 @@ export const orderingMutants: readonly Mutant[] = [
     test: [ordering, 'O6: a node whose disk'],
   },
   {
-    name: 'who lost asks for votes all the same',
+    name: 'a candidate that lost still requests votes',
     rule: 'O5',
     within: 'becomeFollower',
     find: "if (state.role === 'candidate') withdrawVoteRequests(state);",
     replace: '',
-    test: [ordering, 'O5: a vote request that waits is withdrawn once another leads'],
+    test: [
+      ordering,
+      'O5: a vote request that waits is withdrawn once there is another leader, which may replace the entries that it names',
+    ],
   },
   {
-    name: 'a candidate’s own vote counts at once',
+    name: 'a candidate’s own vote counts immediately',
     rule: 'O6',
     within: 'startElection',
     find: 'becomeCandidate(state, reason);',
@@ -170,7 +173,7 @@ export const orderingMutants: readonly Mutant[] = [
     test: ['test/paper/regression-rules.test.ts', 'does not count its own vote when an older storage part'],
   },
   {
-    name: 'a leader’s own match counts at once',
+    name: 'a leader’s own match counts immediately',
     rule: 'O6',
     within: 'appendOwn',
     find: 'return state.log.append(state.term, entryTypeCode(type), data)',
@@ -181,7 +184,7 @@ export const orderingMutants: readonly Mutant[] = [
   {
     name: 'a report of an older generation counts',
     rule: 'O7',
-    within: 'takePersisted',
+    within: 'handlePersisted',
     find: 'if (inFlight.token.generation !== state.generation) return;',
     replace: '',
     test: [ordering, 'O7'],
@@ -203,7 +206,7 @@ export const orderingMutants: readonly Mutant[] = [
     test: [ordering, 'O3'],
   },
   {
-    name: 'the core hands out a second storage part',
+    name: 'the core issues a second storage part',
     rule: 'O8',
     within: 'drainStorage',
     find: 'if (state.inFlight !== null) return; if (state.installing',
@@ -227,7 +230,7 @@ export const orderingMutants: readonly Mutant[] = [
     test: [ordering, 'O9: nothing is applied before it is committed and durable'],
   },
   {
-    name: 'a second apply is handed out beside the first',
+    name: 'a second apply is issued concurrently with the first',
     rule: 'O9',
     within: 'nextApply',
     find: '(state.installing !== null || state.applyingTo !== applied) return 0; const limit = Math.min(state.commit, state.durableIndex); return limit > applied',
@@ -241,7 +244,7 @@ export const orderingMutants: readonly Mutant[] = [
     within: 'nextApply',
     find: 'options.maxApplyBytes',
     replace: 'options.maxApplyBytes + 1e12',
-    test: [ordering, 'O9: one apply takes no more bytes than allowed'],
+    test: [ordering, 'O9: one apply stays within maxApplyBytes'],
   },
   {
     name: 'a snapshot is installed beside an apply',
@@ -249,7 +252,7 @@ export const orderingMutants: readonly Mutant[] = [
     within: 'drainInstall',
     find: '|| state.applyingTo !== state.applied',
     replace: '',
-    test: [ordering, 'O10: a snapshot waits for the apply under way'],
+    test: [ordering, 'O10: a snapshot waits for the apply in progress'],
   },
   {
     name: 'a snapshot is acknowledged before it is installed',

@@ -25,7 +25,7 @@ export class Sandbox {
     this.#whole = { file, text };
   }
 
-  /** Puts the text back that stood there before. */
+  /** Restores the original source. */
   async repair(): Promise<void> {
     if (this.#whole !== null) await writeFile(this.#whole.file, this.#whole.text);
     this.#whole = null;

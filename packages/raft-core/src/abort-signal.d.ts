@@ -1,4 +1,4 @@
-/** The two cancellation globals that ports and driver name; every JavaScript runtime has them. */
+/** The two cancellation globals that ports and driver use; every JavaScript runtime has them. */
 interface AbortSignal {
   readonly aborted: boolean;
   readonly reason: unknown;

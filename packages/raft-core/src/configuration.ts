@@ -1,12 +1,12 @@
 /**
- * Cluster membership: who votes, who only learns, and the joint form between two memberships (Raft §6).
+ * Cluster membership: voters, learners, and the joint configuration between two memberships (Raft §6).
  *
- * A member is a pair `(id, uuid)`: the id is the pod's, the uuid its disk's. A wiped disk is another member, so
- * its old votes and acknowledgements can never be counted for the new one.
+ * A member is a pair `(id, uuid)`: the id identifies the pod, and the uuid identifies its disk. A wiped disk is a
+ * different member, so its old votes and acknowledgements can never be counted for the new one.
  */
 import { isNodeId, type NodeId } from './ids.ts';
 
-/** One member. `uuid` is 1 to 64 characters of `[0-9A-Za-z._-]`, drawn once per storage. */
+/** One member. `uuid` is 1 to 64 characters of `[0-9A-Za-z._-]`, generated once per storage. */
 export interface Member {
   readonly id: NodeId;
   readonly uuid: string;
@@ -106,7 +106,7 @@ export function sortedById(members: readonly Member[]): readonly Member[] {
   return [...members].sort((a, b) => a.id - b.id);
 }
 
-/** Which rule a configuration breaks, or undefined when it is valid. */
+/** The rule that a configuration breaks, or undefined when it is valid. */
 export function configurationProblem(configuration: Configuration): string | undefined {
   const { voters, outgoing, learners, learnersNext, autoLeave } = configuration;
   for (const list of [voters, outgoing, learners, learnersNext]) {

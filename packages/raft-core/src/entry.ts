@@ -9,8 +9,8 @@ import type { LogIndex, Term } from './ids.ts';
 /**
  * - `empty`: a new leader's first entry; no data.
  * - `command`: application bytes for the state machine (inside the driver's command envelope).
- * - `configuration`: the complete membership after the change (`encodeConfiguration`); counts from apply.
- * - `timing`: cluster-wide timeouts (`encodeTiming`); counts from apply.
+ * - `configuration`: the complete membership after the change (`encodeConfiguration`); takes effect when applied.
+ * - `timing`: cluster-wide timeouts (`encodeTiming`); takes effect when applied.
  */
 export type EntryType = 'empty' | 'command' | 'configuration' | 'timing';
 
@@ -56,7 +56,7 @@ export function encodeTiming(timing: Timing): Uint8Array {
   return bytes;
 }
 
-/** Reverse of `encodeTiming`; undefined when the bytes are none. */
+/** Reverse of `encodeTiming`; undefined when the bytes are not a valid timing. */
 export function decodeTiming(data: Uint8Array): Timing | undefined {
   if (data.byteLength !== 8) return undefined;
   const view = new DataView(data.buffer, data.byteOffset, 8);

@@ -6,7 +6,7 @@ export interface HardState {
   readonly term: Term;
   /** The node that got this node's vote in `term`; 0: none. */
   readonly vote: NodeId;
-  /** Longest vote promise ever acknowledged, in milliseconds; never falls. A restarted node honours it again. */
+  /** Longest vote promise ever acknowledged, in milliseconds; never decreases. A restarted node honours it again. */
   readonly promiseMs: number;
 }
 

@@ -26,7 +26,7 @@ export interface Hello extends PeerIdentity {
   readonly protocolMax: number;
   /** How often this storage was opened; durable before the first hello. */
   readonly startCount: number;
-  /** Drawn per process start. */
+  /** Random for each process start. */
   readonly bootId: string;
   /** The node's own vote promise (T_vote) in milliseconds. */
   readonly promiseMs: number;
@@ -51,15 +51,15 @@ export function helloProblem(own: Hello, theirs: Hello, seen: Hello | undefined)
   return membershipProblem(own, theirs) ?? cloneProblem(theirs, seen);
 }
 
-/** What to change when a node turns up that is of another cluster. */
-export const strangerAdvice =
+/** The advice in errors about a node of another cluster. */
+export const wrongClusterAdvice =
   'if it is to join this one, give it an empty data directory; if not, give each cluster a Service and a name of its own';
 
 /** A node without a cluster may talk to the members of any, and they to it: it is about to join. */
 function membershipProblem(own: Hello, theirs: Hello): string | undefined {
   if (own.clusterId === '' || theirs.clusterId === '') return undefined;
   if (theirs.clusterId !== own.clusterId) {
-    return `belongs to cluster ${theirs.clusterId}, not ${own.clusterId}: ${strangerAdvice}`;
+    return `belongs to cluster ${theirs.clusterId}, not ${own.clusterId}: ${wrongClusterAdvice}`;
   }
   if (theirs.generation !== own.generation) {
     return `is of generation ${theirs.generation}, not ${own.generation}: nodes of the earlier generation discard their state and rejoin automatically`;

@@ -1,4 +1,4 @@
-/** Assertions against bugs of our own. A violation is never caught to carry on: the node stops. */
+/** Assertions against internal bugs. A violation is never recovered from: the node stops. */
 
 /** Thrown when code contradicts its own rules; `details` hold the numbers. */
 export class InvariantViolation extends Error {

@@ -23,7 +23,7 @@ export interface PreVoteRequest extends Envelope {
   readonly type: 'preVoteRequest';
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** Last entry the sender knows committed, and its term: a voter with a longer log may lack only this knowledge. */
+  /** The sender's commit index, and its term: a voter with a longer log may lack only this knowledge. */
   readonly commit: LogIndex;
   readonly commitTerm: Term;
 }
@@ -33,7 +33,7 @@ export interface PreVoteResponse extends Envelope {
   readonly granted: boolean;
   /** If denied because of a vote promise, milliseconds until that expires, else 0. */
   readonly remainingMs: number;
-  /** Last entry the sender knows committed, and its term: frees a candidate that lacks nothing but this knowledge. */
+  /** The sender's commit index and its term: unblocks a candidate that lacks only this knowledge. */
   readonly commit: LogIndex;
   readonly commitTerm: Term;
 }
@@ -42,7 +42,7 @@ export interface VoteRequest extends Envelope {
   readonly type: 'voteRequest';
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** Ordered by the old leader, whose lease has expired: vote promises do not block this vote. */
+  /** Requested by the old leader, whose lease has expired: vote promises do not block this vote. */
   readonly transfer: boolean;
 }
 
@@ -50,8 +50,8 @@ export interface VoteResponse extends Envelope {
   readonly type: 'voteResponse';
   readonly granted: boolean;
   /**
-   * Milliseconds for which an earlier leader may still act, by what the sender promised or was promised; else 0. For candidates of
-   * earlier versions, which may be elected while that leader acts.
+   * Milliseconds for which an earlier leader may still act, according to the sender's vote promise or own lease; else
+   * 0. For candidates of earlier versions, which may be elected while that leader acts.
    */
   readonly remainingMs: number;
 }
@@ -116,7 +116,10 @@ export interface SnapshotOffer extends Envelope {
 /** Leader to its chosen successor: campaign now. */
 export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
-  /** Nothing acts on the leader's lease any longer. False only from leaders of earlier versions; such an order is ignored. */
+  /**
+   * Nothing acts on the leader's lease any longer. False only from leaders of earlier versions; such a message is
+   * ignored.
+   */
   readonly stopped: boolean;
 }
 
@@ -126,8 +129,8 @@ export interface Goodbye extends Envelope {
 }
 
 /**
- * From a leader of an earlier version, which may have had its successor elected while it still acted as leader of `endedTerm`: that is
- * over. Never sent, and ignored: successors are elected afterwards.
+ * From a leader of an earlier version, which may have had its successor elected while it still acted as leader of
+ * `endedTerm`; reports that it has stopped. Never sent by this version, and ignored: successors are elected afterwards.
  */
 export interface LeaseEnded extends Envelope {
   readonly type: 'leaseEnded';

@@ -1,4 +1,4 @@
-/** What names a snapshot: the same reference on disk, on the wire and in the core. */
+/** The identity of a snapshot: the same reference on disk, on the wire and in the core. */
 import type { Configuration } from './configuration.ts';
 import type { Timing } from './entry.ts';
 import type { LogIndex, Term } from './ids.ts';
@@ -9,9 +9,9 @@ export interface SnapshotMeta {
   readonly index: LogIndex;
   /** Term of that entry. */
   readonly term: Term;
-  /** Membership in force after that entry, learners included. */
+  /** Membership in effect after that entry, learners included. */
   readonly configuration: Configuration;
-  /** Cluster-wide timing in force after that entry; null while the configured timing was never changed. */
+  /** Cluster-wide timing in effect after that entry; null while the configured timing was never changed. */
   readonly timing: Timing | null;
 }
 

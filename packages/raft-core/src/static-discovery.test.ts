@@ -14,12 +14,12 @@ describe('fixed peers', () => {
   });
 
   it.each([
-    { peers: { 0: 'a:1' }, says: '"0" is not a node id' },
-    { peers: { 1: 'a' }, says: '"a" is not host:port' },
-    { peers: { 1: 'a:0' }, says: '"a:0" is not host:port' },
-    { peers: { 1: 'a:65536' }, says: '"a:65536" is not host:port' },
-    { peers: { 1: 'fd00::2:7000' }, says: '"fd00::2:7000" is not host:port' },
-  ])('are rejected when $says', ({ peers, says }) => {
-    expect(() => staticDiscovery(peers as Record<number, string>)).toThrow(says);
+    { peers: { 0: 'a:1' }, message: '"0" is not a node id' },
+    { peers: { 1: 'a' }, message: '"a" is not host:port' },
+    { peers: { 1: 'a:0' }, message: '"a:0" is not host:port' },
+    { peers: { 1: 'a:65536' }, message: '"a:65536" is not host:port' },
+    { peers: { 1: 'fd00::2:7000' }, message: '"fd00::2:7000" is not host:port' },
+  ])('are rejected when $message', ({ peers, message }) => {
+    expect(() => staticDiscovery(peers as Record<number, string>)).toThrow(message);
   });
 });

@@ -47,10 +47,10 @@ const malformed: readonly [string, object][] = [
   ['fractional term', { ...heartbeat, term: 1.5 }],
   ['term beyond 2^53', { ...heartbeat, term: 2 ** 53 }],
   ['NaN round', { ...heartbeat, round: Number.NaN }],
-  ['endless promise', { ...heartbeat, promiseMs: 1e9 }],
+  ['unbounded vote promise', { ...heartbeat, promiseMs: 1e9 }],
   ['gap in entries', { ...append, entries: [{ ...entry, index: 3 }] }],
   [
-    'falling term in entries',
+    'decreasing term in entries',
     {
       ...append,
       term: 3,
@@ -76,7 +76,7 @@ const malformed: readonly [string, object][] = [
   ],
 ];
 
-describe('bad input: refused by name, nothing changes', () => {
+describe('bad input is rejected with an error code, and changes nothing', () => {
   it.each(malformed)('message: %s', (_name, message) => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     const before = script.status(2);
@@ -94,7 +94,7 @@ describe('bad input: refused by name, nothing changes', () => {
       { type: 'persisted', token: { term: 1, lastIndex: 9, generation: 0, sequence: 9 } },
       'RAFT_INVALID_INPUT',
     ],
-    ['applied beyond what was handed out', { type: 'applied', index: 99 }, 'RAFT_INVALID_INPUT'],
+    ['applied beyond what was requested', { type: 'applied', index: 99 }, 'RAFT_INVALID_INPUT'],
     [
       'snapshot above applied',
       { type: 'snapshotReady', snapshot: { ...snapshot, index: 99 }, firstIndex: 1 },
@@ -119,46 +119,46 @@ describe('bad input: refused by name, nothing changes', () => {
     expect(script.status(1)).toEqual(before);
   });
 
-  it('two leaders of one term: the second is refused', () => {
+  it('two leaders of one term: the second is rejected', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     const message = { ...heartbeat, from: 3 };
-    const refusal = expect.objectContaining({ code: 'RAFT_INVALID_INPUT' });
-    expect(() => script.step(2, { type: 'message', message, senderUuid: scriptedUuid(3) })).toThrow(refusal);
+    const rejection = expect.objectContaining({ code: 'RAFT_INVALID_INPUT' });
+    expect(() => script.step(2, { type: 'message', message, senderUuid: scriptedUuid(3) })).toThrow(rejection);
     expect(script.status(2).leaderId).toBe(1);
   });
 
-  it('answers no node could give: match above the log, rounds never begun', () => {
+  it('rejects impossible responses: a match above the log, a round that never began', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
-    const answer = { type: 'appendAccepted', from: 2, to: 1, term: 2, matchIndex: 99, round: 1 } as const;
-    const refusal = expect.objectContaining({ code: 'RAFT_INVALID_INPUT' });
+    const response = { type: 'appendAccepted', from: 2, to: 1, term: 2, matchIndex: 99, round: 1 } as const;
+    const rejection = expect.objectContaining({ code: 'RAFT_INVALID_INPUT' });
     const send = (message: Message): void => script.step(1, { type: 'message', message, senderUuid: scriptedUuid(2) });
-    expect(() => send(answer)).toThrow(refusal);
-    expect(() => send({ ...answer, matchIndex: 1, round: 999 })).toThrow(refusal);
+    expect(() => send(response)).toThrow(rejection);
+    expect(() => send({ ...response, matchIndex: 1, round: 999 })).toThrow(rejection);
     expect(script.status(1).commit).toBe(2);
   });
 
-  it('answers of unknown members and of foreign uuids never count (S13)', () => {
+  it('responses of unknown members and of foreign uuids never count (S13)', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     script.propose(1, Uint8Array.of(1));
     script.process(1);
     script.persist(1);
-    const answer = { type: 'appendAccepted', from: 2, to: 1, term: 2, matchIndex: 3, round: 1 } as const;
-    script.step(1, { type: 'message', message: answer, senderUuid: 'wiped' });
-    script.step(1, { type: 'message', message: { ...answer, from: 9 }, senderUuid: scriptedUuid(9) });
-    script.step(1, { type: 'message', message: { ...answer, from: 9, term: 50 }, senderUuid: scriptedUuid(9) });
+    const response = { type: 'appendAccepted', from: 2, to: 1, term: 2, matchIndex: 3, round: 1 } as const;
+    script.step(1, { type: 'message', message: response, senderUuid: 'wiped' });
+    script.step(1, { type: 'message', message: { ...response, from: 9 }, senderUuid: scriptedUuid(9) });
+    script.step(1, { type: 'message', message: { ...response, from: 9, term: 50 }, senderUuid: scriptedUuid(9) });
     expect(script.status(1)).toMatchObject({ commit: 2, term: 2, role: 'leader' });
   });
 
-  it('late and duplicate answers extend no lease', () => {
+  it('late and duplicate responses extend no lease', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     const before = script.status(1).leaseUntilMs;
-    const answer = { type: 'heartbeatResponse', from: 2, to: 1, term: 2, round: 1, lateMs: 0 } as const;
+    const response = { type: 'heartbeatResponse', from: 2, to: 1, term: 2, round: 1, lateMs: 0 } as const;
     script.advance(100);
-    for (let i = 0; i < 3; i++) script.step(1, { type: 'message', message: answer, senderUuid: scriptedUuid(2) });
+    for (let i = 0; i < 3; i++) script.step(1, { type: 'message', message: response, senderUuid: scriptedUuid(2) });
     script.process(1);
     expect(script.status(1).leaseUntilMs).toBe(before);
   });
@@ -173,11 +173,11 @@ const stored: RaftCoreOptions['stored'] = {
 };
 const options: RaftCoreOptions = { id: 1, uuid: 'u', stored, nowMs: 0, seed: 0 };
 
-describe('a store that lies is noticed at start', () => {
+describe('an inconsistent store is detected at startup', () => {
   it.each<[string, Partial<RaftCoreOptions['stored']>]>([
     ['a gap', { entries: [{ ...entry, index: 3 }] }],
     [
-      'a falling term',
+      'a decreasing term',
       {
         entries: [
           { ...entry, index: 1 },
@@ -204,8 +204,8 @@ describe('options', () => {
     ['heartbeat below two ticks', { heartbeatMs: 10 }],
     ['heartbeat above a quarter of the election timeout', { heartbeatMs: 50 }],
     ['no window', { maxInflightMessages: 0 }],
-    ['a clock bound beyond reason', { clockRateError: 0.5 }],
-  ])('%s is refused', (_name, bad) => {
+    ['clockRateError above 0.2', { clockRateError: 0.5 }],
+  ])('%s is rejected', (_name, bad) => {
     expect(() => createRaftCore({ ...options, ...bad })).toThrow(
       expect.objectContaining({ code: 'RAFT_INVALID_OPTION' }),
     );
@@ -243,8 +243,8 @@ describe('hello', () => {
       { ...peer, bootId: 'z' },
       /start 1 of uuid b, as another process does: a copied/,
     ],
-  ])('%s is refused, and says what to change', (_name, change, seen, says) => {
-    expect(helloProblem(own, { ...peer, ...change }, seen)).toMatch(says);
+  ])('%s is rejected, with the fix in the message', (_name, change, seen, message) => {
+    expect(helloProblem(own, { ...peer, ...change }, seen)).toMatch(message);
   });
 
   it.each<[string, Partial<Hello>, Hello | undefined]>([

@@ -1,9 +1,10 @@
 /**
- * Slow machines: when a voter's ticks run late too often, the leader doubles the cluster's timeouts by a log entry;
- * after a calm time it halves them again, never below what was configured. No node changes timing alone.
+ * Slow machines: when a voter's ticks are late too often, the leader doubles the cluster's timeouts through a log
+ * entry. After a period without late ticks it halves them, never below the configured values. No node changes its
+ * timing alone.
  *
- * Slow networks: answers that take longer than a lease lasts keep their leader in office, and do not let it act. Its ticks without a
- * lease count as late.
+ * Slow networks: if responses take longer than a lease lasts, the leader stays elected but may not act. Its ticks
+ * without a lease count as late.
  */
 import { encodeTiming, type Timing } from '../entry.ts';
 import { appendOwn } from './log-append.ts';
@@ -12,12 +13,15 @@ import { isVotingId } from './peers.ts';
 import type { Progress } from './progress/progress.ts';
 import type { LeaderState } from './raft-state.ts';
 
-/** A window of 60 s; 30 calm windows restore; doubling ends at 1,000 ms; late means later than a heartbeat. */
-const rules = { windowMs: 60_000, calmWindows: 30, capMs: 1000, minSamples: 100, latePerSample: 0.01 } as const;
+/**
+ * Timeouts are halved after 30 windows of 60 s without lateness, and doubled up to 1,000 ms. A tick is late if it is
+ * delayed by more than a heartbeat interval.
+ */
+const rules = { windowMs: 60_000, onTimeWindows: 30, capMs: 1000, minSamples: 100, latePerSample: 0.01 } as const;
 
 /**
- * Counts one tick lateness of a member. A voter that was late more often than is allowed in a whole window ends it: nothing that
- * follows would change the verdict, and where machines are slow enough few leaders last for a minute.
+ * Records the lateness of one tick of a member. The window ends early once a voter has exceeded the allowance of a
+ * whole window: later samples cannot change the result, and on very slow machines few leaders last for a minute.
  */
 export function noteLateness(state: LeaderState, progress: Progress, lateMs: number): void {
   progress.sampleCount += 1;
@@ -32,25 +36,25 @@ export function noteLateness(state: LeaderState, progress: Progress, lateMs: num
 /** One leader tick; at the end of a window decides about new timing. */
 export function tickAdaptiveTiming(state: LeaderState, lateMs: number): void {
   const own = state.leading.progress.get(state.id);
-  const mayAct = holdsLease(state) || isRevoked(state); // who has given up needs no lease
+  const mayAct = holdsLease(state) || isRevoked(state); // a leader that has revoked its lease needs none
   if (own !== undefined) noteLateness(state, own, mayAct ? lateMs : Infinity);
   state.leading.latenessTicks += 1;
   if (state.leading.latenessTicks * state.options.tickMs < rules.windowMs) return;
   state.leading.latenessTicks = 0;
-  const late = takeWindow(state);
-  state.leading.calmWindows = late ? 0 : state.leading.calmWindows + 1;
+  const late = closeWindow(state);
+  state.leading.onTimeWindows = late ? 0 : state.leading.onTimeWindows + 1;
   const next = late
     ? doubled(state.timing)
-    : state.leading.calmWindows >= rules.calmWindows
+    : state.leading.onTimeWindows >= rules.onTimeWindows
       ? halved(state)
       : undefined;
   if (next === undefined || !state.options.adaptiveTiming || state.leading.transfer !== null) return;
-  state.leading.calmWindows = 0;
+  state.leading.onTimeWindows = 0;
   appendOwn(state, 'timing', encodeTiming(next));
 }
 
 /** True when a voter's 99th percentile was above a heartbeat; resets the window. */
-function takeWindow(state: LeaderState): boolean {
+function closeWindow(state: LeaderState): boolean {
   let late = false;
   for (const progress of state.leading.progress.values()) {
     if (isLate(state, progress)) late = true;

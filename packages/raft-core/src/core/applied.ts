@@ -1,4 +1,4 @@
-/** After the state machine applied entries: configurations and timings among them come into force. */
+/** After the state machine applied entries: configurations and timings among them take effect. */
 import { decodeConfiguration } from '../configuration.ts';
 import { decodeTiming, entryTypeCode } from '../entry.ts';
 import type { LogIndex } from '../ids.ts';
@@ -8,8 +8,8 @@ import { setTiming, trace, type RaftState } from './raft-state.ts';
 
 const commandCode = entryTypeCode('command');
 
-/** Entries up to `index` are applied; `index` was handed out. Older reports change nothing. */
-export function takeApplied(state: RaftState, index: LogIndex): void {
+/** Entries up to `index` are applied; `index` was requested by a drain. Older reports change nothing. */
+export function handleApplied(state: RaftState, index: LogIndex): void {
   if (index <= state.applied) return;
   const from = state.applied + 1;
   state.applied = index;
@@ -22,7 +22,7 @@ export function takeApplied(state: RaftState, index: LogIndex): void {
   state.log.trimToSize(last, trailingBytes);
 }
 
-/** How far the next apply may go: committed, durable, within the byte limit. 0: nothing new. */
+/** The last index of the next apply: committed, durable, within the byte limit. 0: nothing new. */
 export function nextApply(state: RaftState): LogIndex {
   const { log, applied, options } = state;
   if (state.installing !== null || state.applyingTo !== applied) return 0;

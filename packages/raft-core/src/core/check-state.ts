@@ -5,8 +5,8 @@ import { invariant } from '../invariant.ts';
 import type { Progress } from './progress/progress.ts';
 import { isLeading, type LeaderState, type RaftState } from './raft-state.ts';
 
-/** Members of configurations that were found sound. A configuration never changes; it is replaced. */
-const soundMembers = new WeakMap<Configuration, ReadonlySet<NodeId>>();
+/** Caches the members of validated configurations, which are immutable. */
+const validatedMembers = new WeakMap<Configuration, ReadonlySet<NodeId>>();
 
 /** @throws `InvariantViolation` naming the invariant. */
 export function checkState(state: RaftState): void {
@@ -42,15 +42,15 @@ function checkLog(state: RaftState): void {
   membersOf(state.configuration);
 }
 
-/** Ids of a sound configuration's members. */
+/** Ids of a valid configuration's members. */
 function membersOf(configuration: Configuration): ReadonlySet<NodeId> {
-  const known = soundMembers.get(configuration);
+  const known = validatedMembers.get(configuration);
   if (known !== undefined) return known;
   const problem = configurationProblem(configuration);
   invariant(problem === undefined, 'I8 the configuration is sound', { problem });
   const { voters, outgoing, learners, learnersNext } = configuration;
   const ids = new Set([...voters, ...outgoing, ...learners, ...learnersNext].map(({ id }) => id));
-  soundMembers.set(configuration, ids);
+  validatedMembers.set(configuration, ids);
   return ids;
 }
 

@@ -1,4 +1,6 @@
-/** The commit rule (Raft §5.4.2): a majority holds it durably, and the entry is of the leader's own term. */
+/**
+ * The commit rule (Raft §5.4.2): a majority has stored the entry durably, and the entry is of the leader's own term.
+ */
 import type { LogIndex, NodeId } from '../ids.ts';
 import { jointValue } from './quorum/majority.ts';
 import type { LeaderState, RaftState } from './raft-state.ts';
@@ -14,7 +16,7 @@ export function advanceCommit(state: LeaderState): boolean {
   return true;
 }
 
-/** A follower's commit index: what the leader says, as far as this log is known to agree with it. */
+/** Advances a follower's commit index to the leader's, as far as its log is known to match the leader's. */
 export function followCommit(state: RaftState, index: LogIndex): void {
   if (index > state.commit) state.commit = index;
 }

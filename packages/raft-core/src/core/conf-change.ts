@@ -1,9 +1,9 @@
 /**
- * Who may change the membership when, and what happens when a change is applied.
+ * The rules for proposing and applying a membership change.
  *
- * A configuration counts from the moment its entry is applied. One change at a time: the next is proposed only when
- * all configuration entries that may be in the log are applied, and only after an entry of the leader's own term is,
- * without which single-step changes of two leaders could overlap (Ongaro's correction of 2015).
+ * A configuration takes effect when its entry is applied. Only one change is in progress at a time. The next is
+ * proposed only after all configuration entries in the log, and an entry of the leader's own term, have been applied.
+ * Without the second condition, single-step changes of two leaders could overlap (Ongaro's correction of 2015).
  */
 import {
   encodeConfiguration,
@@ -28,21 +28,23 @@ import { releaseReads } from './read-index.ts';
 import { sendHeartbeats } from './replication.ts';
 import { becomeFollower } from './role-change.ts';
 
-/** Heartbeats a learner must have answered caught up in a row, and the lag that still counts as caught up. */
+/**
+ * A learner must be caught up in this many consecutive heartbeat responses, with a lag of at most this many entries.
+ */
 const promotion = { heartbeats: 5, lagEntries: 64 } as const;
 
 /** Appends the entry of a change. @throws `RAFT_CHANGE_REFUSED` naming the rule. */
 export function proposeChange(state: LeaderState, change: ConfigurationChange, enforced: boolean): void {
   if (isChangePending(state)) {
-    refuse(
+    reject(
       `an earlier change may be pending: applied ${state.applied}, wait for ${state.leading.pendingConfigurationIndex}`,
     );
   }
-  if (state.leading.transfer !== null) refuse('a leadership transfer is in progress');
+  if (state.leading.transfer !== null) reject('a leadership transfer is in progress');
   const outcome = changeConfiguration(state.configuration, change);
-  if (outcome.configuration === undefined) refuse(outcome.problem);
+  if (outcome.configuration === undefined) reject(outcome.problem);
   const problem = enforced ? safetyProblem(state, change, outcome.configuration) : undefined;
-  if (problem !== undefined) refuse(problem);
+  if (problem !== undefined) reject(problem);
   state.leading.pendingConfigurationIndex = appendOwn(
     state,
     'configuration',
@@ -50,7 +52,7 @@ export function proposeChange(state: LeaderState, change: ConfigurationChange, e
   );
 }
 
-/** Puts an applied configuration in force. */
+/** Makes an applied configuration take effect. */
 export function applyConfiguration(state: RaftState, configuration: Configuration, index: LogIndex): void {
   setConfiguration(state, configuration, index);
   trace(state, { type: 'configuration', index, configuration });
@@ -75,20 +77,20 @@ export function leaveJointWhenDue(state: RaftState): void {
   proposeChange(state, { transition: 'leave', steps: [] }, false);
 }
 
-/** Counts heartbeat answers of a peer that keeps up; the gate a learner passes before it may vote. */
+/** Counts the consecutive heartbeat responses of a caught-up peer, which a learner needs for promotion. */
 export function noteCaughtUp(state: RaftState, progress: { match: LogIndex; caughtUpCount: number }): void {
   const caughtUp = progress.match + promotion.lagEntries >= state.commit;
   progress.caughtUpCount = caughtUp ? Math.min(progress.caughtUpCount + 1, promotion.heartbeats) : 0;
 }
 
-/** True when the peer passed the gate. */
+/** True when the peer may be promoted. */
 export function isCaughtUp(progress: { caughtUpCount: number }): boolean {
   return progress.caughtUpCount >= promotion.heartbeats;
 }
 
 /**
- * True on a leader when a majority (of both halves) knows the configuration in force to be committed, and no joint phase
- * is about to be left by itself.
+ * True on a leader when a majority (of both halves) knows that the current configuration is committed, and no joint
+ * phase is about to be left automatically.
  */
 export function isConfigurationKnown(state: RaftState): boolean {
   const { configuration, configurationIndex, id } = state;
@@ -99,11 +101,11 @@ export function isConfigurationKnown(state: RaftState): boolean {
   return known >= configurationIndex;
 }
 
-function refuse(problem: string): never {
+function reject(problem: string): never {
   throw new RaftError('RAFT_CHANGE_REFUSED', `membership change rejected: ${problem}`);
 }
 
-/** Entries before a leader's first one may hold a change: once that one is applied, so are they. */
+/** Entries of earlier terms may contain a change. They are all applied once the leader's first entry is. */
 function isChangePending(state: LeaderState): boolean {
   return state.applied < state.leading.pendingConfigurationIndex;
 }

@@ -7,7 +7,7 @@ import { isNodeId, type LogIndex, type NodeId } from '../ids.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 import type { TraceSink } from './trace.ts';
 
-/** What storage held at start; the core never reads storage itself. */
+/** The contents of storage at startup; the core never reads storage itself. */
 export interface StoredLog {
   readonly hardState: HardState;
   readonly snapshot: SnapshotRef | null;
@@ -106,7 +106,7 @@ export function resolveCoreOptions(options: RaftCoreOptions): ResolvedCoreOption
 /** No timing asks for longer vote promises, so no lease lasts longer. */
 export const maxElectionTimeoutMs: number = 10_000;
 
-/** Which relation the timing breaks, or undefined. Used for options and for proposed timings alike. */
+/** The constraint that the timing violates, or undefined. Used for options and for proposed timings alike. */
 export function timingProblem(timing: Timing, tickMs: number): string | undefined {
   const { electionTimeoutMs, heartbeatMs } = timing;
   if (!(electionTimeoutMs >= 100 && electionTimeoutMs <= maxElectionTimeoutMs)) {

@@ -1,28 +1,28 @@
 /**
- * What the core wants done: one record, refilled by every `drain`. The driver owes this order:
+ * The core's output: one record, refilled by every `drain`. The driver must keep this order:
  *
  * - **O1** `revoke` takes effect before any message of the same drain is sent.
  * - **O2** `hardState` is durable before the entries of the same drain are written.
  * - **O3** `truncateFrom` and the appended range are one atomic, synced batch.
- * - **O4** `sendAfterPersist` leaves after the drain's storage part is durable, `sendNow` any time after O1.
- * - **O8** one storage part in flight: the core hands out no other until `persisted`.
+ * - **O4** `sendAfterPersist` is sent after the drain's storage part is durable, `sendNow` any time after O1.
+ * - **O8** one storage part in flight: the core issues no other until `persisted`.
  * - **O9** apply in order, up to `applyTo`, then `applied`.
  * - **O10** `snapshotInstall`: log replaced durably, state machine restored, then `snapshotReady`.
  *
  * O5 to O7 bind the core itself: which messages wait for storage (`outbox.ts`), when a candidate's own vote counts
- * (`election.ts`), and what a report of storage still vouches for after a truncation (`persistence.ts`).
+ * (`election.ts`), and which entries a `persisted` event still confirms after a truncation (`persistence.ts`).
  */
 import type { HardState } from '../hard-state.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Message } from '../message.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 
-/** Names one storage part. Handed back by `persisted`; compared by value. */
+/** Identifies one storage part. Passed back in `persisted`; compared by value. */
 export interface PersistToken {
   readonly term: Term;
   /** Last index that is durable when this part is. */
   readonly lastIndex: LogIndex;
-  /** Truncation generation the part was made in; an older one no longer vouches for entries (O7). */
+  /** Truncation generation the part was made in; an older one no longer confirms entries (O7). */
   readonly generation: number;
   /** Counts parts of this process; distinguishes two otherwise equal tokens. */
   readonly sequence: number;
@@ -52,9 +52,15 @@ export interface Effects {
   appendTo: LogIndex;
   /** Set when anything is to be stored. */
   persistToken: PersistToken | null;
-  /** Need nothing stored first: leader appends, heartbeats, pre-votes and their responses, vote requests whose last entry is durable already. */
+  /**
+   * Messages that need no write first: leader appends, heartbeats, pre-votes and their responses, vote requests whose
+   * last entry is durable already.
+   */
   sendNow: Message[];
-  /** Leave once this drain’s storage part is durable: votes, append acknowledgements, vote requests whose last entry is in it. */
+  /**
+   * Sent once this drain’s storage part is durable: votes, append acknowledgements, vote requests whose last entry is
+   * in it.
+   */
   sendAfterPersist: Message[];
   /** Apply entries after the last applied one up to here; 0: nothing new. */
   applyTo: LogIndex;
@@ -62,7 +68,7 @@ export interface Effects {
   snapshotInstall: SnapshotRef | null;
   needEntries: EntryRequest[];
   readStates: ReadState[];
-  /** Leadership of `term` may be acted on until then, by the clock that `nowMs` comes from. */
+  /** Leadership of `term` may be exercised until then, by the clock that `nowMs` comes from. */
   lease: { readonly term: Term; readonly validUntilMs: number } | null;
 }
 
@@ -85,7 +91,7 @@ export function createEffects(): Effects {
   };
 }
 
-/** Empties the record. Arrays are replaced, so that one handed to a transport stays intact. */
+/** Empties the record. Arrays are replaced, so that one passed to a transport stays intact. */
 export function clearEffects(effects: Effects): void {
   effects.revoke = null;
   effects.hardState = null;

@@ -1,8 +1,9 @@
 /**
- * Elections (Raft §5.2, §5.4.1; pre-vote: thesis §9.6): who may ask, who may grant, how answers are counted.
+ * Elections (Raft §5.2, §5.4.1; pre-vote: thesis §9.6): campaigning, granting votes and counting them.
  *
- * A vote is granted when no promise forbids it, the candidate's log is at least as new, and no other candidate of the
- * term has it. Whether the voter knows the candidate, or votes itself, does not matter: its configuration may lag.
+ * A vote is granted when no vote promise forbids it, the candidate's log is at least as up to date, and the node has
+ * not voted for another candidate in the term. It does not matter whether the candidate or the node is a voter in the
+ * node's own configuration, because that may lag.
  */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from '../message.ts';
@@ -10,10 +11,10 @@ import { followCommit } from './commit.ts';
 import { send } from './outbox.ts';
 import { isVotingId, otherVoters } from './peers.ts';
 import { isDiskStalled } from './persistence.ts';
-import { refusalMs, remainingLeaseMs } from './promise.ts';
+import { voteDenialMs, remainingLeaseMs } from './vote-promise.ts';
 import { jointTally, type Tally } from './quorum/majority.ts';
 import { hasUnappliedConfiguration, isPromotable, trace, type RaftState } from './raft-state.ts';
-import { giveWay, headStartMs, meetRival, missVote } from './rival.ts';
+import { deferToCandidate, headStartMs, noteCompetingCandidate, noteDeniedVote } from './competing-candidates.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role-change.ts';
 
 /** Starts a pre-vote unless a rule forbids it; returns the rule. */
@@ -36,7 +37,10 @@ export function campaign(state: RaftState, reason: string): string | undefined {
   return undefined;
 }
 
-/** Campaigns at once by order of the old leader, whose lease is over. Returns the rule that forbids it. */
+/**
+ * Campaigns immediately on the old leader's TimeoutNow, after its lease was released or expired. Returns the rule that
+ * forbids it, if any.
+ */
 export function campaignByTransfer(state: RaftState): string | undefined {
   const problem = campaignProblem(state, true);
   if (problem !== undefined) return problem;
@@ -44,19 +48,19 @@ export function campaignByTransfer(state: RaftState): string | undefined {
   return undefined;
 }
 
-/** Answers "would you vote for me?" from memory. */
-export function answerPreVote(state: RaftState, request: PreVoteRequest): void {
-  const waitMs = state.role === 'leader' ? state.timing.electionTimeoutMs : refusalMs(state, false);
+/** Responds to a pre-vote request without writing to storage. */
+export function handlePreVoteRequest(state: RaftState, request: PreVoteRequest): void {
+  const waitMs = state.role === 'leader' ? state.timing.electionTimeoutMs : voteDenialMs(state, false);
   const headStart = headStartMs(state, request);
-  const refusal =
-    preVoteRefusal(state, request, waitMs) ?? (headStart > 0 ? `campaigns before ${request.from}` : undefined);
-  const granted = refusal === undefined;
+  const denial =
+    preVoteDenial(state, request, waitMs) ?? (headStart > 0 ? `campaigns before ${request.from}` : undefined);
+  const granted = denial === undefined;
   trace(state, {
     type: 'preVote',
     candidate: request.from,
     term: request.term,
     granted,
-    reason: refusal ?? 'log is up to date',
+    reason: denial ?? 'log is up to date',
   });
   send(state, {
     type: 'preVoteResponse',
@@ -68,25 +72,25 @@ export function answerPreVote(state: RaftState, request: PreVoteRequest): void {
     commit: state.commit,
     commitTerm: state.log.termAt(state.commit) ?? 0,
   });
-  if (granted) giveWay(state, request);
+  if (granted) deferToCandidate(state, request);
 }
 
-/** Answers a vote request of the current term; a grant is sent once it is durable. */
-export function answerVote(state: RaftState, request: VoteRequest): void {
-  const refusal = voteRefusal(state, request);
-  const granted = refusal === undefined;
+/** Responds to a vote request of the current term; a grant is sent once it is durable. */
+export function handleVoteRequest(state: RaftState, request: VoteRequest): void {
+  const denial = voteDenial(state, request);
+  const granted = denial === undefined;
   if (granted) {
     state.vote = request.from;
     state.electionElapsed = 0;
   } else {
-    meetRival(state, request);
+    noteCompetingCandidate(state, request);
   }
   trace(state, {
     type: 'vote',
     candidate: request.from,
     term: request.term,
     granted,
-    reason: refusal ?? 'log is up to date',
+    reason: denial ?? 'log is up to date',
   });
   const { id: from, term } = state;
   const remainingMs = remainingLeaseMs(state);
@@ -94,9 +98,10 @@ export function answerVote(state: RaftState, request: VoteRequest): void {
 }
 
 /**
- * Takes over what the sender knows committed, where this log has that very entry. A configuration may be in force at
- * some members and unknown to others that hold its entry: a candidate that asks the wrong voters, and a voter that
- * refuses the candidate but does not know that it may campaign itself. With this both learn the change.
+ * Adopts the sender's commit index if this log has the matching entry. A configuration may have taken effect at some
+ * members while others have its entry but do not know that it is committed. A candidate would then ask the wrong
+ * voters, and a voter would deny the candidate without knowing that it may campaign itself. This lets both learn of the
+ * change.
  */
 export function learnCommit(state: RaftState, message: PreVoteRequest | PreVoteResponse): void {
   const { commit, commitTerm } = message;
@@ -104,24 +109,24 @@ export function learnCommit(state: RaftState, message: PreVoteRequest | PreVoteR
   if (state.log.matches(commit, commitTerm)) followCommit(state, commit);
 }
 
-/** Counts a pre-vote answer for the candidacy under way. */
-export function takePreVote(state: RaftState, answer: PreVoteResponse): void {
-  if (!answer.granted && answer.remainingMs > 0) noteRetry(state, answer.remainingMs);
-  recordVote(state, answer.from, answer.granted);
+/** Counts a pre-vote response for the current campaign. */
+export function handlePreVoteResponse(state: RaftState, response: PreVoteResponse): void {
+  if (!response.granted && response.remainingMs > 0) noteRetry(state, response.remainingMs);
+  recordVote(state, response.from, response.granted);
   const outcome = tally(state);
   if (outcome === 'won') startElection(state, false, 'won the pre-vote');
   if (outcome === 'lost') loseElection(state, 'lost the pre-vote');
 }
 
 /** Counts a vote. */
-export function takeVote(state: RaftState, answer: VoteResponse): void {
-  recordVote(state, answer.from, answer.granted);
-  if (!answer.granted) missVote(state);
+export function handleVoteResponse(state: RaftState, response: VoteResponse): void {
+  recordVote(state, response.from, response.granted);
+  if (!response.granted) noteDeniedVote(state);
   decideElection(state);
 }
 
 /** This node's vote for itself is durable: it counts now (O6). */
-export function takeOwnVote(state: RaftState): void {
+export function countOwnVote(state: RaftState): void {
   if (state.role !== 'candidate' || state.votes.has(state.id)) return;
   state.votes.set(state.id, true);
   decideElection(state);
@@ -138,7 +143,7 @@ function campaignProblem(state: RaftState, transferred: boolean): string | undef
   if (!isPromotable(state)) return 'is not a voter';
   if (hasUnappliedConfiguration(state)) return 'a committed configuration is not applied yet';
   if (isDiskStalled(state)) return 'its disk is stalled, so its own vote would never count';
-  const waitMs = refusalMs(state, transferred);
+  const waitMs = voteDenialMs(state, transferred);
   return waitMs > 0 ? `a vote promise lasts ${Math.ceil(waitMs)} ms more` : undefined;
 }
 
@@ -172,23 +177,23 @@ function tally(state: RaftState): Tally {
   return jointTally(state.voterIds, state.outgoingIds, (id) => state.votes.get(id));
 }
 
-/** The earliest time at which a refusing voter may change its mind. */
+/** Records the earliest time at which a voter that denied the pre-vote may grant it. */
 function noteRetry(state: RaftState, remainingMs: number): void {
   const retryAtMs = state.nowMs + remainingMs;
   state.retryAtMs = state.retryAtMs === 0 ? retryAtMs : Math.min(state.retryAtMs, retryAtMs);
 }
 
-function preVoteRefusal(state: RaftState, request: PreVoteRequest, waitMs: number): string | undefined {
+function preVoteDenial(state: RaftState, request: PreVoteRequest, waitMs: number): string | undefined {
   if (waitMs > 0) return `a vote promise lasts ${Math.ceil(waitMs)} ms more`;
   if (request.term <= state.term) return `term ${request.term} is not above ${state.term}`;
   return isUpToDate(state, request.lastTerm, request.lastIndex) ? undefined : 'log is behind';
 }
 
-function voteRefusal(state: RaftState, request: VoteRequest): string | undefined {
+function voteDenial(state: RaftState, request: VoteRequest): string | undefined {
   if (state.vote === request.from) return undefined;
   if (state.vote !== 0) return `voted for ${state.vote}`;
   if (state.leaderId !== 0) return `follows ${state.leaderId}`;
-  const waitMs = refusalMs(state, request.transfer);
+  const waitMs = voteDenialMs(state, request.transfer);
   if (waitMs > 0) return `a vote promise lasts ${Math.ceil(waitMs)} ms more`;
   return isUpToDate(state, request.lastTerm, request.lastIndex) ? undefined : 'log is behind';
 }

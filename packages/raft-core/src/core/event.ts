@@ -1,6 +1,6 @@
 /**
- * Everything that can happen to the core. Each event documents who raises it and what it assumes; a wrong event throws
- * `RaftError` and changes nothing.
+ * The core's inputs. Each event documents who raises it and what it assumes; an invalid event throws `RaftError` and
+ * changes nothing.
  */
 import type { ConfigurationChange } from '../configuration.ts';
 import type { Entry, Timing } from '../entry.ts';
@@ -38,9 +38,9 @@ export type RaftEvent =
    */
   | { readonly type: 'readIndex'; readonly requestId: number; readonly byQuorum?: boolean }
   /**
-   * Hand leadership to `target`, 0 for the best-matched live voter. Revokes the lease for the rest of the term;
-   * without success within two election timeouts the node sends Goodbye and steps down. `leased` has no effect: the lease is always
-   * revoked before the target campaigns. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
+   * Transfer leadership to `target`, 0 for the most up-to-date live voter. Revokes the lease for the rest of the term;
+   * without success within two election timeouts the node sends Goodbye and steps down. `leased` has no effect: the
+   * lease is always revoked before the target campaigns. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
    */
   | { readonly type: 'transfer'; readonly target: NodeId; readonly leased?: boolean }
   /** Acknowledges `Effects.revoke`: nothing acts on the lease of `term` any longer. */
@@ -51,7 +51,7 @@ export type RaftEvent =
   | { readonly type: 'peerUnreachable'; readonly peer: NodeId }
   /** The storage part of the drain with this token is durable. */
   | { readonly type: 'persisted'; readonly token: PersistToken }
-  /** Entries up to `index` are applied; configurations and timings among them are in force now. */
+  /** Entries up to `index` are applied; configurations and timings among them take effect now. */
   | { readonly type: 'applied'; readonly index: LogIndex }
   /**
    * Responds to an `EntryRequest`: entries read from storage, beginning with `from`; at least two when there are. An empty
@@ -70,7 +70,7 @@ export type RaftEvent =
   | { readonly type: 'snapshotReady'; readonly snapshot: SnapshotRef; readonly firstIndex: LogIndex }
   /** A snapshot reached the peer's storage. */
   | { readonly type: 'snapshotSent'; readonly peer: NodeId }
-  /** Sending a snapshot failed; the peer is probed and asked again. */
+  /** Sending a snapshot failed; the peer is probed and the snapshot is offered again. */
   | { readonly type: 'snapshotFailed'; readonly peer: NodeId };
 
 export type RaftEventType = RaftEvent['type'];

@@ -1,19 +1,19 @@
-/** A follower: takes the leader's entries, keeps its promise, campaigns when the leader is lost. */
+/** A follower: it appends the leader's entries, keeps its vote promise, and campaigns when the leader is lost. */
 import type { Entry } from '../entry.ts';
 import type { AppendRequest, Heartbeat, SnapshotOffer, TimeoutNow } from '../message.ts';
 import { followCommit } from './commit.ts';
 import { campaign, campaignByTransfer } from './election.ts';
 import { appendForeign, truncateLog } from './log-append.ts';
 import { send } from './outbox.ts';
-import { heardLeader, refusalMs, releasePromise } from './promise.ts';
+import { heardLeader, voteDenialMs, releasePromise } from './vote-promise.ts';
 import { isPromotable, trace, type RaftState } from './raft-state.ts';
 import { considerSnapshot } from './snapshot-rules.ts';
 
-/** Ticks after the end of the promise: the successor campaigns first, other suspecting voters two ticks later. */
+/** Ticks after the vote promise expires: the successor campaigns first, other suspecting voters two ticks later. */
 const suspectWait = { successor: 1, other: 3 } as const;
 
 /** Consistency check and append (Raft §5.3). */
-export function takeAppend(state: RaftState, message: AppendRequest): void {
+export function handleAppend(state: RaftState, message: AppendRequest): void {
   heardLeader(state, message.from, message.promiseMs);
   if (state.installing !== null) return;
   const { prevIndex, prevTerm, entries } = message;
@@ -29,7 +29,7 @@ export function takeAppend(state: RaftState, message: AppendRequest): void {
   }
 }
 
-export function takeHeartbeat(state: RaftState, message: Heartbeat): void {
+export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   heardLeader(state, message.from, message.promiseMs);
   state.successor = message.successor;
   followCommit(state, message.commit);
@@ -38,22 +38,22 @@ export function takeHeartbeat(state: RaftState, message: Heartbeat): void {
   state.lateMs = 0;
 }
 
-export function takeSnapshotOffer(state: RaftState, message: SnapshotOffer): void {
+export function handleSnapshotOffer(state: RaftState, message: SnapshotOffer): void {
   heardLeader(state, message.from, message.promiseMs);
   considerSnapshot(state, message);
 }
 
 /**
- * The leader ordered a campaign, which promises to it do not forbid. Leaders of earlier versions also send it while
- * they still act: that is ignored, and they repeat it once they have stopped.
+ * The leader requested a campaign, which overrides vote promises to it. Leaders of earlier versions also send
+ * TimeoutNow while they still act. That is ignored, and they resend it once they have stopped.
  */
-export function takeTimeoutNow(state: RaftState, message: TimeoutNow): void {
+export function handleTimeoutNow(state: RaftState, message: TimeoutNow): void {
   const reason = message.stopped ? campaignByTransfer(state) : 'the leader still acts';
   if (reason !== undefined) trace(state, { type: 'ignored', message: 'timeoutNow', from: message.from, reason });
 }
 
-/** The leader of this term gave up: the successor campaigns at once, others a few ticks later. */
-export function takeGoodbye(state: RaftState): void {
+/** The leader of this term stepped down: the successor campaigns immediately, others a few ticks later. */
+export function handleGoodbye(state: RaftState): void {
   releasePromise(state);
   if (state.successor === state.id) campaign(state, 'the leader stepped down');
 }
@@ -61,7 +61,7 @@ export function takeGoodbye(state: RaftState): void {
 /** One tick of a follower or candidate. */
 export function tickFollower(state: RaftState): void {
   state.electionElapsed += 1;
-  if (!isPromotable(state) || refusalMs(state, false) > 0) return;
+  if (!isPromotable(state) || voteDenialMs(state, false) > 0) return;
   const reason = dueReason(state);
   if (reason === undefined) return;
   state.electionElapsed = 0;
@@ -78,12 +78,15 @@ function dueReason(state: RaftState): string | undefined {
   return state.electionElapsed >= silenceWait(state) ? 'heard no leader' : undefined;
 }
 
-/** The successor gives a silent leader one more heartbeat. Others wait at random, so that few of them stand at once. */
+/**
+ * The successor gives a silent leader one more heartbeat. Others wait at random, so that few of them campaign
+ * concurrently.
+ */
 function silenceWait(state: RaftState): number {
   return state.successor === state.id ? state.electionTicks + state.heartbeatTicks : state.electionWait;
 }
 
-/** Keeps entries that agree, replaces the rest from the first that differs. A stale append removes nothing. */
+/** Keeps entries that match, replaces the rest from the first that differs. A stale append removes nothing. */
 function mergeEntries(state: RaftState, prevIndex: number, entries: readonly Entry[]): void {
   const { log } = state;
   const known = Math.min(log.lastIndex - prevIndex, entries.length);

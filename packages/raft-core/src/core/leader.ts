@@ -14,11 +14,11 @@ import { releaseReads } from './read-index.ts';
 import { acceptAppend, probeLostAppend, rejectAppend, sendHeartbeats } from './replication.ts';
 import { becomeFollower } from './role-change.ts';
 
-/** Answers a leader counts. */
-export type LeaderAnswer = AppendAccepted | AppendRejected | HeartbeatResponse;
+/** The responses that a leader handles. */
+export type FollowerResponse = AppendAccepted | AppendRejected | HeartbeatResponse;
 
-/** Takes an answer of the current term from a member. */
-export function takeAnswer(state: LeaderState, progress: Progress, message: LeaderAnswer): void {
+/** Handles a response of the current term from a member. */
+export function handleResponse(state: LeaderState, progress: Progress, message: FollowerResponse): void {
   progress.recentActive = true;
   progress.lastActiveMs = state.nowMs;
   progress.ackedRound = Math.max(progress.ackedRound, message.round);
@@ -32,14 +32,14 @@ export function takeAnswer(state: LeaderState, progress: Progress, message: Lead
       rejectAppend(state, progress, message);
       break;
     case 'heartbeatResponse':
-      takeHeartbeatResponse(state, progress, message);
+      handleHeartbeatResponse(state, progress, message);
       break;
   }
   releaseReads(state);
 }
 
-/** Which number of the answer contradicts what this leader sent, or undefined. */
-export function answerProblem(state: LeaderState, message: LeaderAnswer): string | undefined {
+/** The field of the response that contradicts what this leader sent, or undefined. */
+export function responseProblem(state: LeaderState, message: FollowerResponse): string | undefined {
   if (message.round > state.leading.round) return `round ${message.round} was never begun`;
   if (message.type !== 'appendAccepted' || message.matchIndex <= state.log.lastIndex) return undefined;
   return `match ${message.matchIndex} is above the last index ${state.log.lastIndex}`;
@@ -48,7 +48,7 @@ export function answerProblem(state: LeaderState, message: LeaderAnswer): string
 /** One tick of a leader. */
 export function tickLeader(state: LeaderState, lateMs: number): void {
   state.electionElapsed += 1;
-  state.leading.heartbeatElapsed += 1 + Math.floor(lateMs / state.options.tickMs); // a heartbeat is due by time, however few ticks came
+  state.leading.heartbeatElapsed += 1 + Math.floor(lateMs / state.options.tickMs); // heartbeats follow elapsed time, even if ticks were missed
   state.leaderSeenMs = state.nowMs;
   if (state.electionElapsed >= state.electionTicks) {
     state.electionElapsed = 0;
@@ -80,10 +80,10 @@ function checkQuorum(state: LeaderState): boolean {
   return outcome === 'won';
 }
 
-function takeHeartbeatResponse(state: LeaderState, progress: Progress, message: HeartbeatResponse): void {
+function handleHeartbeatResponse(state: LeaderState, progress: Progress, message: HeartbeatResponse): void {
   noteLateness(state, progress, message.lateMs);
   noteCaughtUp(state, progress);
-  progress.commitKnowledge.heard(message.round);
+  progress.commitKnowledge.acknowledged(message.round);
   continueTransfer(state);
   progress.probeSent = false;
   const stuck = progress.match === progress.matchAtHeartbeat && progress.match < state.log.lastIndex;

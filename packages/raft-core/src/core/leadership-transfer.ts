@@ -1,10 +1,10 @@
 /**
- * Handing over leadership (thesis §3.10) in the one order that is safe with leases: the lease is revoked for the rest of the term,
- * whatever acts on it ends, and only then the target is told to campaign past all promises.
+ * Leadership transfer (thesis §3.10), in the only order that is safe with leases. The lease is revoked for the rest of
+ * the term, the work under it stops, and only then is the target asked to campaign regardless of vote promises.
  *
- * The target must hold the whole log and know the membership in force: a node that does not know yet that it votes would ignore the
- * order, and one that asks former members for votes may lose. Without success within two election timeouts the leader says Goodbye,
- * which frees an election at once, and steps down.
+ * The target must have the whole log and know the current membership. A node that does not yet know that it is a voter
+ * would ignore TimeoutNow, and a node that asks former members for votes may lose. If the transfer has not succeeded
+ * within two election timeouts, the leader sends Goodbye, which allows an immediate election, and steps down.
  */
 import { RaftError } from '../errors.ts';
 import type { NodeId } from '../ids.ts';
@@ -15,7 +15,7 @@ import { trace, type LeaderState } from './raft-state.ts';
 import { sendHeartbeats } from './replication.ts';
 import { becomeFollower } from './role-change.ts';
 
-/** Begins a leadership transfer to `target`, 0 for the best-matched live voter. @throws `RAFT_TRANSFER_REFUSED`. */
+/** Begins a leadership transfer to `target`, 0 for the most up-to-date live voter. @throws `RAFT_TRANSFER_REFUSED`. */
 export function beginTransfer(state: LeaderState, target: NodeId, reason: string): void {
   const chosen = target === 0 ? bestSuccessor(state) : target;
   const problem = transferProblem(state, chosen);
@@ -28,11 +28,11 @@ export function beginTransfer(state: LeaderState, target: NodeId, reason: string
     elapsedTicks: state.leading.transfer?.elapsedTicks ?? 0,
     timeoutNowSent: false,
   };
-  tellMembership(state, chosen);
+  sendMembership(state, chosen);
   continueTransfer(state);
 }
 
-/** Sends TimeoutNow once the lease is over and the target has caught up. */
+/** Sends TimeoutNow once the lease is released or expired and the target has caught up. */
 export function continueTransfer(state: LeaderState): void {
   const { transfer } = state.leading;
   if (transfer === null || transfer.timeoutNowSent || !isLeaseOver(state)) return;
@@ -43,7 +43,10 @@ export function continueTransfer(state: LeaderState): void {
   send(state, { type: 'timeoutNow', from: state.id, to: transfer.target, term: state.term, stopped: true });
 }
 
-/** One tick of a transfer: resends TimeoutNow each heartbeat, gives up after two election timeouts, but never before the lease is over. */
+/**
+ * One tick of a transfer: resends TimeoutNow each heartbeat, and steps down after two election timeouts, but never
+ * before the lease is released or expired.
+ */
 export function tickTransfer(state: LeaderState): void {
   const { transfer } = state.leading;
   if (transfer === null) return;
@@ -56,7 +59,7 @@ export function tickTransfer(state: LeaderState): void {
   continueTransfer(state);
 }
 
-/** Another membership is in force: the target learns of it, or another one is chosen if it is no longer a voter. */
+/** After a membership change, informs the target, or chooses another target if it is no longer a voter. */
 export function retargetTransfer(state: LeaderState): void {
   const { transfer } = state.leading;
   if (transfer === null) return;
@@ -66,11 +69,14 @@ export function retargetTransfer(state: LeaderState): void {
     transfer.target = target;
     transfer.timeoutNowSent = false;
   }
-  tellMembership(state, transfer.target);
+  sendMembership(state, transfer.target);
   continueTransfer(state);
 }
 
-/** Says Goodbye to all members, which voids their promises, and steps down. Only once nothing acts on the lease. */
+/**
+ * Sends Goodbye to all members, which voids their vote promises, and steps down. Called only once nothing acts on the
+ * lease.
+ */
 function giveUpLeadership(state: LeaderState, reason: string): void {
   trace(state, { type: 'transfer', target: state.leading.transfer?.target ?? 0, step: 'giveUp' });
   for (const progress of state.leading.progress.values()) {
@@ -80,12 +86,12 @@ function giveUpLeadership(state: LeaderState, reason: string): void {
   becomeFollower(state, state.term, 0, reason);
 }
 
-/** A heartbeat says what is committed; the next regular one may be an interval away. */
-function tellMembership(state: LeaderState, target: NodeId): void {
+/** A heartbeat carries the commit index; the next regular heartbeat may be a whole interval away. */
+function sendMembership(state: LeaderState, target: NodeId): void {
   if (!knowsMembership(state, target)) sendHeartbeats(state);
 }
 
-/** True when the target has answered a heartbeat that told it the commit index of the configuration in force. */
+/** True when the target has acknowledged a heartbeat whose commit index covers the current configuration. */
 function knowsMembership(state: LeaderState, target: NodeId): boolean {
   return (state.leading.progress.get(target)?.commitKnowledge.known ?? 0) >= state.configurationIndex;
 }

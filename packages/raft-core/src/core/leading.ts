@@ -1,9 +1,9 @@
-/** What only a leader has: made when an election is won, gone with the leadership. */
+/** Leader-only state: created when an election is won, and discarded when the leader steps down. */
 import type { LogIndex, NodeId } from '../ids.ts';
 import type { EntryRequest, ReadState } from './effect.ts';
 import type { Progress } from './progress/progress.ts';
 
-/** A transfer of leadership under way. */
+/** A leadership transfer in progress. */
 export interface Transfer {
   target: NodeId;
   elapsedTicks: number;
@@ -20,9 +20,11 @@ export interface PendingRead {
 export interface Leading {
   /** One for each member, this node included; ascending ids. */
   readonly progress: Map<NodeId, Progress>;
-  /** First entry of the term, empty: once it is committed, so is all before it. */
+  /** First entry of the term, empty: once it is committed, so are all earlier entries. */
   readonly noopIndex: LogIndex;
-  /** The next change of members waits until this is applied: first `noopIndex`, later the last change that was appended. */
+  /**
+   * The next membership change waits until this is applied: first `noopIndex`, later the last change that was appended.
+   */
   pendingConfigurationIndex: LogIndex;
   uncommittedBytes: number;
   heartbeatElapsed: number;
@@ -41,13 +43,13 @@ export interface Leading {
   readStates: ReadState[];
   needEntries: EntryRequest[];
   latenessTicks: number;
-  calmWindows: number;
+  onTimeWindows: number;
 }
 
-/** Rounds whose start is remembered; older acknowledgements prove nothing about time. */
+/** The number of rounds whose start time is kept. Acknowledgements of older rounds cannot extend the lease. */
 export const roundCapacity = 4096;
 
-/** The beginning of a term whose first entry is going to be `noopIndex`. */
+/** The initial state for a term whose first entry will be `noopIndex`. */
 export function createLeading(noopIndex: LogIndex, uncommittedBytes: number): Leading {
   return {
     progress: new Map(),
@@ -66,6 +68,6 @@ export function createLeading(noopIndex: LogIndex, uncommittedBytes: number): Le
     readStates: [],
     needEntries: [],
     latenessTicks: 0,
-    calmWindows: 0,
+    onTimeWindows: 0,
   };
 }

@@ -1,13 +1,13 @@
 /**
  * Lease rounds: how a leader knows until when no other leader can exist (docs/concepts/leases.md).
  *
- * Every heartbeat and append carries a round number; answers echo it. The leader remembers when each round began, on
- * its own clock, and the promise it asked for. The newest round that a quorum of voters acknowledged (both halves when joint,
- * learners never) gives
+ * Every heartbeat and append carries a round number; responses echo it. The leader records when each round began, on
+ * its own clock, and the vote promise that it asked for. The newest round that a quorum of voters acknowledged (both
+ * halves when joint, learners never) gives
  *
  *     validUntil = begin + promise · (1 − ρ) / (1 + ρ) − margin
  *
- * where ρ bounds each clock's rate error. Times of different machines are never compared: only round numbers travel.
+ * where ρ bounds each clock's rate error. Times of different machines are never compared: only round numbers are sent.
  */
 import type { NodeId } from '../ids.ts';
 import { roundCapacity } from './leading.ts';
@@ -15,9 +15,9 @@ import { jointValue } from './quorum/majority.ts';
 import { isLeading, trace, type LeaderState, type RaftState } from './raft-state.ts';
 
 /**
- * Begins a new round now and returns its number. The promise that a leader asks for grows with the timing and never shrinks: a voter
- * that acknowledges a round counts for all earlier ones, and has promised at least what those asked for. Shorter timing therefore
- * shortens promises from the next election on.
+ * Begins a new round now and returns its number. The vote promise that a leader asks for grows with the timing and
+ * never shrinks: a voter that acknowledges a round counts for all earlier ones, and has promised at least what those
+ * asked for. Shorter timing therefore shortens vote promises from the next election on.
  */
 export function beginRound(state: LeaderState): number {
   state.leading.askedPromiseMs = Math.max(state.leading.askedPromiseMs, state.timing.electionTimeoutMs);
@@ -28,7 +28,7 @@ export function beginRound(state: LeaderState): number {
   return state.leading.round;
 }
 
-/** The round for an append: a new one once per millisecond, so that the memory of rounds spans seconds. */
+/** The round for an append: a new one once per millisecond, so that the recorded rounds span seconds. */
 export function currentRound(state: LeaderState): number {
   const startMs = state.leading.roundStartMs[state.leading.round % roundCapacity] as number;
   return state.leading.round > 0 && state.nowMs - startMs < 1 ? state.leading.round : beginRound(state);
@@ -39,7 +39,7 @@ export function quorumRound(state: LeaderState): number {
   return jointValue(state.voterIds, state.outgoingIds, (id) => ackedRound(state, id));
 }
 
-/** Extends the lease after acknowledgements. It never shrinks; what was revoked is not published (`takeLease`). */
+/** Extends the lease after acknowledgements. It never shrinks; a revoked lease is not published (`takeLease`). */
 export function renewLease(state: LeaderState): void {
   const round = quorumRound(state);
   if (round === 0 || round <= state.leading.round - roundCapacity) return;
@@ -53,12 +53,14 @@ export function renewLease(state: LeaderState): void {
   );
 }
 
-/** True when leadership of this term was given up for good: nothing renews or publishes a lease again. */
+/** True when leadership of this term was revoked permanently: nothing renews or publishes a lease again. */
 export function isRevoked(state: RaftState): boolean {
   return state.revokedTerm === state.term;
 }
 
-/** The lease to publish now, or null: only later ends, and only once the term's first entry is applied. */
+/**
+ * The lease to publish now, or null: only if its expiry has advanced, and only once the term's first entry is applied.
+ */
 export function takeLease(state: RaftState): { readonly term: number; readonly validUntilMs: number } | null {
   if (!isLeading(state) || isRevoked(state) || state.applied < state.leading.noopIndex) return null;
   if (state.leading.leaseUntilMs <= state.leading.publishedLeaseMs || state.leading.leaseUntilMs <= state.nowMs)
@@ -70,12 +72,16 @@ export function takeLease(state: RaftState): { readonly term: number; readonly v
   return { term: state.term, validUntilMs: state.leading.leaseUntilMs };
 }
 
-/** True while no other leader can exist, by this node's clock. A target that was told to campaign may lead at any time. */
+/**
+ * True while no other leader can exist, by this node's clock. A target that was sent TimeoutNow may lead at any time.
+ */
 export function holdsLease(state: RaftState): boolean {
   return isLeading(state) && !isRevoked(state) && state.nowMs < state.leading.leaseUntilMs;
 }
 
-/** Gives leadership of this term up for good. What acts on the lease must stop, and its owner say so. */
+/**
+ * Permanently revokes the lease of this term. Work under the lease must stop, and report that with `reconcilerStopped`.
+ */
 export function revokeLease(state: RaftState, reason: string): void {
   if (isRevoked(state)) return;
   state.revokedTerm = state.term;
@@ -84,7 +90,7 @@ export function revokeLease(state: RaftState, reason: string): void {
   trace(state, { type: 'revoke', term: state.term, reason });
 }
 
-/** True once nothing can act on the revoked lease: acknowledged, or its time is over. */
+/** True once nothing can act on the revoked lease: the revocation was acknowledged, or the lease has expired. */
 export function isLeaseOver(state: RaftState): boolean {
   return isRevoked(state) && (state.stoppedTerm === state.term || state.nowMs >= state.ownLeaseUntilMs);
 }

@@ -1,4 +1,4 @@
-/** The two ways entries enter the log: a leader's own, and a leader's at a follower. */
+/** The two ways entries enter the log: a leader appends its own, and a follower appends the leader's. */
 import { entryTypeCode, type Entry, type EntryType } from '../entry.ts';
 import type { LogIndex } from '../ids.ts';
 import { invariant } from '../invariant.ts';
@@ -20,8 +20,9 @@ export function appendForeign(state: RaftState, entries: readonly Entry[], from:
 }
 
 /**
- * Discards entries from `index` on: a leader's log differs. Committed entries never are. Acknowledgements of them that
- * still wait for storage were given in an earlier term and went with it.
+ * Discards entries from `index` on, because they conflict with the leader's log. Committed entries are never discarded.
+ * Acknowledgements of these entries that were waiting for storage belonged to an earlier term, and were dropped with
+ * it.
  */
 export function truncateLog(state: RaftState, index: LogIndex): void {
   invariant(index > state.commit, 'committed entries are never truncated', { index, commit: state.commit });

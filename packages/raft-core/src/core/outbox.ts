@@ -1,13 +1,14 @@
 /**
- * Which messages may leave at once and which wait for storage (O4, O5).
+ * Decides which messages are sent immediately and which wait for storage (O4, O5).
  *
- * Held back are: any message whose term is not durable, a granted vote before the vote is, an acknowledgement before
- * its entries or the promise it renews are. Pre-votes are answered from memory and promise nothing. A leader's own
+ * A message is held back until its term is durable, a granted vote until the vote is, and an acknowledgement until its
+ * entries and the vote promise that it renews are. Pre-votes need no write and make no vote promise. A leader's own
  * messages never wait: its term was durable before it won (O6, I5).
  *
- * A vote request goes out while the candidate's own vote is being stored, which saves one sync per election. A candidate that
- * crashes in between comes back in an older term and may vote for another: it never counted its own vote, so there are not
- * two votes. Those that were given it stay true as long as the log that it named survives the crash.
+ * A vote request is sent while the candidate's own vote is being stored, which saves one sync per election. A candidate
+ * that crashes in between restarts in an older term and may vote for another node. That is no double vote, because it
+ * never counted its own vote. The votes granted to it stay valid as long as the log that its request described survives
+ * the crash.
  */
 import type { Message } from '../message.ts';
 import { isHardStateDurable, type RaftState } from './raft-state.ts';
@@ -18,18 +19,23 @@ export function send(state: RaftState, message: Message): void {
   else state.ready.push(message);
 }
 
-/** Drops what rests on entries from `index` on: a snapshot takes their place and they will never be durable. */
+/** Drops acknowledgements of entries from `index` on: a snapshot replaces them, so they will never be durable. */
 export function dropHeldFrom(state: RaftState, index: number): void {
   if (state.held.length === 0) return;
   state.held = state.held.filter((message) => message.type !== 'appendAccepted' || message.matchIndex < index);
 }
 
-/** A node that no longer stands asks for no votes: a request that is still held back may name entries that the winner replaces. */
+/**
+ * A node that stops campaigning drops its vote requests: a request that is still held back may name entries that the
+ * winner replaces.
+ */
 export function withdrawVoteRequests(state: RaftState): void {
   if (state.held.length > 0) state.held = state.held.filter(({ type }) => type !== 'voteRequest');
 }
 
-/** One message of each kind and peer, the one that says most: a disk that stands still must not gather them. */
+/**
+ * Keeps only the most advanced message per type and peer, so that messages do not accumulate while the disk is stalled.
+ */
 function hold({ held }: RaftState, message: Message): void {
   for (let i = 0; i < held.length; i++) {
     const earlier = held[i] as Message;

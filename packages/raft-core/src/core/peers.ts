@@ -38,12 +38,12 @@ export function bestSuccessor(state: LeaderState): NodeId {
   return best?.id ?? 0;
 }
 
-/** Heard from within two election timeouts. */
+/** True if the peer responded within two election timeouts. */
 export function isLive(state: RaftState, progress: Progress): boolean {
   return progress.lastActiveMs >= 0 && state.nowMs - progress.lastActiveMs <= 2 * state.timing.electionTimeoutMs;
 }
 
-/** A new member counts as active at first, so that adding it cannot cost the leader its quorum check at once. */
+/** A new member counts as active at first, so that adding it cannot immediately fail the leader's quorum check. */
 function newProgress(state: LeaderState, member: Member): Progress {
   const { maxInflightMessages, maxInflightBytes } = state.options;
   const inflights = new Inflights({ maxMessages: maxInflightMessages, maxBytes: maxInflightBytes });

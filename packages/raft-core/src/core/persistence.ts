@@ -1,5 +1,5 @@
 /**
- * Handing work to storage and hearing back: one part in flight, each with a token (O2 to O8).
+ * Issues writes to storage and handles their completion: one part in flight, each with a token (O2 to O8).
  *
  * What is stored is derived, not queued: everything above `durableIndex` is written again after a truncation, and
  * `truncateFrom` is set whenever storage may still hold something there.
@@ -9,7 +9,7 @@ import type { Message } from '../message.ts';
 import type { Effects, PersistToken } from './effect.ts';
 import { isHardStateDurable, type RaftState } from './raft-state.ts';
 
-/** Fills the storage part of a drain, and with it the messages that rest on it. */
+/** Fills the storage part of a drain, and with it the messages that depend on it. */
 export function drainStorage(state: RaftState, out: Effects): void {
   if (state.inFlight !== null) return;
   if (state.installing !== null && isHardStateDurable(state)) {
@@ -30,7 +30,7 @@ export function drainStorage(state: RaftState, out: Effects): void {
   if (state.held.length > 0) out.sendAfterPersist = takeHeld(state);
 }
 
-/** Takes a report. Which rule it breaks, or undefined. */
+/** The rule that the token of a `persisted` event breaks, or undefined. */
 export function tokenProblem(state: RaftState, token: PersistToken): string | undefined {
   const expected = state.inFlight?.token;
   if (expected === undefined) return 'nothing is being stored';
@@ -43,7 +43,7 @@ export function tokenProblem(state: RaftState, token: PersistToken): string | un
 }
 
 /** The part in flight is durable. A truncation made meanwhile voids it for entries, never for the hard state (O7). */
-export function takePersisted(state: RaftState): void {
+export function handlePersisted(state: RaftState): void {
   const { inFlight } = state;
   if (inFlight === null) return;
   state.inFlight = null;
@@ -52,7 +52,7 @@ export function takePersisted(state: RaftState): void {
   state.durableIndex = Math.max(state.durableIndex, inFlight.token.lastIndex);
 }
 
-/** True when the disk has been busy with one part for longer than a promise. */
+/** True when the disk has been busy with one part for longer than an election timeout. */
 export function isDiskStalled(state: RaftState): boolean {
   return state.inFlight !== null && state.nowMs - state.inFlight.startedMs > state.timing.electionTimeoutMs;
 }
@@ -80,7 +80,10 @@ function nextToken(state: RaftState, lastIndex: LogIndex): PersistToken {
   return { term: state.term, lastIndex, generation: state.generation, sequence: state.persistSequence };
 }
 
-/** Hands the queue over whole: an array given to the caller is never written to again, not even an empty one. */
+/**
+ * Returns the whole queue and starts a new one. An array given to the caller is never mutated again, even if it is
+ * empty.
+ */
 function takeHeld(state: RaftState): Message[] {
   const { held } = state;
   state.held = [];

@@ -1,4 +1,4 @@
-/** A leader's proposals: all of a block enter the log, or none does and the error says why. */
+/** A leader's proposals: all of a block enter the log, or none does and the error gives the reason. */
 import { encodeTiming, maxEntryBytes, type Timing } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import { timingProblem } from './core-options.ts';
@@ -42,7 +42,7 @@ function checkedSize(command: Uint8Array): number {
   );
 }
 
-/** An idle leader takes any block, so that a block larger than the limit is not refused for ever. */
+/** A leader with no uncommitted data accepts any block, so that a block above the limit is not rejected forever. */
 function assertRoom(state: LeaderState, sizeBytes: number): void {
   if (state.leading.transfer !== null) {
     throw new RaftError('RAFT_PROPOSAL_DROPPED', 'a leadership transfer is in progress; retry at the next leader', {

@@ -1,5 +1,5 @@
 /**
- * The reducer's handle: `step` handles one event, `drain` hands out what must be done. No clocks, no I/O, no promises.
+ * The reducer's handle: `step` handles one event, `drain` returns the effects. No clocks, no I/O, no promises.
  *
  * Same options and same events give the same effects, byte for byte.
  */
@@ -29,15 +29,15 @@ export interface RaftCore {
    * @throws `RaftError` for a rejected event, which has changed nothing.
    */
   step(event: RaftEvent, nowMs: number): void;
-  /** Refills `out` with what is due; false when that is nothing. See `Effects` for the order owed. */
+  /** Refills `out` with the pending effects; false when there are none. See `Effects` for the required order. */
   drain(out: Effects): boolean;
   /** Entries `from..to` in memory, ending early at `maxBytes` (at least one). For storing and applying. */
   entries(from: LogIndex, to: LogIndex, maxBytes?: number): readonly Entry[];
-  /** Everything worth showing, copied. */
+  /** A copy of the node's state. */
   status(): RaftStatus;
   /**
-   * True on a leader when a majority of the members in force knows that they are, and no joint phase is about to be left
-   * automatically: members that were removed are needed no more.
+   * True on a leader when a majority of the current members knows that its configuration is committed, and no joint
+   * phase is about to be left automatically: removed members are no longer needed.
    */
   isConfigurationKnown(): boolean;
   /** Sets this node's random election wait until the next draw; for scripts and tests. Integer ≥ 1. */
@@ -56,7 +56,7 @@ export interface RaftCore {
   readonly timing: Timing;
 }
 
-/** Starts a node from what storage held. @throws `RAFT_INVALID_OPTION`, `STORAGE_CORRUPT`. */
+/** Starts a node from the contents of storage. @throws `RAFT_INVALID_OPTION`, `STORAGE_CORRUPT`. */
 export function createRaftCore(options: RaftCoreOptions): RaftCore {
   return new Core(createRaftState(options));
 }

@@ -6,10 +6,10 @@
  * - I2 boundary ≤ snapshot ≤ applied ≤ commit ≤ last, and unapplied entries are in memory.
  * - I3 `durableIndex ≤ lastIndex` and `durableIndex ≤ writtenIndex`.
  * - I4 no entry's term is above `term`.
- * - I5 a leader leads itself, its term is durable, it has a progress for each member and no other.
+ * - I5 a leader's `leaderId` is its own id, its term is durable, it has a progress for each member and no other.
  * - I6 progress: `match < next`, `match ≤ last`, and an idle window is empty.
- * - I7 `leading` is there exactly while the role is `leader`, and its uncommitted bytes are those of the log.
- * - I8 the configuration is sound.
+ * - I7 `leading` is set exactly while the role is `leader`, and its uncommitted bytes are those of the log.
+ * - I8 the configuration is valid.
  * - I9 a candidate has voted for itself, and candidates know no leader.
  * - I10 messages held back name a term ≤ `term`.
  */
@@ -28,7 +28,7 @@ import { Prng } from './prng.ts';
 import type { CoreTrace, Role } from './trace.ts';
 import { entriesProblem } from './validate-message.ts';
 
-/** A storage part handed out and not yet reported durable. */
+/** A storage part that was issued and not yet reported durable. */
 export interface PersistInFlight {
   readonly token: PersistToken;
   readonly hardState: HardState;
@@ -42,7 +42,7 @@ export interface RaftState {
   readonly prng: Prng;
   nowMs: number;
 
-  /** Timing in force, and the same in ticks. */
+  /** The current timing, and the same in ticks. */
   timing: Timing;
   electionTicks: number;
   heartbeatTicks: number;
@@ -59,19 +59,19 @@ export interface RaftState {
   storeFirst: LogIndex;
   /** Entries up to here are durable in the current truncation generation. */
   durableIndex: LogIndex;
-  /** Last index handed to storage; what lies above `durableIndex` is truncated with the next part. */
+  /** Last index passed to storage; what lies above `durableIndex` is truncated with the next part. */
   writtenIndex: LogIndex;
   /** Truncation generation: raised by each truncation (O7). */
   generation: number;
   commit: LogIndex;
   applied: LogIndex;
-  /** An apply up to here was handed out; equal to `applied` when none is under way. */
+  /** An apply up to here was requested; equal to `applied` when none is in progress. */
   applyingTo: LogIndex;
   inFlight: PersistInFlight | null;
   persistSequence: number;
-  /** Messages that rest on state not yet durable. */
+  /** Messages that depend on state that is not yet durable. */
   held: Message[];
-  /** Messages free to leave. */
+  /** Messages that may be sent. */
   ready: Message[];
 
   snapshot: SnapshotRef | null;
@@ -90,27 +90,33 @@ export interface RaftState {
   electionElapsed: number;
   /** This node's random wait, in ticks. */
   electionWait: number;
-  /** How many times as long as usual to wait at most: grows while elections are missed, until a leader is heard. */
-  patience: number;
+  /**
+   * Multiplies the random part of the election wait. It grows while elections fail, and is reset when a leader is
+   * heard.
+   */
+  backoffFactor: number;
   votes: Map<NodeId, boolean>;
 
-  /** Votes are refused until then: promise to a leader, own published lease, fresh start. */
+  /**
+   * Votes are denied until these times: the vote promise to a leader, the node's own published lease, and the wait
+   * after a restart.
+   */
   promiseUntilMs: number;
   ownLeaseUntilMs: number;
-  startRefusalUntilMs: number;
+  startupDenialUntilMs: number;
   /** The leader's connection broke. */
   suspect: boolean;
   ticksPastPromise: number;
-  /** Who should campaign first, as the leader last said. */
+  /** The node that should campaign first, according to the leader's last heartbeat. */
   successor: NodeId;
-  /** When a refused pre-vote may succeed; 0: no such hint. */
+  /** When a denied pre-vote may succeed; 0: no such hint. */
   retryAtMs: number;
-  /** Worst tick lateness since the last heartbeat answer. */
+  /** Worst tick lateness since the last heartbeat response. */
   lateMs: number;
 
   /** Exactly while this node is leader. */
   leading: Leading | null;
-  /** Leadership of this term was revoked for good (0: of none). */
+  /** The term whose lease was permanently revoked; 0: none. */
   revokedTerm: Term;
   /** Term whose reconcilers have stopped. */
   stoppedTerm: Term;
@@ -167,11 +173,11 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     leaderSeenMs: -1,
     electionElapsed: 0,
     electionWait: 0,
-    patience: 1,
+    backoffFactor: 1,
     votes: new Map(),
     promiseUntilMs: 0,
     ownLeaseUntilMs: 0,
-    startRefusalUntilMs: stored.hardState.term > 0 ? options.nowMs + promiseMs : 0,
+    startupDenialUntilMs: stored.hardState.term > 0 ? options.nowMs + promiseMs : 0,
     suspect: false,
     ticksPastPromise: 0,
     successor: 0,
@@ -195,7 +201,7 @@ export function isLeading(state: RaftState): state is LeaderState {
   return state.leading !== null;
 }
 
-/** Puts a configuration in force. */
+/** Makes a configuration take effect. */
 export function setConfiguration(state: RaftState, configuration: Configuration, index: LogIndex): void {
   state.configuration = configuration;
   state.configurationIndex = index;
@@ -203,24 +209,24 @@ export function setConfiguration(state: RaftState, configuration: Configuration,
   state.outgoingIds = configuration.outgoing.map((member) => member.id);
 }
 
-/** Puts timing in force. Promises already given keep their length. */
+/** Makes a timing take effect. Existing vote promises keep their length. */
 export function setTiming(state: RaftState, timing: Timing): void {
   state.timing = timing;
   state.electionTicks = Math.max(1, Math.ceil(timing.electionTimeoutMs / state.options.tickMs));
   state.heartbeatTicks = Math.max(1, Math.floor(timing.heartbeatMs / state.options.tickMs));
 }
 
-/** Draws a new random wait: from one to two election timeouts, and up to nine while elections are missed. */
+/** Draws a new random wait: from one to two election timeouts, and up to nine while elections fail. */
 export function redrawElectionWait(state: RaftState): void {
-  state.electionWait = state.electionTicks + state.prng.below(state.electionTicks * state.patience);
+  state.electionWait = state.electionTicks + state.prng.below(state.electionTicks * state.backoffFactor);
 }
 
-/** True when this node may campaign: a voter, by id and uuid, whose log is whole. */
+/** True when this node may campaign: a voter, by id and uuid, that is not installing a snapshot. */
 export function isPromotable(state: RaftState): boolean {
   return state.installing === null && isVoter(state.configuration, state.id, state.uuid);
 }
 
-/** True when a committed configuration is not yet in force here: campaigning with the old one would be unsafe. */
+/** True when a committed configuration is not yet applied here: campaigning with the old one would be unsafe. */
 export function hasUnappliedConfiguration(state: RaftState): boolean {
   return state.commit > state.applied && state.log.hasType(configurationCode, state.applied + 1, state.commit);
 }
@@ -237,9 +243,9 @@ export function trace(state: RaftState, event: CoreTrace): void {
 }
 
 /**
- * What the log itself proves committed. A second configuration entry is only proposed once the first is applied, so
- * all but the last one are committed; entry 1 of term 1 is written by bootstrap alone. Without this a node whose
- * commit hint was lost could campaign with a configuration two changes old, whose majority need not meet the
+ * The commit index that the log itself implies. A second configuration entry is only proposed once the first is
+ * applied, so all but the last one are committed; entry 1 of term 1 is written by bootstrap alone. Without this a node
+ * whose commit hint was lost could campaign with a configuration two changes old, whose majority need not intersect the
  * current one.
  */
 function impliedCommit(entries: readonly Entry[]): LogIndex {

@@ -1,13 +1,13 @@
 /**
- * Linearizable reads (Raft §6.4): by lease at once, else by a lease round that a quorum acknowledges after the read
- * was asked for. No read is served before the leader's own term has committed.
+ * Linearizable reads (Raft §6.4): immediately under a lease, otherwise after a lease round that a quorum acknowledges
+ * after the read was requested. No read is served before the leader's own term has committed.
  */
 import { RaftError } from '../errors.ts';
 import { holdsLease, quorumRound } from './lease.ts';
 import type { LeaderState } from './raft-state.ts';
 
 /**
- * Takes a read request of the leader's; `byQuorum` for one that trusts no clock, and so no lease.
+ * Handles a read request at the leader. `byQuorum` ignores the lease, for callers that do not trust clocks.
  * @throws `RAFT_PROPOSAL_DROPPED` when too many wait.
  */
 export function requestRead(state: LeaderState, requestId: number, byQuorum: boolean): void {
@@ -39,7 +39,7 @@ export function announceReads(state: LeaderState, round: number): void {
   }
 }
 
-/** Answers reads whose round a quorum acknowledged, at an index that covers everything committed when they began. */
+/** Releases reads whose round a quorum acknowledged, at an index that covers everything committed when they began. */
 export function releaseReads(state: LeaderState): void {
   if (state.leading.reads.length === 0 || !hasCommittedOwnTerm(state)) return;
   const round = quorumRound(state);
@@ -52,7 +52,7 @@ export function releaseReads(state: LeaderState): void {
   if (count > 0) state.leading.reads.splice(0, count);
 }
 
-/** True once an entry of the leader's own term is committed; before, its commit index may lag behind the truth. */
+/** True once an entry of the leader's own term is committed; before, its commit index may be stale. */
 export function hasCommittedOwnTerm(state: LeaderState): boolean {
   return state.commit >= state.leading.noopIndex;
 }

@@ -1,6 +1,6 @@
 /**
- * Sending the log to peers: one probe at a time where logs are not known to agree, pipelined appends within the
- * window where they do, a snapshot where the log no longer reaches back far enough.
+ * Sending the log to peers: one probe at a time where logs are not known to match, pipelined appends within the window
+ * where they do, a snapshot where the log no longer reaches back far enough.
  */
 import type { Entry } from '../entry.ts';
 import { entriesSizeBytes } from '../entry.ts';
@@ -13,7 +13,10 @@ import type { Progress } from './progress/progress.ts';
 import { trace, type LeaderState } from './raft-state.ts';
 import { announceReads, hasUnannouncedReads, releaseReads } from './read-index.ts';
 
-/** Sends every peer what it may get now. Called once per drain, so that proposals stepped together travel together. */
+/**
+ * Sends every peer the entries that it may receive now. Called once per drain, so that proposals stepped together share
+ * a message.
+ */
 export function replicateToAll(state: LeaderState): void {
   for (const progress of state.leading.progress.values()) {
     if (progress.id !== state.id) replicateTo(state, progress);
@@ -21,7 +24,10 @@ export function replicateToAll(state: LeaderState): void {
   if (hasUnannouncedReads(state)) sendHeartbeats(state);
 }
 
-/** Starts a lease round and tells every peer: commit index, promise, successor. An only voter is its own quorum. */
+/**
+ * Starts a lease round and sends every peer the commit index, vote promise and successor. An only voter is its own
+ * quorum.
+ */
 export function sendHeartbeats(state: LeaderState): void {
   const round = beginRound(state);
   const successor = bestSuccessor(state);
@@ -30,7 +36,7 @@ export function sendHeartbeats(state: LeaderState): void {
   for (const progress of state.leading.progress.values()) {
     if (progress.id === state.id) continue;
     const commit = Math.min(progress.match, state.commit);
-    progress.commitKnowledge.tell(round, commit);
+    progress.commitKnowledge.sent(round, commit);
     const { id: from, term } = state;
     send(state, { type: 'heartbeat', from, to: progress.id, term, commit, round, promiseMs, successor });
   }
@@ -39,20 +45,20 @@ export function sendHeartbeats(state: LeaderState): void {
   releaseReads(state);
 }
 
-/** Takes an acknowledgement. True when the peer's match moved. */
+/** Handles an acknowledgement. True when the peer's match moved. */
 export function acceptAppend(state: LeaderState, progress: Progress, message: AppendAccepted): boolean {
-  const news = progress.maybeUpdate(message.matchIndex);
+  const advanced = progress.maybeUpdate(message.matchIndex);
   if (progress.state === 'replicate') {
     progress.inflights.freeTo(message.matchIndex);
-    return news;
+    return advanced;
   }
   if (progress.state === 'probe' ? message.matchIndex >= progress.match : canResume(state, progress)) {
     progress.becomeReplicate();
   }
-  return news;
+  return advanced;
 }
 
-/** Takes a rejection: finds the next place to probe. */
+/** Handles a rejection: finds the next place to probe. */
 export function rejectAppend(state: LeaderState, progress: Progress, message: AppendRejected): void {
   const { rejectedIndex, hintIndex, hintTerm } = message;
   const hint = hintTerm > 0 ? state.log.lastNotAbove(hintIndex, hintTerm).index : hintIndex;
@@ -64,8 +70,9 @@ export function rejectAppend(state: LeaderState, progress: Progress, message: Ap
 }
 
 /**
- * Finds out whether appends were lost, unless the next one is about to tell: an empty one is rejected then, and else brings
- * their acknowledgement. Nothing but that opens a full window, or a peer whose disk stands still would be sent the whole log.
+ * Detects lost appends by sending an empty one, unless a regular append is about to be sent. The peer rejects it if
+ * appends were lost, and otherwise acknowledges them. Only an acknowledgement frees a full window; otherwise a peer
+ * with a stalled disk would be sent the whole log.
  */
 export function probeLostAppend(state: LeaderState, progress: Progress): void {
   if (progress.state !== 'replicate' || (!progress.isPaused && progress.next <= state.log.lastIndex)) return;
@@ -87,7 +94,7 @@ export function sendLoaded(state: LeaderState, progress: Progress, loaded: reado
   if (!progress.isPaused) sendAppend(state, progress, entries, prevTerm);
 }
 
-/** Nothing can be sent now; asking storage again at once would spin. */
+/** Nothing can be sent now; reading storage again immediately would spin. */
 function waitForHeartbeat(progress: Progress): void {
   progress.becomeProbe();
   progress.probeSent = true;
@@ -131,7 +138,7 @@ function sendAppend(state: LeaderState, progress: Progress, entries: readonly En
   }
 }
 
-/** Memory no longer holds what the peer needs: storage may, else only a snapshot helps. */
+/** The entries that the peer needs are no longer in memory: read them from storage, or else send a snapshot. */
 function fetchOrSnapshot(state: LeaderState, progress: Progress): void {
   const from = state.log.termAt(progress.next - 1) === undefined ? progress.next - 1 : progress.next;
   if (from < state.storeFirst) {
@@ -142,7 +149,9 @@ function fetchOrSnapshot(state: LeaderState, progress: Progress): void {
   state.leading.needEntries.push({ peer: progress.id, from, maxBytes: state.options.maxMessageBytes });
 }
 
-/** Only to peers that answer, a dead one would cost a transfer each time; only when it brings them forward. */
+/**
+ * Only to active peers, because every attempt for a dead peer costs a transfer, and only if it is ahead of their log.
+ */
 function offerSnapshot(state: LeaderState, progress: Progress): void {
   const { snapshot } = state;
   if (snapshot === null || !progress.recentActive || snapshot.index <= progress.match) return;
@@ -161,7 +170,7 @@ function offerSnapshot(state: LeaderState, progress: Progress): void {
   });
 }
 
-/** A peer in snapshot state can go on once the log reaches back to what it has. */
+/** A peer in snapshot state can resume replication once the leader's log reaches back to its match index. */
 function canResume(state: LeaderState, progress: Progress): boolean {
   const reached: LogIndex = progress.match;
   return reached >= progress.snapshotIndex || state.log.termAt(reached) !== undefined;

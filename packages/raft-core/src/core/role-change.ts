@@ -1,4 +1,4 @@
-/** The four roles and what each transition resets. Every other file asks for a role here. */
+/** The four roles and what each transition resets. Every other file changes roles through these functions. */
 import type { NodeId, Term } from '../ids.ts';
 import { appendOwn } from './log-append.ts';
 import { beginRound, revokeLease } from './lease.ts';
@@ -28,12 +28,12 @@ export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId, r
 /** Asks whether an election could be won; changes neither term nor vote. */
 export function becomePreCandidate(state: RaftState, reason: string): void {
   resetTimers(state);
-  state.successor = 0; // goes first once; then it waits as others do
+  state.successor = 0; // the successor has priority only once; then it waits like the others
   state.leaderId = 0;
   setRole(state, 'preCandidate', reason);
 }
 
-/** Opens a new term with a vote for itself, which counts once it is durable (O6). */
+/** Starts a new term with a vote for itself, which counts once it is durable (O6). */
 export function becomeCandidate(state: RaftState, reason: string): void {
   enterTerm(state, state.term + 1, state.id);
   resetTimers(state);
@@ -46,7 +46,7 @@ export function becomeLeader(state: RaftState): void {
   resetTimers(state);
   state.leaderId = state.id;
   state.leaderSeenMs = state.nowMs;
-  state.patience = 1;
+  state.backoffFactor = 1;
   const { commit, log } = state;
   const leading = createLeading(log.lastIndex + 1, log.sizeBytes(commit + 1, log.lastIndex));
   const leader: LeaderState = Object.assign(state, { leading });
@@ -63,7 +63,7 @@ function setRole(state: RaftState, role: RaftState['role'], reason: string): voi
   trace(state, { type: 'role', role, term: state.term, reason });
 }
 
-/** A higher term voids all answers of the old one that have not left (O4). This node's promise is stored along with it. */
+/** A higher term voids all unsent responses of the old term (O4). This node's vote promise is stored along with it. */
 function enterTerm(state: RaftState, term: Term, vote: NodeId): void {
   state.term = term;
   state.vote = vote;

@@ -1,8 +1,8 @@
 /**
- * Snapshots (Raft §7): when a follower takes one, what changes when it is installed, and what compaction forgets.
+ * Snapshots (Raft §7): when a follower accepts one, what changes when it is installed, and what compaction discards.
  *
- * A snapshot never moves log or membership back: one at or below the commit index is only acknowledged, one whose last
- * entry is in the log only advances the commit index.
+ * A snapshot never moves log or membership backwards: one at or below the commit index is only acknowledged, one whose
+ * last entry is in the log only advances the commit index.
  */
 import type { LogIndex } from '../ids.ts';
 import type { SnapshotOffer } from '../message.ts';
@@ -12,7 +12,7 @@ import { applyConfiguration } from './conf-change.ts';
 import { dropHeldFrom, send } from './outbox.ts';
 import { setTiming, trace, type RaftState } from './raft-state.ts';
 
-/** A complete snapshot of the current leader lies in storage. */
+/** A complete snapshot of the current leader is in storage. */
 export function considerSnapshot(state: RaftState, offer: SnapshotOffer): void {
   const { snapshot } = offer;
   if (state.installing !== null) return;
@@ -29,7 +29,7 @@ export function considerSnapshot(state: RaftState, offer: SnapshotOffer): void {
 }
 
 /** A snapshot is durable here. True when it was the one being installed. */
-export function takeSnapshot(state: RaftState, snapshot: SnapshotRef, firstIndex: LogIndex): boolean {
+export function handleSnapshotReady(state: RaftState, snapshot: SnapshotRef, firstIndex: LogIndex): boolean {
   const offer = state.installing?.offer;
   if (offer === undefined || !sameSnapshot(offer.snapshot, snapshot)) {
     compact(state, snapshot, firstIndex);
@@ -39,7 +39,7 @@ export function takeSnapshot(state: RaftState, snapshot: SnapshotRef, firstIndex
   return true;
 }
 
-/** Which rule a snapshot of the local state breaks, or undefined. */
+/** The rule that a snapshot of the local state breaks, or undefined. */
 export function snapshotProblem(state: RaftState, snapshot: SnapshotRef, firstIndex: LogIndex): string | undefined {
   if (state.installing !== null && sameSnapshot(state.installing.offer.snapshot, snapshot)) {
     return firstIndex === snapshot.index + 1 ? undefined : `first index ${firstIndex} is not ${snapshot.index + 1}`;
@@ -59,7 +59,10 @@ function compact(state: RaftState, snapshot: SnapshotRef, firstIndex: LogIndex):
   state.log.forgetBefore(Math.min(firstIndex - 1, state.durableIndex));
 }
 
-/** Storage and state machine equal the snapshot now: so do log, indexes, membership; only then comes the answer. */
+/**
+ * Storage and state machine now equal the snapshot. Resets the log, indexes and membership to it, and only then
+ * acknowledges.
+ */
 function finishInstall(state: RaftState, offer: SnapshotOffer): void {
   const { snapshot } = offer;
   state.installing = null;

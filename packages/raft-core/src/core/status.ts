@@ -5,7 +5,7 @@ import type { LogIndex, NodeId, Term } from '../ids.ts';
 import { isCaughtUp } from './conf-change.ts';
 import { isRevoked } from './lease.ts';
 import type { Progress, ProgressState } from './progress/progress.ts';
-import { refusalMs } from './promise.ts';
+import { voteDenialMs } from './vote-promise.ts';
 import type { RaftState } from './raft-state.ts';
 import type { Role } from './trace.ts';
 
@@ -21,9 +21,12 @@ export interface PeerStatus {
   readonly paused: boolean;
   readonly recentActive: boolean;
   readonly ackedRound: number;
-  /** The largest commit index that it is known to know: it has responded to a heartbeat of this term that carried it. */
+  /**
+   * The largest commit index that the peer is known to have received: it has responded to a heartbeat of this term that
+   * carried it.
+   */
   readonly knownCommit: LogIndex;
-  /** Passed the promotion gate: kept up for five heartbeats. */
+  /** Eligible for promotion: caught up for five heartbeats. */
   readonly caughtUp: boolean;
   /** Index of the snapshot in flight; 0: none. */
   readonly snapshotIndex: LogIndex;
@@ -61,7 +64,7 @@ export interface RaftStatus {
   readonly timingChanged: boolean;
   /** Milliseconds for which votes are denied. */
   readonly promiseLeftMs: number;
-  /** End of the lease on this node's clock; 0: none. */
+  /** Expiry of the lease on this node's clock; 0: none. */
   readonly leaseUntilMs: number;
   readonly revoked: boolean;
   readonly transferTarget: NodeId;
@@ -99,7 +102,7 @@ export function statusOf(state: RaftState): RaftStatus {
     configurationIndex: state.configurationIndex,
     timing: state.timing,
     timingChanged: state.timingChanged,
-    promiseLeftMs: refusalMs(state, false),
+    promiseLeftMs: voteDenialMs(state, false),
     leaseUntilMs: leading?.publishedLeaseMs ?? 0,
     revoked: isRevoked(state),
     transferTarget: leading?.transfer?.target ?? 0,

@@ -1,18 +1,24 @@
 /**
- * What every role does with a message before its own rules: well-formedness, terms, promises, membership.
+ * The checks that every message passes before the rules of a role: format, term, vote promises and membership.
  *
- * Refusals throw and change nothing; irrelevant messages are ignored with a trace event that says why.
+ * A rejected message throws and changes nothing. An irrelevant message is ignored, and a trace event gives the reason.
  */
 import { RaftError } from '../errors.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Heartbeat, LeaseEnded, Message } from '../message.ts';
-import { answerPreVote, answerVote, learnCommit, takePreVote, takeVote } from './election.ts';
-import { takeAppend, takeGoodbye, takeHeartbeat, takeSnapshotOffer, takeTimeoutNow } from './follower.ts';
-import { answerProblem, takeAnswer } from './leader.ts';
+import {
+  handlePreVoteRequest,
+  handleVoteRequest,
+  learnCommit,
+  handlePreVoteResponse,
+  handleVoteResponse,
+} from './election.ts';
+import { handleAppend, handleGoodbye, handleHeartbeat, handleSnapshotOffer, handleTimeoutNow } from './follower.ts';
+import { responseProblem, handleResponse } from './leader.ts';
 import { send } from './outbox.ts';
-import { refusalMs } from './promise.ts';
+import { voteDenialMs } from './vote-promise.ts';
 import { isLeading, trace, type RaftState } from './raft-state.ts';
-import { missLateVote, missVote } from './rival.ts';
+import { noteLateVote, noteDeniedVote } from './competing-candidates.ts';
 import { becomeFollower } from './role-change.ts';
 import { decodeConfiguration, memberOf } from '../configuration.ts';
 import { messageProblem } from './validate-message.ts';
@@ -28,14 +34,14 @@ export function stepMessage(state: RaftState, message: Message, senderUuid: stri
     ignore(state, message, 'no election rests on it');
     return;
   }
-  if (isAnswer(message) && memberOf(state.configuration, message.from)?.uuid !== senderUuid) {
+  if (isResponse(message) && memberOf(state.configuration, message.from)?.uuid !== senderUuid) {
     ignore(state, message, 'sender is not a member');
     return;
   }
   if (message.type === 'preVoteRequest' || message.type === 'preVoteResponse') learnCommit(state, message);
   if (message.term > state.term && !enterHigherTerm(state, message)) return;
   if (message.term < state.term && message.type !== 'preVoteRequest') {
-    answerStale(state, message);
+    handleStaleTerm(state, message);
     return;
   }
   dispatch(state, message);
@@ -44,23 +50,23 @@ export function stepMessage(state: RaftState, message: Message, senderUuid: stri
 function dispatch(state: RaftState, message: CurrentMessage): void {
   switch (message.type) {
     case 'preVoteRequest':
-      answerPreVote(state, message);
+      handlePreVoteRequest(state, message);
       break;
     case 'voteRequest':
-      answerVote(state, message);
+      handleVoteRequest(state, message);
       break;
     case 'preVoteResponse':
-      if (state.role === 'preCandidate') takePreVote(state, message);
+      if (state.role === 'preCandidate') handlePreVoteResponse(state, message);
       break;
     case 'voteResponse':
-      if (state.role === 'candidate') takeVote(state, message);
-      else if (state.role !== 'leader' && message.granted) missLateVote(state);
+      if (state.role === 'candidate') handleVoteResponse(state, message);
+      else if (state.role !== 'leader' && message.granted) noteLateVote(state);
       break;
     case 'appendAccepted':
     case 'appendRejected':
     case 'heartbeatResponse': {
       const progress = state.leading?.progress.get(message.from);
-      if (isLeading(state) && progress !== undefined) takeAnswer(state, progress, message);
+      if (isLeading(state) && progress !== undefined) handleResponse(state, progress, message);
       break;
     }
     case 'append':
@@ -73,42 +79,42 @@ function dispatch(state: RaftState, message: CurrentMessage): void {
   }
 }
 
-/** What this version says; `leaseEnded` comes from earlier ones. */
+/** The messages that this version sends; only earlier versions send `leaseEnded`. */
 type CurrentMessage = Exclude<Message, LeaseEnded>;
 
 type LeaderMessage = Extract<Message, { type: 'append' | 'heartbeat' | 'snapshot' | 'timeoutNow' | 'goodbye' }>;
 
-/** Only the leader of this term sends these, as `claimProblem` made sure of: candidates of the term have lost. */
+/** Only the leader of this term sends these, as `claimProblem` has checked: candidates of the term have lost. */
 function dispatchLeaderMessage(state: RaftState, message: LeaderMessage): void {
   if (state.role !== 'follower' || state.leaderId === 0) {
     becomeFollower(state, state.term, message.from, `heard the leader ${message.from}`);
   }
   switch (message.type) {
     case 'append':
-      takeAppend(state, message);
+      handleAppend(state, message);
       break;
     case 'heartbeat':
-      takeHeartbeat(state, message);
+      handleHeartbeat(state, message);
       break;
     case 'snapshot':
-      takeSnapshotOffer(state, message);
+      handleSnapshotOffer(state, message);
       break;
     case 'timeoutNow':
-      takeTimeoutNow(state, message);
+      handleTimeoutNow(state, message);
       break;
     case 'goodbye':
-      takeGoodbye(state);
+      handleGoodbye(state);
       break;
   }
 }
 
-/** Takes over a higher term where the message proves it. False when the message ends here. */
+/** Adopts a higher term if the message proves it. False when the message needs no further handling. */
 function enterHigherTerm(state: RaftState, message: CurrentMessage): boolean {
   switch (message.type) {
     case 'preVoteRequest':
       return true;
     case 'preVoteResponse':
-      return takePreVoteOfHigherTerm(state, message);
+      return handlePreVoteOfHigherTerm(state, message);
     case 'voteRequest':
       return enterTermOfCandidate(state, message);
     case 'append':
@@ -127,21 +133,24 @@ function enterHigherTerm(state: RaftState, message: CurrentMessage): boolean {
   }
 }
 
-/** A grant names the term we would campaign in; a refusal may teach us the real one. */
-function takePreVoteOfHigherTerm(state: RaftState, message: Extract<Message, { type: 'preVoteResponse' }>): boolean {
+/** A grant carries the term that this node would campaign in; a denial may carry the actual current term. */
+function handlePreVoteOfHigherTerm(state: RaftState, message: Extract<Message, { type: 'preVoteResponse' }>): boolean {
   if (!message.granted) {
-    const stood = state.role === 'preCandidate';
+    const wasCampaigning = state.role === 'preCandidate';
     becomeFollower(state, message.term, 0, `peer ${message.from} has a higher term`);
-    if (stood) missVote(state);
+    if (wasCampaigning) noteDeniedVote(state);
     return false;
   }
-  if (state.role === 'preCandidate' && message.term === state.term + 1) takePreVote(state, message);
+  if (state.role === 'preCandidate' && message.term === state.term + 1) handlePreVoteResponse(state, message);
   return false;
 }
 
-/** A promise protects the leader even from a higher term: the request is as good as lost, unless that leader has stopped and sent the candidate. */
+/**
+ * A vote promise protects the leader even from a higher term: the request is ignored, unless the candidate is the
+ * target of a leadership transfer.
+ */
 function enterTermOfCandidate(state: RaftState, message: Extract<Message, { type: 'voteRequest' }>): boolean {
-  const waitMs = refusalMs(state, message.transfer);
+  const waitMs = voteDenialMs(state, message.transfer);
   const leads = state.role === 'leader' && !message.transfer;
   if (waitMs > 0 || leads) {
     ignore(state, message, leads ? 'leads' : `a vote promise lasts ${Math.ceil(waitMs)} ms more`);
@@ -151,8 +160,8 @@ function enterTermOfCandidate(state: RaftState, message: Extract<Message, { type
   return true;
 }
 
-/** A deposed leader learns of the newer term, and so is freed from a term that has no followers. */
-function answerStale(state: RaftState, message: Message): void {
+/** Sends the newer term to a deposed leader, so that it steps down. */
+function handleStaleTerm(state: RaftState, message: Message): void {
   if (message.type !== 'append' && message.type !== 'heartbeat' && message.type !== 'snapshot') {
     ignore(state, message, `term ${message.term} is over`);
     return;
@@ -161,8 +170,8 @@ function answerStale(state: RaftState, message: Message): void {
   send(state, { type: 'heartbeatResponse', from, to: message.from, term, round: 0, lateMs: 0 });
 }
 
-/** Answers count only from members, by id and uuid; that is checked once for all of these. */
-const answers: ReadonlySet<Message['type']> = new Set([
+/** Responses count only from members, by id and uuid; that is checked once for all of these. */
+const responseTypes: ReadonlySet<Message['type']> = new Set([
   'preVoteResponse',
   'voteResponse',
   'appendAccepted',
@@ -170,8 +179,8 @@ const answers: ReadonlySet<Message['type']> = new Set([
   'heartbeatResponse',
 ]);
 
-function isAnswer(message: Message): boolean {
-  return answers.has(message.type);
+function isResponse(message: Message): boolean {
+  return responseTypes.has(message.type);
 }
 
 function addressProblem(state: RaftState, message: Message): string | undefined {
@@ -186,7 +195,7 @@ function claimProblem(state: RaftState, message: Message): string | undefined {
     case 'appendAccepted':
     case 'appendRejected':
     case 'heartbeatResponse':
-      return isLeading(state) && message.term === state.term ? answerProblem(state, message) : undefined;
+      return isLeading(state) && message.term === state.term ? responseProblem(state, message) : undefined;
     case 'append':
     case 'heartbeat':
     case 'snapshot':
@@ -209,7 +218,7 @@ function leaderClaimProblem(state: RaftState, message: LeaderMessage): string | 
   return undefined;
 }
 
-/** What a leader says is compared with what is committed here, before anything follows from it. */
+/** Compares a leader's message with the entries committed here, before the message has any effect. */
 function assertHistory(state: RaftState, message: Message): void {
   if (message.type === 'heartbeat') assertLogWhole(state, message);
   if (message.type === 'append') assertCommittedKept(state, message.from, message.entries);
@@ -217,16 +226,16 @@ function assertHistory(state: RaftState, message: Message): void {
 }
 
 /**
- * Committed entries never change. A leader that has others in their place was elected by a node that had lost them; to acknowledge
- * its entries would be to claim what is not here. `told`: in order of their indexes.
+ * Committed entries never change. A leader with different entries was elected by a node that had lost them, and
+ * acknowledging its entries would claim data that this node does not have. `claimed` is sorted by index.
  */
 function assertCommittedKept(
   { commit, log }: RaftState,
   from: NodeId,
-  told: readonly { readonly index: LogIndex; readonly term: Term }[],
+  claimed: readonly { readonly index: LogIndex; readonly term: Term }[],
 ): void {
-  if (told[0] === undefined || told[0].index > commit) return;
-  const other = told.find(({ index, term }) => index <= commit && (log.termAt(index) ?? term) !== term);
+  if (claimed[0] === undefined || claimed[0].index > commit) return;
+  const other = claimed.find(({ index, term }) => index <= commit && (log.termAt(index) ?? term) !== term);
   if (other === undefined) return;
   const { index, term } = other;
   throw new RaftError(
@@ -237,9 +246,9 @@ function assertCommittedKept(
 }
 
 /**
- * A leader names a commit index only as far as the receiver has acknowledged the log. An entry that is missing all the same was
- * lost by the disk, or is not in the older copy that was put back: with such a log this node might elect a leader that lacks what
- * is committed, so it must not vote again. Where the log does not name this storage as a member yet, the one whose place it takes
+ * A leader sends a commit index only up to what the receiver has acknowledged. If such an entry is missing, the disk
+ * lost it or was restored from an older copy. This node could then elect a leader that lacks committed entries, so it
+ * must not vote again. Exception: if the log does not list this storage as a member yet, the storage that it replaces
  * may have acknowledged the entry.
  */
 function assertLogWhole(state: RaftState, { from, commit }: Heartbeat): void {
@@ -253,7 +262,7 @@ function assertLogWhole(state: RaftState, { from, commit }: Heartbeat): void {
   throw new RaftError('STORAGE_CORRUPT', `${problem}: ${cause}`);
 }
 
-/** True when a configuration in force here, or still to be applied, names this very storage. */
+/** True when the current configuration, or one still to be applied, lists this storage's uuid. */
 function isNamedMember({ configuration, log, applied, id, uuid }: RaftState): boolean {
   if (memberOf(configuration, id)?.uuid === uuid) return true;
   for (let index = applied + 1; index <= log.lastIndex; index++) {

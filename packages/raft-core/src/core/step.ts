@@ -1,23 +1,23 @@
-/** Dispatches events. Checks come first: an event that is refused throws and has changed nothing. */
+/** Dispatches events. Checks come first: a rejected event throws and has changed nothing. */
 import { RaftError } from '../errors.ts';
 import { assertNever } from '../invariant.ts';
-import { takeApplied } from './applied.ts';
+import { handleApplied } from './applied.ts';
 import { advanceCommit } from './commit.ts';
 import { leaveJointWhenDue, proposeChange } from './conf-change.ts';
-import { campaign, takeOwnVote } from './election.ts';
+import { campaign, countOwnVote } from './election.ts';
 import type { PersistToken } from './effect.ts';
 import type { RaftEvent } from './event.ts';
 import { tickFollower } from './follower.ts';
 import { renewLease } from './lease.ts';
 import { peerLost, tickLeader } from './leader.ts';
 import { beginTransfer, continueTransfer } from './leadership-transfer.ts';
-import { takePersisted, tokenProblem } from './persistence.ts';
-import { reconcilerStopped, suspectLeader } from './promise.ts';
+import { handlePersisted, tokenProblem } from './persistence.ts';
+import { reconcilerStopped, suspectLeader } from './vote-promise.ts';
 import { assertLeader, propose, proposeTiming } from './propose.ts';
 import { isLeading, type RaftState } from './raft-state.ts';
 import { requestRead } from './read-index.ts';
 import { sendLoaded } from './replication.ts';
-import { snapshotProblem, takeSnapshot } from './snapshot-rules.ts';
+import { snapshotProblem, handleSnapshotReady } from './snapshot-rules.ts';
 import { stepMessage } from './step-message.ts';
 import { entriesProblem } from './validate-message.ts';
 
@@ -74,7 +74,7 @@ type Report = Exclude<
   { type: 'tick' | 'campaign' | 'message' | 'propose' | 'proposeTiming' | 'confChange' | 'readIndex' | 'transfer' }
 >;
 
-/** Events by which the embedder answers effects. */
+/** Events with which the driver reports the completion of effects. */
 function stepReport(state: RaftState, event: Report): void {
   switch (event.type) {
     case 'reconcilerStopped':
@@ -97,8 +97,8 @@ function stepReport(state: RaftState, event: Report): void {
       entriesLoaded(state, event);
       break;
     case 'snapshotReady':
-      refuseIf(snapshotProblem(state, event.snapshot, event.firstIndex), event.type);
-      takeSnapshot(state, event.snapshot, event.firstIndex);
+      rejectIf(snapshotProblem(state, event.snapshot, event.firstIndex), event.type);
+      handleSnapshotReady(state, event.snapshot, event.firstIndex);
       break;
     case 'snapshotSent':
     case 'snapshotFailed':
@@ -109,12 +109,12 @@ function stepReport(state: RaftState, event: Report): void {
   }
 }
 
-function refuseIf(problem: string | undefined, what: string): void {
+function rejectIf(problem: string | undefined, what: string): void {
   if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `${what} rejected: ${problem}`);
 }
 
 function tick(state: RaftState, lateMs: number): void {
-  refuseIf(lateMs >= 0 ? undefined : `lateness of ${lateMs} ms`, 'tick');
+  rejectIf(lateMs >= 0 ? undefined : `lateness of ${lateMs} ms`, 'tick');
   state.lateMs = Math.max(state.lateMs, lateMs);
   if (isLeading(state)) tickLeader(state, lateMs);
   else tickFollower(state);
@@ -128,9 +128,9 @@ function lostPeer(state: RaftState, peer: number): void {
 }
 
 function persisted(state: RaftState, token: PersistToken): void {
-  refuseIf(tokenProblem(state, token), 'persisted');
-  takePersisted(state);
-  if (state.durable.term === state.term && state.durable.vote === state.id) takeOwnVote(state);
+  rejectIf(tokenProblem(state, token), 'persisted');
+  handlePersisted(state);
+  if (state.durable.term === state.term && state.durable.vote === state.id) countOwnVote(state);
   if (!isLeading(state)) return;
   const own = state.leading.progress.get(state.id);
   if (own?.maybeUpdate(state.durableIndex)) advanceCommit(state);
@@ -138,8 +138,8 @@ function persisted(state: RaftState, token: PersistToken): void {
 }
 
 function applied(state: RaftState, index: number): void {
-  refuseIf(index > state.applyingTo ? `${index} was not handed out, ${state.applyingTo} was` : undefined, 'applied');
-  takeApplied(state, index);
+  rejectIf(index > state.applyingTo ? `${index} was not handed out, ${state.applyingTo} was` : undefined, 'applied');
+  handleApplied(state, index);
   leaveJointWhenDue(state);
 }
 
@@ -151,7 +151,7 @@ function entriesLoaded(state: RaftState, event: Extract<RaftEvent, { type: 'entr
   progress.loading = false;
   if (from !== progress.next && from !== progress.next - 1) return;
   const after = { prevIndex: from - 1, prevTerm: entries[0]?.term ?? 0, maxTerm: state.term };
-  refuseIf(entriesProblem(entries, after), event.type);
+  rejectIf(entriesProblem(entries, after), event.type);
   sendLoaded(state, progress, entries);
 }
 

@@ -1,4 +1,4 @@
-/** What the core reports about itself: facts worth a log line or a metric, none of which need action. */
+/** The core's trace events: facts worth a log line or a metric, none of which need action. */
 import type { Configuration } from '../configuration.ts';
 import type { Timing } from '../entry.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';

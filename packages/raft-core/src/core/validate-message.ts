@@ -8,7 +8,7 @@ import type { SnapshotRef } from '../snapshot.ts';
 /** Longest vote promise a message may ask for: ten minutes. */
 const maxPromiseMs = 600_000;
 
-/** Which rule the message breaks, or undefined when it is well-formed. Never throws. */
+/** The rule that the message breaks, or undefined when it is well-formed. Never throws. */
 export function messageProblem(message: Message): string | undefined {
   if (!isMessageType(message.type)) return `unknown message type ${String((message as { type: unknown }).type)}`;
   if (!isNodeId(message.from) || !isNodeId(message.to)) return `ids ${message.from} → ${message.to} are malformed`;
@@ -57,7 +57,7 @@ export function messageProblem(message: Message): string | undefined {
   }
 }
 
-/** Which rule a block of entries after (`prevIndex`, `prevTerm`) breaks. */
+/** The rule that a block of entries after (`prevIndex`, `prevTerm`) breaks. */
 export function entriesProblem(
   entries: readonly Entry[],
   after: { readonly prevIndex: number; readonly prevTerm: number; readonly maxTerm: number },

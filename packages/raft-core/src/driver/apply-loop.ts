@@ -1,19 +1,22 @@
-/** Applies committed entries in order and answers their proposers; also makes and restores images of the state. */
+/** Applies committed entries in order and resolves their proposals; also creates and restores snapshot images. */
 import type { Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import { invariant } from '../invariant.ts';
 import type { SnapshotSource, WaitOptions } from '../ports/log-store.ts';
 import type { Command, StateMachine } from '../ports/state-machine.ts';
-import { decodeEnvelope, isLaterEnvelope, sequenceOffset, type Session } from './command-envelope.ts';
-import { assertFirstFormat, laterFormat } from './later-format.ts';
+import { decodeEnvelope, isNewerEnvelope, sequenceOffset, type Session } from './command-envelope.ts';
+import { assertFirstFormat, newerFormatError } from './newer-format.ts';
 import type { ProposalTracker } from './proposal-tracker.ts';
 import { SessionTable } from './session-table.ts';
 
 const nothing = new Uint8Array(0);
 const readBytes = 64 * 1024;
 
-/** An entry's answer: known now, the result at a position of the batch, or what an earlier try was answered. */
-type Answer = { readonly entry: Entry } & (
+/**
+ * The source of an entry's result: already known, a position in the batch's results, or the cached result of an earlier
+ * attempt.
+ */
+type PlannedResult = { readonly entry: Entry } & (
   | { readonly known: Uint8Array | RaftError }
   | { readonly position: number; readonly session: Session | null }
   | { readonly repeated: Session }
@@ -23,8 +26,8 @@ export class ApplyLoop {
   readonly #stateMachine: StateMachine;
   readonly #proposals: ProposalTracker;
   readonly #sessions = new SessionTable();
-  /** A block's sessions are noted and its commands not yet applied. */
-  #between = false;
+  /** True while a block's sessions are recorded but its commands are not yet applied. */
+  #isApplying = false;
 
   constructor(stateMachine: StateMachine, proposals: ProposalTracker) {
     this.#stateMachine = stateMachine;
@@ -37,21 +40,21 @@ export class ApplyLoop {
   }
 
   /**
-   * Applies a block; resolves when the state machine has taken all of it and proposers are answered. Nothing of it shows
-   * in an image made before the call's turn is over.
+   * Applies a block; resolves when the state machine has applied all of it and its proposals are settled. An image
+   * created in the same synchronous turn as the call contains none of it.
    */
   async apply(entries: readonly Entry[], options: WaitOptions): Promise<void> {
     await Promise.resolve();
-    this.#between = true;
+    this.#isApplying = true;
     const commands: Command[] = [];
-    const answers = entries.map((entry) => this.#plan(entry, commands));
+    const planned = entries.map((entry) => this.#plan(entry, commands));
     const results = commands.length === 0 ? [] : await this.#stateMachine.apply(commands, options);
     invariant(results.length === commands.length, 'the state machine answers each command', {
       commandCount: commands.length,
       resultCount: results.length,
     });
-    for (const answer of answers) this.#answer(answer, results);
-    this.#between = false;
+    for (const plan of planned) this.#settle(plan, results);
+    this.#isApplying = false;
   }
 
   /**
@@ -59,7 +62,7 @@ export class ApplyLoop {
    * release install it, too, so it keeps this form until all members speak a protocol that knows another.
    */
   image(options: WaitOptions): AsyncIterable<Uint8Array> {
-    invariant(!this.#between, 'an image is made between blocks');
+    invariant(!this.#isApplying, 'an image is made between blocks');
     const sessions = this.#sessions.encode();
     const header = new Uint8Array(4 + sessions.byteLength);
     new DataView(header.buffer).setUint32(0, sessions.byteLength);
@@ -79,9 +82,9 @@ export class ApplyLoop {
     await this.#stateMachine.restore(chunksFrom(source, 4 + sizeBytes, options), options);
   }
 
-  #plan(entry: Entry, commands: Command[]): Answer {
+  #plan(entry: Entry, commands: Command[]): PlannedResult {
     if (entry.type !== 'command') return { entry, known: nothing };
-    if (isLaterEnvelope(entry.data)) throw laterFormat(`the command in entry ${entry.index}`);
+    if (isNewerEnvelope(entry.data)) throw newerFormatError(`the command in entry ${entry.index}`);
     const envelope = decodeEnvelope(entry.data);
     if (envelope === undefined) return { entry, known: new RaftError('RAFT_INVALID_INPUT', 'command has no envelope') };
     const { session, payload } = envelope;
@@ -95,18 +98,18 @@ export class ApplyLoop {
     return { entry, position: commands.length - 1, session };
   }
 
-  #answer(answer: Answer, results: readonly Uint8Array[]): void {
-    const { index, term } = answer.entry;
-    if ('known' in answer) {
-      this.#proposals.applied(index, term, answer.known);
+  #settle(plan: PlannedResult, results: readonly Uint8Array[]): void {
+    const { index, term } = plan.entry;
+    if ('known' in plan) {
+      this.#proposals.applied(index, term, plan.known);
       return;
     }
-    if ('repeated' in answer) {
-      this.#proposals.applied(index, term, this.#sessions.answerOf(answer.repeated));
+    if ('repeated' in plan) {
+      this.#proposals.applied(index, term, this.#sessions.resultOf(plan.repeated));
       return;
     }
-    const result = results[answer.position] as Uint8Array;
-    if (answer.session !== null) this.#sessions.record(answer.session, result);
+    const result = results[plan.position] as Uint8Array;
+    if (plan.session !== null) this.#sessions.record(plan.session, result);
     this.#proposals.applied(index, term, result);
   }
 }

@@ -1,8 +1,11 @@
-/** What runs beside the effects loop: writes to the store in turn (O8), anything else at once. */
+/**
+ * Work that runs concurrently with the effects loop. Writes to the store are serialised (O8); other work starts
+ * immediately.
+ */
 
 export interface BackgroundOptions {
   readonly isStopped: () => boolean;
-  /** Takes the error of any work that fails. */
+  /** Receives the error of any work that fails. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -22,12 +25,12 @@ export class BackgroundWork {
     this.track(next);
   }
 
-  /** Resolves when the writes so far have ended, failed or not. */
+  /** Resolves when the writes so far have finished, failed or not. */
   get written(): Promise<void> {
     return this.#writes;
   }
 
-  /** Keeps a promise until it settles. */
+  /** Tracks a promise until it settles. */
   track(work: Promise<void>): void {
     const tracked = work.catch(this.#options.onFailure).finally(() => {
       this.#running.delete(tracked);

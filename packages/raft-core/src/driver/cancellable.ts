@@ -1,4 +1,4 @@
-/** Waits that their caller may give up, for work that goes on without it. */
+/** Cancels the wait for work that continues in the background. */
 
 /** As `work`, or rejects with the signal's reason as soon as it aborts. */
 export async function cancellable<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {

@@ -15,7 +15,7 @@ export class ChangeTracker {
   readonly #pending = new Set<Pending>();
   #lastIndex: LogIndex = 0;
 
-  /** True while a caller waits: only then is the core asked. */
+  /** True while a caller waits: only then is the core queried. */
   get isWaiting(): boolean {
     return this.#pending.size > 0;
   }
@@ -25,7 +25,10 @@ export class ChangeTracker {
     return this.#lastIndex;
   }
 
-  /** Waits until `known`, for the change at `index`. An abort rejects with the signal's reason; the change stays in force. */
+  /**
+   * Waits until `known`, for the change at `index`. An abort rejects with the signal's reason; the change stays in
+   * effect.
+   */
   wait(index: LogIndex, signal: AbortSignal | undefined): Promise<void> {
     this.#lastIndex = Math.max(this.#lastIndex, index);
     return new Promise((resolve, reject) => {
@@ -40,7 +43,7 @@ export class ChangeTracker {
     });
   }
 
-  /** A majority of the members in force knows that they are. */
+  /** A majority of the current members knows that the change is committed. */
   known(): void {
     for (const { resolve } of this.#take()) resolve();
   }

@@ -1,11 +1,12 @@
 /**
- * What the driver wraps around an application's command: nothing, or the session that makes a retry idempotent.
+ * The driver's envelope around an application's command: nothing, or the session that makes a retry idempotent.
  *
- * Format: `0, payload` or `1, id length, id (ASCII), sequence (u64, big-endian), payload`. Kind 2 (protocol 2) is laid out like kind 1,
- * has no payload, and opens a session.
+ * Format: `0, payload` or `1, id length, id (ASCII), sequence (u64, big-endian), payload`. Kind 2 (protocol 2) is laid
+ * out like kind 1, has no payload, and opens a session.
  *
- * The session table accepts an unknown client only with sequence 1. Opening a session uses up that number, so its commands are
- * stored with their sequence plus one, and an evicted session can never look like a new one. The table needs no second format.
+ * The session table accepts an unknown client only with sequence 1. Opening a session uses up that number, so its
+ * commands are stored with their sequence plus one, and an evicted session can never look like a new one. The table
+ * needs no second format.
  */
 import { isUuid } from '../configuration.ts';
 import { RaftError } from '../errors.ts';
@@ -80,16 +81,16 @@ function withSession(kind: number, { clientId, sequence }: Session, payload: Uin
   return bytes;
 }
 
-/** True for a kind of envelope that only later versions know. */
-export function isLaterEnvelope(data: Uint8Array): boolean {
+/** True for a kind of envelope that only newer versions know. */
+export function isNewerEnvelope(data: Uint8Array): boolean {
   return (data[0] ?? 0) > kinds.opening;
 }
 
-/** Reverse of `encodeEnvelope`; undefined when the bytes are none. The payload shares memory. */
+/** Reverse of `encodeEnvelope`; undefined when the bytes are not an envelope. The payload shares memory. */
 export function decodeEnvelope(data: Uint8Array): Envelope | undefined {
   if (data[0] === kinds.plain) return { session: null, payload: data.subarray(1) };
   const length = data[1] ?? 0;
-  if (isLaterEnvelope(data) || length === 0 || data.byteLength < 10 + length) return undefined;
+  if (isNewerEnvelope(data) || length === 0 || data.byteLength < 10 + length) return undefined;
   const clientId = String.fromCharCode(...data.subarray(2, 2 + length));
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
   const sequence = view.getUint32(2 + length) * high + view.getUint32(6 + length);

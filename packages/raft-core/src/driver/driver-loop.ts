@@ -1,4 +1,4 @@
-/** What the parts of a node may ask of the loop that runs them. */
+/** The effects loop's interface to the other parts of the driver. */
 import type { RaftEvent } from '../core/event.ts';
 import type { RaftCore } from '../core/raft-core.ts';
 import type { DriverTrace } from '../inspect/trace-event.ts';
@@ -10,13 +10,13 @@ export interface DriverLoop {
   readonly options: RaftDriverOptions;
   readonly core: RaftCore;
   readonly isStopped: boolean;
-  /** Steps the core with the node's own event, and executes what follows from it. */
+  /** Steps the core with the node's own event, and executes the resulting effects. */
   input(event: RaftEvent): void;
-  /** Writes to the store, in turn (O8). A failure stops the node. */
+  /** Writes to the store, serialised (O8). A failure stops the node. */
   write(work: () => Promise<void>): void;
-  /** Runs beside the loop. A failure stops the node. */
+  /** Runs concurrently with the loop. A failure stops the node. */
   run(work: () => Promise<void>): void;
-  /** Ends every wait when the node stops. */
+  /** Aborts every wait when the node stops. */
   wait(): WaitOptions;
   retrying(): RetryOptions;
   trace(event: DriverTrace): void;

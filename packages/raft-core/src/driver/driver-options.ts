@@ -10,7 +10,7 @@ import type { Tracer } from '../ports/tracer.ts';
 import type { JoinRequest, Transport } from '../ports/transport.ts';
 import type { Role } from '../core/trace.ts';
 
-/** What acts on leadership. Calls are synchronous and must not throw. */
+/** The code that acts as leader. Calls are synchronous and must not throw. */
 export interface LeadershipListener {
   /** This node may act as leader of `term` until `validUntilMs` on the driver's clock. Called again at each renewal. */
   lease(lease: { readonly term: Term; readonly validUntilMs: number }): void;

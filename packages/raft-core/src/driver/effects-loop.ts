@@ -1,9 +1,9 @@
 /**
  * The one effects loop of a node: events in, effects out, each executed in the order the core demands.
  *
- * Synchronous work (sending, leases) happens inside the loop; storage, apply and snapshots run beside it, one of each
- * kind at a time, and come back as events. Writes to the store are serialised (O8). Any failure of storage or state
- * machine, and any broken invariant, stops the node: it never runs on with doubtful state.
+ * Synchronous work (sending, leases) happens inside the loop; storage, apply and snapshots run concurrently, one of
+ * each kind at a time, and complete as events. Writes to the store are serialised (O8). Any failure of storage or state
+ * machine, and any broken invariant, stops the node: it never continues with uncertain state.
  */
 import { isVoter, type ConfigurationChange } from '../configuration.ts';
 import { createEffects, type Effects, type EntryRequest } from '../core/effect.ts';
@@ -31,7 +31,7 @@ import { PeerAdmission } from './peer-admission.ts';
 import type { ProposalTracker } from './proposal-tracker.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { SnapshotWork } from './snapshot-work.ts';
-import { SpokenProtocols } from './spoken-protocols.ts';
+import { MemberProtocols } from './member-protocols.ts';
 import { startTicks, type Ticks } from './tick-source.ts';
 
 export interface LoopParts {
@@ -42,7 +42,7 @@ export interface LoopParts {
   readonly proposals: ProposalTracker;
   readonly applyLoop: ApplyLoop;
   readonly controller: AbortController;
-  /** What another node asks for that joins or leaves. */
+  /** Makes the change for another node's request to join or leave. */
   readonly changeMembership: (change: ConfigurationChange) => Promise<unknown>;
 }
 
@@ -51,10 +51,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   readonly core: RaftCore;
   readonly cluster: OwnCluster;
   readonly peers: KnownPeers;
-  readonly protocols: SpokenProtocols = new SpokenProtocols();
+  readonly protocols: MemberProtocols = new MemberProtocols();
   readonly proposals: ProposalTracker;
   readonly reads: ReadTracker = new ReadTracker();
-  /** Resolves once the node has stopped, for whatever reason; `failure` tells which. Never rejects. */
+  /** Resolves once the node has stopped, for whatever reason; `failure` has the error, if any. Never rejects. */
   readonly closed: Promise<void>;
   readonly #limits: DriverLimits;
   readonly #changes = new ChangeTracker();
@@ -105,7 +105,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     });
   }
 
-  /** Why the node stopped by itself; undefined while it runs or after an ordinary dispose. */
+  /** The error that stopped the node; undefined while it runs or after an ordinary dispose. */
   get failure(): unknown {
     return this.#failure;
   }
@@ -129,7 +129,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     this.#pump();
   }
 
-  /** Stops ticking, sending and storing; waits for what runs. Undecided proposals are unknown. Idempotent. */
+  /**
+   * Stops ticking, sending and storing; waits for work in progress. Pending proposals fail with `RAFT_OUTCOME_UNKNOWN`.
+   * Idempotent.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop('disposed');
     await this.#background.settled();
@@ -145,7 +148,9 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (this.#stopped) throw new RaftError('RAFT_STOPPED', 'the node has stopped', { cause: this.#failure });
   }
 
-  /** Waits until a majority of the members knows the change at `index`; proposers are answered before the core applies it. */
+  /**
+   * Waits until a majority of the members knows the change at `index`; proposals resolve before the core applies it.
+   */
   async untilKnown(index: LogIndex, signal: AbortSignal | undefined): Promise<void> {
     this.assertRunning();
     const known = this.#changes.wait(index, signal);
@@ -161,7 +166,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     else if (role !== 'leader') this.#changes.lost('leadership was lost');
   }
 
-  /** A caller's event: refusals go to the caller. Effects are drained soon, so that calls of one turn share a batch. */
+  /**
+   * A caller's event: rejections are thrown to the caller. Effects are drained soon, so that calls of one turn share a
+   * batch.
+   */
   request(event: RaftEvent): void {
     this.#step(event);
     this.#schedule();
@@ -320,7 +328,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     this.reads.applied(this.core.applied);
   }
 
-  /** Only for the leadership that asks: a later one may find other entries in their place, and asks again. */
+  /**
+   * Valid only in the term of the request: in a later term the entries may have been replaced, and the core requests
+   * them again.
+   */
   async #load({ peer, from, maxBytes }: EntryRequest): Promise<void> {
     const { store } = this.options;
     const { term } = this.core;
@@ -364,7 +375,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     }
     try {
       this.#step({ type: 'message', message, senderUuid: sender.uuid });
-      if (message.type === 'heartbeat' && this.core.leaderId === message.from) this.#ticks?.align(); // a promise begins
+      if (message.type === 'heartbeat' && this.core.leaderId === message.from) this.#ticks?.align(); // a vote promise begins
     } catch (error) {
       if (isRaftError(error, 'RAFT_INVALID_INPUT')) {
         this.trace({ type: 'refused', from: sender.id, reason: error.message });
@@ -405,14 +416,14 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (this.#stopped) return;
     this.#failure = error;
     this.#stop(error instanceof Error ? error.message : String(error));
-    this.#background.track(this.#condemn(error).then(() => this.#resolveClosed()));
+    this.#background.track(this.#markCorrupt(error).then(() => this.#resolveClosed()));
   }
 
-  /** A storage that has been proven wrong must not open once more as if it were whole. */
-  async #condemn(error: unknown): Promise<void> {
+  /** Marks the storage as corrupt, so that it cannot be opened again as healthy. */
+  async #markCorrupt(error: unknown): Promise<void> {
     if (!isRaftError(error, 'STORAGE_CORRUPT')) return;
-    const { signal } = new AbortController(); // the node's own has been aborted
-    await this.options.store.condemn?.(error.message, { signal }).catch(() => {}); // its disk has failed, too: found again at the next start
+    const { signal } = new AbortController(); // the node's own signal has been aborted
+    await this.options.store.condemn?.(error.message, { signal }).catch(() => {}); // the disk has failed too; the corruption is detected again after the next start
   }
 
   #stop(reason: string): void {

@@ -1,10 +1,10 @@
-/** The nodes that the transport is connected to: the members, and others that have to be answered. */
+/** The nodes that the transport is connected to: the members, and other nodes that need a response. */
 import type { Configuration } from '../configuration.ts';
 import type { NodeId } from '../ids.ts';
 import type { Transport } from '../ports/transport.ts';
 
-/** Strangers must not cost any number of connections. */
-const LIMIT = 64;
+/** Bounds the connections that non-members can cause. */
+const maxPeers = 64;
 
 export class KnownPeers {
   readonly #ownId: NodeId;
@@ -29,9 +29,9 @@ export class KnownPeers {
     this.#connect();
   }
 
-  /** Adds a node that has to be answered. */
+  /** Adds a node that needs a response. */
   add(id: NodeId): void {
-    if (this.#ids.has(id) || this.#ids.size >= LIMIT) return;
+    if (this.#ids.has(id) || this.#ids.size >= maxPeers) return;
     this.#ids.add(id);
     this.#connect();
   }

@@ -57,8 +57,8 @@ async function written(): Promise<Bench> {
   return all;
 }
 
-describe('the audit of the ordering contract', () => {
-  it('is content with a driver that keeps the order', async () => {
+describe('OrderingAudit', () => {
+  it('accepts a driver that keeps the order', async () => {
     const { audit, transport, drain } = await written();
     transport.send([accepted, heartbeat]);
     drain({ revoke: { term: 2 } });
@@ -69,13 +69,13 @@ describe('the audit of the ordering contract', () => {
     expect(() => audit.applying([entry(3)])).not.toThrow();
   });
 
-  it('O1: a message before the revocation', async () => {
+  it('O1: detects a message sent before the revocation', async () => {
     const { transport, drain } = await written();
     drain({ revoke: { term: 2 } });
     expect(() => transport.send([heartbeat])).toThrow(/^O1/);
   });
 
-  it('O2: entries before their term, or a vote taken back', async () => {
+  it('O2: detects entries stored before their term, and a changed vote', async () => {
     const { store, drain } = bench();
     drain(part);
     await expect(store.append(batch, wait)).rejects.toThrow(/^O2/);
@@ -84,14 +84,14 @@ describe('the audit of the ordering contract', () => {
     await expect(store.saveHardState({ ...hardState, term: 1 }, wait)).rejects.toThrow(/^O2/);
   });
 
-  it('O3: half of a batch', async () => {
+  it('O3: detects a partial batch', async () => {
     const { store, drain } = bench();
     drain(part);
     await store.saveHardState(hardState, wait);
     await expect(store.append({ ...batch, entries: [entry(1)] }, wait)).rejects.toThrow(/^O3/);
   });
 
-  it('O4: a message before the part that it rests on, or a claim that the disk does not bear out', async () => {
+  it('O4: detects a message sent before its write, and a claim that is not on disk', async () => {
     const { transport, drain, audit } = bench();
     const answer: Message = { ...heartbeat, type: 'heartbeatResponse', term: 1, lateMs: 0 };
     drain({ ...part, sendAfterPersist: [answer] });
@@ -102,7 +102,7 @@ describe('the audit of the ordering contract', () => {
     expect(() => later.transport.send([grant])).toThrow(/^O4/);
   });
 
-  it('O5: a term that is not durable, requests for votes apart, and those only with a log that is', () => {
+  it('O5: detects a term that is not durable, except in a vote request whose log is durable', () => {
     const { transport } = bench();
     const asks = { from: 1, to: 2, term: 2, lastIndex: 0, lastTerm: 0 };
     transport.send([{ ...asks, type: 'preVoteRequest', commit: 0, commitTerm: 0 }]);
@@ -111,19 +111,19 @@ describe('the audit of the ordering contract', () => {
     expect(() => transport.send([{ ...asks, type: 'voteRequest', transfer: false, lastIndex: 1 }])).toThrow(/^O5/);
   });
 
-  it('O6: leading on a vote that is not durable', async () => {
+  it('O6: detects a leader whose own vote is not durable', async () => {
     const { store, transport } = bench();
     await store.saveHardState({ term: 2, vote: 3, promiseMs: 0 }, wait);
     expect(() => transport.send([heartbeat])).toThrow(/^O6/);
   });
 
-  it('O7: a report of another part', () => {
+  it('O7: detects the completion of a different write', () => {
     const { audit, drain } = bench();
     drain(part);
     expect(() => audit.persisted({ ...token, generation: 1 })).toThrow(/^O7/);
   });
 
-  it('O8: a second part, or a write beside a write', async () => {
+  it('O8: detects a second storage part, and concurrent writes', async () => {
     const { store, drain } = bench();
     drain(part);
     expect(() => drain(part)).toThrow(/^O8/);
@@ -132,7 +132,7 @@ describe('the audit of the ordering contract', () => {
     await first;
   });
 
-  it('O9: out of order, not durable, or beside another apply', async () => {
+  it('O9: detects applies that are out of order, not durable or concurrent', async () => {
     const { audit } = await written();
     expect(() => audit.applying([entry(2)])).toThrow(/^O9/);
     expect(() => audit.applying([1, 2, 3, 4].map((index) => entry(index)))).toThrow(/^O9/);
@@ -142,7 +142,7 @@ describe('the audit of the ordering contract', () => {
     expect(() => second.audit.applied(2)).toThrow(/^O9/);
   });
 
-  it('O10: a state machine restored before the log is dropped', () => {
+  it('O10: detects a state machine that is restored before the log is dropped', () => {
     const { audit } = bench();
     expect(() => audit.restoring(9)).toThrow(/^O10/);
   });

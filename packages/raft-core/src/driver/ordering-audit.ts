@@ -1,7 +1,7 @@
 /**
  * Asserts the ordering contract (O1 to O10) against what really reaches storage, transport and state machine: on with
- * `checkState`, in tests and simulation. It keeps its own account of what storage acknowledged, so that it trusts
- * neither the core nor the driver. A breach throws `InvariantViolation` naming the rule, and the node stops.
+ * `checkState`, in tests and simulation. It keeps its own record of what storage acknowledged, so that it trusts
+ * neither the core nor the driver. A violation throws `InvariantViolation` naming the rule, and the node stops.
  */
 import type { Effects, PersistToken } from '../core/effect.ts';
 import type { Entry } from '../entry.ts';
@@ -18,15 +18,15 @@ type Write = 'saveCluster' | 'saveHardState' | 'append' | 'compact' | 'installSn
 export class OrderingAudit {
   readonly #id: NodeId;
   readonly #verifyWrites: boolean;
-  /** What storage has acknowledged. */
+  /** The state that storage has acknowledged. */
   #durable: HardState;
   #durableIndex: LogIndex;
   #writing: Write | null = null;
-  /** Revocation of the drain under way that has not taken effect. */
+  /** Revocation of the current drain that has not taken effect. */
   #unrevoked: Term = 0;
-  /** Messages that rest on the storage part in flight. */
+  /** Messages that depend on the storage part in flight. */
   #held = new Set<Message>();
-  /** The part in flight still owes this much. */
+  /** The writes that the part in flight still has to make. */
   #owed: Pick<Effects, 'hardState' | 'truncateFrom' | 'appendFrom' | 'appendTo' | 'persistToken'> | null = null;
   #applied: LogIndex;
   #applyingTo: LogIndex;
@@ -41,7 +41,7 @@ export class OrderingAudit {
     this.#applyingTo = this.#applied;
   }
 
-  /** A drain was handed out and is about to be executed. */
+  /** A drain is about to be executed. */
   drained(effects: Effects): void {
     if (effects.revoke !== null) this.#unrevoked = effects.revoke.term;
     if (effects.persistToken === null) return;
@@ -56,7 +56,7 @@ export class OrderingAudit {
     if (this.#unrevoked === term) this.#unrevoked = 0;
   }
 
-  /** The driver believes that the part is durable and is about to say so. */
+  /** The driver is about to report the part as durable. */
   persisted(token: PersistToken): void {
     const owed = this.#owed;
     invariant(owed?.persistToken === token, 'O7 a report names the part that was stored', { ...token });
@@ -66,7 +66,7 @@ export class OrderingAudit {
     this.#held.clear();
   }
 
-  /** Entries are handed to the state machine. */
+  /** Entries are passed to the state machine. */
   applying(entries: readonly Entry[]): void {
     invariant(this.#applyingTo === this.#applied, 'O9 one apply at a time', { applyingTo: this.#applyingTo });
     for (const { index } of entries) {
@@ -77,7 +77,7 @@ export class OrderingAudit {
     }
   }
 
-  /** The state machine has taken them. */
+  /** The state machine has applied them. */
   applied(index: LogIndex): void {
     invariant(index === this.#applyingTo, 'O9 what was handed out is reported', { index });
     this.#applied = index;
@@ -90,7 +90,7 @@ export class OrderingAudit {
     this.#applyingTo = index;
   }
 
-  /** The store, with an eye on it. */
+  /** Wraps the store to audit its calls. */
   watchStore(store: LogStore): LogStore {
     return {
       load: (options) => store.load(options),
@@ -125,7 +125,7 @@ export class OrderingAudit {
     };
   }
 
-  /** The transport, with an eye on it. */
+  /** Wraps the transport to audit its calls. */
   watchTransport(transport: Transport): Transport {
     return {
       start: (handler, options) => transport.start(handler, options),
@@ -163,7 +163,7 @@ export class OrderingAudit {
     if (this.#owed !== null) this.#owed = { ...this.#owed, hardState: null };
   }
 
-  /** O2 and O3 at the moment of writing: terms are durable, and the batch is the whole of what was handed out. */
+  /** O2 and O3 at the moment of writing: terms are durable, and the batch is exactly what the drain requested. */
   #checkBatch({ truncateFrom, entries }: AppendBatch): void {
     const { term } = this.#durable;
     const early = entries.find((entry) => entry.term > term);
@@ -191,7 +191,7 @@ export class OrderingAudit {
     this.#checkClaim(message, facts);
   }
 
-  /** What a message says of this node's disk is true of this node's disk. */
+  /** Checks that a message's claims match this node's disk. */
   #checkClaim(message: Message, facts: Readonly<Record<string, unknown>>): void {
     const { term, vote } = this.#durable;
     switch (message.type) {

@@ -31,7 +31,7 @@ export class OwnCluster {
     return this.#identity;
   }
 
-  /** `cluster` is the one that is meant, where that is known. */
+  /** `cluster` is the expected cluster, if known. */
   async join(contact: NodeId, signal: AbortSignal, cluster: ClusterName | undefined): Promise<JoinAnswer> {
     const clusterId = cluster?.clusterId ?? this.#identity.clusterId;
     const answer = await this.#ask(contact, { clusterId }, signal);

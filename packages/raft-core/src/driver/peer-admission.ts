@@ -1,7 +1,9 @@
-/** Who this node is to its peers, whose messages it takes, and who may join the cluster or leave it. */
+/**
+ * This node's identity towards its peers, the senders that it accepts, and the handling of requests to join or leave.
+ */
 import type { ChangeStep, ConfigurationChange } from '../configuration.ts';
 import type { RaftCore } from '../core/raft-core.ts';
-import { protocolVersions, strangerAdvice, type Hello, type PeerIdentity } from '../hello.ts';
+import { protocolVersions, wrongClusterAdvice, type Hello, type PeerIdentity } from '../hello.ts';
 import type { StoreIdentity } from '../ports/log-store.ts';
 import type { IdentifyAnswer, JoinAnswer, JoinRequest } from '../ports/transport.ts';
 import type { RaftDriverOptions } from './driver-options.ts';
@@ -9,7 +11,7 @@ import type { RaftDriverOptions } from './driver-options.ts';
 export interface AdmissionParts {
   readonly options: Pick<RaftDriverOptions, 'id' | 'bootId' | 'joinProblem'>;
   readonly core: RaftCore;
-  /** As of now: a node that joins a cluster takes over its name. */
+  /** The current identity: a node that joins a cluster adopts its id. */
   readonly identity: () => StoreIdentity;
   readonly changeMembership: (change: ConfigurationChange) => Promise<unknown>;
 }
@@ -49,7 +51,9 @@ export class PeerAdmission {
     return { hello: this.hello(), empty, term, leaderId, leaderSeenMsAgo, lastIndex, commit, electorate };
   }
 
-  /** Why messages of this sender are refused. A node without a cluster takes part in nothing but Join and Identify. */
+  /**
+   * The reason to reject this sender's messages. A node without a cluster takes part in nothing but Join and Identify.
+   */
   senderProblem({ clusterId, generation }: PeerIdentity): string | undefined {
     const own = this.#parts.identity();
     if (own.clusterId === '') return 'this node belongs to no cluster yet';
@@ -57,34 +61,37 @@ export class PeerAdmission {
     return generation === own.generation ? undefined : `it is of generation ${generation}, not ${own.generation}`;
   }
 
-  /** Answers a node that asks to join, or to leave. */
+  /** Responds to a request to join or leave. */
   async admit(request: JoinRequest): Promise<JoinAnswer> {
     const { options, core, identity } = this.#parts;
     const { clusterId, generation } = identity();
     if (core.role !== 'leader') return { type: 'notLeader', leaderId: core.leaderId };
     if (request.clusterId !== '' && request.clusterId !== clusterId) {
-      return { type: 'refused', reason: `this is cluster ${clusterId}, not ${request.clusterId}: ${strangerAdvice}` };
+      return {
+        type: 'refused',
+        reason: `this is cluster ${clusterId}, not ${request.clusterId}: ${wrongClusterAdvice}`,
+      };
     }
     const { member, leave = false } = request;
-    if (leave) return await this.#dismiss(member);
+    if (leave) return await this.#removeMember(member);
     const problem = options.joinProblem?.(request);
     if (problem !== undefined) return { type: 'refused', reason: problem };
     if (core.status().peers.some((peer) => peer.id === member.id && peer.uuid === member.uuid)) {
       return { type: 'joined', clusterId, generation };
     }
-    const refusal = await this.#change({ type: 'addLearner', member });
-    return refusal ?? { type: 'joined', clusterId, generation };
+    const rejection = await this.#change({ type: 'addLearner', member });
+    return rejection ?? { type: 'joined', clusterId, generation };
   }
 
-  /** Only the very member that asks, never another storage under the same id. */
-  async #dismiss({ id, uuid }: JoinRequest['member']): Promise<JoinAnswer> {
+  /** Removes only the requesting member, never another storage with the same id. */
+  async #removeMember({ id, uuid }: JoinRequest['member']): Promise<JoinAnswer> {
     const { voters, learners } = this.#parts.core.configuration;
     const present = [...voters, ...learners].some((member) => member.id === id && member.uuid === uuid);
     if (!present) return { type: 'left' };
     return (await this.#change({ type: 'remove', id })) ?? { type: 'left' };
   }
 
-  /** One step that another node asked for. @returns why not, or undefined once it is in force. */
+  /** Makes one change that another node requested. @returns the rejection, or undefined once the change is applied. */
   async #change(step: ChangeStep): Promise<JoinAnswer | undefined> {
     try {
       await this.#parts.changeMembership({ transition: 'auto', steps: [step] });

@@ -7,7 +7,7 @@ import type { LogIndex } from '../ids.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore, WaitOptions } from '../ports/log-store.ts';
 
-/** The storage part of one drain, with its entries taken out of the log while they are surely there. */
+/** The storage part of one drain, with its entries copied from the log before they can be truncated or trimmed. */
 export interface StoragePart {
   readonly hardState: HardState | null;
   readonly truncateFrom: LogIndex;
@@ -15,7 +15,7 @@ export interface StoragePart {
   readonly commit: LogIndex;
 }
 
-/** What one drain wants stored. `entries` reads the log. */
+/** The writes of one drain. `entries` reads the log. */
 export function storagePart(
   effects: Effects,
   commit: LogIndex,
@@ -25,10 +25,13 @@ export function storagePart(
   return { hardState, truncateFrom, entries: appendFrom > 0 ? entries(appendFrom, appendTo) : [], commit };
 }
 
-/** What a write does while the disk is full. */
+/** How a write is retried while the disk is full. */
 export interface RetryOptions extends WaitOptions {
   readonly clock: Clock;
-  /** Called after each try, `delayMs` before the next. The store is idle until it resolves: what makes room goes first. */
+  /**
+   * Called after each attempt, `delayMs` before the next. The store is idle until it resolves: a compaction can free
+   * space first.
+   */
   readonly onRetry: (error: Error, delayMs: number) => Promise<void>;
 }
 
@@ -40,7 +43,7 @@ export async function persist(part: StoragePart, store: LogStore, options: Retry
   await retryWhenFull(() => store.append({ truncateFrom, entries, commit }, options), options);
 }
 
-/** Runs a storage write again while the disk is full: after 50 ms, doubling up to 5 s. */
+/** Retries a storage write while the disk is full: after 50 ms, doubling up to 5 s. */
 export async function retryWhenFull(write: () => Promise<void>, options: RetryOptions): Promise<void> {
   let delayMs = 50;
   for (;;) {

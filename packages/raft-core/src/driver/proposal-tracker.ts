@@ -1,9 +1,9 @@
 /**
- * Proposals on their way: (index, term) → promise.
+ * Pending proposals: (index, term) → promise.
  *
  * - *Committed*: an entry of that index and term is applied.
  * - *Dropped*: another term's entry is applied there.
- * - *Unknown*: leadership was lost and a grace time passed, a snapshot jumped over it, or the node stopped.
+ * - *Unknown*: leadership was lost and a grace period passed, a snapshot replaced it, or the node stopped.
  */
 import { RaftError } from '../errors.ts';
 import type { LogIndex, Term } from '../ids.ts';
@@ -31,7 +31,7 @@ export class ProposalTracker {
     return this.#pending.size;
   }
 
-  /** Waits for the entry's fate. An abort rejects with the signal's reason; the entry may still commit. */
+  /** Waits for the entry's outcome. An abort rejects with the signal's reason; the entry may still commit. */
   wait(index: LogIndex, term: Term, signal: AbortSignal | undefined): Promise<ProposalResult> {
     return new Promise((resolve, reject) => {
       const abort = (): void => this.#take(index)?.reject(signal?.reason);
@@ -42,27 +42,30 @@ export class ProposalTracker {
     });
   }
 
-  /** An entry was applied; `answer` is a result, or the error the proposer gets. */
-  applied(index: LogIndex, term: Term, answer: Uint8Array | RaftError): void {
+  /** An entry was applied; `outcome` is a result, or the error the proposer gets. */
+  applied(index: LogIndex, term: Term, outcome: Uint8Array | RaftError): void {
     const pending = this.#take(index);
     if (pending === undefined) return;
     if (pending.term !== term) {
       pending.reject(
         new RaftError('RAFT_PROPOSAL_DROPPED', `entry ${index} of term ${term} took the proposal's place`),
       );
-    } else if (answer instanceof RaftError) {
-      pending.reject(answer);
+    } else if (outcome instanceof RaftError) {
+      pending.reject(outcome);
     } else {
-      pending.resolve({ index, term, result: answer });
+      pending.resolve({ index, term, result: outcome });
     }
   }
 
-  /** Leadership was lost: what is not decided by `deadlineMs` is unknown. */
+  /** Leadership was lost: proposals that are undecided at `deadlineMs` have an unknown outcome. */
   leadershipLost(deadlineMs: number): void {
     if (this.#pending.size > 0) this.#deadlineMs = deadlineMs;
   }
 
-  /** Gives up on what leadership loss left undecided for too long. Proposals of the term led now (0: none) go on. */
+  /**
+   * Fails the proposals that are still undecided at the deadline. Proposals of the term that this node leads now (0:
+   * none) continue.
+   */
   expire(nowMs: number, ledTerm: Term): void {
     if (this.#deadlineMs === 0 || nowMs < this.#deadlineMs) return;
     this.#deadlineMs = 0;
@@ -78,7 +81,7 @@ export class ProposalTracker {
     }
   }
 
-  /** The node stops: everything is unknown. */
+  /** The node stops: all outcomes are unknown. */
   stop(cause: unknown): void {
     for (const index of this.#pending.keys()) this.#take(index)?.reject(unknown(index, 'the node stopped', cause));
   }

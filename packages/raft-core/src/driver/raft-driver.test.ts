@@ -92,7 +92,7 @@ afterEach(async () => {
   }
 });
 
-/** Who acts on leadership, and what all nodes told it. */
+/** A leadership listener that records the calls of all nodes. */
 function recordedLeadership(): { readonly calls: readonly string[]; readonly leadership: LeadershipListener } {
   const calls: string[] = [];
   const lease = ({ term }: { readonly term: number }): void => void calls.push(`lease ${term}`);
@@ -101,7 +101,7 @@ function recordedLeadership(): { readonly calls: readonly string[]; readonly lea
 }
 
 describe('RaftDriver', () => {
-  it('commits a proposal on all nodes and answers with the state machine’s result', async () => {
+  it('commits a proposal on all nodes and resolves with the state machine’s result', async () => {
     const world = await threeNodes();
     const proposal = leaderOf(world).propose(Uint8Array.of(7));
     await run(world, 5);
@@ -109,7 +109,7 @@ describe('RaftDriver', () => {
     expect([...world.machines.values()].map(({ commands }) => commands)).toEqual(voters.map(() => [Uint8Array.of(7)]));
   });
 
-  it('refuses proposals on followers with the leader’s id', async () => {
+  it('rejects proposals on followers with the leader’s id', async () => {
     const world = await threeNodes();
     const { leaderId } = leaderOf(world).status();
     const follower = world.drivers.get((leaderId % 3) + 1) as RaftDriver;
@@ -152,7 +152,7 @@ describe('RaftDriver', () => {
     expect(world.machines.get(1)?.commands).toHaveLength(31);
   });
 
-  it('refuses a session command whose answer is gone', async () => {
+  it('rejects a session command whose cached result is gone', async () => {
     const world = await threeNodes();
     const proposal = leaderOf(world).propose(Uint8Array.of(9), { session: { clientId: 'late', sequence: 5 } });
     const outcome = failureOf(proposal);
@@ -195,7 +195,7 @@ describe('RaftDriver', () => {
     expect(leader.status().applied).toBeGreaterThanOrEqual(await read);
   });
 
-  it('publishes leases, revokes before handing over, and waits for reconcilerStopped, `leased` or not', async () => {
+  it('publishes leases, revokes before a leadership transfer, and waits for reconcilerStopped, `leased` or not', async () => {
     const { calls, leadership } = recordedLeadership();
     const world = await threeNodes({ leadership });
     const leader = leaderOf(world);
@@ -210,7 +210,7 @@ describe('RaftDriver', () => {
     expect(calls).toContain(`lease ${term + 1}`);
   });
 
-  it('takes snapshots, compacts, and brings back state, sessions and membership after a restart', async () => {
+  it('takes snapshots, compacts, and restores state, sessions and membership after a restart', async () => {
     const world = await threeNodes({ snapshotEntries: 20, trailingEntries: 5 });
     const leader = leaderOf(world);
     const session = { clientId: 'client', sequence: 1 };
@@ -229,7 +229,7 @@ describe('RaftDriver', () => {
     expect(restarted.status().configuration.voters).toEqual(voters);
   });
 
-  it('keeps applied entries by their bytes too, in memory and behind a snapshot: a few large ones fill no disk', async () => {
+  it('limits trailing entries by trailingBytes, in memory and behind a snapshot', async () => {
     const world = await threeNodes({ snapshotEntries: 20, trailingBytes: 1000 });
     const leader = leaderOf(world);
     const proposals = Array.from({ length: 50 }, () => leader.propose(new Uint8Array(100)));
@@ -276,7 +276,7 @@ describe('RaftDriver', () => {
       { configuration: configurationOf([{ id: 1, uuid: 'u9' }]) },
       'it has node 1 with uuid u9, and this storage has u1',
     ],
-  ])('founds no cluster in which it could never vote, and writes nothing: %j', async (wrong, why) => {
+  ])('does not bootstrap a cluster in which it could never vote, and writes nothing: %j', async (wrong, why) => {
     const bootstrap = {
       clusterId: 'c',
       generation: 1,
@@ -294,7 +294,7 @@ describe('RaftDriver', () => {
     });
   });
 
-  it('joins the cluster that it means to, and is never let into another', async () => {
+  it('joins the expected cluster, and is rejected by any other', async () => {
     const world = await threeNodes();
     const leader = leaderOf(world);
     const { clock, network } = world;
@@ -321,9 +321,9 @@ describe('RaftDriver', () => {
     expect(await asked('c', 1)).toEqual({ type: 'joined', clusterId: 'c', generation: 1 });
   });
 
-  it('retries a full disk and goes on', async () => {
-    const told: string[] = [];
-    const world = await threeNodes({ onStorageFull: ({ message }) => void told.push(message) });
+  it('retries a write on a full disk, and continues', async () => {
+    const reported: string[] = [];
+    const world = await threeNodes({ onStorageFull: ({ message }) => void reported.push(message) });
     const leader = leaderOf(world);
     const store = world.stores.get(leader.status().id) as MemoryLogStore;
     const { RaftError } = await import('../errors.ts');
@@ -335,11 +335,11 @@ describe('RaftDriver', () => {
     const proposal = leader.propose(Uint8Array.of(1));
     await run(world, 10);
     expect((await proposal).result).toEqual(Uint8Array.of(1));
-    expect(told).toEqual(['disk full']);
+    expect(reported).toEqual(['disk full']);
     expect(leader.status().durableIndex).toBe(leader.status().lastIndex);
   });
 
-  it('retries a compaction on a full disk: what gives room back does not stop the node', async () => {
+  it('retries a compaction on a full disk without stopping the node', async () => {
     const world = await threeNodes({ snapshotEntries: 20, trailingEntries: 0 });
     const leader = leaderOf(world);
     const store = world.stores.get(leader.status().id) as MemoryLogStore;
@@ -356,7 +356,7 @@ describe('RaftDriver', () => {
     expect(leader.status().snapshotIndex).toBeGreaterThanOrEqual(20);
   });
 
-  it('stops when the store fails, and says why', async () => {
+  it('stops when the store fails, and reports the error as failure', async () => {
     const world = await threeNodes();
     const leader = leaderOf(world);
     const store = world.stores.get(leader.status().id) as MemoryLogStore;
@@ -369,7 +369,7 @@ describe('RaftDriver', () => {
     await expect(leader.propose(Uint8Array.of(1))).rejects.toMatchObject({ code: 'RAFT_STOPPED' });
   });
 
-  it('that is stopped while its transport starts rejects with the reason and leaves no timer behind', async () => {
+  it('rejects with the abort reason and leaves no timer when it is stopped while its transport starts', async () => {
     const world = createWorld();
     const transport = world.network.transport(1);
     const listening = Promise.withResolvers<void>();

@@ -1,4 +1,4 @@
-/** What callers ask of a running node. What follows from it happens in `effects-loop.ts`. */
+/** The public API of a running node. `effects-loop.ts` executes the resulting effects. */
 import type { ConfigurationChange } from '../configuration.ts';
 import type { RaftStatus } from '../core/status.ts';
 import type { Timing } from '../entry.ts';
@@ -14,7 +14,7 @@ import { EffectsLoop, type LoopParts } from './effects-loop.ts';
 import type { ClusterName } from './own-cluster.ts';
 import type { ProposalResult } from './proposal-tracker.ts';
 
-/** `signal` ends the wait, not what was asked for: a proposal may still commit. */
+/** `signal` cancels the wait, not the operation: a proposal may still commit. */
 export interface CallOptions {
   readonly signal?: AbortSignal;
 }
@@ -22,7 +22,7 @@ export interface CallOptions {
 /** Parts `startRaftDriver` puts together. */
 export type DriverParts = Omit<LoopParts, 'changeMembership'>;
 
-/** A running node. Made by `startRaftDriver`. */
+/** A running node. Created by `startRaftDriver`. */
 export class RaftDriver implements AsyncDisposable {
   readonly #limits: DriverLimits;
   readonly #applyLoop: ApplyLoop;
@@ -102,9 +102,10 @@ export class RaftDriver implements AsyncDisposable {
   }
 
   /**
-   * An index that everything committed before the call is at or below, applied here: reading the state machine now is
-   * linearizable. Under a valid lease it resolves immediately. With `byQuorum` it waits for a new quorum round, which proves leadership
-   * even where clocks cannot be trusted. @throws `RAFT_NOT_LEADER`, `RAFT_STOPPED`, the signal's reason.
+   * Resolves with an index that covers everything committed before the call and is applied here, so a read of the state
+   * machine is now linearizable. Under a valid lease it resolves immediately. With `byQuorum` it waits for a new quorum
+   * round, which proves leadership even where clocks cannot be trusted. @throws `RAFT_NOT_LEADER`, `RAFT_STOPPED`, the
+   * signal's reason.
    */
   async readIndex(options: CallOptions & { readonly byQuorum?: boolean } = {}): Promise<LogIndex> {
     options.signal?.throwIfAborted();
@@ -113,15 +114,15 @@ export class RaftDriver implements AsyncDisposable {
     try {
       this.#loop.request({ type: 'readIndex', requestId, ...(options.byQuorum === true ? { byQuorum: true } : {}) });
     } catch (error) {
-      this.#loop.reads.refuse(requestId, error);
+      this.#loop.reads.fail(requestId, error);
     }
     return await done;
   }
 
   /**
-   * Changes membership. Resolves once the change is applied here, an automatic joint phase is left, and a majority of the
-   * members knows it: from then on a removed member may be stopped. A leader that removes itself cannot learn who knows and
-   * resolves when it is out.
+   * Changes membership. Resolves once the change is applied here, an automatic joint phase is left, and a majority of
+   * the members knows it: from then on a removed member may be stopped. A leader that removes itself cannot learn that,
+   * and resolves when its removal is applied.
    * @throws as `propose`, and `RAFT_CHANGE_REFUSED`. `RAFT_OUTCOME_UNKNOWN` also when leadership is lost meanwhile.
    */
   async changeConfiguration(
@@ -136,7 +137,7 @@ export class RaftDriver implements AsyncDisposable {
     return result;
   }
 
-  /** Changes cluster-wide timing; resolves once it is in force here. @throws as `propose`. */
+  /** Changes cluster-wide timing; resolves once it is applied here. @throws as `propose`. */
   async changeTiming(timing: Timing, options: CallOptions = {}): Promise<ProposalResult> {
     options.signal?.throwIfAborted();
     this.#loop.assertRunning();
@@ -145,17 +146,18 @@ export class RaftDriver implements AsyncDisposable {
   }
 
   /**
-   * Starts a leadership transfer: revokes the lease, waits for `reconcilerStopped` or its expiry, then lets `target` (0: the best
-   * one) campaign. Returns immediately; watch `status` for the outcome. @throws `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
+   * Starts a leadership transfer: revokes the lease, waits for `reconcilerStopped` or its expiry, then lets `target`
+   * (0: the most up-to-date voter) campaign. Returns immediately; watch `status` for the outcome. @throws
+   * `RAFT_NOT_LEADER`, `RAFT_TRANSFER_REFUSED`.
    *
-   * @param _options `leased` has no effect: work always ends before the successor is elected.
+   * @param _options `leased` has no effect: work always stops before the successor is elected.
    */
   transferLeadership(target: NodeId = 0, _options: { readonly leased?: boolean } = {}): void {
     this.#loop.assertRunning();
     this.#loop.request({ type: 'transfer', target });
   }
 
-  /** Nothing acts any longer on the leadership of `term`, which was revoked. */
+  /** Reports that all work under the revoked leadership of `term` has stopped. */
   reconcilerStopped(term: Term): void {
     this.#loop.input({ type: 'reconcilerStopped', term });
   }
@@ -178,7 +180,7 @@ export class RaftDriver implements AsyncDisposable {
     this.#loop.assertRunning();
     this.#loop.peers.add(contact);
     const answer = await this.#loop.cluster.join(contact, options.signal ?? this.#loop.wait().signal, options.cluster);
-    if (answer.type === 'joined') this.#loop.assertRunning(); // otherwise its name may not be stored
+    if (answer.type === 'joined') this.#loop.assertRunning(); // otherwise the cluster id may not have been stored
     return answer;
   }
 
@@ -195,7 +197,7 @@ export class RaftDriver implements AsyncDisposable {
     return this.#loop.core.status();
   }
 
-  /** The newest protocol version that all members speak: the log may hold only what it knows. */
+  /** The newest protocol version that all members speak: the log may hold only entries of that version. */
   get protocol(): number {
     return this.#loop.protocols.commonTo(this.#loop.core.configuration, this.#loop.options.id);
   }
@@ -205,7 +207,10 @@ export class RaftDriver implements AsyncDisposable {
     return this.#loop.cluster.identity;
   }
 
-  /** Stops ticking, sending and storing; waits for what runs. Undecided proposals are unknown. Idempotent. */
+  /**
+   * Stops ticking, sending and storing; waits for work in progress. Pending proposals fail with `RAFT_OUTCOME_UNKNOWN`.
+   * Idempotent.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#loop[Symbol.asyncDispose]();
   }

@@ -1,4 +1,6 @@
-/** Linearizable reads on their way: first an index from the core, then the state machine must have applied it. */
+/**
+ * Pending linearizable reads: each waits for an index from the core, and then until the state machine has applied it.
+ */
 import { RaftError } from '../errors.ts';
 import type { LogIndex, NodeId } from '../ids.ts';
 
@@ -25,8 +27,8 @@ export class ReadTracker {
     return { requestId, done };
   }
 
-  /** The core refused the request. */
-  refuse(requestId: number, reason: unknown): void {
+  /** The core rejected the request. */
+  fail(requestId: number, reason: unknown): void {
     this.#take(requestId)?.reject(reason);
   }
 

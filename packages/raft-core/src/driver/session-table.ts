@@ -1,13 +1,13 @@
 /**
- * Exactly-once commands: the last answer of each client, kept in step on all nodes because it changes only at apply
- * and travels in snapshots. Bounded: the client unused for longest is forgotten first.
+ * Exactly-once commands: the last result of each client. It is identical on all nodes, because it changes only at apply
+ * and is part of snapshots. Bounded: the least recently used client is evicted first.
  */
 import { isOpenedId, type Session } from './command-envelope.ts';
 
-/** What to do with a command: apply it, repeat an answer, or refuse because the answer is gone. */
+/** What to do with a command: apply it, return its cached result, or reject it because the result is gone. */
 export type SessionVerdict = { readonly type: 'fresh' } | { readonly type: 'repeated' } | { readonly type: 'expired' };
 
-interface LastAnswer {
+interface LastResult {
   readonly sequence: number;
   result: Uint8Array;
 }
@@ -17,53 +17,53 @@ const nothing = new Uint8Array(0);
 export class SessionTable {
   readonly #maxSessions: number;
   /** Insertion order is order of use, oldest first. */
-  #answers = new Map<string, LastAnswer>();
+  #results = new Map<string, LastResult>();
 
   constructor(maxSessions = 10_000) {
     this.#maxSessions = maxSessions;
   }
 
   get size(): number {
-    return this.#answers.size;
+    return this.#results.size;
   }
 
   /** Whether it holds a session from `openSession`. */
   get hasOpened(): boolean {
-    for (const clientId of this.#answers.keys()) if (isOpenedId(clientId)) return true;
+    for (const clientId of this.#results.keys()) if (isOpenedId(clientId)) return true;
     return false;
   }
 
-  /** Judges a command and notes it as the client's last when it is fresh; `record` adds the answer. */
+  /** Classifies a command, and records a fresh one as the client's last; `record` adds the result. */
   admit({ clientId, sequence }: Session): SessionVerdict {
-    const last = this.#answers.get(clientId);
+    const last = this.#results.get(clientId);
     if (last !== undefined && last.sequence === sequence) return { type: 'repeated' };
     if (last === undefined ? sequence !== 1 : sequence < last.sequence) return { type: 'expired' };
-    this.#answers.delete(clientId);
-    this.#answers.set(clientId, { sequence, result: nothing });
-    if (this.#answers.size > this.#maxSessions) this.#forgetOldest();
+    this.#results.delete(clientId);
+    this.#results.set(clientId, { sequence, result: nothing });
+    if (this.#results.size > this.#maxSessions) this.#evictOldest();
     return { type: 'fresh' };
   }
 
-  /** The client's last answer; empty when it is no longer known. */
-  answerOf({ clientId }: Session): Uint8Array {
-    return this.#answers.get(clientId)?.result ?? nothing;
+  /** The client's last result; empty when it is no longer known. */
+  resultOf({ clientId }: Session): Uint8Array {
+    return this.#results.get(clientId)?.result ?? nothing;
   }
 
-  /** Keeps the answer to an admitted command. */
+  /** Caches the result of an admitted command. */
   record({ clientId, sequence }: Session, result: Uint8Array): void {
-    const last = this.#answers.get(clientId);
+    const last = this.#results.get(clientId);
     if (last?.sequence === sequence) last.result = result;
   }
 
   /** Bytes for a snapshot: `count u32`, then `id length u8, id, sequence f64, result length u32, result` each. */
   encode(): Uint8Array {
     let sizeBytes = 4;
-    for (const [id, { result }] of this.#answers) sizeBytes += 13 + id.length + result.byteLength;
+    for (const [id, { result }] of this.#results) sizeBytes += 13 + id.length + result.byteLength;
     const bytes = new Uint8Array(sizeBytes);
     const view = new DataView(bytes.buffer);
-    view.setUint32(0, this.#answers.size);
+    view.setUint32(0, this.#results.size);
     let at = 4;
-    for (const [id, { sequence, result }] of this.#answers) {
+    for (const [id, { sequence, result }] of this.#results) {
       bytes[at] = id.length;
       for (let i = 0; i < id.length; i++) bytes[at + 1 + i] = id.charCodeAt(i);
       at += 1 + id.length;
@@ -79,7 +79,7 @@ export class SessionTable {
   restore(bytes: Uint8Array): boolean {
     if (bytes.byteLength < 4) return false;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const answers = new Map<string, LastAnswer>();
+    const results = new Map<string, LastResult>();
     let at = 4;
     for (let left = view.getUint32(0); left > 0; left--) {
       const idEnd = at + 1 + (bytes[at] ?? bytes.byteLength);
@@ -87,16 +87,16 @@ export class SessionTable {
       const end = idEnd + 12 + view.getUint32(idEnd + 8);
       if (end > bytes.byteLength) return false;
       const id = String.fromCharCode(...bytes.subarray(at + 1, idEnd));
-      answers.set(id, { sequence: view.getFloat64(idEnd), result: bytes.slice(idEnd + 12, end) });
+      results.set(id, { sequence: view.getFloat64(idEnd), result: bytes.slice(idEnd + 12, end) });
       at = end;
     }
     if (at !== bytes.byteLength) return false;
-    this.#answers = answers;
+    this.#results = results;
     return true;
   }
 
-  #forgetOldest(): void {
-    const [oldest] = this.#answers.keys();
-    if (oldest !== undefined) this.#answers.delete(oldest);
+  #evictOldest(): void {
+    const [oldest] = this.#results.keys();
+    if (oldest !== undefined) this.#results.delete(oldest);
   }
 }

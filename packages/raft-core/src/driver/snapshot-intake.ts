@@ -1,8 +1,11 @@
-/** A leader's snapshot on its way into storage. The leader sends it again when the disk is full, and only this node's operator can make room. */
+/**
+ * Receives a leader's snapshot into storage. If the disk is full the leader keeps resending it, and only this node's
+ * administrator can free space.
+ */
 import { isRaftError } from '../errors.ts';
 import type { SnapshotSink } from '../ports/log-store.ts';
 
-/** The sink that is being opened; `onFull` is told of each refusal for want of room. */
+/** Wraps the sink that is being opened, and calls `onFull` for each `STORAGE_FULL` error. */
 export async function snapshotIntake(
   opening: Promise<SnapshotSink>,
   onFull: (error: Error) => void,

@@ -29,7 +29,7 @@ export class SnapshotMaker {
     this.#lastIndex = last.index;
   }
 
-  /** Another node's snapshot took the place of what was counted. */
+  /** Another node's snapshot replaced the counted entries. */
   installed(snapshot: SnapshotRef): void {
     this.#entryCount = 0;
     this.#sizeBytes = 0;
@@ -37,7 +37,7 @@ export class SnapshotMaker {
     this.#lastIndex = snapshot.index;
   }
 
-  /** Meta of a snapshot that is due now, or null. The caller fixes the image before anything else is applied. */
+  /** Meta of a snapshot that is due now, or null. The caller captures the image before anything else is applied. */
   begin(now: Omit<SnapshotMeta, 'term'>): SnapshotMeta | null {
     const due = this.#entryCount >= this.#limits.snapshotEntries || this.#sizeBytes >= this.#limits.snapshotBytes;
     if (!due || this.#running || now.index !== this.#lastIndex) return null;

@@ -13,7 +13,7 @@ function offerOf(index: number): SnapshotOffer {
   return { type: 'snapshot', from: 1, to: 2, term: 1, snapshot, round: 1, promiseMs: 150 };
 }
 
-/** A peer that takes what lies before `reachedBytes`, and then `outcome`. */
+/** A peer that accepts the bytes before `reachedBytes`, and then ends the transfer with `outcome`. */
 function peerThat(reachedBytes: number, outcome: () => Promise<void>): TransferPorts {
   const read = async (): Promise<Uint8Array> => new Uint8Array(1);
   return {
@@ -27,10 +27,10 @@ function peerThat(reachedBytes: number, outcome: () => Promise<void>): TransferP
   };
 }
 
-const refuses = (): Promise<void> => Promise.reject(new RaftError('RAFT_PEER_UNREACHABLE', 'no room'));
-const takesAll = async (): Promise<void> => {};
+const rejects = (): Promise<void> => Promise.reject(new RaftError('RAFT_PEER_UNREACHABLE', 'no room'));
+const acceptsAll = async (): Promise<void> => {};
 
-/** How long the peer then waits before it may be sent another. */
+/** The backoff before the peer may be sent another snapshot. */
 async function waitAfter(
   transfers: SnapshotTransfers,
   clock: ManualClock,
@@ -48,18 +48,18 @@ async function waitAfter(
   return clock.nowMs() - startMs;
 }
 
-it('a peer that refuses a snapshot waits twice as long each time, up to 10 s, and not at all after a success', async () => {
+it('backs off exponentially up to 10 s when a peer rejects a snapshot, and not at all after a success', async () => {
   const clock = new ManualClock();
   const transfers = new SnapshotTransfers(clock);
   transfers.begin(2);
   const waits: number[] = [];
-  for (let i = 0; i < 9; i++) waits.push(await waitAfter(transfers, clock, 5, peerThat(300, refuses)));
+  for (let i = 0; i < 9; i++) waits.push(await waitAfter(transfers, clock, 5, peerThat(300, rejects)));
   expect(waits).toEqual([100, 200, 400, 800, 1600, 3200, 6400, 10_000, 10_000]);
-  expect(await waitAfter(transfers, clock, 5, peerThat(900, takesAll))).toBe(0);
-  expect(await waitAfter(transfers, clock, 5, peerThat(300, refuses))).toBe(100);
+  expect(await waitAfter(transfers, clock, 5, peerThat(900, acceptsAll))).toBe(0);
+  expect(await waitAfter(transfers, clock, 5, peerThat(300, rejects))).toBe(100);
 });
 
-it('a transfer that got further than the one before, or was of another snapshot, goes on soon', async () => {
+it('resets the backoff when a transfer made progress or was of another snapshot', async () => {
   const clock = new ManualClock();
   const transfers = new SnapshotTransfers(clock);
   transfers.begin(2);
@@ -71,14 +71,14 @@ it('a transfer that got further than the one before, or was of another snapshot,
     { index: 9, reachedBytes: 100, waitMs: 100 },
   ];
   for (const { index, reachedBytes, waitMs } of tries) {
-    expect(await waitAfter(transfers, clock, index, peerThat(reachedBytes, refuses))).toBe(waitMs);
+    expect(await waitAfter(transfers, clock, index, peerThat(reachedBytes, rejects))).toBe(waitMs);
   }
 });
 
-it('a reset ends all waits and leaves no timer', async () => {
+it('a reset cancels all waits and leaves no timer', async () => {
   const clock = new ManualClock();
   const transfers = new SnapshotTransfers(clock);
-  await transfers.send(offerOf(5), peerThat(300, refuses), { signal });
+  await transfers.send(offerOf(5), peerThat(300, rejects), { signal });
   const wait = transfers.end(2);
   expect(clock.pendingCount).toBe(1);
   transfers.reset();

@@ -1,7 +1,7 @@
 /**
- * Snapshots on their way to peers, one for each at a time. A peer whose disk is full would be sent the next with its next
- * heartbeat answer, without end: after a transfer that got no further than the one before, it waits, from 100 ms and twice as
- * long each time, up to 10 s. One that a bad connection broke goes on soon.
+ * Snapshot transfers to peers, one per peer at a time. A peer with a full disk would otherwise be sent a snapshot after
+ * every heartbeat response. So a transfer that made no progress is followed by exponential backoff, from 100 ms up to
+ * 10 s. A transfer that made progress before its connection broke is retried after 100 ms.
  */
 import type { NodeId } from '../ids.ts';
 import type { SnapshotOffer } from '../message.ts';
@@ -20,18 +20,18 @@ export interface TransferPorts {
 
 interface Failure {
   readonly snapshot: SnapshotRef;
-  /** Where the last chunk was read: the peer took what lies before. */
+  /** The offset of the last chunk read: the peer has accepted the bytes before it. */
   readonly reachedBytes: number;
   readonly delayMs: number;
 }
 
 export class SnapshotTransfers {
   readonly #clock: Clock;
-  /** Peers with a transfer under way, or a wait after one. */
+  /** Peers with a transfer in progress, or in backoff. */
   readonly #busy = new Set<NodeId>();
-  /** The last transfer to a peer, where it failed. */
+  /** The last transfer to a peer, if it failed. */
   readonly #failures = new Map<NodeId, Failure>();
-  /** Ends each wait under way. */
+  /** Cancels each backoff in progress. */
   readonly #waits = new Set<() => void>();
 
   constructor(clock: Clock) {
@@ -45,7 +45,7 @@ export class SnapshotTransfers {
     return true;
   }
 
-  /** Sends a snapshot to a peer that was begun with. @returns `sent`, or why it was not. */
+  /** Sends a snapshot to a peer after `begin`. @returns `sent`, or why it was not. */
   async send(offer: SnapshotOffer, { store, transport }: TransferPorts, wait: WaitOptions): Promise<string> {
     const { to: peer, snapshot } = offer;
     let reachedBytes = 0;
@@ -72,14 +72,14 @@ export class SnapshotTransfers {
     }
   }
 
-  /** Resolves when the peer may be sent another: at once, or some time after a failure. */
+  /** Resolves when the peer may be sent another: immediately, or after the backoff of a failure. */
   async end(peer: NodeId): Promise<void> {
     const failure = this.#failures.get(peer);
     if (failure !== undefined) await this.#wait(failure.delayMs);
     this.#busy.delete(peer);
   }
 
-  /** This node leads no longer: ends all waits and forgets the failures. */
+  /** This node is no longer the leader: cancels all backoffs and clears the failures. */
   reset(): void {
     this.#failures.clear();
     for (const end of this.#waits) end();

@@ -1,4 +1,6 @@
-/** All that a node does with snapshots: it makes its own and compacts behind them, sends them to peers, and takes a leader's. */
+/**
+ * A node's snapshot work: it creates snapshots and compacts the log, sends them to peers, and installs the leader's.
+ */
 import type { Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import type { LogIndex } from '../ids.ts';
@@ -44,8 +46,9 @@ export class SnapshotWork {
   }
 
   /**
-   * Makes a snapshot if one is due. Its image is fixed now, before anything else is applied; writing it takes its time beside the loop.
-   * Behind it storage will keep the entries that memory holds now: a follower that lags further needs the snapshot anyway.
+   * Creates a snapshot if one is due. Its image is captured now, before anything else is applied; it is written in the
+   * background. Behind it storage will keep the entries that memory holds now: a follower that lags further needs the
+   * snapshot anyway.
    */
   makeWhenDue(): void {
     const { options, core } = this.#loop;
@@ -65,7 +68,10 @@ export class SnapshotWork {
     });
   }
 
-  /** Drops what a snapshot of the local state replaces: in its turn, or earlier when another write waits for room. A later one may overtake. */
+  /**
+   * Discards the entries that a local snapshot covers. Runs as a queued write, or earlier when another write waits for
+   * space. A newer snapshot may supersede it.
+   */
   async compact(): Promise<void> {
     const { options, core } = this.#loop;
     const uncompacted = this.#uncompacted;
@@ -99,7 +105,7 @@ export class SnapshotWork {
     });
   }
 
-  /** Sends a snapshot to a peer, unless one is on its way there. */
+  /** Sends a snapshot to a peer, unless one is already in flight. */
   send(offer: SnapshotOffer): void {
     const { to: peer, snapshot } = offer;
     if (!this.#transfers.begin(peer)) return;
@@ -123,7 +129,7 @@ export class SnapshotWork {
     return await snapshotIntake(store.receiveSnapshot(offer.snapshot, this.#loop.wait()), onStorageFull);
   }
 
-  /** This node leads no longer, or stops: ends the waits between transfers. */
+  /** This node is no longer the leader, or stops: cancels the backoffs between transfers. */
   leadershipLost(): void {
     this.#transfers.reset();
   }

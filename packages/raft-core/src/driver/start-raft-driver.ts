@@ -19,7 +19,7 @@ export async function startRaftDriver(options: RaftDriverOptions): Promise<RaftD
   return await startDriverOver(createRaftCore, options);
 }
 
-/** As `startRaftDriver`, with the core made by `create`: how a simulator looks on. */
+/** As `startRaftDriver`, with the core created by `create`, so that the simulator can observe it. */
 export async function startDriverOver(create: typeof createRaftCore, options: RaftDriverOptions): Promise<RaftDriver> {
   const limits = resolveDriverLimits(options);
   const controller = new AbortController();

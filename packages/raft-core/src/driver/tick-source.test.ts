@@ -26,7 +26,7 @@ describe('startTicks', () => {
     expect(ticks).toEqual([390, 0]);
   });
 
-  it('lets input that arrived during a stall overtake the late tick', () => {
+  it('delivers input that arrived during a stall before the late tick', () => {
     const clock = new ManualClock();
     const order: string[] = [];
     startTicks({ clock, tickMs: 10, lateAfterMs: () => 30, onTick: (lateMs) => order.push(`tick ${lateMs}`) });
@@ -36,7 +36,7 @@ describe('startTicks', () => {
     expect(order.at(-1)).toBe('tick 390');
   });
 
-  it('comes just after what lasts some ticks from an alignment', () => {
+  it('after an alignment, ticks just after a whole number of intervals', () => {
     const clock = new ManualClock();
     const { ticks, align } = startRecording(clock);
     clock.advance(18);
@@ -47,7 +47,7 @@ describe('startTicks', () => {
     expect(ticks).toEqual([0, 0, 0, 0]);
   });
 
-  it('tells how late it is, although a heartbeat is read first', () => {
+  it('reports its lateness even if a heartbeat is read first', () => {
     const clock = new ManualClock();
     const { ticks, align } = startRecording(clock);
     clock.freeze(400);
@@ -56,7 +56,7 @@ describe('startTicks', () => {
     expect(ticks).toEqual([390]);
   });
 
-  it('comes within two intervals however often it is aligned', () => {
+  it('ticks within two intervals however often it is aligned', () => {
     const clock = new ManualClock();
     const { ticks, align } = startRecording(clock);
     for (let ms = 0; ms < 100; ms++) {

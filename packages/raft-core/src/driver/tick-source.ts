@@ -1,13 +1,13 @@
 /**
  * Ticks from a clock. After a stall, timers fire before input that already arrived is read; so a tick later than one
- * heartbeat is deferred behind that input and counts once. Missed ticks are never made up.
+ * heartbeat is deferred behind that input and counts once. Missed ticks are never replayed.
  */
 import type { Clock } from '../ports/clock.ts';
 
 export interface TickSourceOptions {
   readonly clock: Clock;
   readonly tickMs: number;
-  /** Lateness from which a tick is deferred; asked each time because timing may change. */
+  /** Lateness from which a tick is deferred; read each time because timing may change. */
   readonly lateAfterMs: () => number;
   readonly onTick: (lateMs: number) => void;
 }
@@ -15,14 +15,14 @@ export interface TickSourceOptions {
 /** Running ticks. */
 export interface Ticks {
   /**
-   * Counts from now on, so that what lasts some ticks from now is over when a tick comes, and not most of a tick earlier. The next
-   * tick is put off by less than one interval, and only once.
+   * Restarts the interval now, so that a timeout of whole ticks that starts now expires just before a tick, not just
+   * after one. The next tick is delayed by less than one interval, and only once.
    */
   readonly align: () => void;
   readonly stop: () => void;
 }
 
-/** What ends at the same time elsewhere may do so this much later. */
+/** Margin for a timeout that expires at almost the same time on another node. */
 const alignMarginMs = 1;
 
 /** Starts ticking. */
@@ -34,7 +34,7 @@ export function startTicks({ clock, tickMs, lateAfterMs, onTick }: TickSourceOpt
   return {
     align() {
       const nowMs = clock.nowMs();
-      if (aligned || stopped || nowMs >= dueMs) return; // a late tick has to tell how late it is
+      if (aligned || stopped || nowMs >= dueMs) return; // a late tick must still report its lateness
       aligned = true;
       cancel();
       const delayMs = tickMs + alignMarginMs;

@@ -73,7 +73,7 @@ export function describeEffects(effects: Effects): string {
   return parts.length === 0 ? 'nothing' : parts.join(', ');
 }
 
-/** What a trace event says, without node and time. */
+/** Describes a trace event, without node and time. */
 export function describeTrace(event: CoreTrace | DriverTrace): string {
   switch (event.type) {
     case 'role':

@@ -18,7 +18,7 @@ async function receive(store: MemoryLogStore, index: number): Promise<void> {
 }
 
 describe('received snapshots', () => {
-  it('keep until they are installed, whatever arrives meanwhile', async () => {
+  it('are kept until they are installed, even if others arrive', async () => {
     const store = openMemoryLogStore({ uuid: 'u' });
     for (const index of [5, 9, 7]) await receive(store, index);
     await store.installSnapshot(snapshotAt(7), wait);
@@ -28,7 +28,7 @@ describe('received snapshots', () => {
     expect(await store.load(wait)).toMatchObject({ snapshot: { index: 9 }, firstIndex: 10, lastIndex: 9 });
   });
 
-  it('are refused when too many wait, and taken again once one is installed', async () => {
+  it('are rejected when too many are pending, and accepted again once one is installed', async () => {
     const store = openMemoryLogStore({ uuid: 'u' });
     for (const index of [1, 2, 3, 4]) await receive(store, index);
     await receive(store, 4);
@@ -38,7 +38,7 @@ describe('received snapshots', () => {
     await store.installSnapshot(snapshotAt(5), wait);
   });
 
-  it('give way to a newer snapshot of the local state machine', async () => {
+  it('are superseded by a newer local snapshot', async () => {
     const store = openMemoryLogStore({ uuid: 'u' });
     await receive(store, 5);
     const { index, term, configuration, timing } = snapshotAt(6);

@@ -1,7 +1,7 @@
 /**
- * A `LogStore` in memory: the reference implementation of the port. `reopen` plays a restart on the same disk.
+ * A `LogStore` in memory: the reference implementation of the port. `reopen` simulates a restart on the same disk.
  *
- * Nothing survives the process, so a real node that uses it draws a new uuid per start.
+ * Nothing survives the process, so a real node that uses it generates a new uuid per start.
  */
 import { entriesSizeBytes, type Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
@@ -185,7 +185,7 @@ export class MemoryLogStore implements LogStore {
     this.#closed = true;
   }
 
-  /** One waits until it is installed, while others may arrive from later leaders. */
+  /** A received snapshot is kept until it is installed, even if later leaders send others. */
   #keepReceived(snapshot: StoredSnapshot): void {
     const others = this.#disk.received.filter(({ ref }) => !sameSnapshot(ref, snapshot.ref));
     if (others.length >= maxReceived) {

@@ -19,7 +19,7 @@ import type { SnapshotMeta, SnapshotRef } from '../snapshot.ts';
 
 /** The storage's own identity. `uuid` and `startCount` are durable before an open store is returned. */
 export interface StoreIdentity {
-  /** Drawn when the storage was created; memory stores draw one per start. */
+  /** Generated when the storage was created; memory stores generate one per start. */
   readonly uuid: string;
   /** Raised by one on every open; 1 for a new storage. */
   readonly startCount: number;
@@ -83,8 +83,8 @@ export interface LogStore extends AsyncDisposable {
   read(range: ReadRange, options: WaitOptions): Promise<readonly Entry[]>;
 
   /**
-   * Opens a sink for a snapshot of this node's own state machine. Becomes the newest snapshot with `finish()`:
-   * content synced, then the reference durable. `abort()` or dispose removes what was written.
+   * Opens a sink for a snapshot of this node's own state machine. Becomes the newest snapshot with `finish()`: content
+   * synced, then the reference durable. `abort()` or dispose removes what was written.
    */
   createSnapshot(meta: SnapshotMeta, options: WaitOptions): Promise<SnapshotSink>;
 
@@ -115,8 +115,9 @@ export interface LogStore extends AsyncDisposable {
   openSnapshot(snapshot: SnapshotRef, options: WaitOptions): Promise<SnapshotSource>;
 
   /**
-   * The cluster has proven that this storage lost what it had acknowledged, which its own checks may not show. It must never open
-   * again: from now on opening it throws `STORAGE_CORRUPT` with `reason`. An in-memory store may omit this method.
+   * Marks the storage as corrupt. The cluster has proven that this storage lost what it had acknowledged, which its own
+   * checks may not show. It must never open again: from now on opening it throws `STORAGE_CORRUPT` with `reason`. An
+   * in-memory store may omit this method.
    */
   condemn?(reason: string, options: WaitOptions): Promise<void>;
 }

@@ -26,7 +26,7 @@ export interface StateMachine {
   apply(commands: readonly Command[], options: WaitOptions): Promise<readonly Uint8Array[]>;
 
   /**
-   * A consistent image of the state after the last applied command. The image is fixed when the call is made: later
+   * A consistent image of the state after the last applied command. The image is captured when the call is made: later
    * `apply` calls, which may run while it is still being read, don't show in it.
    */
   snapshot(options: WaitOptions): AsyncIterable<Uint8Array>;

@@ -53,7 +53,7 @@ export interface Transport extends AsyncDisposable {
   join(to: NodeId, request: JoinRequest, options: WaitOptions): Promise<JoinAnswer>;
 }
 
-/** What the driver offers to its transport. Calls never throw unless stated; the core is never re-entered. */
+/** The driver's callbacks for its transport. Calls never throw unless stated; the core is never re-entered. */
 export interface TransportHandler {
   /** The hello to present now; changes when the node joins a cluster or timing changes. */
   hello(): Hello;
@@ -91,7 +91,7 @@ export interface IdentifyAnswer {
   readonly cannotWork?: boolean;
 }
 
-/** Whose votes a node needs, by the configuration that it has applied. */
+/** The voters whose votes a node needs, according to the configuration that it has applied. */
 export interface Electorate {
   readonly voters: readonly NodeId[];
   /** The previous voters while the configuration is joint; otherwise empty. */

@@ -1,4 +1,4 @@
-/** A clock that moves only when told to: the `Clock` port for tests. */
+/** A clock that moves only when the test advances it: the `Clock` port for tests. */
 import type { Clock } from '../ports/clock.ts';
 
 interface Timer {
@@ -8,8 +8,8 @@ interface Timer {
 }
 
 /**
- * Time stands still until `advance`. Timers fire in order of their due time, ties in order of creation; deferred
- * callbacks run once all timers due by then have fired, as on an event loop.
+ * Time is frozen until `advance`. Timers fire in order of their due time, ties in order of creation; deferred callbacks
+ * run once all timers due by then have fired, as on an event loop.
  */
 export class ManualClock implements Clock {
   #nowMs: number;

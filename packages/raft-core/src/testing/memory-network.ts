@@ -45,7 +45,7 @@ export class MemoryNetwork {
   /** Internal to transports: registers a started node. */
   attach(id: NodeId, handler: TransportHandler): void {
     this.#handlers.set(id, handler);
-    const before = `${handler.hello().uuid} hears `; // what another process believed
+    const before = `${handler.hello().uuid} hears `; // hellos that the previous process accepted
     for (const key of this.#seen.keys()) if (key.startsWith(before)) this.#seen.delete(key);
   }
 
@@ -63,7 +63,7 @@ export class MemoryNetwork {
     const handler = this.#handlers.get(to);
     if (own === undefined || handler === undefined || this.#cut.has(`${from}>${to}`)) return undefined;
     const hello = own.hello();
-    if (!this.#believes(handler, hello) || !this.#believes(own, handler.hello())) {
+    if (!this.#accepts(handler, hello) || !this.#accepts(own, handler.hello())) {
       own.peerUnreachable(to, 'one side rejected the hello of the other');
       return undefined;
     }
@@ -86,7 +86,7 @@ export class MemoryNetwork {
     }
   }
 
-  #believes(handler: TransportHandler, theirs: Hello): boolean {
+  #accepts(handler: TransportHandler, theirs: Hello): boolean {
     const own = handler.hello();
     const key = `${own.uuid} hears ${theirs.uuid}`;
     const seen = this.#seen.get(key);

@@ -1,8 +1,8 @@
 /**
- * A cluster of cores that moves only when told to, step by step: for tests that tell a story.
+ * A cluster of cores that moves only step by step, for scripted scenario tests.
  *
  * Each node's effects wait in an outbox until `process`, its storage until `persist`, its apply until `apply`; messages
- * lie in one network list until delivered or dropped. `settle` does all of it until nothing moves. Invariants are
+ * stay in one network list until delivered or dropped. `settle` does all of it until nothing moves. Invariants are
  * checked after every step.
  */
 import {
@@ -33,7 +33,7 @@ export interface ScriptOptions {
   readonly onTrace?: (node: NodeId, event: CoreTrace, nowMs: number) => void;
 }
 
-/** A storage part handed out and not yet durable. */
+/** A storage part that was issued and is not yet durable. */
 interface PendingPart {
   readonly hardState: HardState | null;
   readonly truncateFrom: LogIndex;
@@ -56,7 +56,7 @@ export class ScriptedNode {
   part: PendingPart | null = null;
   applyTo: LogIndex = 0;
   install: SnapshotRef | null = null;
-  /** Everything that the node had to act on, newest last. */
+  /** The leases, revocations and read states that the node output, newest last. */
   readonly leases: { readonly term: number; readonly validUntilMs: number }[] = [];
   readonly revoked: number[] = [];
   readonly reads: { readonly requestId: number; readonly index: LogIndex }[] = [];
@@ -177,7 +177,7 @@ export class ScriptedCluster {
     this.step(id, { type: 'confChange', change, checks });
   }
 
-  /** @param _leased Has no effect: the lease is always over before the target campaigns. */
+  /** @param _leased Has no effect: the lease is always released or expired before the target campaigns. */
   transfer(id: NodeId, target: NodeId, _leased = false): void {
     this.step(id, { type: 'transfer', target });
   }
@@ -217,7 +217,7 @@ export class ScriptedCluster {
     this.step(id, { type: 'persisted', token: part.token });
   }
 
-  /** What was handed out to apply is applied; a snapshot to install is installed. */
+  /** Applies the pending entries, and installs a pending snapshot. */
   apply(id: NodeId): void {
     const node = this.node(id);
     if (node.applyTo > 0) {
@@ -243,7 +243,7 @@ export class ScriptedCluster {
     return due.length;
   }
 
-  /** As a driver does: a rejected message changes nothing and is noted. */
+  /** As a driver does: a rejected message changes nothing and is recorded. */
   #receive({ core }: ScriptedNode, message: Message, senderUuid: string): void {
     try {
       core.step({ type: 'message', message, senderUuid }, this.nowMs);

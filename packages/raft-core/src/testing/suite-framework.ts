@@ -1,4 +1,7 @@
-/** What a conformance suite needs of a test framework; vitest, jest and node:test with an expect library all have it. */
+/**
+ * The parts of a test framework that a conformance suite needs; vitest, jest and node:test with an expect library all
+ * have it.
+ */
 export interface SuiteFramework {
   readonly describe: (name: string, body: () => void) => void;
   readonly it: (name: string, body: () => Promise<void>) => void;

@@ -1,4 +1,7 @@
-/** Bad input and misuse around a running node: refused by name, or the node stops and says why; never a wrong state. */
+/**
+ * Bad input and misuse around a running node: it is rejected with an error code, or the node stops with the reason; the
+ * state is never corrupted.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ConfigurationChange } from '../../src/configuration.ts';
 import type { Entry } from '../../src/entry.ts';
@@ -39,7 +42,7 @@ function misbehaving(disk: MemoryLogStore, wrong: Partial<LogStore>): LogStore {
 const broken = (): Promise<never> => Promise.reject(new RaftError('STORAGE_FAILED', 'the disk is broken'));
 
 describe('identity', () => {
-  it.each([0, -1, 1.5, 2 ** 53, Number.NaN])('id %d is refused before anything starts', async (id) => {
+  it.each([0, -1, 1.5, 2 ** 53, Number.NaN])('id %d is rejected before anything starts', async (id) => {
     const failure = await failureOf(world.start(id, { voters: [1] }));
     world.nodes.clear();
     expect(failure).toMatchObject({ code: 'RAFT_INVALID_OPTION', message: expect.stringContaining('id') });
@@ -49,7 +52,7 @@ describe('identity', () => {
     ['a message of another cluster', { clusterId: 'other' }],
     ['a message of another generation', { generation: 2 }],
     ['a message of a node without cluster', { clusterId: '', generation: 0 }],
-  ])('%s is refused, traced, and changes nothing', async (_name, identity) => {
+  ])('%s is rejected, traced, and changes nothing', async (_name, identity) => {
     const refusals: TraceEvent[] = [];
     const tracer = { trace: (event: TraceEvent) => refusals.push(event) };
     const node = await world.start(2, { voters: [1, 2, 3], tracer });
@@ -60,7 +63,7 @@ describe('identity', () => {
     expect(refusals).toContainEqual(expect.objectContaining({ type: 'refused', from: 1 }));
   });
 
-  it('a malformed message is refused and the node goes on', async () => {
+  it('a malformed message is rejected and the node continues', async () => {
     const node = await world.start(2, { voters: [1, 2, 3] });
     const before = node.driver.status();
     node.receive(heartbeat({ term: 1.5 }));
@@ -71,7 +74,7 @@ describe('identity', () => {
     expect(node.driver.failure).toBeUndefined();
   });
 
-  it('a log that lost acknowledged entries stops the node, once its storage will not open again', async () => {
+  it('a log that lost acknowledged entries stops the node after marking its storage as corrupt', async () => {
     const verdict = Promise.withResolvers<string>();
     const written = Promise.withResolvers<void>();
     const condemn = async (reason: string): Promise<void> => {
@@ -92,7 +95,7 @@ describe('identity', () => {
     expect(driver.failure).toMatchObject({ code: 'STORAGE_CORRUPT' });
   });
 
-  it('votes and acknowledgements of a removed member count no more', async () => {
+  it('votes and acknowledgements of a removed member no longer count', async () => {
     const leader = await world.three();
     const { id } = leader.driver.status();
     const [gone = 0, stays = 0] = [1, 2, 3].filter((other) => other !== id);
@@ -113,7 +116,7 @@ describe('identity', () => {
 });
 
 describe('commands', () => {
-  it('an oversized command is refused and the next one goes through', async () => {
+  it('an oversized command is rejected and the next one commits', async () => {
     const leader = await world.three();
     const oversized = leader.driver.propose(new Uint8Array(1024 * 1024 + 1));
     await expect(oversized).rejects.toMatchObject({ code: 'RAFT_ENTRY_TOO_LARGE' });
@@ -135,7 +138,7 @@ describe('commands', () => {
       'step 2 is not valid',
     ],
     [{ steps: [null] }, 'step 1 is not valid'],
-  ])('a change of members that is not valid is refused, and the leader goes on: %j', async (change, why) => {
+  ])('an invalid membership change is rejected, and the leader continues: %j', async (change, why) => {
     const node = await world.start(1, { voters: [1] });
     await world.run(40);
     const failure = await failureOf(
@@ -145,7 +148,7 @@ describe('commands', () => {
     expect(node.driver.status().role).toBe('leader');
   });
 
-  it('a state machine that throws stops the node, which says why', async () => {
+  it('a state machine that throws stops the node with that error', async () => {
     const stateMachine = {
       apply: () => Promise.reject(new Error('no such account')),
       snapshot: () => (async function* () {})(),
@@ -159,7 +162,7 @@ describe('commands', () => {
     expect(node.driver.failure).toEqual(new Error('no such account'));
   });
 
-  it('a state machine that answers too few commands is a broken invariant', async () => {
+  it('a state machine that returns too few results violates an invariant', async () => {
     const stateMachine = {
       apply: () => Promise.resolve([]),
       snapshot: () => (async function* () {})(),
@@ -189,7 +192,7 @@ describe('a store that misbehaves', () => {
     await expect(second.driver.propose(Uint8Array.of(1))).rejects.toMatchObject({ code: 'RAFT_STOPPED' });
   });
 
-  it('with a gap in its log is refused at start', async () => {
+  it('with a gap in its log is rejected at start', async () => {
     const disk = openMemoryLogStore({ uuid: 'u2' });
     const first = await world.start(2, { voters: [1, 2, 3], store: disk });
     first.receive(append({ entries: entries(2, 5, 2) }));
@@ -206,7 +209,7 @@ describe('a store that misbehaves', () => {
     world.nodes.clear();
   });
 
-  it('that returns nothing for what it claims to hold is refused at start', async () => {
+  it('that returns nothing for what it claims to hold is rejected at start', async () => {
     const disk = openMemoryLogStore({ uuid: 'u2' });
     const first = await world.start(2, { voters: [1, 2, 3], store: disk });
     await first.driver[Symbol.asyncDispose]();
@@ -230,7 +233,7 @@ describe('a store that misbehaves', () => {
     expect(second.sent('appendAccepted')).toEqual([]);
   });
 
-  it('that gives a follower’s entries with a gap stops the leader before it sends them', async () => {
+  it('that returns entries for a follower with a gap stops the leader before it sends them', async () => {
     const { driver, handler } = await leaderThatReads(async (disk, range, options) => {
       const found = await disk.read(range, options);
       return found.map((stored) => ({ ...stored, index: stored.index + 1 }));
@@ -275,14 +278,14 @@ describe('a store that misbehaves', () => {
 describe('a node that joins', () => {
   const answer = { type: 'joined', clusterId, generation: 1 } as const;
 
-  /** Its request is granted by `join`. */
+  /** Starts a node whose join request `join` grants. */
   async function joining(join: Transport['join'] = () => Promise.resolve(answer)): Promise<WatchedNode> {
     const transport = world.network.transport(4);
     transport.join = join;
     return await world.start(4, { transport });
   }
 
-  it('and has stopped when the answer comes says so', async () => {
+  it('rejects with RAFT_STOPPED if it has stopped when the response arrives', async () => {
     const node = await joining(async () => {
       await node.driver[Symbol.asyncDispose]();
       return answer;
@@ -291,7 +294,7 @@ describe('a node that joins', () => {
     expect(node.driver.identity.clusterId).toBe('');
   });
 
-  it('and has no room to remember the cluster waits for some', async () => {
+  it('retries saving the cluster id while the disk is full', async () => {
     const node = await joining();
     const { disk } = node;
     const save = disk.saveCluster.bind(disk);
@@ -305,7 +308,7 @@ describe('a node that joins', () => {
     expect(node.driver.identity).toMatchObject({ clusterId, generation: 1 });
   });
 
-  it('and has no room for long does not keep a caller who gives up', async () => {
+  it('lets the caller abort while the disk stays full', async () => {
     const node = await joining();
     node.disk.saveCluster = () => Promise.reject(new RaftError('STORAGE_FULL', 'the disk is full'));
     const controller = new AbortController();
@@ -316,7 +319,7 @@ describe('a node that joins', () => {
     expect(node.driver.failure).toBeUndefined();
   });
 
-  it('and cannot remember the cluster stops with the error of its store', async () => {
+  it("stops with the store's error if it cannot save the cluster id", async () => {
     const node = await joining();
     node.disk.saveCluster = broken;
     expect(await failureOf(node.driver.join(1))).toMatchObject({ code: 'RAFT_STOPPED' });
@@ -325,7 +328,7 @@ describe('a node that joins', () => {
 });
 
 describe('a transport that misbehaves', () => {
-  it('and throws stops the node: what was to be sent may be half sent', async () => {
+  it('and throws stops the node, because messages may be partly sent', async () => {
     const transport = new MemoryNetwork().transport(2);
     transport.send = () => {
       throw new Error('socket table is full');

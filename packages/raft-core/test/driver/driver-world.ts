@@ -1,4 +1,4 @@
-/** Running drivers on memory ports that keep a log of every call and can be held up, for tests of order. */
+/** Running drivers on memory ports that keep a log of every call and can be blocked, for tests of order. */
 import { setImmediate } from 'node:timers/promises';
 import { configurationOf } from '../../src/configuration.ts';
 import type { RaftDriverOptions } from '../../src/driver/driver-options.ts';
@@ -61,7 +61,7 @@ export class WatchedNode {
     this.#gates.delete(what);
   }
 
-  /** Messages that arrive wait from now on until `resume`: a process that does not get to read them. */
+  /** Queues incoming messages until `resume`, like a stalled process. */
   stall(): void {
     this.#stalled = true;
   }
@@ -86,7 +86,7 @@ export class WatchedNode {
     for (const what of this.#gates.keys()) this.release(what);
   }
 
-  /** A message of a member of the cluster, past the network. */
+  /** Delivers a member's message directly, bypassing the network. */
   receive(message: Message, identity: { readonly clusterId?: string; readonly generation?: number } = {}): void {
     this.handler?.receive(message, {
       clusterId,
@@ -116,7 +116,7 @@ export class DriverWorld {
   readonly network: MemoryNetwork = new MemoryNetwork();
   readonly nodes: Map<number, WatchedNode> = new Map();
 
-  /** Starts a node; with `voters` it founds the cluster. */
+  /** Starts a node; with `voters` it bootstraps the cluster. */
   async start(
     id: number,
     options: Partial<RaftDriverOptions> & { readonly voters?: readonly number[] } = {},
@@ -148,7 +148,7 @@ export class DriverWorld {
     }
   }
 
-  /** Lets everything happen that needs no time. */
+  /** Runs all work that needs no time to pass. */
   async turn(): Promise<void> {
     for (let i = 0; i < 6; i++) await setImmediate();
   }

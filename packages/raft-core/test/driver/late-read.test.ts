@@ -1,4 +1,4 @@
-/** Entries that storage was asked for in one leadership and gives in a later one of the same node. */
+/** Storage reads that begin in one term and complete in a later term that the same node leads. */
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Entry } from '../../src/entry.ts';
 import { RaftError } from '../../src/errors.ts';
@@ -13,7 +13,7 @@ afterEach(async () => {
   world = new DriverWorld();
 });
 
-/** Node 1 of three, alone with what it is told; `sent` gets what it says. */
+/** Node 1 of three, without running peers; `sent` receives its messages. */
 async function start(sent: Message[]): Promise<WatchedNode> {
   const transport = world.network.transport(1);
   transport.send = (messages) => void sent.push(...messages);
@@ -23,7 +23,7 @@ async function start(sent: Message[]): Promise<WatchedNode> {
   return await world.start(1, { voters: [1, 2, 3], trailingEntries: 0, transport });
 }
 
-/** Node 2 lets it lead. */
+/** Node 2 elects it. */
 async function elect(node: WatchedNode, term: number): Promise<void> {
   await world.run(60);
   node.receive(preVoteResponse({ term }));
@@ -33,7 +33,7 @@ async function elect(node: WatchedNode, term: number): Promise<void> {
   expect(node.driver.status()).toMatchObject({ role: 'leader', term });
 }
 
-/** Reads of the node's disk that have found what they look for and wait to say so. */
+/** Holds back the results of the node's disk reads. */
 function holdReads({ disk }: WatchedNode): (() => void)[] {
   const held: (() => void)[] = [];
   const read = disk.read.bind(disk);
@@ -48,7 +48,7 @@ function holdReads({ disk }: WatchedNode): (() => void)[] {
   return held;
 }
 
-it('may be gone by then: nothing is sent, and the node goes on', async () => {
+it('a late read of truncated entries sends nothing, and the node continues', async () => {
   const sent: Message[] = [];
   const node = await start(sent);
   await elect(node, 2);
@@ -68,7 +68,7 @@ it('may be gone by then: nothing is sent, and the node goes on', async () => {
   expect(sent).toEqual([]);
 });
 
-it('are not sent: another leader may have replaced them in between', async () => {
+it('entries read in an earlier term are not sent, because another leader may have replaced them', async () => {
   const sent: Message[] = [];
   const node = await start(sent);
   await elect(node, 2);

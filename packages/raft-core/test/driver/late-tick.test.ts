@@ -39,7 +39,7 @@ async function cluster(): Promise<Stalling> {
   return { node, clock, roles };
 }
 
-/** Node 2 does nothing for a while; the others go on. Its heartbeats are read when its input is, after due timers. */
+/** Node 2 stalls while the others continue. Its heartbeats are read when its input is, after due timers. */
 async function stall({ node, clock }: Stalling, ms: number): Promise<void> {
   node.stall();
   clock.freeze(ms);
@@ -61,7 +61,7 @@ describe('late ticks (stall starts election)', () => {
     expect(world.nodes.get(1)?.driver.status()).toMatchObject({ role: 'leader', term: all.node.driver.status().term });
   });
 
-  it('the ticks that were missed are never made up', async () => {
+  it('missed ticks are never replayed', async () => {
     const all = await cluster();
     const late: number[] = [];
     await stall(all, 4000);

@@ -1,4 +1,7 @@
-/** The ordering contract as the driver owes it: what reaches storage, transport and state machine, and in which order. */
+/**
+ * The ordering contract as the driver implements it: what reaches storage, transport and state machine, and in which
+ * order.
+ */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RaftError } from '../../src/errors.ts';
 import { append, entries, entry, heartbeat, preVoteResponse } from '../paper/peer-messages.ts';
@@ -11,7 +14,7 @@ afterEach(async () => {
   world = new DriverWorld();
 });
 
-/** Node 2 of three, alone with what it is told. */
+/** Node 2 of three, without running peers. */
 async function follower(): Promise<WatchedNode> {
   const node = await world.start(2, { voters: [1, 2, 3] });
   node.log.length = 0;
@@ -49,7 +52,7 @@ describe('the driver and the ordering contract', () => {
   });
 
   it.each([
-    ['as soon as it says that it leads no more', 'changed'],
+    ['as soon as it reports the role change', 'changed'],
     ['after it has revoked', 'revoke'],
   ])('O1: a leader that is stopped %s revokes its lease once', async (_when, call) => {
     const calls: string[] = [];
@@ -90,7 +93,7 @@ describe('the driver and the ordering contract', () => {
     ]);
   });
 
-  it('O4: sends what rests on a storage part after it is durable', async () => {
+  it('O4: sends messages that depend on a storage part after it is durable', async () => {
     const node = await follower();
     node.hold('append');
     node.receive(append({ entries: [entry(2, 2)] }));
@@ -132,7 +135,7 @@ describe('the driver and the ordering contract', () => {
     expect(node.driver.status().role).toBe('leader');
   });
 
-  it('O7: a write that completes after its entries were replaced vouches for none of them', async () => {
+  it('O7: a write that completes after its entries were replaced confirms none of them', async () => {
     const node = await follower();
     node.hold('append');
     node.receive(append({ entries: entries(2, 4, 2) }));
@@ -149,7 +152,7 @@ describe('the driver and the ordering contract', () => {
     ]);
   });
 
-  it('O8: the commit hint stored with entries never names a later one, whatever commits while they wait', async () => {
+  it('O8: the commit hint stored with entries never exceeds them, whatever commits while they wait', async () => {
     const node = await world.start(2, { voters: [1, 2, 3], snapshotEntries: 2, trailingEntries: 0 });
     const room = Promise.withResolvers<void>();
     vi.spyOn(node.disk, 'compact').mockImplementationOnce(() => room.promise);
@@ -167,7 +170,7 @@ describe('the driver and the ordering contract', () => {
     expect(hints).toEqual(['5, commit 3', '7, commit 7']);
   });
 
-  it('O8: writes one thing at a time; what comes meanwhile makes one batch', async () => {
+  it('O8: makes one write at a time, and batches the entries that arrive meanwhile', async () => {
     const node = await loneVoter({ snapshotEntries: 4, trailingEntries: 0 });
     const proposals = Array.from({ length: 4 }, (_, i) => node.driver.propose(Uint8Array.of(i)));
     await world.turn();
@@ -187,7 +190,7 @@ describe('the driver and the ordering contract', () => {
     expect(begun).toContainEqual(expect.stringMatching(/^compact/));
   });
 
-  it('O8: compaction waits for the write under way', async () => {
+  it('O8: compaction waits for the write in progress', async () => {
     const node = await loneVoter({ snapshotEntries: 3, trailingEntries: 0 });
     node.hold('apply');
     const first = node.driver.propose(Uint8Array.of(1));
@@ -207,7 +210,7 @@ describe('the driver and the ordering contract', () => {
     expect(node.driver.failure).toBeUndefined();
   });
 
-  it('O8: compaction goes first while a write waits for the room that this makes', async () => {
+  it('O8: compaction goes first while a write waits for disk space', async () => {
     const node = await loneVoter({ snapshotEntries: 3, trailingEntries: 0 });
     node.hold('apply');
     const first = node.driver.propose(Uint8Array.of(1));
@@ -262,7 +265,7 @@ describe('the driver and the ordering contract', () => {
     expect(joiner.machine.commands).toEqual(leader.machine.commands);
   });
 
-  it('O11: a transport that never ends a transfer holds up nothing', async () => {
+  it('O11: a transport that never finishes a transfer blocks nothing', async () => {
     const leader = await world.three({ snapshotEntries: 20, trailingEntries: 0 });
     for (const node of world.nodes.values()) node.hold('sendSnapshot');
     const proposals = Array.from({ length: 50 }, (_, i) => leader.driver.propose(Uint8Array.of(i)));

@@ -12,7 +12,7 @@ afterEach(async () => {
 it.each([
   { clusterId: 'other', generation: 1 },
   { clusterId, generation: 2 },
-])('a member never adopts the name $clusterId, generation $generation, from a node that admits it', async (name) => {
+])('a member never adopts cluster id $clusterId, generation $generation, from a node that admits it', async (name) => {
   const member = await world.start(1, { voters: [1, 2] });
   const contact = await world.start(2, { voters: [1, 2] });
   world.network.attach(2, {

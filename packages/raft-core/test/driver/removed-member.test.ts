@@ -1,4 +1,4 @@
-/** A removed member may be stopped once its removal is answered: the members that are left can do without it then. */
+/** A removed member may be stopped once its removal has resolved: the remaining members no longer need it. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { DriverWorld, failureOf, type WatchedNode } from './driver-world.ts';
 
@@ -14,7 +14,7 @@ const removal = (id: number): { transition: 'auto'; steps: readonly [{ type: 're
   steps: [{ type: 'remove', id }],
 });
 
-/** Four voters, one of whom leads. */
+/** Four voters, one of which leads. */
 async function four(): Promise<{ leader: WatchedNode; id: number; others: readonly [number, number, number] }> {
   const voters = [1, 2, 3, 4];
   for (const id of voters) await world.start(id, { voters });
@@ -27,25 +27,25 @@ async function four(): Promise<{ leader: WatchedNode; id: number; others: readon
 const voterCount = (id: number): number | undefined => world.nodes.get(id)?.driver.status().configuration.voters.length;
 
 describe('a removed member', () => {
-  it('answers a removal only when a majority of the new members knows it', async () => {
+  it('resolves a removal only when a majority of the new members knows it', async () => {
     const { leader, others } = await four();
     const [, , gone] = others;
-    let answered = false;
+    let resolved = false;
     const done = leader.driver.changeConfiguration(removal(gone)).then(() => {
-      answered = true;
+      resolved = true;
     });
     await world.turn();
-    // In force here, and no other node has heard of it: that would be the moment to lose the cluster.
+    // Applied here, but no other node knows yet: stopping the removed member now could lose the cluster.
     expect(leader.driver.status().configuration.voters).toHaveLength(3);
     expect(others.map(voterCount)).toEqual([4, 4, 4]);
-    expect(answered).toBe(false);
+    expect(resolved).toBe(false);
     await world.run(6);
-    expect(answered).toBe(true);
+    expect(resolved).toBe(true);
     expect(others.slice(0, 2).map(voterCount)).toContain(3);
     await done;
   });
 
-  it('is stopped as soon as its removal is answered, and the leader with it: the other two go on', async () => {
+  it('may be stopped together with the leader as soon as its removal resolves: the other two continue', async () => {
     const { leader, others } = await four();
     const [second, third, gone] = others;
     const done = leader.driver.changeConfiguration(removal(gone));
@@ -58,7 +58,7 @@ describe('a removed member', () => {
     expect([second, third].map(voterCount)).toEqual([3, 3]);
   });
 
-  it('by a joint change is out once the joint phase is left', async () => {
+  it('is removed by a joint change only once the joint phase is left', async () => {
     const { leader, others } = await four();
     const [, second, third] = others;
     const steps = [
@@ -72,7 +72,7 @@ describe('a removed member', () => {
     expect(leader.driver.status().configuration.voters).toHaveLength(2);
   });
 
-  it('that led itself answers when it is out', async () => {
+  it('resolves its own removal as leader once that is applied', async () => {
     const { leader, id } = await four();
     const done = leader.driver.changeConfiguration(removal(id), { checks: 'skipped' });
     await world.run(10);
@@ -80,7 +80,7 @@ describe('a removed member', () => {
     expect(leader.driver.status().role).toBe('follower');
   });
 
-  it('whose leader is cut off before a majority knows: the outcome is unknown', async () => {
+  it('has an unknown outcome if the leader is partitioned before a majority knows', async () => {
     const { leader, id, others } = await four();
     const outcome = failureOf(leader.driver.changeConfiguration(removal(others[2])));
     await world.turn();
@@ -93,7 +93,7 @@ describe('a removed member', () => {
     });
   });
 
-  it('whose caller stops waiting, or whose leader stops', async () => {
+  it('rejects the call if the caller aborts or the leader stops', async () => {
     const { leader, others } = await four();
     const controller = new AbortController();
     const outcome = failureOf(leader.driver.changeConfiguration(removal(others[2]), { signal: controller.signal }));

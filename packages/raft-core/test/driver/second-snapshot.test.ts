@@ -31,7 +31,7 @@ async function offer(node: WatchedNode, { snapshot, from }: SnapshotOffer, conte
   node.receive(message);
 }
 
-it('neither stops the node nor takes the place of the first; the first is installed', async () => {
+it('a second snapshot neither stops the node nor replaces the first, which is installed', async () => {
   const lone = await world.start(1, { voters: [1], snapshotEntries: 10 });
   await world.run(60);
   const proposals = Array.from({ length: 20 }, (_, i) => lone.driver.propose(Uint8Array.of(i)));

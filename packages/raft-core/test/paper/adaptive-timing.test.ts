@@ -23,7 +23,10 @@ function minutes(script: ScriptedCluster, count: number): void {
   for (let i = 0; i < count; i++) minute(script, 0);
 }
 
-/** Ticks on machines that are on time, with messages that take `delayMs` in each direction. Counts those without a lease. */
+/**
+ * Ticks on machines that are on time, with messages that take `delayMs` in each direction. Counts the ticks without a
+ * lease.
+ */
 function runDelayed(script: ScriptedCluster, ticks: number, delayMs: number): number {
   const sentAtMs = new Map<Message, number>();
   let leaseless = 0;
@@ -56,13 +59,15 @@ describe('adaptive timing', () => {
     expect(script.leader).toBe(1);
   });
 
-  it('does not wait for the end of the minute, which few leaders of very slow machines see', () => {
+  it('does not wait for the end of the window, which few leaders of very slow machines reach', () => {
     const script = cluster();
     minute(script, 110, ticksPerMinute / 4);
     expect(timings(script)).toEqual([800, 800, 800]);
   });
 
-  it('is restored after 30 calm minutes, not before, to what was configured', { timeout: 60_000 }, () => {
+  it('is restored to the configured timing after 30 minutes without late ticks, not before', {
+    timeout: 60_000,
+  }, () => {
     const script = cluster();
     minute(script, 110);
     minute(script, 0);
@@ -77,12 +82,12 @@ describe('adaptive timing', () => {
     expect(timings(script)).toEqual([400, 400, 400]);
   });
 
-  it('one late minute starts the calm time again', { timeout: 60_000 }, () => {
+  it('one late minute restarts the 30 minutes', { timeout: 60_000 }, () => {
     const script = cluster();
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 200 });
     script.settle();
     minutes(script, 20);
-    // At the cap a late minute doubles nothing more, but it is not calm either.
+    // At the cap a late minute doubles nothing more, but it does not count as on time either.
     minute(script, 250);
     minutes(script, 20);
     expect(timings(script)).toEqual([1000, 1000, 1000]);
@@ -90,7 +95,7 @@ describe('adaptive timing', () => {
     expect(timings(script)).toEqual([500, 500, 500]);
   });
 
-  it('doubling ends at a second', { timeout: 60_000 }, () => {
+  it('doubles up to one second', { timeout: 60_000 }, () => {
     const script = cluster();
     for (const lateMs of [110, 210, 300, 300, 0]) minute(script, lateMs);
     expect(timings(script)).toEqual([1000, 1000, 1000]);
@@ -100,15 +105,15 @@ describe('adaptive timing', () => {
     [50, 300],
     [60, 300],
     [100, 600],
-  ])('doubles timing within seconds until answers that take %i ms each way give a lease', (delayMs, enoughMs) => {
+  ])('doubles timing within seconds until responses that take %i ms each way give a lease', (delayMs, enoughMs) => {
     const script = cluster({ tickMs: 10, electionTimeoutMs: 150, heartbeatMs: 30 });
     runDelayed(script, 1_000, delayMs);
     expect(timings(script)).toEqual([enoughMs, enoughMs, enoughMs]);
-    expect(runDelayed(script, 1_000, delayMs)).toBeLessThan(20); // messages under way are lost where it begins
+    expect(runDelayed(script, 1_000, delayMs)).toBeLessThan(20); // messages in flight are lost at the start
     expect(timings(script)).toEqual([enoughMs, enoughMs, enoughMs]);
   });
 
-  it('stays as it is when it was told to', { timeout: 60_000 }, () => {
+  it('is unchanged with adaptiveTiming: false', { timeout: 60_000 }, () => {
     const script = cluster({ adaptiveTiming: false });
     minute(script, 110);
     minute(script, 0);

@@ -49,7 +49,7 @@ describe('elections (Raft §5.2)', () => {
     expect(script.status(1).role).toBe('leader');
   });
 
-  it('votes at most once per term, and repeats the vote it gave (TestFollowerVote; double vote)', () => {
+  it('votes at most once per term, and grants the same vote again (TestFollowerVote; double vote)', () => {
     const script = cluster();
     script.advance(300);
     receive(script, request(2, 1));
@@ -65,7 +65,7 @@ describe('elections (Raft §5.2)', () => {
     ]);
   });
 
-  it('remembers its vote across a crash right after the answer left (S2)', () => {
+  it('keeps its vote across a crash right after the response was sent (S2)', () => {
     const script = cluster();
     script.advance(300);
     receive(script, request(2, 1));
@@ -79,7 +79,7 @@ describe('elections (Raft §5.2)', () => {
     expect(script.network).toContainEqual(expect.objectContaining({ type: 'voteResponse', to: 3, granted: false }));
   });
 
-  it('sends no vote before it is durable: a crash at the persist boundary forgets vote and answer alike', () => {
+  it('sends no vote before it is durable: a crash at the persist boundary loses both vote and response', () => {
     const script = cluster();
     script.advance(300);
     receive(script, request(2, 1));
@@ -144,7 +144,7 @@ describe('elections (Raft §5.2)', () => {
 });
 
 describe('pre-vote and check-quorum', () => {
-  it('changes no term while a leader is alive: an isolated node returns without a stir', () => {
+  it('changes no term while a leader is alive: an isolated node returns without causing an election', () => {
     const script = cluster();
     script.elect(1);
     for (let i = 0; i < 300; i++) {
@@ -157,7 +157,7 @@ describe('pre-vote and check-quorum', () => {
     expect(script.status(1).term).toBe(2);
   });
 
-  it('steps down within two timeouts when no quorum answers', () => {
+  it('steps down within two timeouts when no quorum responds', () => {
     const script = cluster();
     script.elect(1);
     expect(script.status(1).leaseUntilMs - script.nowMs).toBeLessThanOrEqual(121);
@@ -167,7 +167,7 @@ describe('pre-vote and check-quorum', () => {
     expect(script.node(1).revoked).toEqual([2]);
   });
 
-  it('answers a refused pre-vote with the rest of the promise', () => {
+  it('denies a pre-vote with the remaining time of the vote promise', () => {
     const script = cluster();
     script.elect(1);
     script.step(2, {
@@ -192,7 +192,7 @@ describe('pre-vote and check-quorum', () => {
     expect(script.status(3)).toMatchObject({ leaderId: leader });
   });
 
-  it('lets a restarted voter refuse for one promise', () => {
+  it('makes a restarted voter deny votes for one vote promise', () => {
     const script = cluster();
     script.elect(1);
     script.restart(2);
@@ -204,14 +204,14 @@ describe('pre-vote and check-quorum', () => {
     expect(script.status(2)).toMatchObject({ term: 3, vote: 3 });
   });
 
-  it('honours the longest promise ever acknowledged after a restart', () => {
+  it('honours the longest vote promise ever acknowledged after a restart', () => {
     const script = cluster();
     script.node(2).hardState = { term: 1, vote: 0, promiseMs: 1000 };
     script.restart(2);
     expect(script.status(2).promiseLeftMs).toBe(1000);
   });
 
-  it('keeps the promise when the connection breaks or the leader is forgotten', () => {
+  it('keeps the vote promise when the connection breaks or the leader is forgotten', () => {
     const script = cluster();
     script.elect(1);
     script.step(2, { type: 'peerUnreachable', peer: 1 });
@@ -221,7 +221,7 @@ describe('pre-vote and check-quorum', () => {
     expect(script.status(2)).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('lets the successor campaign one tick after the promise, others two ticks later', () => {
+  it('lets the successor campaign one tick after the vote promise, others two ticks later', () => {
     const script = cluster();
     script.elect(1);
     script.run(6);
@@ -233,7 +233,7 @@ describe('pre-vote and check-quorum', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-    'replaces a silent leader within a heartbeat after the promise (seed %i)',
+    'replaces a silent leader within a heartbeat after the vote promise (seed %i)',
     (seed) => {
       const script = new ScriptedCluster({ voters: three, core: { seed } });
       script.elect(1);

@@ -1,6 +1,6 @@
 /**
- * The lease holes: ways in which two leaders could act at once, each closed by one rule. Those of the process around
- * the core (frozen clocks, blocked threads, requests under way) are tested where they are closed.
+ * The lease holes: ways in which two leaders could act concurrently, each closed by one rule. Those of the process
+ * around the core (frozen clocks, blocked threads, requests in flight) are tested where they are closed.
  */
 import { describe, expect, it } from 'vitest';
 import type { Heartbeat, Message } from '../../src/message.ts';
@@ -11,7 +11,7 @@ import {
   heartbeatResponse,
   noting,
   receive,
-  said,
+  inFlightOfType,
   settled,
   snapshotOffer,
   touching,
@@ -32,7 +32,7 @@ function leaseEndMs(script: ScriptedCluster): number {
   return script.node(1).leases.at(-1)?.validUntilMs ?? 0;
 }
 
-/** Node 1 holds a lease far longer than the two timeouts after which a hand-over is given up. */
+/** Node 1 holds a lease far longer than the two timeouts after which a leadership transfer times out. */
 function withLongLease(): ScriptedCluster {
   const script = cluster();
   script.proposeTiming(1, { electionTimeoutMs: 10_000, heartbeatMs: 30 });
@@ -44,7 +44,7 @@ function withLongLease(): ScriptedCluster {
   return script;
 }
 
-/** When the leader, whose heir is node 3, says Goodbye, as node 3 is away. */
+/** The time at which the leader sends Goodbye, because its transfer target, node 3, is unreachable. */
 function goodbyeMs(script: ScriptedCluster): number | undefined {
   const { leader } = script;
   const goodbyes: number[] = [];
@@ -59,14 +59,14 @@ function goodbyeMs(script: ScriptedCluster): number | undefined {
   return goodbyes[0];
 }
 
-/** What the node's last vote said of other leaders' time. */
-function remainingMsToldBy(id: number, script: ScriptedCluster): number | undefined {
+/** The `remainingMs` of the node's last vote response. */
+function remainingMsReportedBy(id: number, script: ScriptedCluster): number | undefined {
   script.process(id);
   script.persist(id);
-  return said(script, 'voteResponse').findLast(({ from }) => from === id)?.remainingMs;
+  return inFlightOfType(script, 'voteResponse').findLast(({ from }) => from === id)?.remainingMs;
 }
 
-/** Takes note of the length of promise that a message's round asks for; drops nothing. */
+/** Records the length of the vote promise that a message's round asks for; drops nothing. */
 function noteLength(asked: Map<number, Set<number>>, message: Message): boolean {
   if (message.type !== 'append' && message.type !== 'heartbeat') return false;
   const { round, promiseMs } = message;
@@ -74,8 +74,8 @@ function noteLength(asked: Map<number, Set<number>>, message: Message): boolean 
   return false;
 }
 
-describe('a hand-over bypasses promises', () => {
-  it('a hand-over revokes first, once', () => {
+describe('a leadership transfer bypasses vote promises', () => {
+  it('revokes the lease first, and only once', () => {
     const script = cluster();
     script.transfer(1, 2);
     script.process(1);
@@ -83,7 +83,7 @@ describe('a hand-over bypasses promises', () => {
     expect(script.network.filter(({ type }) => type === 'timeoutNow')).toEqual([]);
   });
 
-  it('no TimeoutNow before the reconcilers stopped or the lease lapsed', () => {
+  it('no TimeoutNow before the reconcilers stopped or the lease expired', () => {
     const script = cluster();
     const endMs = leaseEndMs(script);
     script.transfer(1, 2);
@@ -99,7 +99,7 @@ describe('a hand-over bypasses promises', () => {
     expect(sent[0]).toBeGreaterThanOrEqual(endMs);
   });
 
-  it('no Goodbye while the lease lasts, however long the hand-over takes', () => {
+  it('no Goodbye while the lease lasts, however long the leadership transfer takes', () => {
     const script = withLongLease();
     const endMs = leaseEndMs(script);
     script.transfer(1, 3);
@@ -118,12 +118,13 @@ describe('a hand-over bypasses promises', () => {
     expect(leaseEndMs(script)).toBe(endMs);
   });
 
-  it('nothing renews a revoked lease: not even answers that arrived just before', () => {
+  it('nothing renews a revoked lease: not even responses that arrived just before', () => {
     const script = cluster();
     const { length } = script.node(1).leases;
     script.tick(3, [1]);
     script.process(1);
-    for (const { to, round } of said(script, 'heartbeat')) receive(script, heartbeatResponse({ from: to, round }));
+    for (const { to, round } of inFlightOfType(script, 'heartbeat'))
+      receive(script, heartbeatResponse({ from: to, round }));
     script.transfer(1, 2);
     script.process(1);
     expect(script.node(1).revoked).toEqual([2]);
@@ -139,25 +140,25 @@ describe('a hand-over bypasses promises', () => {
     expect(script.node(1).reads).toEqual([]);
   });
 
-  it('a vote by order of the old leader tells how long its own lease lasts, on the fastest clock', () => {
+  it("a vote for a transfer target reports the voter's own remaining lease, on the fastest clock", () => {
     const script = cluster();
     const leftMs = leaseEndMs(script) - script.nowMs;
     depose(script);
     receive(script, voteRequest({ from: 2, to: 1, term: 4, transfer: true }));
     expect(script.status(1)).toMatchObject({ term: 4, vote: 2 });
-    expect(remainingMsToldBy(1, script)).toBeCloseTo((leftMs * 1.05) / 0.95, 6);
+    expect(remainingMsReportedBy(1, script)).toBeCloseTo((leftMs * 1.05) / 0.95, 6);
   });
 
-  it('a vote by order of the old leader tells how long the promise to that leader lasts', () => {
+  it('a vote for a transfer target reports the remaining vote promise to the old leader', () => {
     const script = cluster();
     const { promiseLeftMs } = script.status(2);
     script.advance(30);
     receive(script, voteRequest({ from: 3, term: 3, transfer: true }));
     expect(script.status(2)).toMatchObject({ term: 3, vote: 3 });
-    expect(remainingMsToldBy(2, script)).toBe(promiseLeftMs - 30);
+    expect(remainingMsReportedBy(2, script)).toBe(promiseLeftMs - 30);
   });
 
-  it('a vote by order of the old leader is refused by who has just started and forgot what it promised', () => {
+  it('a recently restarted voter denies a transfer target, because it may have made a vote promise', () => {
     const script = cluster();
     script.restart(2);
     receive(script, voteRequest({ from: 3, term: 3, transfer: true }));
@@ -166,14 +167,14 @@ describe('a hand-over bypasses promises', () => {
 });
 
 describe('a leader that is deposed', () => {
-  it('stops at once when a peer has a higher term', () => {
+  it('stops immediately when a peer has a higher term', () => {
     const script = cluster();
     depose(script);
     script.process(1);
     expect(script.node(1).revoked).toEqual([2]);
   });
 
-  it('stops at once when it loses its majority', () => {
+  it('stops immediately when it loses its majority', () => {
     const script = cluster();
     for (let i = 0; i < 30; i++) {
       script.tick(1, [1]);
@@ -185,7 +186,7 @@ describe('a leader that is deposed', () => {
 });
 
 describe('a campaign on connection loss', () => {
-  it('a broken connection ends no promise', () => {
+  it('a broken connection does not void the vote promise', () => {
     const script = cluster();
     const leftMs = script.status(2).promiseLeftMs;
     script.step(2, { type: 'peerUnreachable', peer: 1 });
@@ -194,7 +195,7 @@ describe('a campaign on connection loss', () => {
     expect(script.status(2)).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('who was voted for and is gone is suspected like a leader', () => {
+  it('a broken connection to the candidate that it voted for makes it suspect, as for a leader', () => {
     const script = cluster();
     script.transfer(1, 3);
     script.step(1, { type: 'reconcilerStopped', term: 2 });
@@ -205,7 +206,7 @@ describe('a campaign on connection loss', () => {
     expect(script.status(2)).toMatchObject({ term: 3, vote: 3, suspect: true });
   });
 
-  it('forgetting the leader ends no promise', () => {
+  it('forgetting the leader does not void the vote promise', () => {
     const script = cluster();
     const { promiseLeftMs } = script.status(2);
     script.step(2, { type: 'forgetLeader', term: 2 });
@@ -214,7 +215,7 @@ describe('a campaign on connection loss', () => {
     expect(script.status(2).role).toBe('follower');
   });
 
-  it('a candidate of a higher term gets no vote while the promise lasts', () => {
+  it('a candidate of a higher term gets no vote while the vote promise lasts', () => {
     const script = cluster();
     receive(script, voteRequest({ from: 3, term: 9 }));
     expect(script.status(2)).toMatchObject({ term: 2, leaderId: 1 });
@@ -223,7 +224,7 @@ describe('a campaign on connection loss', () => {
     expect(script.status(2)).toMatchObject({ term: 9, vote: 3 });
   });
 
-  it('a Goodbye counts only from the leader that is followed', () => {
+  it('a Goodbye counts only from the current leader', () => {
     const script = cluster();
     script.step(2, { type: 'forgetLeader', term: 2 });
     script.advance(10);
@@ -237,15 +238,15 @@ describe('a campaign on connection loss', () => {
     expect(script.status(3)).toMatchObject({ leaderId: 1, promiseLeftMs });
   });
 
-  it('a Goodbye of the leader of the term voids the promise to it', () => {
+  it('a Goodbye of the leader of the term voids the vote promise to it', () => {
     const script = cluster();
     receive(script, { type: 'goodbye', from: 1, to: 3, term: 2 });
     expect(script.status(3)).toMatchObject({ leaderId: 0, promiseLeftMs: 0 });
   });
 });
 
-describe('a restarted voter forgot its answer', () => {
-  it('a restarted voter refuses votes for one promise, to the millisecond', () => {
+describe('a restarted voter has lost its vote promise', () => {
+  it('a restarted voter denies votes for one vote promise, to the millisecond', () => {
     const script = cluster();
     script.restart(2);
     script.advance(149);
@@ -257,7 +258,7 @@ describe('a restarted voter forgot its answer', () => {
   });
 
   it.each(Array.from({ length: 12 }, (_, i) => i * 10))(
-    'voters restarted %i ms into a lease elect no leader before it ends',
+    'voters restarted %i ms into a lease elect no leader before it expires',
     (intoMs) => {
       const script = cluster();
       const endMs = leaseEndMs(script);
@@ -276,7 +277,7 @@ describe('a restarted voter forgot its answer', () => {
     },
   );
 
-  it('the longest promise survives a restart', () => {
+  it('the longest vote promise survives a restart', () => {
     const script = cluster();
     receive(script, heartbeat({ promiseMs: 1000 }));
     script.process(2);
@@ -285,7 +286,7 @@ describe('a restarted voter forgot its answer', () => {
     expect(script.status(2).promiseLeftMs).toBe(1000);
   });
 
-  it('a longer promise is durable before it is answered', () => {
+  it('a longer vote promise is durable before it is acknowledged', () => {
     const script = cluster();
     receive(script, heartbeat({ promiseMs: 1000 }));
     receive(script, append({ prevIndex: 2, prevTerm: 2, promiseMs: 1000 }));
@@ -296,7 +297,7 @@ describe('a restarted voter forgot its answer', () => {
     expect(script.network.map(({ type }) => type)).toEqual(['heartbeatResponse', 'appendAccepted']);
   });
 
-  it('a longer promise is durable before the append that asks for it is refused', () => {
+  it('a longer vote promise is durable before the append that asks for it is rejected', () => {
     const script = cluster();
     receive(script, append({ prevIndex: 9, prevTerm: 2, promiseMs: 1000 }));
     script.process(2);
@@ -306,7 +307,7 @@ describe('a restarted voter forgot its answer', () => {
     expect(script.network.map(({ type }) => type)).toEqual(['appendRejected']);
   });
 
-  it('an offered snapshot is acknowledged, and renews the lease, only with the promise that the offer asks for', () => {
+  it('an offered snapshot is acknowledged, and renews the lease, only with the vote promise that the offer asks for', () => {
     const script = cluster();
     receive(script, snapshotOffer(script, { index: 2, term: 2 }, { round: 1, promiseMs: 1000 }));
     script.process(2);
@@ -316,7 +317,7 @@ describe('a restarted voter forgot its answer', () => {
     expect(script.status(2).promiseLeftMs).toBe(1000);
   });
 
-  it('a node without a past promised nothing and need not wait', () => {
+  it('a node with empty storage has made no vote promise and need not wait', () => {
     const script = cluster();
     script.addEmpty(4);
     expect(script.status(4).promiseLeftMs).toBe(0);
@@ -343,8 +344,8 @@ describe('a new leader acts early', () => {
   });
 });
 
-describe('an ex-leader steps down and votes at once', () => {
-  it('an ex-leader refuses votes until its own lease is over', () => {
+describe('an ex-leader steps down and votes immediately', () => {
+  it('an ex-leader denies votes until its own lease has expired', () => {
     const script = cluster();
     const endMs = leaseEndMs(script);
     depose(script);
@@ -356,11 +357,11 @@ describe('an ex-leader steps down and votes at once', () => {
     expect(script.status(1)).toMatchObject({ term: 4, vote: 2 });
   });
 
-  it('only quorum overlap is the ex-leader: no leader is elected before its lease is over', () => {
+  it('only quorum overlap is the ex-leader: no leader is elected before its lease has expired', () => {
     const script = cluster();
     const endMs = leaseEndMs(script);
     depose(script);
-    // Node 3 is gone; node 2 kept no promise, as after a Goodbye of an earlier term.
+    // Node 3 is gone; node 2 kept no vote promise, as after a Goodbye of an earlier term.
     receive(script, { type: 'goodbye', from: 1, to: 2, term: 2 });
     const ended = until(
       () => script.status(2).role === 'leader',
@@ -374,7 +375,7 @@ describe('an ex-leader steps down and votes at once', () => {
     expect(script.nowMs).toBeGreaterThanOrEqual(endMs);
   });
 
-  it('the reconcilers’ acknowledgement ends the refusal', () => {
+  it('reconcilerStopped lets an ex-leader vote', () => {
     const script = cluster();
     depose(script);
     script.step(1, { type: 'reconcilerStopped', term: 2 });
@@ -382,7 +383,7 @@ describe('an ex-leader steps down and votes at once', () => {
     expect(script.status(1)).toMatchObject({ term: 4, vote: 2 });
   });
 
-  it('an acknowledgement of another term ends nothing', () => {
+  it('reconcilerStopped for another term has no effect', () => {
     const script = cluster();
     depose(script);
     const { promiseLeftMs } = script.status(1);
@@ -398,7 +399,7 @@ describe('one joint half, or a learner, counted', () => {
   it.each([
     { half: 'outgoing', cut: [2, 3] },
     { half: 'incoming', cut: [4, 5] },
-  ])('one half of a joint quorum gives no lease: the $half one is cut off', ({ cut }) => {
+  ])('one half of a joint quorum gives no lease: the $half one is partitioned', ({ cut }) => {
     const script = cluster();
     for (const id of [4, 5]) script.addEmpty(id);
     const steps = [
@@ -429,8 +430,8 @@ describe('one joint half, or a learner, counted', () => {
   });
 });
 
-describe('promises of several lengths', () => {
-  it('promises never shorten', () => {
+describe('vote promises of several lengths', () => {
+  it('vote promises never shorten', () => {
     const script = cluster();
     receive(script, heartbeat({ promiseMs: 1000 }));
     receive(script, heartbeat({ promiseMs: 150 }));
@@ -438,7 +439,7 @@ describe('promises of several lengths', () => {
     expect(script.status(2).promiseLeftMs).toBe(1000);
   });
 
-  it('the lease rests on what the round asked for, not on later timing', () => {
+  it('the lease is based on the vote promise that the round asked for, not on later timing', () => {
     const script = cluster();
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 100 });
     script.settle(({ type }) => type === 'heartbeat');
@@ -449,12 +450,12 @@ describe('promises of several lengths', () => {
     }
   });
 
-  it('shorter timing shortens promises from the next election on', () => {
+  it('shorter timing shortens vote promises from the next election on', () => {
     const script = cluster();
     const asks = (leader: number): number | undefined => {
       script.tick(3, [leader]);
       script.process(leader);
-      return said(script, 'heartbeat').findLast(({ from }) => from === leader)?.promiseMs;
+      return inFlightOfType(script, 'heartbeat').findLast(({ from }) => from === leader)?.promiseMs;
     };
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 30 });
     script.settle();
@@ -468,7 +469,7 @@ describe('promises of several lengths', () => {
     expect([script.leader, asks(2)]).toEqual([2, 200]);
   });
 
-  it('an answer that arrives after timing was raised counts for what its round asked for', () => {
+  it('a response that arrives after timing was raised counts for what its round asked for', () => {
     const script = cluster();
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 100 });
     script.process(1);
@@ -488,7 +489,7 @@ describe('promises of several lengths', () => {
     expect(leaseEndMs(script)).toBeLessThanOrEqual(beganMs + 121);
   });
 
-  it('one round asks for one length of promise, even when timing changes within a millisecond', () => {
+  it('one round asks for one length of vote promise, even when timing changes within a millisecond', () => {
     const script = cluster();
     const asked = new Map<number, Set<number>>();
     const note = (message: Message): boolean => noteLength(asked, message);
@@ -505,13 +506,13 @@ describe('promises of several lengths', () => {
 });
 
 describe('members that join while a lease of longer timing lasts', () => {
-  it('promise as long as the lease lasts, so that they elect no other leader before it ends', () => {
+  it('make a vote promise as long as the lease, so they elect no other leader before it expires', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], learners: [4, 5] }));
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 30 });
     script.settle();
     for (let i = 0; i < 110; i++) {
       script.tick(1, [1, 2, 3]);
-      script.settle(touching(4, 5)); // what they promised is over
+      script.settle(touching(4, 5)); // their vote promises have expired
     }
     script.proposeTiming(1, { electionTimeoutMs: 150, heartbeatMs: 30 });
     script.settle(touching(4, 5));
@@ -540,12 +541,12 @@ describe('members that join while a lease of longer timing lasts', () => {
   });
 });
 
-describe('a late or duplicate answer', () => {
-  it('a late or duplicate answer counts for the round that it echoes', () => {
+describe('a late or duplicate response', () => {
+  it('a late or duplicate response counts for the round that it echoes', () => {
     const script = cluster();
     script.tick(3, [1]);
     script.process(1);
-    const [{ round }] = said(script, 'heartbeat') as [Heartbeat, Heartbeat];
+    const [{ round }] = inFlightOfType(script, 'heartbeat') as [Heartbeat, Heartbeat];
     const beganMs = script.nowMs;
     script.drop();
     script.tick(6, [1]);
@@ -557,13 +558,13 @@ describe('a late or duplicate answer', () => {
     expect(leaseEndMs(script)).toBeLessThanOrEqual(beganMs + 121);
   });
 
-  it('an answer to a round that is not remembered any more counts for nothing', { timeout: 60_000 }, () => {
+  it('a response to a round that is no longer recorded does not count', { timeout: 60_000 }, () => {
     const script = cluster({ adaptiveTiming: false }); // two minutes without a lease
     script.tick(3, [1]);
     script.process(1);
-    const [{ round }] = said(script, 'heartbeat') as [Heartbeat, Heartbeat];
+    const [{ round }] = inFlightOfType(script, 'heartbeat') as [Heartbeat, Heartbeat];
     const endMs = leaseEndMs(script);
-    // The memory of rounds is a ring of 4096: the same place holds a newer one by now.
+    // Rounds are recorded in a ring of 4096, whose slot holds a newer round by now.
     for (let i = 0; i < 4096; i++) {
       script.tick(3, [1]);
       script.process(1);
@@ -576,12 +577,12 @@ describe('a late or duplicate answer', () => {
     expect(leaseEndMs(script)).toBe(endMs);
   });
 
-  it('an answer of an earlier term counts for nothing', () => {
+  it('a response of an earlier term counts for nothing', () => {
     const script = cluster();
     const endMs = leaseEndMs(script);
     script.tick(3, [1]);
     script.process(1);
-    const [{ round }] = said(script, 'heartbeat') as [Heartbeat, Heartbeat];
+    const [{ round }] = inFlightOfType(script, 'heartbeat') as [Heartbeat, Heartbeat];
     receive(script, heartbeatResponse({ term: 1, round }));
     script.process(1);
     expect(leaseEndMs(script)).toBe(endMs);
@@ -589,7 +590,7 @@ describe('a late or duplicate answer', () => {
 });
 
 describe('a removed leader keeps its lease', () => {
-  it('a removed leader gives its lease up when the removal applies', () => {
+  it('a removed leader revokes its lease when the removal applies', () => {
     const script = cluster();
     script.change(1, { transition: 'auto', steps: [{ type: 'remove', id: 1 }] });
     for (let i = 0; i < 20; i++) script.propose(1, Uint8Array.of(i));
@@ -601,7 +602,7 @@ describe('a removed leader keeps its lease', () => {
 });
 
 describe('length of a lease', () => {
-  it('the lease is the promise less clock error and margin', () => {
+  it('the lease is the vote promise minus clock error and margin', () => {
     const script = cluster({ clockRateError: 0.1, leaseMarginMs: 20 });
     script.tick(2, [1]);
     script.process(1);

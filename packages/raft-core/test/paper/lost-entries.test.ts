@@ -1,4 +1,4 @@
-/** A disk that forgot entries which it had acknowledged: its node must not vote with what is left. */
+/** A disk that lost entries which it had acknowledged: its node must not vote with what is left. */
 import { describe, expect, it } from 'vitest';
 import { encodeConfiguration, configurationOf } from '../../src/configuration.ts';
 import { ScriptedCluster, scriptedUuid } from '../../src/testing/index.ts';
@@ -20,14 +20,17 @@ const corrupt = (message: string): unknown =>
   expect.objectContaining({ code: 'STORAGE_CORRUPT', message: expect.stringContaining(message) });
 
 describe('a node whose log lost its acknowledged end', () => {
-  it.each([1, 2, 4])('stops at the next heartbeat, before it may vote, and says why: ends at %d', (lastIndex) => {
-    const script = restored(lastIndex);
-    const says = `the log ends at entry ${lastIndex}, and the leader 1 holds an acknowledgement of entry 5`;
-    expect(() => script.run(4)).toThrow(corrupt(says));
-    expect(script.status(2).promiseLeftMs).toBeGreaterThan(0);
-  });
+  it.each([1, 2, 4])(
+    'stops at the next heartbeat, before it may vote, with the reason: log ends at %d',
+    (lastIndex) => {
+      const script = restored(lastIndex);
+      const reason = `the log ends at entry ${lastIndex}, and the leader 1 holds an acknowledgement of entry 5`;
+      expect(() => script.run(4)).toThrow(corrupt(reason));
+      expect(script.status(2).promiseLeftMs).toBeGreaterThan(0);
+    },
+  );
 
-  it('goes on when everything is there', () => {
+  it('continues when no entry is missing', () => {
     const script = restored(5);
     script.run(40);
     expect(script.status(2)).toMatchObject({ leaderId: 1, lastIndex: 5, commit: 5 });
@@ -49,9 +52,12 @@ describe('a node whose log lost its acknowledged end', () => {
   });
 });
 
-describe('a node that knows what is committed, under a leader that an older copy of a disk has elected', () => {
-  /** Entries 3 to 5 are committed by nodes 1 and 2. While 1 is cut off, 2 starts with an older copy, and elects with 3. */
-  function forgotten(): ScriptedCluster {
+describe('a node with committed entries, under a leader that was elected by a restored older disk', () => {
+  /**
+   * Entries 3 to 5 are committed by nodes 1 and 2. While 1 is partitioned, 2 starts with an older copy, and elects with
+   * 3.
+   */
+  function afterLoss(): ScriptedCluster {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     for (const command of [1, 2, 3]) script.propose(1, Uint8Array.of(command));
@@ -71,13 +77,13 @@ describe('a node that knows what is committed, under a leader that an older copy
   }
 
   it('stops, instead of acknowledging entries that it does not hold', () => {
-    const script = forgotten();
-    const says = `entry 3 of term 2 is committed here, and the leader ${script.leader} has one of term 3 in its place`;
-    expect(() => script.run(4)).toThrow(corrupt(says));
+    const script = afterLoss();
+    const reason = `entry 3 of term 2 is committed here, and the leader ${script.leader} has one of term 3 in its place`;
+    expect(() => script.run(4)).toThrow(corrupt(reason));
   });
 
   it('stops also when it is offered a snapshot', () => {
-    const script = forgotten();
+    const script = afterLoss();
     const offer = snapshotOffer(script, { index: 3, term: 3 }, { from: script.leader, to: 1, term: 3 });
     expect(() => receive(script, offer)).toThrow(corrupt('entry 3 of term 2 is committed here'));
   });

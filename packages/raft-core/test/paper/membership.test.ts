@@ -4,7 +4,7 @@ import type { Message } from '../../src/message.ts';
 import { ScriptedCluster, scriptedUuid } from '../../src/testing/index.ts';
 
 const member = (id: number, uuid = scriptedUuid(id)): { id: number; uuid: string } => ({ id, uuid });
-const refused = expect.objectContaining({ code: 'RAFT_CHANGE_REFUSED' });
+const rejected = expect.objectContaining({ code: 'RAFT_CHANGE_REFUSED' });
 
 function change(transition: ConfigurationChange['transition'], ...steps: ChangeStep[]): ConfigurationChange {
   return { transition, steps };
@@ -30,7 +30,7 @@ function touching(...ids: readonly number[]): (message: Message) => boolean {
 }
 
 describe('membership changes (Raft §6)', () => {
-  it('count from apply: the old quorum commits the entry, the new one what follows (TestStepConfig)', () => {
+  it('take effect when applied: the old quorum commits the entry, the new one what follows (TestStepConfig)', () => {
     const script = cluster();
     script.change(1, change('auto', remove(3)));
     expect(voterIds(script, 1)).toEqual([1, 2, 3]);
@@ -40,10 +40,10 @@ describe('membership changes (Raft §6)', () => {
     expect(voterIds(script, 2)).toEqual([1, 2]);
   });
 
-  it('go one at a time: a second one is refused until the first is applied', () => {
+  it('happen one at a time: a second one is rejected until the first is applied', () => {
     const script = cluster();
     script.change(1, change('auto', addLearner(4)));
-    expect(() => script.change(1, change('auto', addLearner(5)))).toThrow(refused);
+    expect(() => script.change(1, change('auto', addLearner(5)))).toThrow(rejected);
     script.settle();
     script.change(1, change('auto', addLearner(5)));
   });
@@ -54,7 +54,7 @@ describe('membership changes (Raft §6)', () => {
     script.campaign(1);
     script.settle(({ type }) => type === 'append');
     expect(script.status(1).role).toBe('leader');
-    expect(() => script.change(1, change('auto', remove(4)))).toThrow(refused);
+    expect(() => script.change(1, change('auto', remove(4)))).toThrow(rejected);
   });
 
   it('are assumed pending by a new leader whose log may hold one (TestNewLeaderPendingConfig)', () => {
@@ -65,7 +65,7 @@ describe('membership changes (Raft §6)', () => {
     script.campaign(2);
     script.settle(({ type }) => type === 'append');
     expect(script.status(2).role).toBe('leader');
-    expect(() => script.change(2, change('auto', addLearner(5)))).toThrow(refused);
+    expect(() => script.change(2, change('auto', addLearner(5)))).toThrow(rejected);
   });
 
   it('forbid campaigning while a committed one is unapplied (TestConfChangeCheckBeforeCampaign)', () => {
@@ -91,12 +91,12 @@ describe('membership changes (Raft §6)', () => {
     expect(script.status(2).role).toBe('follower');
   });
 
-  it('bring a learner in, which never counts, then promote it behind the gate', () => {
+  it('add a learner, which never counts, and promote it once it has caught up', () => {
     const script = cluster();
     script.addEmpty(4);
     script.change(1, change('auto', addLearner(4)), 'enforced');
     script.settle();
-    expect(() => script.change(1, change('auto', addVoter(4)), 'enforced')).toThrow(refused);
+    expect(() => script.change(1, change('auto', addVoter(4)), 'enforced')).toThrow(rejected);
     script.run(30);
     expect(script.status(4).lastIndex).toBe(script.status(1).lastIndex);
     script.change(1, change('auto', addVoter(4)), 'enforced');
@@ -123,7 +123,7 @@ describe('membership changes (Raft §6)', () => {
     expect(script.status(4)).toMatchObject({ vote: 2, term: 9 });
   });
 
-  it('leave an automatic joint phase by themselves, an explicit one on demand', () => {
+  it('leave an automatic joint phase automatically, an explicit one on demand', () => {
     const script = cluster();
     script.change(1, change('implicit', addLearner(4), remove(3)));
     script.run(4);
@@ -131,7 +131,7 @@ describe('membership changes (Raft §6)', () => {
     script.change(1, change('explicit', addLearner(5)));
     script.run(4);
     expect(script.status(1).configuration.outgoing).toEqual([member(1), member(2)]);
-    expect(() => script.change(1, change('auto', addLearner(6)))).toThrow(refused);
+    expect(() => script.change(1, change('auto', addLearner(6)))).toThrow(rejected);
     script.change(1, change('leave'));
     script.run(4);
     expect(script.status(1).configuration.outgoing).toEqual([]);
@@ -170,7 +170,7 @@ describe('membership changes (Raft §6)', () => {
     expect(script.status(1).role).not.toBe('leader');
   });
 
-  it('take the lease from a removed leader when the removal applies (removed leader counts itself)', () => {
+  it('revoke the lease of a removed leader when the removal applies (removed leader counts itself)', () => {
     const script = cluster();
     script.change(1, change('auto', remove(1)));
     script.settle();
@@ -181,15 +181,15 @@ describe('membership changes (Raft §6)', () => {
     expect(voterIds(script, script.leader)).toEqual([2, 3]);
   });
 
-  it('refuse to remove the leader itself before it handed over, and to lose the live majority', () => {
+  it('reject the removal of the leader before a leadership transfer, and the loss of the live majority', () => {
     const script = cluster();
-    expect(() => script.change(1, change('auto', remove(1)), 'enforced')).toThrow(refused);
+    expect(() => script.change(1, change('auto', remove(1)), 'enforced')).toThrow(rejected);
     for (let i = 0; i < 12; i++) {
       script.tick(1, [1, 2]);
       script.settle(touching(3));
     }
     script.advance(300);
-    expect(() => script.change(1, change('auto', remove(2)), 'enforced')).toThrow(refused);
+    expect(() => script.change(1, change('auto', remove(2)), 'enforced')).toThrow(rejected);
   });
 
   it('leave a removed node harmless: campaigns for 60 s, term unchanged', () => {
@@ -208,13 +208,13 @@ describe('membership changes (Raft §6)', () => {
     expect(script.status(3).term).toBe(term);
   });
 
-  it('replace a wiped voter by a learner with the new uuid; answers of the wrong uuid never count (S13)', () => {
+  it('replace a wiped voter by a learner with the new uuid; responses of the wrong uuid never count (S13)', () => {
     const script = cluster();
     script.addEmpty(3, 'wiped');
     script.run(10);
     expect(script.refusals[0]).toContain('given by another storage');
     expect(script.status(3).term).toBe(0);
-    expect(() => script.change(1, change('auto', addVoter(3, 'wiped')))).toThrow(refused);
+    expect(() => script.change(1, change('auto', addVoter(3, 'wiped')))).toThrow(rejected);
     script.change(1, change('auto', addLearner(3, 'wiped')));
     script.run(40);
     expect(script.status(1).configuration).toMatchObject({

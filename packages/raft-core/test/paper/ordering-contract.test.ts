@@ -1,4 +1,7 @@
-/** The ordering contract of effects, as far as the core states it; what the driver owes is in `test/driver/ordering.test.ts`. */
+/**
+ * The ordering contract of effects, as far as the core implements it; the driver's part is in
+ * `test/driver/ordering.test.ts`.
+ */
 import { describe, expect, it } from 'vitest';
 import { createRaftCore } from '../../src/core/raft-core.ts';
 import type { StoredLog } from '../../src/core/core-options.ts';
@@ -14,14 +17,14 @@ import {
   preVoteRequest,
   preVoteResponse,
   receive,
-  said,
+  inFlightOfType,
   settled,
   snapshotOffer,
   touching,
   voteRequest,
 } from './peer-messages.ts';
 
-/** A second of a lone voter, with everything it asks for done at once; its effects as text. */
+/** Runs a lone voter for one second, executing each effect immediately. Returns its effects as a string. */
 function runAlone(stored: StoredLog): string {
   const core = createRaftCore({ id: 1, uuid: scriptedUuid(1), stored, nowMs: 0, seed: 5, checkState: true });
   const lines: string[] = [];
@@ -39,7 +42,7 @@ function runAlone(stored: StoredLog): string {
 
 const three = (): ScriptedCluster => new ScriptedCluster({ voters: [1, 2, 3] });
 
-/** Node 2 of three asks for votes in term 2, and its own is being stored; no other message is on its way. */
+/** Node 2 of three asks for votes in term 2, and its own is being stored; no other message is in flight. */
 function candidate(): ScriptedCluster {
   const script = three();
   script.advance(300);
@@ -52,7 +55,7 @@ function candidate(): ScriptedCluster {
 }
 
 describe('ordering contract', () => {
-  it('O1: a revocation is handed out by the very drain that hands out what follows from it', () => {
+  it('O1: a revocation is in the same drain as the messages that follow from it', () => {
     const script = settled(three());
     script.transfer(1, 2);
     script.step(1, { type: 'reconcilerStopped', term: 2 });
@@ -68,7 +71,7 @@ describe('ordering contract', () => {
     expect(script.node(2).part).toMatchObject({ hardState: { term: 7 }, entries: [{ index: 2, term: 7 }] });
   });
 
-  it('O3: what a leader’s log replaces is discarded in the same batch that stores the replacement', () => {
+  it('O3: conflicting entries are discarded in the same batch that stores the replacement', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 4, 2) }));
     script.process(2);
@@ -80,7 +83,7 @@ describe('ordering contract', () => {
     expect(script.node(2).disk.map(({ index, term }) => `${index}/${term}`)).toEqual(['1/1', '2/3']);
   });
 
-  it('O4: an acknowledgement of entries that were truncated meanwhile never leaves', () => {
+  it('O4: an acknowledgement of entries that were truncated meanwhile is never sent', () => {
     const script = three();
     receive(script, append({ entries: [entry(2, 2)] }));
     script.process(2);
@@ -89,7 +92,7 @@ describe('ordering contract', () => {
     receive(script, append({ from: 3, term: 3, entries: [entry(2, 2), entry(3, 3)] }));
     do script.persist(2);
     while (script.process(2));
-    expect(said(script, 'appendAccepted').map(({ to, matchIndex }) => [to, matchIndex])).toEqual([
+    expect(inFlightOfType(script, 'appendAccepted').map(({ to, matchIndex }) => [to, matchIndex])).toEqual([
       [1, 2],
       [3, 3],
     ]);
@@ -110,7 +113,7 @@ describe('ordering contract', () => {
     ]);
   });
 
-  it('O5: a refused pre-vote tells no term that is not durable; a granted one names the candidate’s', () => {
+  it('O5: a denied pre-vote carries no term that is not durable; a granted one names the candidate’s', () => {
     const script = three();
     receive(script, heartbeat({ term: 7 }));
     receive(script, preVoteRequest({ from: 3, term: 3 }));
@@ -122,7 +125,7 @@ describe('ordering contract', () => {
     );
   });
 
-  it('O5: a pre-vote request leaves at once, a vote request while its own vote is stored', () => {
+  it('O5: a pre-vote request is sent immediately, a vote request while its own vote is stored', () => {
     const script = three();
     script.advance(300);
     script.campaign(2);
@@ -145,12 +148,12 @@ describe('ordering contract', () => {
     script.campaign(2);
     receive(script, preVoteResponse({ from: 3, to: 2, term: 3 }));
     script.process(2);
-    expect(said(script, 'voteRequest')).toEqual([]);
+    expect(inFlightOfType(script, 'voteRequest')).toEqual([]);
     script.persist(2);
-    expect(said(script, 'voteRequest')).toMatchObject([{ lastIndex: 2 }, { lastIndex: 2 }]);
+    expect(inFlightOfType(script, 'voteRequest')).toMatchObject([{ lastIndex: 2 }, { lastIndex: 2 }]);
   });
 
-  it('O5: a vote request that waits is withdrawn once another leads, who may replace the entries that it names', () => {
+  it('O5: a vote request that waits is withdrawn once there is another leader, which may replace the entries that it names', () => {
     const script = three();
     receive(script, append({ entries: [entry(2, 2)] }));
     script.advance(300);
@@ -160,8 +163,8 @@ describe('ordering contract', () => {
     receive(script, append({ term: 3, entries: [entry(2, 3)] }));
     script.process(2);
     script.persist(2);
-    expect(said(script, 'voteRequest')).toEqual([]);
-    expect(said(script, 'appendAccepted')).toMatchObject([{ term: 3, matchIndex: 2 }]);
+    expect(inFlightOfType(script, 'voteRequest')).toEqual([]);
+    expect(inFlightOfType(script, 'appendAccepted')).toMatchObject([{ term: 3, matchIndex: 2 }]);
   });
 
   it('O5: a candidate that crashes before its vote is stored may vote for another; a grant that comes late elects no leader', () => {
@@ -170,7 +173,7 @@ describe('ordering contract', () => {
     script.drop();
     script.process(3);
     script.persist(3);
-    expect(said(script, 'voteResponse')).toMatchObject([{ from: 3, to: 2, term: 2, granted: true }]);
+    expect(inFlightOfType(script, 'voteResponse')).toMatchObject([{ from: 3, to: 2, term: 2, granted: true }]);
     script.restart(2);
     script.advance(300);
     receive(script, voteRequest({ from: 1, to: 2 }));
@@ -202,7 +205,7 @@ describe('ordering contract', () => {
     expect(script.status(2).role).toBe('leader');
   });
 
-  it('O6: a node whose disk has not answered for as long as a promise does not stand', () => {
+  it('O6: a node whose disk has stalled for an election timeout does not campaign', () => {
     const script = three();
     receive(script, heartbeat({ term: 2 }));
     script.process(2);
@@ -224,7 +227,7 @@ describe('ordering contract', () => {
     expect(script.status(1).commit).toBe(3);
   });
 
-  it('O7: a report of an older truncation generation vouches for the hard state only', () => {
+  it('O7: a report of an older truncation generation confirms only the hard state', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 3, 2) }));
     script.process(2);
@@ -280,7 +283,7 @@ describe('ordering contract', () => {
     expect(script.node(2).applied.map(({ index }) => index)).toEqual([2, 3]);
   });
 
-  it('O9: one apply takes no more bytes than allowed', () => {
+  it('O9: one apply stays within maxApplyBytes', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3], core: { maxApplyBytes: 3 } });
     receive(script, append({ entries: entries(2, 11, 2), commit: 11 }));
     script.process(2);
@@ -289,7 +292,7 @@ describe('ordering contract', () => {
     expect(script.node(2).applyTo).toBe(4);
   });
 
-  it('O9: a configuration counts from apply, not from append', () => {
+  it('O9: a configuration takes effect when applied, not when appended', () => {
     const script = settled(three());
     script.change(1, { transition: 'auto', steps: [{ type: 'remove', id: 3 }] });
     while (script.process(1));
@@ -299,7 +302,7 @@ describe('ordering contract', () => {
     expect(script.status(1).configuration.voters).toHaveLength(2);
   });
 
-  it('O10: a snapshot waits for the apply under way', () => {
+  it('O10: a snapshot waits for the apply in progress', () => {
     const script = three();
     receive(script, append({ entries: [entry(2, 2)], commit: 2 }));
     script.process(2);

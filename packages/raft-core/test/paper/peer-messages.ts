@@ -1,4 +1,6 @@
-/** What peers say in scripted tests: one builder per message, everything defaulted to a three-node cluster in term 2. */
+/**
+ * Peer messages for scripted tests: one builder per message, everything defaulted to a three-node cluster in term 2.
+ */
 import type { Entry } from '../../src/entry.ts';
 import type {
   AppendAccepted,
@@ -75,7 +77,7 @@ export function snapshotOffer(
   return { type: 'snapshot', ...toTwo, snapshot, round: 1, promiseMs: 150, ...rest };
 }
 
-/** Delivers a message past the network. */
+/** Delivers a message directly, bypassing the network. */
 export function receive(
   script: ScriptedCluster,
   message: Message,
@@ -85,7 +87,10 @@ export function receive(
 }
 
 /** Messages of one type that were sent and have not arrived yet. */
-export function said<T extends Message['type']>(script: ScriptedCluster, type: T): Extract<Message, { type: T }>[] {
+export function inFlightOfType<T extends Message['type']>(
+  script: ScriptedCluster,
+  type: T,
+): Extract<Message, { type: T }>[] {
   return script.network.filter((message): message is Extract<Message, { type: T }> => message.type === type);
 }
 
@@ -104,7 +109,7 @@ export function appendsOfTerm(of: number): (message: Message) => boolean {
   return ({ type, term }) => type === 'append' && term === of;
 }
 
-/** Drops what `drops` names; tells `note` about each message of the type on its way. */
+/** Drops the messages that `drops` matches, and calls `note` for each message of the type. */
 export function noting(
   type: Message['type'],
   note: () => void,

@@ -21,7 +21,7 @@ import {
   preVoteRequest,
   preVoteResponse,
   receive,
-  said,
+  inFlightOfType,
   settled,
   snapshotOffer,
   touching,
@@ -35,7 +35,7 @@ const member = (id: number, uuid = scriptedUuid(id)): { id: number; uuid: string
 const addVoter = (id: number, uuid?: string): ChangeStep => ({ type: 'addVoter', member: member(id, uuid) });
 const addLearner = (id: number, uuid?: string): ChangeStep => ({ type: 'addLearner', member: member(id, uuid) });
 const remove = (id: number): ChangeStep => ({ type: 'remove', id });
-const refused = expect.objectContaining({ code: 'RAFT_CHANGE_REFUSED' });
+const rejected = expect.objectContaining({ code: 'RAFT_CHANGE_REFUSED' });
 
 /** Ticks and settles while messages of some are lost. */
 function runWithout(script: ScriptedCluster, drops: (message: Message) => boolean, ticks: number): void {
@@ -75,14 +75,14 @@ describe('committing older terms by counting', () => {
 });
 
 describe('double vote; vote used before persistence', () => {
-  it('votes for no other node in a term whose leader it follows', () => {
+  it('votes for no other node in a term whose leader it knows', () => {
     const script = three();
     receive(script, heartbeat());
     script.advance(200);
     receive(script, voteRequest({ from: 3 }));
     while (script.process(2)) script.persist(2);
     expect(script.status(2).vote).toBe(0);
-    expect(said(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 3, granted: false })]);
+    expect(inFlightOfType(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 3, granted: false })]);
   });
 
   it('gives one vote per term across a crash at the persist boundary (S2)', () => {
@@ -92,7 +92,7 @@ describe('double vote; vote used before persistence', () => {
     script.process(2);
     expect(script.network).toEqual([]);
     script.persist(2);
-    expect(said(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 1, granted: true })]);
+    expect(inFlightOfType(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 1, granted: true })]);
     script.restart(2);
     script.advance(200);
     receive(script, voteRequest({ from: 3 }));
@@ -115,29 +115,29 @@ describe('wrong up-to-date rule; commit beyond last new entry or match', () => {
     script.drop();
     receive(script, append({ from: 3, term: 3, prevIndex: 2, prevTerm: 2 }));
     while (script.process(2)) script.persist(2);
-    expect(said(script, 'appendAccepted')).toEqual([expect.objectContaining({ to: 3, matchIndex: 2 })]);
+    expect(inFlightOfType(script, 'appendAccepted')).toEqual([expect.objectContaining({ to: 3, matchIndex: 2 })]);
   });
 
-  it('tells a follower no commit index above its match', () => {
+  it('sends a follower no commit index above its match', () => {
     const script = led();
     script.propose(1, Uint8Array.of(1));
     script.settle(touching(3));
     script.tick(3, [1]);
     script.process(1);
-    expect(said(script, 'heartbeat').map(({ to, commit }) => [to, commit])).toEqual([
+    expect(inFlightOfType(script, 'heartbeat').map(({ to, commit }) => [to, commit])).toEqual([
       [2, 3],
       [3, 2],
     ]);
   });
 
-  it('an old heartbeat takes nothing back (S9)', () => {
+  it('an old heartbeat does not lower the commit index (S9)', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 3, 2), commit: 3 }));
     receive(script, heartbeat({ commit: 2 }));
     expect(script.status(2).commit).toBe(3);
   });
 
-  it('learns a commit from a pre-vote only where its log has that very entry', () => {
+  it('learns a commit from a pre-vote only where its log has the matching entry', () => {
     const script = three();
     receive(script, append({ term: 3, entries: entries(2, 3, 2) }));
     receive(script, preVoteRequest({ from: 3, term: 4, commit: 3, commitTerm: 3 }));
@@ -146,12 +146,14 @@ describe('wrong up-to-date rule; commit beyond last new entry or match', () => {
     expect(script.status(2).commit).toBe(2);
   });
 
-  it('refuses a pre-vote to an older log, so that the candidate’s term does not grow', () => {
+  it('denies a pre-vote to an older log, so that the candidate’s term does not grow', () => {
     const script = led();
     script.advance(400);
     receive(script, preVoteRequest({ from: 3, term: 3, lastIndex: 1, lastTerm: 1 }));
     script.process(2);
-    expect(said(script, 'preVoteResponse')).toEqual([expect.objectContaining({ granted: false, remainingMs: 0 })]);
+    expect(inFlightOfType(script, 'preVoteResponse')).toEqual([
+      expect.objectContaining({ granted: false, remainingMs: 0 }),
+    ]);
   });
 });
 
@@ -164,7 +166,7 @@ describe('truncating on a stale append; keeping conflicts', () => {
     expect(script.node(2).log).toEqual(['1/1', '2/2', '3/2', '4/2']);
   });
 
-  it('refuses an append whose previous entry differs', () => {
+  it('rejects an append whose previous entry differs', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 4, 2) }));
     while (script.process(2)) script.persist(2);
@@ -172,7 +174,7 @@ describe('truncating on a stale append; keeping conflicts', () => {
     receive(script, append({ from: 3, term: 4, prevIndex: 3, prevTerm: 3, entries: [entry(4, 4)] }));
     while (script.process(2)) script.persist(2);
     expect(script.node(2).log).toEqual(['1/1', '2/2', '3/2', '4/2']);
-    expect(said(script, 'appendRejected')).toEqual([
+    expect(inFlightOfType(script, 'appendRejected')).toEqual([
       expect.objectContaining({ rejectedIndex: 3, hintIndex: 3, hintTerm: 2 }),
     ]);
   });
@@ -203,7 +205,7 @@ describe('truncating on a stale append; keeping conflicts', () => {
 });
 
 describe('completion of a truncated write; entries durable before their term', () => {
-  it('a delayed report of entries that were replaced vouches for nothing', () => {
+  it('a delayed report of entries that were replaced confirms nothing', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 4, 2) }));
     script.process(2);
@@ -228,7 +230,7 @@ describe('half a joint quorum', () => {
     { half: 'incoming', cut: [4, 5] },
   ];
 
-  it.each(halves)('half a joint quorum: elects no leader while the $half half is cut off', ({ cut }) => {
+  it.each(halves)('half a joint quorum: elects no leader while the $half half is partitioned', ({ cut }) => {
     const script = joint();
     runWithout(script, () => true, 40);
     script.advance(400);
@@ -241,7 +243,7 @@ describe('half a joint quorum', () => {
     expect(script.leader).toBe(1);
   });
 
-  it.each(halves)('half a joint quorum: keeps no leader in office while the $half half is cut off', ({ cut }) => {
+  it.each(halves)('half a joint quorum: keeps no leader elected while the $half half is partitioned', ({ cut }) => {
     const script = joint();
     for (let i = 0; i < 40; i++) {
       script.tick(1, [1]);
@@ -250,7 +252,7 @@ describe('half a joint quorum', () => {
     expect(script.status(1).role).not.toBe('leader');
   });
 
-  it.each(halves)('half a joint quorum: commits nothing while the $half half is cut off', ({ cut }) => {
+  it.each(halves)('half a joint quorum: commits nothing while the $half half is partitioned', ({ cut }) => {
     const script = joint();
     const { commit } = script.status(1);
     script.propose(1, Uint8Array.of(1));
@@ -260,7 +262,7 @@ describe('half a joint quorum', () => {
     expect(script.status(1).commit).toBe(commit + 1);
   });
 
-  it.each(halves)('half a joint quorum: answers no read while the $half half is cut off', ({ cut }) => {
+  it.each(halves)('half a joint quorum: serves no read while the $half half is partitioned', ({ cut }) => {
     const script = joint();
     script.advance(140);
     script.step(1, { type: 'readIndex', requestId: 1 });
@@ -279,22 +281,22 @@ describe('half a joint quorum', () => {
 });
 
 describe('second pending change; campaign with one unapplied', () => {
-  it('a second change is refused until the first is applied, on the same leader and on the next', () => {
+  it('a second change is rejected until the first is applied, on the same leader and on the next', () => {
     const script = led();
     script.change(1, { transition: 'auto', steps: [addLearner(4)] });
-    expect(() => script.change(1, { transition: 'auto', steps: [addLearner(5)] })).toThrow(refused);
+    expect(() => script.change(1, { transition: 'auto', steps: [addLearner(5)] })).toThrow(rejected);
     script.settle(({ type }) => type === 'appendAccepted');
     script.advance(400);
     script.campaign(2);
     script.settle(({ type }) => type === 'append');
     expect(script.status(2).role).toBe('leader');
-    expect(() => script.change(2, { transition: 'auto', steps: [addLearner(5)] })).toThrow(refused);
+    expect(() => script.change(2, { transition: 'auto', steps: [addLearner(5)] })).toThrow(rejected);
   });
 
-  it('a change is refused while leadership is handed over', () => {
+  it('a change is rejected during a leadership transfer', () => {
     const script = led();
     script.transfer(1, 2);
-    expect(() => script.change(1, { transition: 'auto', steps: [addLearner(4)] })).toThrow(refused);
+    expect(() => script.change(1, { transition: 'auto', steps: [addLearner(4)] })).toThrow(rejected);
   });
 
   it('does not campaign when the entry at the commit index itself is an unapplied change', () => {
@@ -323,7 +325,7 @@ describe('single-step change before own-term commit', () => {
     script.drop();
     script.settle((message) => [touching(1)(message), message.type === 'append'].includes(true));
     expect(script.status(2)).toMatchObject({ role: 'leader', commit: 2 });
-    expect(() => script.change(2, { transition: 'auto', steps: [remove(1)] })).toThrow(refused);
+    expect(() => script.change(2, { transition: 'auto', steps: [remove(1)] })).toThrow(rejected);
     script.run(6);
     script.change(2, { transition: 'auto', steps: [remove(1)] });
     expect(script.status(2).configuration.voters).toHaveLength(4);
@@ -331,7 +333,7 @@ describe('single-step change before own-term commit', () => {
 });
 
 describe('removed leader counts itself; removed node inflates terms', () => {
-  it('commits at once what waited only for a voter that is removed', () => {
+  it('commits immediately the entries that waited only for a voter that is removed', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2] }));
     script.change(1, { transition: 'auto', steps: [remove(2)] });
     script.process(1);
@@ -359,7 +361,7 @@ describe('removed leader counts itself; removed node inflates terms', () => {
     expect(() => script.propose(1, Uint8Array.of(1))).toThrow(expect.objectContaining({ code: 'RAFT_NOT_LEADER' }));
   });
 
-  it('counts a commit as known only once the heartbeat that told it is answered, by a majority of the new members', () => {
+  it('counts a commit as known only once the heartbeat that carried it is acknowledged by a majority of the new members', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3, 4] }));
     script.change(1, { transition: 'auto', steps: [remove(4)] });
     script.settle(({ type }) => type === 'heartbeat');
@@ -369,7 +371,7 @@ describe('removed leader counts itself; removed node inflates terms', () => {
     // Two heartbeats: the first is lost on its way to node 2, the second on its way to all.
     script.tick(3, [1]);
     script.process(1);
-    const [first] = said(script, 'heartbeat') as [Heartbeat, Heartbeat];
+    const [first] = inFlightOfType(script, 'heartbeat') as [Heartbeat, Heartbeat];
     expect(first.commit).toBeGreaterThanOrEqual(configurationIndex);
     script.drop();
     expect(script.node(1).core.isConfigurationKnown()).toBe(false);
@@ -404,16 +406,16 @@ describe('removed leader counts itself; removed node inflates terms', () => {
   });
 });
 
-describe('learner refuses a needed vote, campaigns, is promoted behind', () => {
-  it('a learner by its own knowledge grants the vote that elects: its promotion may be news to it', () => {
+describe('learner denies a needed vote, campaigns, is promoted behind', () => {
+  it('a node that considers itself a learner grants the deciding vote: it may not know of its promotion', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], learners: [4] }));
     script.advance(400);
     receive(script, voteRequest({ from: 2, to: 4, term: 3 }));
     while (script.process(4)) script.persist(4);
-    expect(said(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 2, granted: true })]);
+    expect(inFlightOfType(script, 'voteResponse')).toEqual([expect.objectContaining({ to: 2, granted: true })]);
   });
 
-  it('a learner never campaigns, whatever it is told and however long it waits', () => {
+  it('a learner never campaigns, whatever it receives and however long it waits', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], learners: [4] }));
     script.tick(200, [4]);
     script.campaign(4);
@@ -421,13 +423,13 @@ describe('learner refuses a needed vote, campaigns, is promoted behind', () => {
     expect(script.status(4)).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('a learner far behind does not pass the gate by answering heartbeats', () => {
+  it('a learner far behind is not promoted for responding to heartbeats', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], learners: [4] }));
     for (let i = 0; i < 100; i++) script.propose(1, Uint8Array.of(i));
     runWithout(script, appendsTo(4), 40);
     expect(script.status(1).peers.at(-1)).toMatchObject({ id: 4, match: 2, caughtUp: false });
     const promote = (): void => script.change(1, { transition: 'auto', steps: [addVoter(4)] }, 'enforced');
-    expect(promote).toThrow(refused);
+    expect(promote).toThrow(rejected);
     script.run(20);
     promote();
   });
@@ -454,7 +456,7 @@ describe('learner refuses a needed vote, campaigns, is promoted behind', () => {
 });
 
 describe('snapshot rewinds log or membership', () => {
-  it('a snapshot at or below the commit index only is acknowledged (TestRestoreIgnoreSnapshot)', () => {
+  it('a snapshot at or below the commit index is only acknowledged (TestRestoreIgnoreSnapshot)', () => {
     const script = led();
     const before = script.status(2);
     receive(script, snapshotOffer(script, { index: 2, term: 2 }));
@@ -472,12 +474,12 @@ describe('snapshot rewinds log or membership', () => {
     script.process(2);
     expect(script.node(2).install).toBeNull();
     expect(script.status(2)).toMatchObject({ commit: 3, lastIndex: 4 });
-    expect(said(script, 'appendAccepted')).toEqual([expect.objectContaining({ matchIndex: 3 })]);
+    expect(inFlightOfType(script, 'appendAccepted')).toEqual([expect.objectContaining({ matchIndex: 3 })]);
   });
 });
 
 describe('stuck in probe or snapshot state; window leak', () => {
-  it('stuck in probe: a lost probe is sent again with the next heartbeat answer', () => {
+  it('stuck in probe: a lost probe is sent again with the next heartbeat response', () => {
     const script = three();
     script.advance(300);
     script.campaign(1);
@@ -493,12 +495,12 @@ describe('stuck in probe or snapshot state; window leak', () => {
     for (let i = 0; i < 5; i++) script.propose(1, Uint8Array.of(i));
     script.settle(({ to }) => to === 3);
     script.compact(1);
-    for (let i = 0; i < 40 && said(script, 'snapshot').length === 0; i++) {
+    for (let i = 0; i < 40 && inFlightOfType(script, 'snapshot').length === 0; i++) {
       script.tick(1, [1]);
       for (const id of [1, 2, 3]) while (script.process(id)) script.persist(id);
       script.deliver(({ type }) => type !== 'snapshot');
     }
-    expect(said(script, 'snapshot')).toHaveLength(1);
+    expect(inFlightOfType(script, 'snapshot')).toHaveLength(1);
     return script;
   }
 
@@ -509,9 +511,9 @@ describe('stuck in probe or snapshot state; window leak', () => {
     expect(script.status(3)).toMatchObject({ snapshotIndex: 7, lastIndex: 7 });
   });
 
-  it('stuck in snapshot: an acknowledgement alone, without word from the transport, lets appends go on', () => {
+  it('stuck in snapshot: an acknowledgement alone, without a report from the transport, resumes appends', () => {
     const script = needingSnapshot();
-    const [offer] = said(script, 'snapshot') as [Message];
+    const [offer] = inFlightOfType(script, 'snapshot') as [Message];
     script.network = script.network.filter((message) => message !== offer);
     receive(script, offer);
     script.propose(1, Uint8Array.of(9));
@@ -528,7 +530,7 @@ describe('stuck in probe or snapshot state; window leak', () => {
     expect(script.status(3).lastIndex).toBe(3);
   });
 
-  /** The window of node 3 is full of appends that it never got; the others have gone on. */
+  /** The window of node 3 is full of appends that it never got; the others have moved ahead. */
   function withLostWindow(): ScriptedCluster {
     const core = { maxInflightMessages: 2, maxMessageBytes: 1 };
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], core }));
@@ -567,7 +569,7 @@ describe('stuck in probe or snapshot state; window leak', () => {
 });
 
 describe('unbounded growth in partition', () => {
-  it('a leader without followers takes what maxUncommittedBytes allows and drops the rest', () => {
+  it('a leader without followers accepts what maxUncommittedBytes allows and drops the rest', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], core: { maxUncommittedBytes: 1000 } }));
     const take = (): void => script.propose(1, new Uint8Array(100));
     for (let i = 0; i < 10; i++) take();
@@ -575,7 +577,7 @@ describe('unbounded growth in partition', () => {
     expect(script.status(1)).toMatchObject({ uncommittedBytes: 1000, lastIndex: 12 });
   });
 
-  it('a follower whose disk stands still is sent what the window allows, and follows again once it moves', () => {
+  it('a follower with a stalled disk is sent only what the window allows, and catches up once it recovers', () => {
     const core = { maxInflightBytes: 500, maxMessageBytes: 50 };
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], core }));
     for (let i = 0; i < 1000; i++) {
@@ -592,7 +594,7 @@ describe('unbounded growth in partition', () => {
     expect(script.status(3)).toMatchObject({ durableIndex: 1002, commit: 1002 });
   });
 
-  it('a node whose disk stands still holds one answer of each kind for a peer', () => {
+  it('a node with a stalled disk holds back one response of each type per peer', () => {
     const script = three();
     receive(script, append({ entries: entries(2, 4, 2) }));
     script.process(2);
@@ -612,7 +614,7 @@ describe('unbounded growth in partition', () => {
 });
 
 describe('stuck pre-candidate with higher term', () => {
-  it('frees a leader of a term that is over: its messages are answered with the newer term', () => {
+  it('deposes a leader of an old term: responses to its messages carry the newer term', () => {
     const script = led();
     script.restart(2);
     script.node(2).hardState = { term: 7, vote: 0, promiseMs: 150 };
@@ -620,7 +622,7 @@ describe('stuck pre-candidate with higher term', () => {
     receive(script, heartbeat());
     receive(script, append());
     script.process(2);
-    expect(said(script, 'heartbeatResponse').map(({ to, term }) => [to, term])).toEqual([
+    expect(inFlightOfType(script, 'heartbeatResponse').map(({ to, term }) => [to, term])).toEqual([
       [1, 7],
       [1, 7],
     ]);
@@ -628,7 +630,7 @@ describe('stuck pre-candidate with higher term', () => {
     expect(script.status(1)).toMatchObject({ role: 'follower', term: 7 });
   });
 
-  it('a pre-candidate of an older term learns the newer one from the refusal', () => {
+  it('a pre-candidate of an older term learns the newer one from the denial', () => {
     const script = led();
     script.advance(400);
     script.campaign(3);
@@ -642,16 +644,18 @@ describe('stuck pre-candidate with higher term', () => {
     expect(script.status(1)).toMatchObject({ role: 'leader', term: 2 });
   });
 
-  it('refuses a pre-vote while its promise lasts, and while it leads', () => {
+  it('denies a pre-vote while its vote promise lasts, and while it leads', () => {
     const script = led();
     const { promiseLeftMs } = script.status(2);
     receive(script, preVoteRequest({ from: 3, to: 2, term: 3 }));
     receive(script, preVoteRequest({ from: 3, to: 1, term: 3 }));
     for (const id of [1, 2]) script.process(id);
-    expect(said(script, 'preVoteResponse').map(({ granted, remainingMs }) => [granted, remainingMs])).toEqual([
-      [false, 150],
-      [false, promiseLeftMs],
-    ]);
+    expect(inFlightOfType(script, 'preVoteResponse').map(({ granted, remainingMs }) => [granted, remainingMs])).toEqual(
+      [
+        [false, 150],
+        [false, promiseLeftMs],
+      ],
+    );
   });
 });
 
@@ -660,7 +664,7 @@ describe('read before own-term commit or after loss', () => {
     const script = led();
     script.tick(2, [1]);
     script.process(1);
-    const earlier = said(script, 'heartbeat').map(({ round }) => round);
+    const earlier = inFlightOfType(script, 'heartbeat').map(({ round }) => round);
     script.drop();
     script.advance(140);
     script.step(1, { type: 'readIndex', requestId: 7 });
@@ -681,7 +685,7 @@ describe('read before own-term commit or after loss', () => {
     expect(script.node(1).reads.map(({ requestId }) => requestId)).toEqual([6, 7]);
   });
 
-  it('a read asked for before the loss of leadership is never answered', () => {
+  it('a read requested before the loss of leadership is never served', () => {
     const script = led();
     script.advance(140);
     script.step(1, { type: 'readIndex', requestId: 7 });
@@ -693,7 +697,7 @@ describe('read before own-term commit or after loss', () => {
 });
 
 describe('transfer to absent, lagging or demoted target', () => {
-  it('an absent target: leadership is given up after two timeouts, and another leads', () => {
+  it('an absent target: the leader steps down after two timeouts, and another leads', () => {
     const script = led();
     script.transfer(1, 3);
     script.step(1, { type: 'reconcilerStopped', term: 2 });
@@ -764,10 +768,10 @@ describe('wiped disk votes as old self, or re-bootstraps', () => {
     expect(script.status(1).peers[2]).toMatchObject({ id: 3, uuid: 'wiped', match: 0, ackedRound: 0, knownCommit: 0 });
   });
 
-  it('wiped disk: no change replaces a voter by another uuid under the same id at once', () => {
+  it('wiped disk: no change replaces a voter by another uuid under the same id in one step', () => {
     const script = led();
     const steps = [addLearner(3, 'wiped'), addVoter(3, 'wiped')];
-    expect(() => script.change(1, { transition: 'explicit', steps })).toThrow(refused);
+    expect(() => script.change(1, { transition: 'explicit', steps })).toThrow(rejected);
   });
 
   it('a change keeps what the remaining members acknowledged', () => {
@@ -787,7 +791,7 @@ describe('wiped disk votes as old self, or re-bootstraps', () => {
 });
 
 describe('hidden non-determinism', () => {
-  it('votes, answers and members in any order of arrival lead to the same trace', () => {
+  it('votes, responses and members in any order of arrival lead to the same trace', () => {
     const history = (order: readonly number[]): string => {
       const lines: string[] = [];
       const script = new ScriptedCluster({
@@ -832,7 +836,7 @@ describe('stall starts election', () => {
 });
 
 describe('id 0 treated as none', () => {
-  it('ordinal 0 is node 1: it leads, votes, is voted for and takes over', () => {
+  it('ordinal 0 is node 1: it leads, votes, is voted for and is a transfer target', () => {
     const script = settled(new ScriptedCluster({ voters: [1, 2] }));
     expect(script.status(2)).toMatchObject({ leaderId: 1, vote: 1 });
     script.transfer(1, 2);
@@ -846,7 +850,7 @@ describe('id 0 treated as none', () => {
 });
 
 describe('wedged main, stalled disk keep leadership', () => {
-  it('a leader whose disk stalls hands over within three timeouts', () => {
+  it('a leader whose disk stalls transfers leadership within three timeouts', () => {
     const script = led();
     script.propose(1, Uint8Array.of(1));
     script.process(1);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ScriptedCluster } from '../../src/testing/index.ts';
 
-it('a voter that missed the last words of a removed leader learns from a refused pre-vote that it votes alone now', () => {
+it('a voter that missed the last heartbeat of a removed leader learns from a denied pre-vote that it is the only voter', () => {
   const script = new ScriptedCluster({ voters: [1, 2] });
   script.elect(1);
   script.run(4);

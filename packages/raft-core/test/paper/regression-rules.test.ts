@@ -36,7 +36,7 @@ function hasEmptyEntryOfTerm(term: number): (message: Message) => boolean {
     message.type === 'append' && message.entries.some((entry) => entry.type === 'empty' && entry.term === term);
 }
 
-describe('rules that are easy to lose', () => {
+describe('rules that regress easily', () => {
   it('Figure 8: an entry of an older term on a majority is not committed until one of the current term is', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
@@ -74,7 +74,7 @@ describe('rules that are easy to lose', () => {
     expect(script.node(1).leases).toHaveLength(1);
   });
 
-  it('gives the only voter a lease and reads, without another node to answer', () => {
+  it('gives the only voter a lease and reads, without any peer', () => {
     const script = new ScriptedCluster({ voters: [1] });
     script.elect(1);
     expect(script.status(1).leaseUntilMs).toBeGreaterThan(script.nowMs);
@@ -129,7 +129,7 @@ describe('rules that are easy to lose', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     receive(script, appendOf({ entries: entries(2, 2, 2) }));
     script.advance(400);
-    script.step(2, { type: 'tick', lateMs: 0 }); // the part is handed out now: a disk that is slower does not stand
+    script.step(2, { type: 'tick', lateMs: 0 }); // the part is issued now: a node with a stalled disk would not campaign
     script.process(2);
     script.campaign(2);
     receive(script, {
@@ -151,7 +151,7 @@ describe('rules that are easy to lose', () => {
     expect(script.status(2)).toMatchObject({ role: 'leader', durableTerm: 3 });
   });
 
-  it('answers no message above its durable term (O5)', () => {
+  it('sends no response above its durable term (O5)', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     receive(script, { type: 'heartbeat', from: 1, to: 2, term: 7, commit: 0, round: 1, promiseMs: 150, successor: 0 });
     script.process(2);
@@ -160,7 +160,7 @@ describe('rules that are easy to lose', () => {
     expect(script.network).toEqual([expect.objectContaining({ type: 'heartbeatResponse', term: 7 })]);
   });
 
-  it('holds an answer back until a longer promise is durable', () => {
+  it('holds a response back until a longer vote promise is durable', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     receive(script, { type: 'heartbeat', from: 1, to: 2, term: 2, commit: 0, round: 1, promiseMs: 1000, successor: 0 });
@@ -173,7 +173,7 @@ describe('rules that are easy to lose', () => {
     expect(script.status(2).promiseLeftMs).toBe(1000);
   });
 
-  it('computes the lease from the round’s promise, not from later timing', () => {
+  it('computes the lease from the round’s vote promise, not from later timing', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 100 });

@@ -88,7 +88,7 @@ describe('replication (Raft §5.3)', () => {
 
   it.each([
     { commit: 5, entries: [entry(2, 2), entry(3, 2)], expected: 3, why: 'not beyond the last new entry' },
-    { commit: 2, entries: [entry(2, 2), entry(3, 2)], expected: 2, why: 'as far as the leader says' },
+    { commit: 2, entries: [entry(2, 2), entry(3, 2)], expected: 2, why: 'up to the commit index of the leader' },
     { commit: 9, entries: [], expected: 1, why: 'an empty append proves only its previous entry' },
   ])('follower commit: $why (TestFollowerCommitEntry)', ({ commit, entries, expected }) => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
@@ -96,7 +96,7 @@ describe('replication (Raft §5.3)', () => {
     expect(script.status(2).commit).toBe(expected);
   });
 
-  it('truncates nothing on a stale append: what agrees stays (reordered and duplicated appends)', () => {
+  it('truncates nothing on a stale append: matching entries stay (reordered and duplicated appends)', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     receive(script, append({ entries: [entry(2, 2), entry(3, 2), entry(4, 2)] }));
     receive(script, append({ entries: [entry(2, 2)] }));
@@ -193,7 +193,7 @@ describe('replication (Raft §5.3)', () => {
     expect(script.nodes.map(({ log }) => log)).toEqual([1, 2, 3].map(() => script.node(leader).log));
   });
 
-  it('refuses proposals beyond maxUncommittedBytes and takes them again after commit (unbounded growth)', () => {
+  it('rejects proposals beyond maxUncommittedBytes and accepts them again after commit (unbounded growth)', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3], core: { maxUncommittedBytes: 100 } });
     script.elect(1);
     script.propose(1, new Uint8Array(90));
@@ -205,7 +205,7 @@ describe('replication (Raft §5.3)', () => {
     expect(script.status(1).uncommittedBytes).toBe(20);
   });
 
-  it('steps aside when its disk stalls longer than a promise', () => {
+  it('transfers leadership when its disk stalls for longer than an election timeout', () => {
     const script = cluster();
     script.run(6);
     script.propose(1, bytes(1));
@@ -236,7 +236,7 @@ describe('reads', () => {
     expect(script.node(1).reads).toEqual([{ requestId: 5, index: 2 }]);
   });
 
-  it('answers from the lease at once, without it only after a quorum answered a later round', () => {
+  it('serves a read immediately under a lease, and otherwise after a quorum has acknowledged a later round', () => {
     const script = cluster();
     script.step(1, { type: 'readIndex', requestId: 1 });
     script.process(1);
@@ -252,7 +252,7 @@ describe('reads', () => {
     ]);
   });
 
-  it('answers no read after leadership was lost', () => {
+  it('serves no read after leadership was lost', () => {
     const script = cluster();
     script.advance(200);
     script.step(1, { type: 'readIndex', requestId: 2 });
@@ -264,7 +264,7 @@ describe('reads', () => {
 });
 
 describe('snapshots (Raft §7)', () => {
-  it('sends one to a follower the log no longer reaches, which then follows (stuck in snapshot state)', () => {
+  it('sends one to a follower the log no longer reaches, which then catches up (stuck in snapshot state)', () => {
     const script = cluster();
     for (let i = 0; i < 5; i++) script.propose(1, bytes(i));
     script.settle(({ to }) => to === 3);

@@ -19,7 +19,7 @@ function stop(script: ScriptedCluster): void {
 }
 
 describe('leadership transfer (thesis §3.10)', () => {
-  it('may be timed by what each peer is known to know as committed: what a heartbeat told it that it answered', () => {
+  it('reports as knownCommit the commit index of the last heartbeat that each peer acknowledged', () => {
     const script = cluster();
     const knownBy = (id: number): number | undefined =>
       script.status(1).peers.find((peer) => peer.id === id)?.knownCommit;
@@ -43,7 +43,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     expect(script.leader).toBe(2);
   });
 
-  it('goes on when the lease lapses without an answer', () => {
+  it('continues when the lease expires without reconcilerStopped', () => {
     const script = cluster();
     script.transfer(1, 2);
     script.run(13);
@@ -72,7 +72,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     expect(script.leader).toBe(1);
   });
 
-  it('chooses the best-matched live voter for target 0', () => {
+  it('chooses the most up-to-date live voter for target 0', () => {
     const script = cluster();
     script.propose(1, Uint8Array.of(1));
     script.settle(touching(2));
@@ -93,7 +93,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     expect(script.status(3).commit).toBe(4);
   });
 
-  it('waits until the target knows that it votes: TimeoutNow is never wasted', () => {
+  it('waits until the target knows that it is a voter: TimeoutNow is never wasted', () => {
     const traced: CoreTrace[] = [];
     const script = new ScriptedCluster({
       voters: [1, 2, 3],
@@ -108,7 +108,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     script.transfer(1, 4);
     stop(script);
     script.settle();
-    expect(script.leader).toBe(4); // without a heartbeat's wait
+    expect(script.leader).toBe(4); // without waiting for a heartbeat
     expect(traced.filter(({ type }) => type === 'ignored')).toEqual([]);
   });
 
@@ -127,13 +127,13 @@ describe('leadership transfer (thesis §3.10)', () => {
     { target: 1, why: 'to self' },
     { target: 9, why: 'to a non-existing node' },
     { target: 4, why: 'to a learner' },
-  ])('is refused $why', ({ target }) => {
+  ])('is rejected $why', ({ target }) => {
     const script = cluster([4]);
     expect(() => script.transfer(1, target)).toThrow(expect.objectContaining({ code: 'RAFT_TRANSFER_REFUSED' }));
     expect(script.node(1).revoked).toEqual([]);
   });
 
-  it('is refused on followers with the leader’s id', () => {
+  it('is rejected on followers with the leader’s id', () => {
     const script = cluster();
     expect(() => script.transfer(2, 3)).toThrow(expect.objectContaining({ code: 'RAFT_NOT_LEADER', leaderId: 1 }));
   });
@@ -146,7 +146,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     );
   });
 
-  it('says Goodbye and steps down when the target is gone: promises are void, another leads at once', () => {
+  it('sends Goodbye and steps down when the target is gone: vote promises are void, another is elected immediately', () => {
     const script = cluster();
     script.transfer(1, 3);
     stop(script);
@@ -159,7 +159,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     expect(script.leader).toBe(2);
   });
 
-  it('takes another target when a second transfer names one', () => {
+  it('switches to the target of a second transfer', () => {
     const script = cluster();
     script.transfer(1, 3);
     script.settle(touching(3));
@@ -178,7 +178,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     expect(script.leader).toBe(3);
   });
 
-  it('ends when a higher term shows up', () => {
+  it('is abandoned when a higher term appears', () => {
     const script = cluster();
     script.transfer(1, 3);
     script.step(1, {

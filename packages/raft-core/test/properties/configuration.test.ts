@@ -82,7 +82,7 @@ function isSafeStep(base: Configuration, next: Configuration): boolean {
   return next.outgoing.length > 0 || majoritiesMeet(base, next);
 }
 
-/** What a change leads to; the base itself when it is refused. */
+/** What a change leads to; the base itself when it is rejected. */
 function outcome(base: Configuration, next: Configuration | undefined): Configuration {
   return next ?? base;
 }
@@ -92,7 +92,7 @@ function leave(configuration: Configuration): Configuration {
 }
 
 describe('configuration changes against a naive model', () => {
-  it('agrees on the outcome, keeps quorums meeting, and survives its encoding', { timeout: 240_000 }, () => {
+  it('agrees on the outcome, keeps quorums intersecting, and survives its encoding', { timeout: 240_000 }, () => {
     fc.assert(
       fc.property(start, steps, transition, (base, changes, how) => {
         const expected = naive(base, changes);
@@ -108,7 +108,7 @@ describe('configuration changes against a naive model', () => {
     );
   });
 
-  it('never decodes garbage into an unsound configuration', () => {
+  it('never decodes garbage into an invalid configuration', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const configuration = decodeConfiguration(Uint8Array.of(1, ...bytes));

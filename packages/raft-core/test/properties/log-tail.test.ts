@@ -76,7 +76,7 @@ describe('log tail', () => {
     { removal: 'trimData', at: 700 },
     { removal: 'truncateFrom', at: 1 },
     { removal: 'truncateFrom', at: 1500 },
-  ] as const)('lets go of the data of removed entries: $removal($at)', async ({ removal, at }) => {
+  ] as const)('frees the data of removed entries: $removal($at)', async ({ removal, at }) => {
     setFlagsFromString('--expose-gc');
     const collect = runInNewContext('gc') as () => void;
     const tail = new LogTail(0, 0);

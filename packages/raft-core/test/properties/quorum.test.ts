@@ -17,10 +17,10 @@ function naiveValue(ids: readonly number[], values: ReadonlyMap<number, number>)
 /** Tries every completion of the missing votes. */
 function naiveTally(ids: readonly number[], votes: ReadonlyMap<number, boolean>): string {
   const granted = ids.filter((id) => votes.get(id) === true).length;
-  const refused = ids.filter((id) => votes.get(id) === false).length;
+  const denied = ids.filter((id) => votes.get(id) === false).length;
   const wins = (count: number): boolean => ids.length === 0 || count * 2 > ids.length;
   if (wins(granted)) return 'won';
-  return wins(ids.length - refused) ? 'pending' : 'lost';
+  return wins(ids.length - denied) ? 'pending' : 'lost';
 }
 
 function valuesOf(known: ReadonlyMap<number, number>): (id: number) => number {

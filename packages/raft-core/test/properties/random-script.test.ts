@@ -4,7 +4,7 @@ import { isRaftError } from '../../src/errors.ts';
 import type { ChangeStep } from '../../src/configuration.ts';
 import { ScriptedCluster, scriptedUuid } from '../../src/testing/index.ts';
 
-/** What must hold whatever happens; breaches are collected over a run. */
+/** The safety properties; violations are collected over a run. */
 class Watch {
   readonly violations: string[] = [];
   readonly #leaders = new Map<number, number>();
@@ -31,7 +31,7 @@ class Watch {
     this.#leaders.set(term, id);
   }
 
-  /** Notes new leases and revocations of all nodes first: one act may hold a whole hand-over. */
+  /** Records new leases and revocations of all nodes first: one act may contain a whole leadership transfer. */
   #leases(script: ScriptedCluster): void {
     const fresh: number[] = [];
     for (const node of script.nodes) {
@@ -60,7 +60,7 @@ class Watch {
   }
 }
 
-/** One random act on the cluster. Refusals are part of the game. */
+/** One random act on the cluster. Rejections are expected. */
 function act(script: ScriptedCluster, prng: Prng): void {
   const ids = script.nodes.map(({ id }) => id);
   const id = ids[prng.below(ids.length)] ?? 1;
@@ -146,7 +146,7 @@ const seeds = Array.from({ length: 100 }, (_, i) => i);
 
 describe('random scripts: any order of ticks, crashes, losses, changes (seeded)', () => {
   it.each(seeds)(
-    'seed %i: one leader per term, committed entries stay, leases don’t overlap, then all is well',
+    'seed %i: one leader per term, committed entries stay, leases don’t overlap, and the cluster recovers',
     { timeout: 240_000 },
     (seed) => {
       const { script, violations } = play(seed, 1500);

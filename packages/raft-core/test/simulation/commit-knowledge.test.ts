@@ -1,15 +1,18 @@
-/** Found by simulation: whole clusters that stood still because a membership was in force at some and unknown to others. */
+/**
+ * Found by simulation: whole clusters that stalled because a membership had taken effect at some nodes and unknown to
+ * others.
+ */
 import { expect, it } from 'vitest';
 import { ScriptedCluster, scriptedUuid } from '../../src/testing/index.ts';
 
-it('lets a voter that does not know its own promotion learn it from the candidate it refuses', () => {
+it('lets a voter that does not know its own promotion learn it from the candidate that it denies', () => {
   const script = new ScriptedCluster({ voters: [1], learners: [2] });
   script.elect(1);
   script.change(1, { transition: 'auto', steps: [{ type: 'addVoter', member: { id: 2, uuid: scriptedUuid(2) } }] });
   script.settle();
   script.compact(1, script.status(1).applied + 1);
 
-  // One more entry reaches only the follower's disk; then both die, and the follower forgets what was committed.
+  // One more entry reaches only the follower's disk; then both die, and the follower loses its commit index.
   script.propose(1, Uint8Array.of(1));
   script.process(1);
   script.deliver();

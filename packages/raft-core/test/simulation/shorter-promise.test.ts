@@ -1,8 +1,11 @@
-/** Found by simulation: an answer to a round with a short promise was counted for an earlier round with a long one. */
+/**
+ * Found by simulation: a response to a round with a short vote promise was counted for an earlier round with a long
+ * one.
+ */
 import { expect, it } from 'vitest';
 import { ScriptedCluster } from '../../src/testing/index.ts';
 
-/** Sends what node 1 has to say to `to` alone and brings back the answer. */
+/** Delivers node 1's messages to `to` only, and then the response. */
 function exchange(script: ScriptedCluster, to: number): void {
   script.process(1);
   script.deliver((message) => message.to === to);
@@ -12,7 +15,7 @@ function exchange(script: ScriptedCluster, to: number): void {
   script.deliver((message) => message.to === 1);
 }
 
-it('gives a lease no longer than the promise of every member of its quorum', () => {
+it('gives a lease no longer than the vote promise of every member of its quorum', () => {
   const script = new ScriptedCluster({ voters: [1, 2, 3, 4, 5], core: { electionTimeoutMs: 1000, heartbeatMs: 30 } });
   script.elect(1);
   script.proposeTiming(1, { electionTimeoutMs: 150, heartbeatMs: 30 });
@@ -22,7 +25,7 @@ it('gives a lease no longer than the promise of every member of its quorum', () 
   exchange(script, 4);
   script.drop();
 
-  // A round of the long promise reaches node 2 alone, then one of the short promise node 4 alone.
+  // A round of the long vote promise reaches node 2 alone, then one of the short vote promise node 4 alone.
   script.tick(20, [1]);
   script.process(1);
   exchange(script, 2);

@@ -1,4 +1,4 @@
-/** Clusters under faults: no rule breaks, everything worth seeing is seen, and equal seeds give equal traces. */
+/** Clusters under faults: no rule breaks, every fault and situation is covered, and equal seeds give equal traces. */
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ import {
 const coreRuns = { first: 31, count: 40, ticks: 5000 } as const;
 const driverRuns = { first: 180, count: 45, ticks: 3000 } as const;
 
-/** Share of operations that clients may give up with unknown outcome. */
+/** Share of operations that clients may abandon with unknown outcome. */
 const maxUnknownShare = 0.01;
 
 /** Runs a seed; `onLine` receives its trace. */

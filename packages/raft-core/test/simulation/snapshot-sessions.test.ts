@@ -1,4 +1,7 @@
-/** Found by simulation: a snapshot's sessions knew commands that its state did not, so a restart lost those commands. */
+/**
+ * Found by simulation: a snapshot's sessions included commands that its state did not, so a restart lost those
+ * commands.
+ */
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { configurationOf, startRaftDriver, type Command, type RaftDriver } from '../../src/index.ts';
@@ -12,7 +15,7 @@ import {
 
 const bootstrap = { clusterId: 'c', generation: 1, configuration: configurationOf([{ id: 1, uuid: 'u1' }]) };
 
-/** Changes nothing before a while has passed, as a state machine with I/O. */
+/** Applies asynchronously, like a state machine with I/O. */
 class SlowStateMachine extends MemoryStateMachine {
   override async apply(commands: readonly Command[]): Promise<readonly Uint8Array[]> {
     await setImmediate();

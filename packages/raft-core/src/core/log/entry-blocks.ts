@@ -1,11 +1,11 @@
 /**
- * Types and data of consecutive entries, in blocks of fixed size. Adding never moves what is there, as one growing
- * array would do for milliseconds once it is long; removing at the front frees whole blocks.
+ * Types and data of consecutive entries, in blocks of fixed size. Appending never copies existing entries, which takes
+ * milliseconds in one long array; removing at the front frees whole blocks.
  */
 interface Block {
   readonly types: Uint8Array;
   readonly data: (Uint8Array | undefined)[];
-  /** What `#endBytes` was when the block began. */
+  /** The value of `#endBytes` when the block was created. */
   readonly startBytes: number;
 }
 
@@ -29,7 +29,9 @@ export class EntryBlocks {
     return this.#end - this.#start;
   }
 
-  /** Data bytes at most: what was removed from the first block still counts, so that removing needs no counting. */
+  /**
+   * An upper bound of the data bytes. Entries removed from the first block still count, so removal needs no summing.
+   */
   get maxSizeBytes(): number {
     return this.#endBytes - (this.#blocks[0]?.startBytes ?? this.#endBytes);
   }

@@ -46,7 +46,7 @@ export class LogTail {
     return this.#boundaryIndex;
   }
 
-  /** Adds the entry after the last one and returns its index. `term` never falls. */
+  /** Adds the entry after the last one and returns its index. `term` never decreases. */
   append(term: Term, typeCode: number, data: Uint8Array): LogIndex {
     this.#entries.push(typeCode, data);
     const index = this.lastIndex;
@@ -114,7 +114,7 @@ export class LogTail {
     this.trimData(freed);
   }
 
-  /** Forgets terms below `index`, and data up to it: the log now begins after it. */
+  /** Drops terms below `index`, and data up to it: the log now begins after it. */
   forgetBefore(index: LogIndex): void {
     const boundary = Math.min(index, this.lastIndex);
     this.trimData(boundary);
@@ -168,7 +168,7 @@ export class LogTail {
   }
 
   /**
-   * Largest index ≤ `index` whose term is ≤ `term`: where two logs may agree at the latest (Raft §5.3's
+   * The largest index ≤ `index` whose term is ≤ `term`: the last position at which two logs may match (Raft §5.3's
    * optimisation). Stops at the boundary, whose term is reported as it is; below it terms are unknown, 0.
    */
   lastNotAbove(index: LogIndex, term: Term): { readonly index: LogIndex; readonly term: Term } {

@@ -5,13 +5,13 @@ export class TermRuns {
   #terms: Term[] = [];
   #firsts: LogIndex[] = [];
 
-  /** Forgets everything; the first run starts at `index`. */
+  /** Removes all runs; the first run starts at `index`. */
   reset(index: LogIndex, term: Term): void {
     this.#terms = [term];
     this.#firsts = [index];
   }
 
-  /** Notes that the entry after the last one has this term. */
+  /** Records that the entry after the last one has this term. */
   append(index: LogIndex, term: Term): void {
     const last = this.#terms.length - 1;
     if (this.#terms[last] === term) return;
@@ -19,7 +19,7 @@ export class TermRuns {
     this.#firsts.push(index);
   }
 
-  /** Forgets entries with index ≥ `index`. */
+  /** Removes entries with index ≥ `index`. */
   truncate(index: LogIndex): void {
     while (this.#firsts.length > 0 && (this.#firsts[this.#firsts.length - 1] as number) >= index) {
       this.#firsts.pop();
@@ -27,7 +27,7 @@ export class TermRuns {
     }
   }
 
-  /** Forgets entries with index < `index`. */
+  /** Removes entries with index < `index`. */
   trim(index: LogIndex): void {
     const at = this.#runAt(index);
     if (at < 0) return;

@@ -1,6 +1,6 @@
 /**
- * Membership arithmetic: from a configuration and a requested change to the next configuration (Raft §6, and
- * Ongaro's thesis §4.3 for the joint form). Pure; who may change when is decided in `conf-change.ts`.
+ * Membership arithmetic: from a configuration and a requested change to the next configuration (Raft §6, and Ongaro's
+ * thesis §4.3 for the joint form). Pure; `conf-change.ts` decides when a change is allowed.
  */
 import {
   configurationProblem,
@@ -24,24 +24,24 @@ const maxSteps = 64;
 /** Result of applying `change` to `base`. */
 export function changeConfiguration(base: Configuration, change: ConfigurationChange): ChangeOutcome {
   const malformed = malformation(change);
-  if (malformed !== undefined) return refuse(malformed);
+  if (malformed !== undefined) return reject(malformed);
   if (change.transition === 'leave') return leaveJoint(base, change);
-  if (isJoint(base)) return refuse('a joint phase is in progress: leave it first');
-  if (change.steps.length === 0) return refuse('the change has no steps');
-  if (change.steps.length > maxSteps) return refuse(`the change has more than ${maxSteps} steps`);
+  if (isJoint(base)) return reject('a joint phase is in progress: leave it first');
+  if (change.steps.length === 0) return reject('the change has no steps');
+  if (change.steps.length > maxSteps) return reject(`the change has more than ${maxSteps} steps`);
   const draft = { voters: membersById(base.voters), learners: membersById(base.learners) };
   for (const step of change.steps) {
-    const problem = takeStep(draft, step);
-    if (problem !== undefined) return refuse(problem);
+    const problem = applyStep(draft, step);
+    if (problem !== undefined) return reject(problem);
   }
-  if (draft.voters.size === 0) return refuse('no voter would remain');
+  if (draft.voters.size === 0) return reject('no voter would remain');
   const simple = change.transition === 'auto' && changedVoterCount(base.voters, draft.voters) <= 1;
   const next = simple ? simpleForm(draft) : jointForm(base, draft, change.transition !== 'explicit');
   const problem = configurationProblem(next);
-  return problem === undefined ? { configuration: next, problem } : refuse(problem);
+  return problem === undefined ? { configuration: next, problem } : reject(problem);
 }
 
-/** A change may come from a person, by way of a service's own API: it must not get as far as to stop the leader. */
+/** A change may be user input from a service's own API, so a malformed change must not crash the leader. */
 function malformation({ steps }: { readonly steps?: unknown }): string | undefined {
   if (!Array.isArray(steps)) return 'the change has no list of steps';
   const isStep = (step: Partial<ChangeStep & { readonly member: unknown }> | null | undefined): boolean =>
@@ -60,13 +60,13 @@ interface Draft {
   readonly learners: Map<NodeId, Member>;
 }
 
-function refuse(problem: string): ChangeOutcome {
+function reject(problem: string): ChangeOutcome {
   return { configuration: undefined, problem };
 }
 
 function leaveJoint(base: Configuration, change: ConfigurationChange): ChangeOutcome {
-  if (change.steps.length > 0) return refuse('a change that leaves a joint phase must have no steps');
-  if (!isJoint(base)) return refuse('there is no joint phase to leave');
+  if (change.steps.length > 0) return reject('a change that leaves a joint phase must have no steps');
+  if (!isJoint(base)) return reject('there is no joint phase to leave');
   const configuration = {
     voters: base.voters,
     outgoing: [],
@@ -77,7 +77,7 @@ function leaveJoint(base: Configuration, change: ConfigurationChange): ChangeOut
   return { configuration, problem: undefined };
 }
 
-function takeStep(draft: Draft, step: ChangeStep): string | undefined {
+function applyStep(draft: Draft, step: ChangeStep): string | undefined {
   switch (step.type) {
     case 'addVoter':
       return addVoter(draft, step.member);
@@ -89,7 +89,7 @@ function takeStep(draft: Draft, step: ChangeStep): string | undefined {
   }
 }
 
-/** A voter whose uuid differs is another member: it must be replaced by a learner first. */
+/** A voter whose uuid differs is a different member: it must be replaced by a learner first. */
 function addVoter(draft: Draft, member: Member): string | undefined {
   const present = draft.voters.get(member.id) ?? draft.learners.get(member.id);
   if (present !== undefined && present.uuid !== member.uuid) {
@@ -124,7 +124,10 @@ function simpleForm(draft: Draft): Configuration {
   };
 }
 
-/** A voter of the old half that turns learner waits in `learnersNext`, so that it is never voter and learner at once. */
+/**
+ * A voter of the old half that becomes a learner waits in `learnersNext`, so that it is never voter and learner at the
+ * same time.
+ */
 function jointForm(base: Configuration, draft: Draft, autoLeave: boolean): Configuration {
   const old = membersById(base.voters);
   const learners = [...draft.learners.values()];

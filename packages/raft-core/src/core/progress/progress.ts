@@ -1,11 +1,11 @@
 /**
- * What a leader knows of one peer, and how it sends to it.
+ * A leader's replication state for one peer.
  *
- * - `probe`: where the logs agree is unknown; one append, then wait for an answer or a heartbeat's.
- * - `replicate`: logs agree up to `match`; appends are pipelined within the window.
- * - `snapshot`: a snapshot is on its way; no appends until it arrived or failed.
+ * - `probe`: the match index is unknown; send one append, then wait for its response or a heartbeat response.
+ * - `replicate`: logs match up to `match`; appends are pipelined within the window.
+ * - `snapshot`: a snapshot is in flight; no appends until it arrived or failed.
  *
- * Always `match < next`. In `probe`, `next` is what the next append starts with.
+ * Always `match < next`. In `probe`, `next` is the first index of the next append.
  */
 import type { LogIndex, NodeId } from '../../ids.ts';
 import { CommitKnowledge } from './commit-knowledge.ts';
@@ -20,25 +20,25 @@ export class Progress {
   next: LogIndex;
   state: ProgressState = 'probe';
   readonly inflights: Inflights;
-  /** Probe only: an append is unanswered. */
+  /** Probe only: an append has no response yet. */
   probeSent = false;
-  /** Snapshot only: index of the snapshot under way. */
+  /** Snapshot only: index of the snapshot in flight. */
   snapshotIndex: LogIndex = 0;
-  /** Heard from since the last quorum check. */
+  /** Responded since the last quorum check. */
   recentActive = false;
-  /** When it was last heard from; -1 for never. */
+  /** When it last responded; -1 for never. */
   lastActiveMs = -1;
-  /** `match` at the previous heartbeat answer: unchanged means that an append may be lost. */
+  /** `match` at the previous heartbeat response: unchanged means that an append may be lost. */
   matchAtHeartbeat: LogIndex = 0;
   /** Newest lease round this peer acknowledged in this term. */
   ackedRound = 0;
-  /** What the peer is known to know of the commit index. */
+  /** The commit index that the peer is known to have received. */
   readonly commitKnowledge: CommitKnowledge = new CommitKnowledge();
   /** Storage is being read for this peer. */
   loading = false;
-  /** Consecutive heartbeat answers with the log caught up: the promotion gate. */
+  /** Consecutive heartbeat responses with the log caught up; needed for promotion. */
   caughtUpCount = 0;
-  /** Tick lateness seen in the current window: answers and late ones. */
+  /** Tick lateness in the current window: all samples, and the late ones. */
   sampleCount = 0;
   lateCount = 0;
 
@@ -65,13 +65,13 @@ export class Progress {
     this.snapshotIndex = index;
   }
 
-  /** The transfer under way failed: probe from what is acknowledged. */
+  /** The snapshot transfer failed: probe from the match index. */
   failSnapshot(): void {
     this.snapshotIndex = 0;
     this.becomeProbe();
   }
 
-  /** Takes an acknowledgement. True when it is news. */
+  /** Handles an acknowledgement. True when it advances the match index. */
   maybeUpdate(match: LogIndex): boolean {
     if (match <= this.match) return false;
     this.match = match;
@@ -80,7 +80,7 @@ export class Progress {
     return true;
   }
 
-  /** Takes a rejection of an append after `rejected`, with `hint` as the next guess. False when it is stale. */
+  /** Handles a rejection of an append after `rejected`, with `hint` as the next guess. False when it is stale. */
   maybeDecrement(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false;

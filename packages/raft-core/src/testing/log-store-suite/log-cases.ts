@@ -20,7 +20,7 @@ import {
 export const logCases: readonly StoreCase[] = [
   ...[1, 2, 20, 300].map(
     (count): StoreCase => ({
-      name: `appends ${count} at once`,
+      name: `appends ${count} entries in one batch`,
       run: async (store, expect) => {
         await append(store, run(1, count));
         expect(await bounds(store)).toEqual([1, count]);
@@ -50,7 +50,7 @@ export const logCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'keeps an entry of a mebibyte',
+    name: 'keeps an entry of 1 MiB',
     run: async (store, expect) => {
       const data = new Uint8Array(1024 * 1024).fill(7);
       await append(store, [{ index: 1, term: 1, type: 'command', data }]);
@@ -59,7 +59,7 @@ export const logCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses a gap and writes nothing',
+    name: 'rejects a gap and writes nothing',
     run: async (store, expect) => {
       await append(store, run(1, 3));
       expect(await codeOf(append(store, run(5, 6)))).toEqual('STORAGE_OUT_OF_RANGE');
@@ -67,7 +67,7 @@ export const logCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses to overwrite without truncating',
+    name: 'rejects an overwrite without truncating',
     run: async (store, expect) => {
       await append(store, run(1, 3));
       expect(await codeOf(append(store, run(2, 4, 2)))).toEqual('STORAGE_OUT_OF_RANGE');
@@ -75,7 +75,7 @@ export const logCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses a second write while one is under way, and finishes the first',
+    name: 'rejects a second write while one is in progress, and finishes the first',
     run: async (store, expect) => {
       const first = append(store, run(1, 2));
       const second = codeOf(append(store, run(3, 4)));
@@ -118,7 +118,7 @@ export const truncationCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'does not truncate what belongs to a gap-leaving batch',
+    name: 'does not truncate when the batch would leave a gap',
     run: async (store, expect) => {
       await append(store, run(1, 5));
       const gap = store.append({ truncateFrom: 3, entries: run(4, 5, 2), commit: 0 }, wait);
@@ -127,7 +127,7 @@ export const truncationCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses to truncate below the first entry',
+    name: 'rejects a truncation below the first entry',
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 6);
@@ -170,7 +170,7 @@ export const readingCases: readonly StoreCase[] = [
   },
   ...[0, 11].map(
     (from): StoreCase => ({
-      name: `refuses to read from ${from} of ten`,
+      name: `rejects a read from ${from} of ten`,
       run: async (store, expect) => {
         await append(store, run(1, 10));
         expect(await codeOf(store.read({ from, to: 12, maxBytes: unlimited }, wait))).toEqual('STORAGE_OUT_OF_RANGE');
@@ -178,13 +178,13 @@ export const readingCases: readonly StoreCase[] = [
     }),
   ),
   {
-    name: 'refuses to read an empty log',
+    name: 'rejects a read of an empty log',
     run: async (store, expect) => {
       expect(await codeOf(store.read({ from: 1, to: 1, maxBytes: 1 }, wait))).toEqual('STORAGE_OUT_OF_RANGE');
     },
   },
   {
-    name: 'reads beside a write',
+    name: 'reads concurrently with a write',
     run: async (store, expect) => {
       await append(store, run(1, 5));
       const writing = append(store, run(6, 9));

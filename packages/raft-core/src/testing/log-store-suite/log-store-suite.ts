@@ -1,6 +1,6 @@
 /**
- * What every `LogStore` owes, as tests for any framework: an adapter supplies a factory and tests only its own risks.
- * After each case the store is opened again and must hold the very same.
+ * The conformance suite for `LogStore`, as tests for any framework: an adapter supplies a factory and tests only its
+ * own risks. After each case the store is opened again and must hold the same contents.
  */
 import type { LogStore } from '../../ports/log-store.ts';
 import { codeOf, type SuiteFramework } from '../suite-framework.ts';

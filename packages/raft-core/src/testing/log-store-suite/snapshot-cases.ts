@@ -1,4 +1,4 @@
-/** Snapshots and what they make superfluous; waits that are cancelled. */
+/** Cases for snapshots, compaction and cancellation. */
 import { codeOf } from '../suite-framework.ts';
 import {
   append,
@@ -20,7 +20,7 @@ import {
 export const compactionCases: readonly StoreCase[] = [
   ...[1, 6, 20].map(
     (firstIndex): StoreCase => ({
-      name: `discards what lies below ${firstIndex}`,
+      name: `discards the entries below ${firstIndex}`,
       run: async (store, expect) => {
         await filledTo(store, 20);
         await snapshotAt(store, 19);
@@ -32,7 +32,7 @@ export const compactionCases: readonly StoreCase[] = [
     }),
   ),
   {
-    name: 'refuses to discard what no snapshot holds',
+    name: 'rejects a compaction beyond the snapshot',
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 5);
@@ -93,7 +93,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'forgets a snapshot that was not finished',
+    name: 'discards a snapshot that was not finished',
     run: async (store, expect) => {
       await filledTo(store, 9);
       for (const end of ['abort', 'dispose'] as const) {
@@ -119,7 +119,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'installs a snapshot twice as once',
+    name: 'installs a snapshot idempotently',
     run: async (store, expect) => {
       const ref = await receive(store, receivedAt(5), [9, 8, 7]);
       await store.installSnapshot(ref, wait);
@@ -128,7 +128,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'keeps a received snapshot while a snapshot of its own lets it compact',
+    name: 'keeps a received snapshot during a compaction after a local snapshot',
     run: async (store, expect) => {
       await filledTo(store, 9);
       const ref = await receive(store, receivedAt(50), [9, 8, 7]);
@@ -140,7 +140,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses to install what was not received',
+    name: 'rejects the installation of a snapshot that was not received',
     run: async (store, expect) => {
       await filledTo(store, 3);
       expect(await codeOf(store.installSnapshot(receivedAt(50), wait))).toEqual('STORAGE_OUT_OF_RANGE');
@@ -148,7 +148,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses a received snapshot that differs from its announcement',
+    name: 'rejects a received snapshot that differs from its announcement',
     run: async (store, expect) => {
       expect(await codeOf(receive(store, receivedAt(5), [9, 8, 6]))).toEqual('RAFT_SNAPSHOT_MISMATCH');
       expect(await codeOf(receive(store, receivedAt(5), [9, 8]))).toEqual('RAFT_SNAPSHOT_MISMATCH');
@@ -167,7 +167,7 @@ export const snapshotCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'refuses to open what it does not have',
+    name: 'fails to open a snapshot that it does not have',
     run: async (store, expect) => {
       expect(await codeOf(store.openSnapshot(receivedAt(5), wait))).toEqual('STORAGE_OUT_OF_RANGE');
     },

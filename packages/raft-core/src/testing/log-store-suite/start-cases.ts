@@ -1,4 +1,4 @@
-/** What a store holds before anything was written, and what names it. */
+/** Cases for the initial state, the identity and the hard state of a store. */
 import { run, wait, type StoreCase } from './store-content.ts';
 
 export const startCases: readonly StoreCase[] = [
@@ -33,7 +33,7 @@ export const startCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'keeps terms, votes and promises up to the largest safe integer',
+    name: 'keeps terms, votes and vote promises up to the largest safe integer',
     run: async (store, expect) => {
       const hardState = { term: Number.MAX_SAFE_INTEGER, vote: 7, promiseMs: 10_000 };
       await store.saveHardState(hardState, wait);
@@ -41,7 +41,7 @@ export const startCases: readonly StoreCase[] = [
     },
   },
   {
-    name: 'keeps a fractional promise',
+    name: 'keeps a fractional vote promise',
     run: async (store, expect) => {
       await store.saveHardState({ term: 1, vote: 1, promiseMs: 150.5 }, wait);
       expect((await store.load(wait)).hardState.promiseMs).toEqual(150.5);

@@ -1,4 +1,4 @@
-/** What the cases of the storage suite are, what they write into a store, and how they look at what is there. */
+/** The type of a storage suite case, and helpers that write to and read from a store. */
 import { configurationOf, type Configuration } from '../../configuration.ts';
 import type { Entry } from '../../entry.ts';
 import type { LogIndex, Term } from '../../ids.ts';

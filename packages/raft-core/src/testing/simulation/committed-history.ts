@@ -1,4 +1,4 @@
-/** What the cluster has committed, once and for all: the yardstick for logs, applied states and clients' answers. */
+/** The cluster's committed log: the reference for checking logs, applied states and client responses. */
 import { decodeConfiguration, type Configuration } from '../../configuration.ts';
 import type { Entry } from '../../entry.ts';
 import type { LogIndex, Term } from '../../ids.ts';
@@ -55,7 +55,10 @@ export class CommittedHistory {
     return this.#entries[index - 1];
   }
 
-  /** Takes an entry that a node holds committed: new, or equal to what is known (S6). True when it was new. */
+  /**
+   * Records an entry that a node considers committed. It must be new, or equal to the known entry (S6). True when it
+   * was new.
+   */
   take(entry: Entry, commitTerm: Term, who: string): boolean {
     const known = this.#entries[entry.index - 1];
     if (known !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * A process around a bare core. It plays the driver's part of the ordering contract with every liberty the contract
- * leaves: effects executed late, completions slow and delayed, messages held back, ticks early after a stall.
+ * A process around a bare core. It takes the driver's role, and uses all the freedom that the ordering contract allows:
+ * effects executed late, completions slow and delayed, messages held back, ticks early after a stall.
  */
 import { encodeConfiguration, type ConfigurationChange } from '../../configuration.ts';
 import { createEffects, type Effects } from '../../core/effect.ts';
@@ -43,7 +43,7 @@ export class CoreProcess implements SimulatedProcess {
     this.#node = node;
     this.#world = world;
     this.#epoch = node.epoch;
-    if (disk.founders !== null && disk.lastIndex === 0) bootstrap(node);
+    if (disk.initialMembers !== null && disk.lastIndex === 0) bootstrap(node);
     const { snapshot, hardState, entries, firstIndex, uuid } = disk;
     const base = snapshot?.ref.index ?? 0;
     let watch: CoreWatch | undefined;
@@ -120,7 +120,7 @@ export class CoreProcess implements SimulatedProcess {
     done();
   }
 
-  /** A snapshot's content arrived; it is stored, then the core is told. False: refused. */
+  /** A snapshot's content arrived; it is stored, then the core is notified. False: rejected. */
   takeSnapshot(
     offer: SnapshotOffer,
     senderUuid: string,
@@ -133,7 +133,7 @@ export class CoreProcess implements SimulatedProcess {
     return true;
   }
 
-  /** Tells how a snapshot transfer of this node ended. */
+  /** Reports how a snapshot transfer of this node ended. */
   transferEnded(type: 'snapshotSent' | 'snapshotFailed', peer: NodeId): void {
     this.#post(() => this.#step({ type, peer }));
   }
@@ -142,14 +142,14 @@ export class CoreProcess implements SimulatedProcess {
     this.#node.post(this.#epoch, action);
   }
 
-  /** Steps the core and has it watched. False when the event was refused. */
+  /** Steps the core under the checks of `CoreWatch`. False when the event was rejected. */
   #step(event: RaftEvent): boolean {
     this.#watch.stepping(event);
     try {
       this.core.step(event, this.#node.localMs);
     } catch (error) {
       if (!isRaftError(error) || isRaftError(error, 'STORAGE_CORRUPT')) throw error;
-      this.#watch.refused(event, error);
+      this.#watch.rejected(event, error);
       return false;
     }
     this.#watch.stepped(event);
@@ -157,7 +157,7 @@ export class CoreProcess implements SimulatedProcess {
     return true;
   }
 
-  /** Drains before this instant is over. */
+  /** Schedules a drain in the current millisecond. */
   #touch(): void {
     if (this.#pumpDue) return;
     this.#pumpDue = true;
@@ -300,11 +300,11 @@ export class CoreProcess implements SimulatedProcess {
   }
 }
 
-/** Writes what bootstrap writes: every founder the same. */
+/** Writes what bootstrap writes: the same on every initial member. */
 function bootstrap({ disk, world }: SimulatedNode): void {
-  if (disk.founders === null) return;
+  if (disk.initialMembers === null) return;
   disk.hardState = { term: 1, vote: 0, promiseMs: 0 };
-  const data = encodeConfiguration(disk.founders);
+  const data = encodeConfiguration(disk.initialMembers);
   disk.writeEntries(0, [{ index: 1, term: 1, type: 'configuration', data }], 1);
   disk.clusterId = world.clusterId;
 }

@@ -28,7 +28,7 @@ export class CoreSnapshots {
     this.#epoch = node.epoch;
   }
 
-  /** Fixes the image now when enough was applied since the last one; it is stored later. */
+  /** Captures the image now when enough was applied since the last one; it is stored later. */
   makeWhenDue(machine: RegisterMachine): void {
     const { disk, world, syncDelayMs } = this.#node;
     const due = machine.index - (disk.snapshot?.ref.index ?? 0) >= world.profile.snapshotEntries;
@@ -51,7 +51,7 @@ export class CoreSnapshots {
     });
   }
 
-  /** A snapshot's content arrived; it is stored, then the core is told. */
+  /** A snapshot's content arrived; it is stored, then the core is notified. */
   take(
     offer: SnapshotOffer,
     senderUuid: string,

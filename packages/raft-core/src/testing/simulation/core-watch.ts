@@ -1,6 +1,6 @@
 /**
- * Watches one core from outside, bare or under a driver: after each step and each drain it holds what changed against the
- * rules and notes which situations were seen.
+ * Watches one core from outside, bare or under a driver: after each step and each drain it checks the changes against
+ * the rules and records coverage.
  */
 import { isJoint, type Configuration } from '../../configuration.ts';
 import type { Effects } from '../../core/effect.ts';
@@ -19,8 +19,8 @@ import { hold } from './simulation-failure.ts';
 export class CoreWatch {
   readonly #node: SimulatedNode;
   readonly #core: RaftCore;
-  /** Steps the core refused. */
-  refusedCount = 0;
+  /** Steps the core rejected. */
+  rejectedCount = 0;
   /** Raised by each truncation, as the core's own is. */
   #generation = 0;
   #storingGeneration = 0;
@@ -30,9 +30,12 @@ export class CoreWatch {
   #seenApplied: LogIndex;
   #seenLast: LogIndex;
   #newestRound = 0;
-  /** Length of the promise that the last leader's message asked for. */
+  /** Length of the vote promise that the last leader's message asked for. */
   #promiseMs = 0;
-  /** In force since the last lease, or since the election: a lease handed out now was computed under one of them. */
+  /**
+   * The configurations in effect since the last lease or the election. A lease published now was computed under one of
+   * them.
+   */
   #configurations: Configuration[] = [];
   readonly #readsAskedMs = new Map<number, number>();
   readonly #leaseReads = new Set<number>();
@@ -53,14 +56,14 @@ export class CoreWatch {
     world.note(node.id, () => `start ${uuid} term ${term} last ${core.lastIndex} commit ${commit}`);
   }
 
-  /** Memberships that a lease handed out now may rest on; afterwards only the present one. */
+  /** Memberships that a lease published now may be based on; afterwards only the current one. */
   takeConfigurations(): readonly Configuration[] {
     const configurations = this.#configurations;
     this.#configurations = [this.#core.configuration];
     return configurations;
   }
 
-  /** An event is about to be taken. */
+  /** An event is about to be handled. */
   stepping(event: RaftEvent): void {
     const { world, id, lease } = this.#node;
     if (event.type !== 'tick') {
@@ -70,19 +73,19 @@ export class CoreWatch {
     lease.write();
   }
 
-  /** An event was refused: never a message of this cluster's members, never anything malformed of our own making. */
-  refused(event: RaftEvent, error: unknown): void {
+  /** An event was rejected. This must never be a member's message, or malformed input from the simulator itself. */
+  rejected(event: RaftEvent, error: unknown): void {
     if (!isRaftError(error)) return;
-    this.refusedCount += 1;
+    this.rejectedCount += 1;
     const { world, id } = this.#node;
     world.note(id, () => `refused: ${error.message}`);
     if (error.code !== 'RAFT_INVALID_INPUT') return;
-    // A storage that replaced another one is sent what was meant for the one before.
+    // A storage that replaced another one is sent messages meant for its predecessor.
     const replaced = event.type === 'message' && world.isReplaced(event.message.from, event.message.to);
     hold(replaced, 'S10', () => error.message);
   }
 
-  /** An event was taken. */
+  /** An event was handled. */
   stepped(event: RaftEvent): void {
     const { world, disk } = this.#node;
     const core = this.#core;
@@ -93,7 +96,7 @@ export class CoreWatch {
     if (event.type === 'tick') world.oracle.assertOrder(core, disk);
   }
 
-  /** Effects were handed out and are about to be executed. */
+  /** Effects were drained and are about to be executed. */
   drained(out: Effects): void {
     const { world, disk } = this.#node;
     const core = this.#core;
@@ -114,7 +117,7 @@ export class CoreWatch {
     }
   }
 
-  /** True when a lease answered the read: no round of messages was waited for. Forgets it. */
+  /** True when the read was served under a lease, without a quorum round. Removes the record. */
   readByLease(requestId: number): boolean {
     return this.#leaseReads.delete(requestId);
   }

@@ -1,6 +1,6 @@
-/** What a batch of runs must have seen to be worth anything: each nemesis, each named situation. */
+/** The faults and situations that a batch of runs must cover. */
 
-/** Names of faults and situations; the gate is closed while one of them has count 0. */
+/** Names of faults and situations; the coverage check fails while one of them has count 0. */
 export const coverageNames = [
   'drop',
   'duplicate',
@@ -77,10 +77,10 @@ export function addCoverage(into: Coverage, from: Coverage): void {
   for (const name of coverageNames) into[name] += from[name];
 }
 
-/** What only a real driver can show: the simulator's own loop has no such part. */
+/** Situations that need the real driver: the simulator's own loop has no such part. */
 const driverOnly: ReadonlySet<CoverageName> = new Set(['snapshotResumed']);
 
-/** Names never seen; empty when the gate is open. */
+/** Names never seen; empty when the coverage is complete. */
 export function uncovered(coverage: Coverage, mode: 'core' | 'driver'): readonly CoverageName[] {
   return coverageNames.filter((name) => coverage[name] === 0 && (mode === 'driver' || !driverOnly.has(name)));
 }

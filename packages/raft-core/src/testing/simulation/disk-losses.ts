@@ -1,10 +1,10 @@
 /**
- * Which disks may be lost, and which hints forgotten, without the cluster being lost as well: after it, every membership
- * that a node may still act under has a live quorum.
+ * Decides which disks and commit hints may be lost without losing the cluster: afterwards, every membership that a node
+ * may still use has a live quorum.
  *
- * More can't be asked of any protocol: a membership whose majority has lost its disks can neither commit nor elect, and
- * the entries that only those disks held are gone. Within that bound anything goes: during a change, in a joint phase,
- * several disks at once, before earlier losses are repaired.
+ * No protocol can guarantee more. A membership whose majority has lost its disks can neither commit nor elect, and the
+ * entries that only those disks held are gone. Within that bound any loss is allowed: during a change, in a joint
+ * phase, of several disks together, or before earlier losses are repaired.
  */
 import { decodeConfiguration, type Configuration, type Member } from '../../configuration.ts';
 import type { LogIndex } from '../../ids.ts';
@@ -26,7 +26,7 @@ export function survivesLossOf(
   const used = [configuration, ...world.oracle.undecidedConfigurations()];
   for (const other of world.nodes) {
     if (other === node || !other.isMemberOf(configuration)) continue;
-    // A process that still reads its disk may have forgotten the hint already.
+    // A process that still reads its disk may have lost the hint already.
     const known = other.up && other.core === null ? 0 : other.disk.commitHint;
     used.push(...newestConfigurations(other.disk, known));
     if (other.core !== null) used.push(other.core.configuration);
@@ -45,7 +45,7 @@ function isAlive({ uuid }: Member, world: Disks): boolean {
 
 /**
  * The memberships a node may act under after a start: those of the last two changes on its disk, as all before them are
- * surely committed; only the last when its disk says that this one is, too.
+ * surely committed; only the last when its disk shows that this one is, too.
  */
 function newestConfigurations({ snapshot, entries }: SimulatedDisk, commit: LogIndex): readonly Configuration[] {
   const base = snapshot?.ref.index ?? 0;

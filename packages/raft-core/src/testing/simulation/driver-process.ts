@@ -63,16 +63,16 @@ export class DriverProcess implements SimulatedProcess {
     return this.#ask(async (driver, core) => {
       const { world } = this.#node;
       const watch = this.#watch;
-      const before = watch?.refusedCount;
+      const before = watch?.rejectedCount;
       const proposed = driver.propose(commandBytes(commandId), { session });
       const { term, lastIndex: index } = core;
-      const appended = watch?.refusedCount === before;
+      const appended = watch?.rejectedCount === before;
       try {
         const { result } = await proposed;
         reply(((result[0] as number) << 24) >> 24);
       } catch (error) {
         if (!isRaftError(error)) throw error;
-        // What is reported as dropped must never be what took effect; sessions are not forgotten.
+        // A proposal that is reported as dropped must never have been committed, and sessions must not expire.
         const taken = appended && world.oracle.history.committed(index)?.entry.term === term;
         const honest = error.code !== 'RAFT_PROPOSAL_DROPPED' || !taken;
         hold(honest, 'client', () => `command ${commandId} at ${index} was called dropped`);
@@ -146,7 +146,7 @@ export class DriverProcess implements SimulatedProcess {
   async #run(): Promise<void> {
     const node = this.#node;
     const { disk, world, lease } = node;
-    const { founders } = disk;
+    const { initialMembers } = disk;
     const { clusterId } = world;
     const driver = await startDriverOver((options) => this.#watched(createRaftCore(options)), {
       ...coreSettings(node),
@@ -158,7 +158,7 @@ export class DriverProcess implements SimulatedProcess {
       clock: this.#clock,
       bootId: `${disk.uuid}.${disk.startCount}`,
       snapshotEntries: world.profile.snapshotEntries,
-      ...(founders === null ? {} : { bootstrap: { clusterId, generation: 1, configuration: founders } }),
+      ...(initialMembers === null ? {} : { bootstrap: { clusterId, generation: 1, configuration: initialMembers } }),
       leadership: {
         lease: (granted) => {
           if (this.#alive && this.core !== null && this.#watch !== null) {
@@ -193,17 +193,17 @@ export class DriverProcess implements SimulatedProcess {
     return watchedCore(core, watch, node);
   }
 
-  /** Calls the driver; false when its core refused at once. Later refusals do not matter here. */
+  /** Calls the driver; false when its core rejected the call immediately. Later rejections do not matter here. */
   #ask(call: (driver: RaftDriver, core: RaftCore) => Promise<void>): boolean {
     const { world } = this.#node;
     const driver = this.#driver;
     const watch = this.#watch;
     const { core } = this;
     if (driver === null || core === null || watch === null) return false;
-    const before = watch.refusedCount;
+    const before = watch.rejectedCount;
     call(driver, core).catch((error: unknown) => {
       if (this.#alive && !isRaftError(error)) world.fail(error);
     });
-    return watch.refusedCount === before;
+    return watch.rejectedCount === before;
   }
 }

@@ -1,7 +1,7 @@
 /** Simulated real time in whole milliseconds: actions due at one instant run in the order they were scheduled. */
 import { invariant } from '../../invariant.ts';
 
-/** Furthest an action may lie ahead, and the bound on actions of one instant (a livelock ends there). */
+/** The longest delay of an action, and the bound on actions of one instant (a livelock fails there). */
 const limits = { horizonMs: 32_768, actionsPerMs: 200_000 } as const;
 
 export class EventWheel {

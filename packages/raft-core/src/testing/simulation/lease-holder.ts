@@ -24,7 +24,7 @@ export interface LeaseHost {
 export class LeaseHolder {
   readonly #node: LeaseHost;
   #lease: { readonly interval: LeaseInterval; localUntilMs: number } | null = null;
-  /** Term during whose leadership the clock stood still. */
+  /** Term during whose leadership the clock was frozen. */
   #frozenTerm: Term = 0;
 
   constructor(node: LeaseHost) {
@@ -36,22 +36,22 @@ export class LeaseHolder {
     return this.#lease !== null && this.#node.localMs < this.#lease.localUntilMs;
   }
 
-  /** Term acted on: not yet stopped, not lapsed. 0: none. */
+  /** Term acted on: not yet stopped, not expired. 0: none. */
   get term(): Term {
     return this.#lease !== null && this.valid ? this.#lease.interval.term : 0;
   }
 
-  /** True when a lease is known, lapsed or not. */
+  /** True when a lease is known, expired or not. */
   get known(): boolean {
     return this.#lease !== null;
   }
 
-  /** True when the clock stood still while this node led `term`. */
+  /** True when the clock was frozen while this node led `term`. */
   frozenIn(term: Term): boolean {
     return term !== 0 && this.#frozenTerm === term;
   }
 
-  /** A lease is handed out, computed under one of `configurations`. */
+  /** A lease is published, computed under one of `configurations`. */
   take(
     core: RaftCore,
     lease: { readonly term: Term; readonly validUntilMs: number },
@@ -93,13 +93,13 @@ export class LeaseHolder {
     this.#lease = null;
   }
 
-  /** The machine stands still, clock included. */
+  /** The machine is frozen, clock included. */
   freeze(core: RaftCore | null): void {
     if (core?.role === 'leader') this.#frozenTerm = core.term;
     if (this.#lease !== null) this.#lease.interval.frozen = true;
   }
 
-  /** A reconciler writes with its token, as far as it knows rightfully. */
+  /** A reconciler writes with its fencing token, while its own clock shows the lease as valid. */
   write(): void {
     if (!this.valid || this.#lease === null) return;
     const { world } = this.#node;

@@ -1,10 +1,10 @@
 /**
  * Leases in real time: S12 lease intervals of different tokens are disjoint, S14 tokens rise in the order of their
- * first grants, and a published lease is covered by the promises of a quorum of members, by id and uuid.
+ * first grants, and a published lease is covered by the vote promises of a quorum of members, by id and uuid.
  *
- * A lease ends at its time, when its holder dies, or when the holder's reconcilers have stopped; not at the revocation
- * itself. A machine whose clock stood still is exempt: there the fence oracle takes over, which sees each write with
- * its token and must find late ones marked.
+ * A lease ends when it expires, when its holder dies, or when the holder's reconcilers have stopped; not at the
+ * revocation itself. A machine whose clock was frozen is exempt: there the fence oracle takes over, which sees each
+ * write with its token and must find late ones marked.
  */
 import type { Configuration, Member } from '../../configuration.ts';
 import type { NodeId, Term } from '../../ids.ts';
@@ -18,7 +18,7 @@ export interface LeaseInterval {
   /** Real time; only grows, until `end`. */
   untilMs: number;
   ended: boolean;
-  /** The holder's clock stood still meanwhile. */
+  /** The holder's clock was frozen meanwhile. */
   frozen: boolean;
 }
 
@@ -32,24 +32,24 @@ export interface PublishedLease {
   readonly untilMs: number;
   /** Memberships under one of which the lease was computed. */
   readonly configurations: readonly Configuration[];
-  /** The holder's clock stood still in this term. */
+  /** The holder's clock was frozen in this term. */
   readonly frozen: boolean;
 }
 
 export class LeaseOracle {
   readonly #intervals: LeaseInterval[] = [];
-  /** By uuid and term: a promise is kept when the voter moves on to another term. */
+  /** By uuid and term: a vote promise is kept when the voter moves on to another term. */
   readonly #promises = new Map<string, number>();
   #newestToken: Term = 0;
   #newestWrite: Term = 0;
 
-  /** A follower took a leader's message: until when it refuses others, in real time. */
+  /** A follower accepted a leader's message, and denies votes until this real time. */
   promised(uuid: string, term: Term, untilMs: number): void {
     const key = `${uuid} ${term}`;
     this.#promises.set(key, Math.max(this.#promises.get(key) ?? 0, untilMs));
   }
 
-  /** Returns the interval; `fresh` when this is the token's first grant, `lapsed` when it had run out before. */
+  /** Returns the interval; `fresh` when this is the token's first grant, `lapsed` when it had expired before. */
   published(lease: PublishedLease): { interval: LeaseInterval; fresh: boolean; lapsed: boolean } {
     const { term, uuid, nowMs, untilMs } = lease;
     const known = this.#intervals.find((interval) => interval.term === term);
@@ -71,7 +71,7 @@ export class LeaseOracle {
     return { interval, fresh, lapsed };
   }
 
-  /** The holder acts on its token, as far as it knows rightfully. True when the write came late and was noticed. */
+  /** The holder writes with its token, believing it valid. True when the write was late and was detected. */
   write(interval: LeaseInterval): boolean {
     const { term, holder, frozen } = interval;
     const late = term < this.#newestWrite;

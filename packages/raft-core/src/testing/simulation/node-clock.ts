@@ -1,8 +1,8 @@
-/** The clock port of one process: its machine's clock, whose timers wait while the process is held up. */
+/** The clock port of one process: its machine's clock, whose timers wait while the process is paused. */
 import type { Clock } from '../../ports/clock.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
-/** A timer fires when the local clock has reached its time, but for rounding. */
+/** A timer fires when the local clock has reached its time, allowing for rounding. */
 const roundingMs = 1e-6;
 
 export class NodeClock implements Clock {

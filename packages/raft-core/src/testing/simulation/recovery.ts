@@ -1,7 +1,8 @@
 /**
- * The end of every run: faults have stopped, clock skew stays. Within 20 promises there is one leader with a lease, each
- * client has had something done, changes are finished and lost disks replaced; then clients stop, and every member comes
- * to the same state. A new member that is far behind, over slow disks, has as long as it goes on catching up.
+ * The end of every run: faults have stopped, clock skew stays. Within 20 vote promises there is one leader with a
+ * lease, each client has completed an operation, changes are finished and lost disks replaced; then clients stop, and
+ * every member converges to the same state. A new member that is far behind, on slow disks, gets more time as long as
+ * it makes progress.
  */
 import { isJoint } from '../../configuration.ts';
 import type { RaftCore } from '../../core/raft-core.ts';
@@ -21,7 +22,7 @@ export class Recovery {
     this.#administrator = administrator;
   }
 
-  /** Yields how far real time must run before it looks again. @throws `SimulationFailure` of rule `liveness`. */
+  /** Yields how far real time must run before it checks again. @throws `SimulationFailure` of rule `liveness`. */
   *watch(): Generator<number, void, void> {
     const world = this.#world;
     world.calm = true;
@@ -49,7 +50,7 @@ export class Recovery {
     }
   }
 
-  /** The longest promise that a node may have given or asks for. */
+  /** The longest vote promise that a node may have given or asks for. */
   get #promiseMs(): number {
     const { nodes, profile } = this.#world;
     const inForce = nodes.map((node) => node.core?.timing.electionTimeoutMs ?? 0);
@@ -57,7 +58,7 @@ export class Recovery {
     return Math.max(...profile.electionTimeoutsMs, ...inForce, ...given);
   }
 
-  /** What is still missing, or undefined. */
+  /** The first condition of recovery that is not met, or undefined. */
   #unsettled(before: readonly number[]): string | undefined {
     const leader = this.#world.leaders.at(-1);
     const core = leader?.core;
@@ -75,7 +76,7 @@ export class Recovery {
     return missing && `member ${missing.id} is wiped and not replaced`;
   }
 
-  /** Who differs from the leader once nothing new comes in, or undefined. */
+  /** Describes a node that has not converged with the leader, or undefined. */
   #unequal(): string | undefined {
     const { leaders, oracle } = this.#world;
     const core = leaders.at(-1)?.core;
@@ -94,7 +95,7 @@ export class Recovery {
     return undefined;
   }
 
-  /** Ends the trace of a run that does not recover with what each node knows. */
+  /** Ends the trace of a run that does not recover with the status of each node. */
   #noteStates(): void {
     for (const { id, uuid, core } of this.#world.nodes) {
       this.#world.note(id, () => `${uuid} ${core === null ? 'is down' : JSON.stringify(core.status())}`);

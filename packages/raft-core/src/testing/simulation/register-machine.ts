@@ -21,7 +21,7 @@ export function commandBytes(id: number): Uint8Array {
   return Uint8Array.of(id & 255, (id >>> 8) & 255, (id >>> 16) & 255, id >>> 24);
 }
 
-/** Number of a command, with or without what the driver wraps around it. */
+/** Number of a command, with or without the driver's envelope. */
 export function commandIdOf(data: Uint8Array): number {
   const at = data.byteLength - 4;
   const low = (data[at] as number) | ((data[at + 1] as number) << 8);
@@ -63,13 +63,13 @@ export class RegisterMachine {
     return machine;
   }
 
-  /** Takes note of an entry of any type. */
+  /** Records an entry of any type. */
   note(index: number, term: number): void {
     this.index = index;
     this.term = term;
   }
 
-  /** True for the command that this client's session took last. */
+  /** True for the command that this client's session applied last. */
   isLatest({ client, sequence }: RegisterCommand): boolean {
     return this.#sequences[client] === sequence;
   }

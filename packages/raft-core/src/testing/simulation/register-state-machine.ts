@@ -1,4 +1,7 @@
-/** The simulated application behind the state machine port: slow, and sure that a session's command comes only once. */
+/**
+ * The simulated application behind the state machine port: it is slow, and asserts that a session's command is applied
+ * only once.
+ */
 import type { Command, StateMachine } from '../../ports/state-machine.ts';
 import type { WaitOptions } from '../../ports/log-store.ts';
 import { commandIdOf, RegisterMachine } from './register-machine.ts';
@@ -27,7 +30,7 @@ export class RegisterStateMachine implements StateMachine {
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
-    const content = this.machine.encode(); // fixed now, not when it is read
+    const content = this.machine.encode(); // captured now, not when it is read
     return chunksOf(content, this.#node.world.random.below(content.byteLength));
   }
 

@@ -1,19 +1,21 @@
 /**
- * One simulated run: a cluster under faults for a number of ticks, then calm, in which it must recover. Everything
- * follows from the seed; equal seeds give equal traces, line for line.
+ * One simulated run: a cluster under faults for a number of ticks, then a phase without faults, in which it must
+ * recover. Everything follows from the seed; equal seeds give equal traces, line for line.
  *
- * Two modes share faults, clients, oracles and invariants. `runSimulation` drives bare cores with more liberties than any
- * driver takes; `runDriverSimulation` runs the real driver, whose promises need a `settle` of the caller's.
+ * Two modes share faults, clients, oracles and invariants. `runSimulation` drives bare cores with more freedom than any
+ * driver uses; `runDriverSimulation` runs the real driver, whose promises need a `settle` of the caller's.
  *
- * What is not asked, because no protocol can give it:
+ * Not required, because no protocol can guarantee it:
  *
- * - A disk is only lost, and a commit hint only forgotten, while every membership in use keeps a live quorum
- *   (`disk-losses.ts` says more). An administrator who knows of a lost disk takes no other voter away meanwhile.
- * - A machine whose clock stands still is outside the bound on clocks that leases rest on: for the term it led then, S12, S14
- *   and lease reads give way to the fence oracle, which must find each late write marked. Everything else still holds for it.
- * - Each write of a storage is atomic, as its port promises and its conformance suite proves byte by byte; a crash leaves it
- *   done or not, and falls before, within, between and after the writes of one drain.
- * - A client gives up now and then (at most 1 % of operations); such a command may count once, or never.
+ * - A disk is only lost, and a commit hint only lost, while every membership in use keeps a live quorum
+ *   (`disk-losses.ts` has the details). An administrator who knows of a lost disk removes no other voter meanwhile.
+ * - A machine whose clock is frozen is outside the bound on clocks that leases rely on: for the term it led then, S12,
+ *   S14 and lease reads are replaced by the fence oracle, which must find each late write marked. Everything else still
+ *   holds for it.
+ * - Each write of a storage is atomic, as its port guarantees and its conformance suite proves byte by byte; a crash
+ *   leaves it done or not, and falls before, within, between and after the writes of one drain.
+ * - A client occasionally abandons an operation (at most 1 % of operations); such a command may be applied once, or
+ *   never.
  */
 import { configurationOf, encodeConfiguration } from '../../configuration.ts';
 import { Prng } from '../../core/prng.ts';
@@ -129,10 +131,10 @@ class SimulationRun {
     world.network = new SimulatedNetwork(world);
     this.world = world;
     this.#clients = Array.from({ length: world.profile.clientCount }, (_, id) => new SimulatedClient(id, world));
-    this.#found(newProcess);
+    this.#bootstrap(newProcess);
   }
 
-  /** Yields how far real time must run before it goes on. @throws `SimulationFailure` */
+  /** Yields how far real time must run before it continues. @throws `SimulationFailure` */
   *phases(): Generator<number, void, void> {
     const { world } = this;
     const nemesis = new Nemesis(world);
@@ -172,13 +174,13 @@ class SimulationRun {
     };
   }
 
-  #found(newProcess: (node: SimulatedNode) => SimulatedProcess): void {
+  #bootstrap(newProcess: (node: SimulatedNode) => SimulatedProcess): void {
     const { world } = this;
-    const { nodeCount, founderCount, electionTimeoutsMs } = world.profile;
+    const { nodeCount, initialMemberCount, electionTimeoutsMs } = world.profile;
     for (let id = 1; id <= nodeCount; id++) world.nodes.push(new SimulatedNode(id, world, newProcess));
-    const founders = world.nodes.slice(0, founderCount);
-    const configuration = configurationOf(founders.map(({ id, uuid }) => ({ id, uuid })));
-    for (const node of founders) node.disk.founders = configuration;
+    const initialMembers = world.nodes.slice(0, initialMemberCount);
+    const configuration = configurationOf(initialMembers.map(({ id, uuid }) => ({ id, uuid })));
+    for (const node of initialMembers) node.disk.initialMembers = configuration;
     const data = encodeConfiguration(configuration);
     world.oracle.history.take({ index: 1, term: 1, type: 'configuration', data }, 1, 'bootstrap');
     if (new Set(electionTimeoutsMs).size > 1) world.cover('mixedTiming');

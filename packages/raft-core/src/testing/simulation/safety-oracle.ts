@@ -1,5 +1,5 @@
 /**
- * The safety rules that every run is held against, each checked at the moment it could break:
+ * The safety rules that every run is checked against, each checked at the moment it could break:
  * S1 one leader per term; S2 one vote per (uuid, term); S3 log matching; S4 leader completeness; S5 committed entries
  * on a quorum's disks; S6 committed entries immutable; S7 equal applied prefixes; S9 monotone indexes; S10 the effect
  * contract; S11 legal membership steps; S13 only members count. (S8 is asserted by the core after each step and by
@@ -43,7 +43,7 @@ export class SafetyOracle {
     }
   }
 
-  /** S2 and O5 at the moment a message leaves; what it says of the log must be true of the disk (O4). */
+  /** S2 and O5 at the moment a message is sent; its claims about the log must match the disk (O4). */
   sending(disk: SimulatedDisk, message: Message): void {
     const { type, term } = message;
     const durable = disk.hardState.term;
@@ -124,7 +124,7 @@ export class SafetyOracle {
     return this.#proposed.map(({ configuration }) => configuration);
   }
 
-  /** S8 as seen from outside. */
+  /** S8 checked from outside. */
   assertOrder(core: RaftCore, disk: SimulatedDisk): void {
     const snapshot = disk.snapshot?.ref.index ?? 0;
     const { applied, commit, lastIndex, uuid } = core;

@@ -1,8 +1,8 @@
 /**
- * One client: one operation at a time, retried elsewhere until its outcome is known. Each outcome is held against the
- * committed history, whose order witnesses linearizability: an operation takes effect at one index, and never at or
- * before the index of one that was done before it began. So no acknowledged write is lost, none counts twice, reads
- * are monotone and see the client's own writes.
+ * One client: one operation at a time, retried elsewhere until its outcome is known. Each outcome is checked against
+ * the committed history, whose order witnesses linearizability: an operation takes effect at one index, and never at or
+ * before the index of one that was done before it began. So no acknowledged write is lost, none counts twice, reads are
+ * monotone and see the client's own writes.
  */
 import type { Session } from '../../driver/command-envelope.ts';
 import type { NodeId } from '../../ids.ts';
@@ -44,7 +44,7 @@ export class SimulatedClient {
     this.#world = world;
   }
 
-  /** Begins nothing new; what is under way is seen to its end. */
+  /** Starts no new operation; the one in progress completes. */
   stop(): void {
     this.#stopped = true;
   }
@@ -181,7 +181,7 @@ export class SimulatedClient {
     this.start();
   }
 
-  /** Stays with a node that answered; else asks a node that leads or might. */
+  /** Stays with a node that responded; otherwise tries a node that leads or might. */
   #chooseTarget(): void {
     if (this.#target !== 0) return;
     const world = this.#world;

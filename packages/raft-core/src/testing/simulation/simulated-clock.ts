@@ -1,4 +1,4 @@
-/** One node's monotonic clock: runs at its own rate against real time, and can stand still (a paused machine). */
+/** One node's monotonic clock: runs at its own rate against real time, and can be frozen (a paused machine). */
 
 export class SimulatedClock {
   readonly rate: number;
@@ -26,7 +26,7 @@ export class SimulatedClock {
     if (this.#frozenAtMs < 0) this.#frozenAtMs = realMs;
   }
 
-  /** Goes on from where it stopped. */
+  /** Continues from where it stopped. */
   thaw(realMs: number): void {
     if (this.#frozenAtMs < 0) return;
     this.#offsetMs -= this.rate * (realMs - this.#frozenAtMs);

@@ -27,11 +27,11 @@ export class SimulatedDisk {
   clusterId = '';
   /** How often it was opened. */
   startCount = 0;
-  /** Membership that a founder begins with; null for other nodes. */
-  founders: Configuration | null = null;
-  /** Lost for good: another disk took its place. */
+  /** The bootstrap configuration of an initial member; null for other nodes. */
+  initialMembers: Configuration | null = null;
+  /** Permanently lost and replaced by another disk. */
   wiped = false;
-  /** A snapshot of which not everything has arrived. */
+  /** A partially received snapshot. */
   partial: { readonly ref: SnapshotRef; readonly chunks: Uint8Array[] } | null = null;
 
   constructor(id: NodeId, uuid: string) {

@@ -1,4 +1,4 @@
-/** Messages under way: latency, loss, duplicates, delays, reordering, cuts of links in one or both directions. */
+/** Messages in flight: latency, loss, duplicates, delays, reordering, partitions in one or both directions. */
 import type { NodeId } from '../../ids.ts';
 import type { Message, SnapshotOffer } from '../../message.ts';
 import type { StoredSnapshot } from './simulated-disk.ts';
@@ -17,7 +17,7 @@ export class SimulatedNetwork implements Network {
     this.#world = world;
   }
 
-  /** Cuts one direction. */
+  /** Partitions one direction. */
   block(from: NodeId, to: NodeId): void {
     this.#blocked.add(from * linkStride + to);
   }
@@ -48,7 +48,7 @@ export class SimulatedNetwork implements Network {
     this.#deliverIn(this.#delay(from.id, message.to), from, message);
   }
 
-  /** A snapshot's content travels, is stored by the receiver, and only then its core is told. */
+  /** Transfers a snapshot's content. The receiver stores it, and only then notifies its core. */
   sendSnapshot(from: Origin, sender: SnapshotSender, offer: SnapshotOffer, content: StoredSnapshot): void {
     const world = this.#world;
     const { uuid } = from;

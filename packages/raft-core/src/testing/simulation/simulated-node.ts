@@ -31,7 +31,7 @@ export class SimulatedNode {
   epoch = 0;
   paused = false;
   stallUntilMs = 0;
-  /** A clean shutdown is under way. */
+  /** A clean shutdown is in progress. */
   stopping = false;
   readonly #newProcess: (node: SimulatedNode) => SimulatedProcess;
   #timers: (() => void)[] = [];
@@ -67,7 +67,7 @@ export class SimulatedNode {
     return this.process !== null;
   }
 
-  /** True while the process runs and is not held up. */
+  /** True while the process runs and is not paused. */
   get awake(): boolean {
     return this.process !== null && !this.paused;
   }
@@ -94,7 +94,7 @@ export class SimulatedNode {
     this.process.start();
   }
 
-  /** The process dies; what storage was doing is done or not. */
+  /** The process dies; a write in progress may or may not be durable. */
   crash(reason: string): void {
     const { world } = this;
     if (this.process === null) return;
@@ -141,7 +141,7 @@ export class SimulatedNode {
     this.lease.freeze(this.core);
   }
 
-  /** Goes on with what arrived and with what fell due meanwhile; due timers come last, or first as on a real loop. */
+  /** Resumes, and handles the input and timers of the pause; due timers come last, or first as on a real loop. */
   resume(): void {
     if (!this.paused) return;
     this.paused = false;
@@ -168,7 +168,7 @@ export class SimulatedNode {
     else action();
   }
 
-  /** A message leaves. */
+  /** A message is sent. */
   send(message: Message): void {
     const { world, disk, lease } = this;
     world.oracle.sending(disk, message);

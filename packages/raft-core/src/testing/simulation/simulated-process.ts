@@ -1,7 +1,7 @@
 /**
- * What runs on a node: the same core, under one of two shells. `CoreProcess` executes effects itself, with every liberty
- * that the ordering contract leaves; `DriverProcess` is the real driver over simulated ports. Faults, clients, oracles
- * and invariants know this interface alone.
+ * What runs on a node: the same core, under one of two shells. `CoreProcess` executes effects itself, with all the
+ * freedom that the ordering contract allows; `DriverProcess` is the real driver over simulated ports. Faults, clients,
+ * oracles and invariants know this interface alone.
  */
 import type { ConfigurationChange } from '../../configuration.ts';
 import type { RaftCore } from '../../core/raft-core.ts';
@@ -11,17 +11,17 @@ import type { NodeId, Term } from '../../ids.ts';
 import type { Message } from '../../message.ts';
 import type { RegisterMachine } from './register-machine.ts';
 
-/** A client's command waiting for its outcome here. `lost`: not known to have happened; ask again. */
+/** A client's command waiting for its outcome here. `lost`: not known to have happened; retry. */
 export interface ProposalWaiter {
   readonly commandId: number;
   readonly session: Session;
   readonly reply: (result: number | 'lost') => void;
 }
 
-/** Answers a client's read from the state; `exempt` when a clock stood still under the lease it rests on. */
+/** Serves a client's read from the state; `exempt` when a clock was frozen during the lease that it relies on. */
 export type ReadReply = (machine: RegisterMachine, exempt: boolean) => void;
 
-/** Calls that ask for something return false when it was refused at once. */
+/** Requests return false when they are rejected immediately. */
 export interface SimulatedProcess {
   /** Null while starting. */
   readonly core: RaftCore | null;
@@ -36,8 +36,8 @@ export interface SimulatedProcess {
   transfer(target: NodeId): boolean;
   /** Nothing acts on the leadership of `term` any more. */
   reconcilerStopped(term: Term): void;
-  /** An administrator tells the node of a cluster that counts it as a member. */
+  /** An administrator makes the node join a cluster that already lists it as a member. */
   admit(contact: NodeId): void;
-  /** Ends cleanly, then calls `done`. */
+  /** Shuts down cleanly, then calls `done`. */
   stop(done: () => void): void;
 }

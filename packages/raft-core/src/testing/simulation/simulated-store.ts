@@ -1,6 +1,6 @@
 /**
  * The storage port of one process over a disk that survives it. Writes take time and can be struck by a crash at each
- * boundary; snapshots that arrive are kept in part.
+ * boundary; partially received snapshots are kept.
  */
 import { entriesSizeBytes, type Entry } from '../../entry.ts';
 import { RaftError } from '../../errors.ts';

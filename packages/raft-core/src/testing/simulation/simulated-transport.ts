@@ -1,6 +1,6 @@
 /**
  * The transport port of one process over the simulated network. Snapshots travel in small chunks, each of which may be
- * lost with the connection, so that transfers break and go on from where they stopped.
+ * lost with the connection, so that transfers break and resume from where they stopped.
  */
 import { RaftError } from '../../errors.ts';
 import type { PeerIdentity } from '../../hello.ts';
@@ -12,7 +12,7 @@ import type { SimulatedNode } from './simulated-node.ts';
 import { hold } from './simulation-failure.ts';
 import { SimulatedWaits } from './simulated-waits.ts';
 
-/** Bytes of a chunk, and how long an answer is waited for. */
+/** Bytes of a chunk, and the timeout for a response. */
 const limits = { chunkBytes: 64, answerMs: 1500 } as const;
 
 export class SimulatedTransport implements Transport {
@@ -89,7 +89,9 @@ export class SimulatedTransport implements Transport {
     return { clusterId, generation: clusterId === '' ? 0 : 1, id: this.#node.id, uuid: this.#node.uuid };
   }
 
-  /** Asks the process that runs at `to` now, and brings back its answer; the connection may break on either way. */
+  /**
+   * Calls the process that runs at `to` now, and returns its response. The connection may break in either direction.
+   */
   #call<T>(to: NodeId, request: (handler: TransportHandler) => Promise<T>, { signal }: WaitOptions): Promise<T> {
     const { world, id } = this.#node;
     const { network } = world;

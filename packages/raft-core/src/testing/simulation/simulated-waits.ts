@@ -1,4 +1,4 @@
-/** Waits of one process: over after simulated time, once the process is awake; never over when it died meanwhile. */
+/** Waits of one process: they resolve after simulated time once the process is awake, and never if it has died. */
 import type { SimulatedNode } from './simulated-node.ts';
 
 export class SimulatedWaits {
@@ -10,14 +10,14 @@ export class SimulatedWaits {
     this.#epoch = node.epoch;
   }
 
-  /** @throws the signal's reason, at once. */
+  /** @throws the signal's reason, immediately. */
   wait(delayMs: number, signal: AbortSignal): Promise<void> {
     return this.until(signal, (resolve) =>
       this.#node.world.wheel.in(delayMs, () => this.#node.post(this.#epoch, resolve)),
     );
   }
 
-  /** Waits for whatever `begin` starts. @throws the signal's reason, at once. */
+  /** Waits for whatever `begin` starts. @throws the signal's reason, immediately. */
   until<T>(
     signal: AbortSignal,
     begin: (resolve: (value: T) => void, reject: (reason: unknown) => void) => void,

@@ -1,4 +1,4 @@
-/** What all parts of one run share, and its nodes. */
+/** The shared state of one run, and its nodes. */
 import type { Prng } from '../../core/prng.ts';
 import type { LogIndex, NodeId } from '../../ids.ts';
 import type { Coverage, CoverageName } from './coverage.ts';
@@ -26,7 +26,7 @@ export class SimulationWorld implements World {
   readonly checkState: boolean;
   /** Highest index that any client has seen as done; later operations must not fall behind it. */
   seenIndex = 0;
-  /** Faults are over; the cluster must recover. */
+  /** Faults have stopped; the cluster must recover. */
   calm = false;
   network: Network | null = null;
   /** A failure that surfaced inside a process, which would swallow it. */

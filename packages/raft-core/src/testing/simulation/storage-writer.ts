@@ -6,7 +6,7 @@
 import type { Coverage } from './coverage.ts';
 import type { World } from './world.ts';
 
-/** A step that is durable at once or not at all, as the storage port promises of each of its writes. */
+/** A step that is durable atomically, as the storage port guarantees of each of its writes. */
 export interface WriteStep {
   readonly name: 'cluster' | 'hardState' | 'entries' | 'install' | 'compact';
   readonly write: () => void;
@@ -24,7 +24,7 @@ export interface CrashPoint {
   readonly when: 'before' | 'between' | 'after';
 }
 
-/** What the writer needs of its node. */
+/** The writer's interface to its node. */
 export interface WriterHost {
   readonly epoch: number;
   readonly syncDelayMs: number;
@@ -60,7 +60,7 @@ export class StorageWriter {
     this.#begin();
   }
 
-  /** The process died: the step under way is done or not, everything behind it is not. */
+  /** The process died: the step in progress may or may not be durable, and all later steps are lost. */
   finishOrLose(): void {
     const world = this.#world;
     const write = this.#current;

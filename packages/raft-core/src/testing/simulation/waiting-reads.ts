@@ -1,4 +1,4 @@
-/** Clients' reads at one process of a bare core: first they wait for an index, then for its being applied. */
+/** Clients' reads at one process of a bare core: first they wait for an index, then until it is applied. */
 import type { LogIndex } from '../../ids.ts';
 import type { RegisterMachine } from './register-machine.ts';
 import type { ReadReply } from './simulated-process.ts';
@@ -23,7 +23,7 @@ export class WaitingReads {
     if (read !== undefined) Object.assign(read, { index, exempt });
   }
 
-  /** Answers what this state may answer. */
+  /** Serves the reads whose index this state has reached. */
   serve(machine: RegisterMachine): void {
     if (this.#reads.size === 0) return;
     for (const [requestId, { index, exempt, reply }] of this.#reads) {

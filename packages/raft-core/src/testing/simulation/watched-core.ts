@@ -4,10 +4,10 @@ import { isRaftError } from '../../errors.ts';
 import type { CoreWatch } from './core-watch.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
-/** `core` itself, but for `step` and `drain`. */
+/** `core` itself, except for `step` and `drain`. */
 export function watchedCore(core: RaftCore, watch: CoreWatch, node: SimulatedNode): RaftCore {
   const { epoch } = node;
-  // A broken rule ends the run, even though the driver would take it for a failure of its own.
+  // A broken rule ends the run, even though the driver would treat it as its own failure.
   const look = (check: () => void): void => {
     if (epoch !== node.epoch) return;
     try {
@@ -23,7 +23,7 @@ export function watchedCore(core: RaftCore, watch: CoreWatch, node: SimulatedNod
       core.step(event, nowMs);
     } catch (error) {
       look(() => {
-        watch.refused(event, error);
+        watch.rejected(event, error);
         if (!isRaftError(error)) throw error;
       });
       throw error;

@@ -49,7 +49,7 @@ export interface SnapshotSender {
 }
 
 export interface Network {
-  /** Cuts one direction. */
+  /** Partitions one direction. */
   block(from: NodeId, to: NodeId): void;
   /** Repairs everything. */
   heal(): void;
@@ -58,7 +58,7 @@ export interface Network {
   /** Carries one part of a longer exchange: `arrived` runs unless the part is lost, then `lost` does. */
   carry(from: NodeId, to: NodeId, arrived: () => void, lost: () => void): void;
   send(from: Origin, message: Message): void;
-  /** A snapshot's content travels, is stored by the receiver, and only then its core is told. */
+  /** Transfers a snapshot's content. The receiver stores it, and only then notifies its core. */
   sendSnapshot(from: Origin, sender: SnapshotSender, offer: SnapshotOffer, content: StoredSnapshot): void;
   /** A process died: nodes that can see its broken connections notice. */
   processDied(id: NodeId): void;

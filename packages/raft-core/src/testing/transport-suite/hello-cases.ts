@@ -1,20 +1,20 @@
-/** Identity: who is believed, who is refused, and whose name a message carries. */
+/** Identity cases: which peers are accepted or rejected, and whose identity a message carries. */
 import type { Hello } from '../../hello.ts';
 import { SuiteNode, append, type TransportCase } from './suite-node.ts';
 
-const refused: readonly { readonly why: string; readonly hello: Partial<Hello> }[] = [
+const rejected: readonly { readonly why: string; readonly hello: Partial<Hello> }[] = [
   { why: 'another cluster', hello: { clusterId: 'other' } },
   { why: 'an older generation', hello: { generation: 0 } },
   { why: 'a newer generation', hello: { generation: 2 } },
   { why: 'a protocol that this node does not speak', hello: { protocolMin: 7, protocolMax: 9 } },
   { why: 'a malformed uuid', hello: { uuid: 'not a uuid!' } },
-  { why: 'a promise out of range', hello: { promiseMs: 0 } },
+  { why: 'a vote promise out of range', hello: { promiseMs: 0 } },
 ];
 
 export const helloCases: readonly TransportCase[] = [
-  ...refused.map(
+  ...rejected.map(
     ({ why, hello }): TransportCase => ({
-      name: `refuses a peer with ${why}: no message passes, and the sender is told`,
+      name: `rejects a peer with ${why}: no message passes, and the sender is notified`,
       run: async (fixture, expect) => {
         const a = await SuiteNode.start(fixture, 1, hello);
         const b = await SuiteNode.start(fixture, 2);
@@ -29,7 +29,7 @@ export const helloCases: readonly TransportCase[] = [
     }),
   ),
   {
-    name: 'refuses the second of two processes on copies of one storage',
+    name: 'rejects the second of two processes on copies of one storage',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -47,7 +47,7 @@ export const helloCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'lets a node without a cluster talk, and tells when it has one before its next message',
+    name: 'accepts a node without a cluster, and delivers its new cluster id with its next message',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1, { clusterId: '', generation: 0 });
       const b = await SuiteNode.start(fixture, 2);

@@ -1,4 +1,4 @@
-/** Messages: entire, in order, bounded, and never in the caller's way. */
+/** Message cases: delivered intact and in order, with bounded queues, and without blocking the caller. */
 import type { Message } from '../../message.ts';
 import { SuiteNode, append, type TransportCase } from './suite-node.ts';
 
@@ -57,7 +57,7 @@ export const messageCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'delivers appends in bulk, or drops some and says so; never a vote',
+    name: 'delivers appends in bulk, or drops some and reports it; never drops a vote',
     run: async (fixture, expect) => {
       const [a, b] = await linked(fixture);
       const sent = Array.from({ length: 48 }, (_, i) => append(1, 2, i + 1, largestEntryBytes));
@@ -76,7 +76,7 @@ export const messageCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'returns from send before any handler is called, and takes messages to unknown nodes',
+    name: 'returns from send before any handler is called, and accepts messages to unknown nodes',
     run: async (fixture, expect) => {
       const [a, b] = await linked(fixture);
       a.transport.send([append(1, 2, 1), append(1, 77, 1)]);

@@ -1,4 +1,4 @@
-/** Snapshots: whole, resumed, refused, cancelled. */
+/** Snapshot cases: complete, resumed, rejected and cancelled transfers. */
 import { RaftError } from '../../errors.ts';
 import { snapshotChunkBytes } from '../../ports/transport.ts';
 import { codeOf } from '../suite-framework.ts';
@@ -9,7 +9,7 @@ const offer = offerOf(1, 2, content);
 
 export const snapshotCases: readonly TransportCase[] = [
   {
-    name: 'a snapshot arrives whole, is sealed, and only then the core and the sender know',
+    name: 'a snapshot arrives whole, is sealed, and only then the core and the sender are notified',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -22,7 +22,7 @@ export const snapshotCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'a snapshot whose receiver goes away fails, and goes on from where it stopped',
+    name: 'a snapshot whose receiver stops fails, and resumes from where it stopped',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -44,12 +44,12 @@ export const snapshotCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'a snapshot that the receiver refuses fails with its reason',
+    name: 'a snapshot that the receiver rejects fails with its reason',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
       await a.link(b);
-      b.refusal = new RaftError('RAFT_SNAPSHOT_MISMATCH', 'it has another checksum');
+      b.rejection = new RaftError('RAFT_SNAPSHOT_MISMATCH', 'it has another checksum');
       expect(await codeOf(a.transport.sendSnapshot(offer, sourceOf(offer, content), wait))).toEqual(
         'RAFT_SNAPSHOT_MISMATCH',
       );
@@ -58,7 +58,7 @@ export const snapshotCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'a cancelled snapshot ends with the reason, and the receiver drops it',
+    name: 'a cancelled snapshot rejects with the abort reason, and the receiver drops it',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -75,7 +75,7 @@ export const snapshotCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'a snapshot to an unknown node fails at once',
+    name: 'a snapshot to an unknown node fails immediately',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       expect(await codeOf(a.transport.sendSnapshot(offer, sourceOf(offer, content), wait))).toEqual(

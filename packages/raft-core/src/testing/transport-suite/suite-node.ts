@@ -1,4 +1,4 @@
-/** A transport under test with a handler behind it that records what it is told. */
+/** A transport under test with a handler behind it that records its calls. */
 import { configurationOf } from '../../configuration.ts';
 import type { Entry } from '../../entry.ts';
 import type { Hello, PeerIdentity } from '../../hello.ts';
@@ -38,7 +38,7 @@ export class SuiteNode implements TransportHandler {
   readonly connected: Hello[] = [];
   own: Hello;
   sink: SuiteSink | null = null;
-  refusal: Error | null = null;
+  rejection: Error | null = null;
   joinAnswer: JoinAnswer = { type: 'notLeader', leaderId: 0 };
   joinRequests: JoinRequest[] = [];
 
@@ -84,7 +84,7 @@ export class SuiteNode implements TransportHandler {
   }
 
   async receiveSnapshot(offer: SnapshotOffer): Promise<SnapshotSink> {
-    if (this.refusal !== null) throw this.refusal;
+    if (this.rejection !== null) throw this.rejection;
     this.sink = new SuiteSink(offer.snapshot, this.sink?.chunks ?? []);
     return this.sink;
   }
@@ -113,7 +113,7 @@ export class SuiteNode implements TransportHandler {
       this.transport.send([probe(this, to, sentCount)]);
       await this.fixture.turn();
     }
-    this.transport.send([probe(this, to, sentCount + 1)]); // a stream keeps order: after this one nothing is under way
+    this.transport.send([probe(this, to, sentCount + 1)]); // a stream keeps order: after this one nothing is in flight
     await this.until(() => to.received.some(({ message }) => message.term === sentCount + 1));
     to.received.length = 0;
   }
@@ -204,7 +204,7 @@ export function offerOf(from: NodeId, to: NodeId, content: Uint8Array): Snapshot
   return { type: 'snapshot', from, to, term: 2, round: 3, promiseMs: 150, snapshot };
 }
 
-/** Reads the content; from `stuckAt` on it never answers. */
+/** Reads the content; from `stuckAt` on it never resolves. */
 export function sourceOf(
   { snapshot }: SnapshotOffer,
   content: Uint8Array,

@@ -1,4 +1,4 @@
-/** Two nodes that stand for election at once: the story of a crash whose last heartbeat reached one follower only. */
+/** Two nodes that campaign concurrently, after a crash of the leader whose last heartbeat reached only one follower. */
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../../src/message.ts';
 import { ScriptedCluster, scriptedUuid } from '../../src/testing/index.ts';
@@ -47,34 +47,34 @@ function msUntilLeader(script: ScriptedCluster, drops: (message: Message) => boo
   return script.nowMs - startMs;
 }
 
-/** The same where each message is under way for so many ticks. */
+/** The same, with each message in flight for this many ticks. */
 function msUntilSlowLeader(lateMs: number, latencyTicks: number): number {
   const script = crash(2, lateMs);
   const startMs = script.nowMs;
-  const underWay: Message[][] = Array.from({ length: latencyTicks }, () => []);
+  const inFlight: Message[][] = Array.from({ length: latencyTicks }, () => []);
   while (!survivors.some((id) => script.status(id).role === 'leader') && script.nowMs < startMs + 60_000) {
     script.tick(1, survivors);
-    script.network = underWay.shift() ?? [];
+    script.network = inFlight.shift() ?? [];
     script.deliver();
     for (const id of survivors) {
       while (script.process(id)) script.persist(id);
       script.apply(id);
     }
     script.drop(ofCrashed);
-    underWay.push(script.network);
+    inFlight.push(script.network);
   }
   return script.nowMs - startMs;
 }
 
 const skews = Array.from({ length: 31 }, (_, ms) => ms);
 
-describe('rivals', () => {
+describe('competing candidates', () => {
   it.each(survivors)('elect a leader within 190 ms of the last heartbeat, which only %i heard', (heard) => {
     const waits = skews.map((lateMs) => msUntilLeader(crash(heard, lateMs)));
     expect(Math.max(...waits)).toBeLessThanOrEqual(190);
   });
 
-  it('of two that ask at once the lower id goes first, the other gives way', () => {
+  it('the lower id of two concurrent candidates goes first, and the other defers', () => {
     const script = crash(2, 0);
     script.advance(300);
     for (const id of survivors) script.campaign(id);
@@ -83,7 +83,7 @@ describe('rivals', () => {
     expect(script.status(3)).toMatchObject({ role: 'follower', term: 3, leaderId: 2 });
   });
 
-  it('who granted a pre-vote does not stand while that candidate is about to win', () => {
+  it('a node that granted a pre-vote does not campaign while that candidate is about to win', () => {
     const script = crash(2, 0);
     script.advance(151);
     script.tick(1, [2]);
@@ -96,7 +96,7 @@ describe('rivals', () => {
     expect(script.status(3).role).toBe('preCandidate');
   });
 
-  it('who goes first refuses a pre-vote for one heartbeat, then no longer', () => {
+  it('the candidate with priority denies a pre-vote for one heartbeat, then grants it', () => {
     const script = crash(2, 0);
     script.advance(300);
     script.campaign(2);
@@ -112,20 +112,20 @@ describe('rivals', () => {
       commit: 0,
       commitTerm: 0,
     } as const;
-    const answerOf2 = (): Message | undefined => {
+    const responseOf2 = (): Message | undefined => {
       script.step(2, { type: 'message', message: ask, senderUuid: scriptedUuid(3) });
       script.process(2);
       return script.network.pop();
     };
-    expect(answerOf2()).toMatchObject({ granted: false, remainingMs: 30 });
+    expect(responseOf2()).toMatchObject({ granted: false, remainingMs: 30 });
     script.tick(2, [2]);
-    expect(answerOf2()).toMatchObject({ granted: false, remainingMs: 10 });
+    expect(responseOf2()).toMatchObject({ granted: false, remainingMs: 10 });
     script.tick(1, [2]);
-    expect(answerOf2()).toMatchObject({ granted: true });
+    expect(responseOf2()).toMatchObject({ granted: true });
     expect(script.status(2).role).toBe('follower');
   });
 
-  it('ask again within two heartbeats where votes were split all the same', () => {
+  it('retry within two heartbeats after a split vote', () => {
     const script = crash(2, 0);
     script.advance(300);
     const notYet = ({ type }: Message): boolean => type === 'preVoteRequest';
@@ -152,7 +152,7 @@ describe('rivals', () => {
     expect(msUntilLeader(script)).toBeLessThanOrEqual(40);
   });
 
-  it('stand again soon when the first is silenced after it was let go ahead', () => {
+  it('campaign again soon when the candidate that they deferred to goes silent', () => {
     const script = crash(2, 0);
     script.advance(300);
     for (const id of survivors) script.campaign(id);
@@ -161,11 +161,8 @@ describe('rivals', () => {
     expect(msUntilLeader(script)).toBeLessThanOrEqual(140);
   });
 
-  it.each([5, 10, 20])(
-    'find a leader also where messages take %i ticks, however short the election timeout is',
-    (ticks) => {
-      const waits = skews.map((lateMs) => msUntilSlowLeader(lateMs, ticks));
-      expect(Math.max(...waits)).toBeLessThan(20_000);
-    },
-  );
+  it.each([5, 10, 20])('elect a leader when messages take %i ticks, however short the election timeout is', (ticks) => {
+    const waits = skews.map((lateMs) => msUntilSlowLeader(lateMs, ticks));
+    expect(Math.max(...waits)).toBeLessThan(20_000);
+  });
 });

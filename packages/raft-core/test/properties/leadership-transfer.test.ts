@@ -1,6 +1,6 @@
 /**
- * Hand-overs under every mishap in any order: at no moment do two nodes act. What acts here is what an operator runs: it begins with a
- * lease, goes on until the lease is over, and says when it has stopped before that.
+ * Leadership transfers under random faults: two nodes never act as leader at the same time. The actor models an
+ * operator: it starts with a lease, continues until the lease expires, and reports when it stops earlier.
  */
 import { expect, it } from 'vitest';
 import { Prng } from '../../src/core/prng.ts';
@@ -20,11 +20,11 @@ class Scene {
   readonly #acting = new Map<NodeId, Acting>();
   readonly #leases = new Map<ScriptedNode, number>();
   readonly #revocations = new Map<ScriptedNode, number>();
-  /** Nothing reaches or leaves this node; 0 for none. */
-  #away: NodeId = 0;
+  /** The partitioned node; 0 for none. */
+  #partitioned: NodeId = 0;
   readonly #copies: Message[] = [];
-  /** Processes that end, and act on no lease again. */
-  readonly #ending = new Set<ScriptedNode>();
+  /** Processes that are terminating, and act on no lease again. */
+  readonly #terminating = new Set<ScriptedNode>();
 
   constructor(seed: number) {
     this.prng = new Prng(seed, 13);
@@ -37,7 +37,7 @@ class Scene {
   actors(): readonly NodeId[] {
     for (const node of this.script.nodes) {
       const lease = node.leases.at(-1);
-      if (lease === undefined || node.leases.length === this.#leases.get(node) || this.#ending.has(node)) continue;
+      if (lease === undefined || node.leases.length === this.#leases.get(node) || this.#terminating.has(node)) continue;
       this.#leases.set(node, node.leases.length);
       this.#acting.set(node.id, { term: lease.term, untilMs: lease.validUntilMs });
     }
@@ -56,7 +56,7 @@ class Scene {
     else if (choice < 55) script.persist(id);
     else if (choice < 60) script.apply(id);
     else if (choice < 80) this.#deliverOne();
-    else if (choice < 86) this.#away = prng.below(2) * id;
+    else if (choice < 86) this.#partitioned = prng.below(2) * id;
     else if (choice < 90) this.#restart(id);
     else if (choice < 95) attempt(() => script.transfer(id, other));
     else if (choice < 97) this.#stop(id);
@@ -64,14 +64,14 @@ class Scene {
     else script.campaign(id);
   }
 
-  /** What touches the node that is away, and some more. */
+  /** Drops the messages of the partitioned node, and a few others. */
   #loses(message: Message): boolean {
     this.#remember(message);
-    const isAway = message.from === this.#away || message.to === this.#away;
-    return isAway || this.prng.below(isRoutine(message) ? 3 : 30) === 0;
+    const isPartitioned = message.from === this.#partitioned || message.to === this.#partitioned;
+    return isPartitioned || this.prng.below(isRoutine(message) ? 3 : 30) === 0;
   }
 
-  /** One of the newest, or one that was there before. */
+  /** Delivers one of the newest messages, or a duplicate of an earlier one. */
   #deliverOne(): void {
     const { network } = this.script;
     const again = this.prng.below(3) === 0;
@@ -91,12 +91,12 @@ class Scene {
     this.script.restart(id);
   }
 
-  /** After a revocation, or because the process ends. */
+  /** After a revocation, or because the process terminates. */
   #stop(id: NodeId): void {
     const node = this.script.node(id);
     const revoked = node.revoked.length > (this.#revocations.get(node) ?? 0);
     this.#revocations.set(node, node.revoked.length);
-    if (!revoked) this.#ending.add(node);
+    if (!revoked) this.#terminating.add(node);
     const term = this.#acting.get(id)?.term ?? node.revoked.at(-1);
     this.#acting.delete(id);
     if (term !== undefined) this.script.step(id, { type: 'reconcilerStopped', term });
@@ -129,7 +129,7 @@ function overlapIn(seed: number, acts: number): number | undefined {
   return undefined;
 }
 
-it('no two nodes ever act at once, whatever happens around a hand-over', { timeout: 120_000 }, () => {
+it('two nodes never act concurrently, whatever happens around a leadership transfer', { timeout: 120_000 }, () => {
   const overlaps = Array.from({ length: 1_000 }, (_, seed) => ({ seed, act: overlapIn(seed, 300) }));
   expect(overlaps.filter(({ act }) => act !== undefined)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Beside later versions, and after them: what this one does not know never lets replicas differ, and is never thrown away. */
+/** Data written by a newer version never makes replicas diverge, and is never discarded. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { ApplyLoop } from '../../src/driver/apply-loop.ts';
 import { ProposalTracker } from '../../src/driver/proposal-tracker.ts';
@@ -27,8 +27,8 @@ function imageOf(...bytes: readonly number[]): SnapshotSource {
   };
 }
 
-describe('what a later version wrote', () => {
-  it('into the log, as a command, ends the node, which applies nothing behind it', async () => {
+describe('data in a newer format', () => {
+  it('in a log command stops the node, which applies nothing after it', async () => {
     const node = await world.start(2, { voters: [1, 2, 3] });
     const data = Uint8Array.of(3, 9, 9);
     node.receive(append({ entries: [{ ...entry(2, 2), data }, entry(3, 2)], commit: 3 }));
@@ -40,7 +40,7 @@ describe('what a later version wrote', () => {
   it.each([
     { part: 'image', bytes: [255, 0, 0, 2] },
     { part: 'session table', bytes: [0, 0, 0, 4, 255, 0, 0, 2] },
-  ])('into a snapshot, as its $part, is refused by name and not called damaged', async ({ part, bytes }) => {
+  ])('in the $part of a snapshot fails with STORAGE_FORMAT_NEWER, not as corrupt', async ({ part, bytes }) => {
     const loop = new ApplyLoop(new MemoryStateMachine(), new ProposalTracker());
     await expect(loop.restore(imageOf(...bytes), { signal })).rejects.toMatchObject({
       ...later,
@@ -52,11 +52,11 @@ describe('what a later version wrote', () => {
 describe('the protocol that a leader may use in the log', () => {
   const hello = { clusterId: 'c', generation: 1, startCount: 1, bootId: 'b', promiseMs: 150, protocolMin: 1 };
 
-  it('is the newest that every member has said to speak', async () => {
+  it('is the newest that every member has announced', async () => {
     const leader = await world.three();
     const { id } = leader.driver.status();
     const { max } = protocolVersions;
-    Object.assign(protocolVersions, { max: max + 2 }); // as a later version would have it
+    Object.assign(protocolVersions, { max: max + 2 }); // as in a newer version
     try {
       expect(leader.driver.protocol).toBe(max);
       const others = [1, 2, 3].filter((other) => other !== id) as [number, number];

@@ -1,4 +1,4 @@
-/** Questions, loss and return of peers, cancellation, and what is left at the end. */
+/** Lifecycle cases: Identify and Join, loss and return of peers, cancellation, and cleanup. */
 import { RaftError } from '../../errors.ts';
 import { codeOf } from '../suite-framework.ts';
 import { append, SuiteNode, wait, type TransportCase } from './suite-node.ts';
@@ -8,9 +8,9 @@ cancelled.abort(new RaftError('RAFT_STOPPED', 'cancelled'));
 const aborted = { signal: cancelled.signal };
 const request = { clusterId: '', member: { id: 1, uuid: 'uuid-1' } } as const;
 
-export const lifeCases: readonly TransportCase[] = [
+export const lifecycleCases: readonly TransportCase[] = [
   {
-    name: 'any node answers who it is and whether one may join',
+    name: 'any node responds to Identify and Join',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1, { clusterId: '', generation: 0 });
       const b = await SuiteNode.start(fixture, 2);
@@ -25,7 +25,7 @@ export const lifeCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'questions to a node that is not there fail, and cancelled ones end with the reason',
+    name: 'calls to an unreachable node fail, and cancelled calls reject with the abort reason',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -48,7 +48,7 @@ export const lifeCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'a peer that goes away is reported, and is connected again when it is back',
+    name: 'a peer that stops is reported as unreachable, and is reconnected after its restart',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
@@ -63,7 +63,7 @@ export const lifeCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'naming the same peers again changes nothing',
+    name: 'setPeers is idempotent',
     run: async (fixture, expect) => {
       const a = await SuiteNode.start(fixture, 1);
       const b = await SuiteNode.start(fixture, 2);
