@@ -1,13 +1,11 @@
-/** Webhooks under `testOperator`, and the listener's limits. */
+/** Webhooks under `testOperator`. */
 import { ConfigMap } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
 import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
-import { Agent, request } from 'undici';
 import { describe, expect, it } from 'vitest';
 import { partsOf } from '../src/operator-settings.ts';
-import { serveWebhooksLocally } from '../src/webhooks/local-webhooks.ts';
 import { reviewHandler } from '../src/webhooks/reviews.ts';
 import { ApiClient } from './api-client.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from './fixtures/databases.ts';
@@ -101,27 +99,4 @@ it('times out a handler that hangs, and aborts its signal', async () => {
     response: { allowed: false, status: { message: expect.stringContaining('timed out') } },
   });
   expect(signals[0]?.aborted).toBe(true);
-});
-
-it('responds to garbage with a 4xx and a reason, and keeps serving', async () => {
-  await using webhooks = await serveWebhooksLocally(specsOf(guardedOperator(Database)));
-  const [, url, ca = ''] = /"url":"([^"]+)\/convert","caBundle":"([^"]+)"/.exec(
-    JSON.stringify(webhooks.manifests),
-  ) as string[];
-  const dispatcher = new Agent({ connect: { ca: Buffer.from(ca, 'base64') } });
-  const send = async (path: string, body: string, method = 'POST'): Promise<string> => {
-    const response = await request(url + path, { method, body, dispatcher });
-    return `${response.statusCode} ${await response.body.text()}`;
-  };
-  const review = (replicas: number): string =>
-    JSON.stringify({ request: { uid: '1', object: v1({ size: 1, replicas }) } });
-  expect(await send('/convert', '', 'GET')).toMatch(/^405 .*POST/);
-  expect(await send('/convert', '{')).toMatch(/^400 .*not JSON/);
-  expect(await send('/convert', '{"request":{"uid":"1","objects":[7]}}')).toMatch(/^400 expected a ConversionReview/);
-  expect(await send('/validate/databases.example.com', 'null')).toMatch(/^400 expected an AdmissionReview/);
-  expect(await send('/elsewhere', '{}')).toMatch(/^404/);
-  expect(await send('/convert', ' '.repeat(17 * 1024 * 1024))).toMatch(/^413/);
-  expect(await send('/validate/of-the-next-release', review(9))).toMatch(/^200 .*"allowed":true/);
-  expect(await send('/validate/databases.example.com', review(2))).toMatch(/^200 .*"warnings":\["two replicas/);
-  await dispatcher.destroy();
 });

@@ -109,7 +109,8 @@ async function scaled(review: ReviewRequest, context: ScaleContext): Promise<Rev
 function checkFinding(finding: unknown): Finding {
   const [field, message, warning] = ['field', 'message', 'warning'].map((name) => memberOf(finding, name));
   if (typeof field === 'string' && typeof message === 'string') return { field, message };
-  if (typeof warning === 'string') return { warning };
+  // The API server drops a warning that has a control character.
+  if (typeof warning === 'string') return { warning: warning.replaceAll(/\p{Cc}+/gu, ' ').trim() };
   const fix = 'return { field, message }, { warning }, a list of them, or nothing';
   throw new RuntimeError('WEBHOOK_FAILED', `.validate() returned ${JSON.stringify(finding)}; ${fix}`);
 }

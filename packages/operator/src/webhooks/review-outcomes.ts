@@ -1,9 +1,10 @@
-/** Counts the outcomes of reviews, and logs their errors. */
-import type { Counter, Logger, Metrics } from '@k8sop/runtime';
+/** Counts and times reviews, and logs their errors. */
+import type { Counter, Histogram, Logger, Metrics } from '@k8sop/runtime';
 
 export class ReviewOutcomes {
   readonly #logger: Logger;
   readonly #requests: Counter;
+  readonly #durations: Histogram;
 
   constructor({ logger, metrics }: { readonly logger: Logger; readonly metrics: Metrics }) {
     this.#logger = logger;
@@ -12,6 +13,17 @@ export class ReviewOutcomes {
       help: 'Webhook requests by result: allowed, denied or error.',
       labels: ['webhook', 'result'],
     });
+    this.#durations = metrics.histogram({
+      name: 'k8sop_webhook_duration_seconds',
+      help: 'Time from a complete webhook request to its response.',
+      labels: ['webhook'],
+      buckets: [0.001, 0.005, 0.025, 0.1, 0.5, 1, 2.5, 5, 10, 30],
+    });
+  }
+
+  /** `startMs` is a value of `performance.now()`. */
+  timed(webhook: string, startMs: number): void {
+    this.#durations.observe((performance.now() - startMs) / 1_000, { webhook });
   }
 
   decided(webhook: string, result: 'allowed' | 'denied'): void {

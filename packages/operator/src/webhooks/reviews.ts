@@ -25,7 +25,11 @@ export interface ReviewPorts {
   readonly timeoutMs?: number;
 }
 
-export type ReviewHandler = (path: string, body: string) => Reply | Promise<Reply>;
+/** Never rejects. */
+export type ReviewHandler = (path: string, body: string) => Promise<Reply>;
+
+/** The metrics' label for all paths that this release lacks: clients choose those. */
+const unknownWebhook = 'unknown';
 
 export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts): ReviewHandler {
   const outcomes = new ReviewOutcomes(ports);
@@ -34,14 +38,22 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
   for (const [path, decide] of decisions(specs, converters, ports)) {
     routes.set(path, admissionRoute(path, decide, outcomes));
   }
-  return (path, body) => {
-    const route = routes.get(path);
-    if (route !== undefined) return route(body);
-    // A handler that the next release adds, or that an earlier one had: this release has no objection.
-    if ([guardPath, validationPath, defaultingPath].some((prefix) => path.startsWith(prefix))) {
-      return admissionRoute(path, undefined, outcomes)(body);
+  // A handler that the next release adds, or that an earlier one had: this release has no objection.
+  const ofOtherRelease = admissionRoute(unknownWebhook, undefined, outcomes);
+  return async (path, body) => {
+    const isAdmission = (): boolean =>
+      [guardPath, validationPath, defaultingPath].some((prefix) => path.startsWith(prefix));
+    const route = routes.get(path) ?? (isAdmission() ? ofOtherRelease : undefined);
+    if (route === undefined) return { code: 404, body: 'no webhook has this path' };
+    const webhook = route === ofOtherRelease ? unknownWebhook : path;
+    const startMs = performance.now();
+    try {
+      return await route(body);
+    } catch (error) {
+      return { code: 500, body: `the webhook failed: ${outcomes.failed(webhook, error)}` };
+    } finally {
+      outcomes.timed(webhook, startMs);
     }
-    return { code: 404, body: 'no webhook has this path' };
   };
 }
 

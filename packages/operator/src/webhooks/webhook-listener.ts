@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { getHeapStatistics } from 'node:v8';
 import { RuntimeError } from '@k8sop/runtime';
+import { parsedSizeOf } from './parsed-size.ts';
 import type { ReviewHandler } from './reviews.ts';
 import type { Reply } from './webhook-route.ts';
 
@@ -18,6 +20,9 @@ export interface ListenerAddress {
 const maxBodyBytes = 16 * 1024 * 1024;
 /** Of all requests in flight, so that many large ones cannot exhaust the pod's memory. */
 const maxBufferedBytes = 64 * 1024 * 1024;
+/** Of all parsed reviews in flight. Conversions and patches copy a review several times, and the caches need the heap, too. */
+const parsedShareOfHeap = 1 / 8;
+const busy: Reply = { code: 429, body: 'too many large requests' };
 const receiveTimeoutMs = 10_000;
 /** Longer than the 90 s of Go's client, so that the API server never reuses a connection just as we close it. */
 const keepAliveTimeoutMs = 120_000;
@@ -25,11 +30,14 @@ const keepAliveTimeoutMs = 120_000;
 export class WebhookListener implements AsyncDisposable {
   readonly #server: Server;
   readonly #handle: ReviewHandler;
+  readonly #maxParsedBytes: number;
+  #parsedBytes = 0;
   #bufferedBytes = 0;
   #isDraining = false;
 
-  constructor(handle: ReviewHandler) {
+  constructor(handle: ReviewHandler, heapLimitBytes: number = getHeapStatistics().heap_size_limit) {
     this.#handle = handle;
+    this.#maxParsedBytes = Math.floor(heapLimitBytes * parsedShareOfHeap);
     const limits = {
       handshakeTimeout: receiveTimeoutMs,
       headersTimeout: receiveTimeoutMs,
@@ -78,8 +86,7 @@ export class WebhookListener implements AsyncDisposable {
       size += chunk.length;
       this.#bufferedBytes += chunk.length;
       if (size > maxBodyBytes) this.#send(response, { code: 413, body: `the body exceeds ${maxBodyBytes} bytes` });
-      else if (this.#bufferedBytes > maxBufferedBytes)
-        this.#send(response, { code: 429, body: 'too many large requests' });
+      else if (this.#bufferedBytes > maxBufferedBytes) this.#send(response, busy);
       else chunks.push(chunk);
       if (response.headersSent) chunks.length = 0;
     });
@@ -89,11 +96,17 @@ export class WebhookListener implements AsyncDisposable {
   }
 
   async #respond(url: string, body: Buffer, response: ServerResponse): Promise<void> {
-    try {
-      this.#send(response, await this.#handle(url.split('?', 1)[0] ?? '', body.toString()));
-    } catch {
-      this.#send(response, { code: 400, body: 'the review cannot be processed; it may be nested too deeply' });
+    const size = parsedSizeOf(body, this.#maxParsedBytes);
+    if (size > this.#maxParsedBytes) {
+      const problem = `parsing the body would need more than ${this.#maxParsedBytes} bytes; raise the memory limit of the operator`;
+      return this.#send(response, { code: 413, body: problem });
     }
+    if (this.#parsedBytes + size > this.#maxParsedBytes) return this.#send(response, busy);
+    // A handler holds its review even after the client has disconnected.
+    this.#parsedBytes += size;
+    const reply = await this.#handle(url.split('?', 1)[0] ?? '', body.toString());
+    this.#parsedBytes -= size;
+    this.#send(response, reply);
   }
 
   #send(response: ServerResponse, { code, body }: Reply): void {
