@@ -252,6 +252,9 @@ importers:
       '@k8sop/operator':
         specifier: workspace:*
         version: link:../packages/operator
+      '@k8sop/raft-core':
+        specifier: workspace:*
+        version: link:../packages/raft-core
       '@k8sop/runtime':
         specifier: workspace:*
         version: link:../packages/runtime

@@ -14,7 +14,7 @@ import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { WebApp } from 'webapp-operator/src/operator.ts';
 import { ApiClient, type Thing } from '../packages/operator/test/api-client.ts';
 import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
-import { type OperatorProcess, startOperator } from './operator-process.ts';
+import { Replica } from '../e2e/harness/replica.ts';
 import { planNextRelease } from './plan-next-release.ts';
 import { StepError, Storyteller } from '../e2e/harness/storyteller.ts';
 
@@ -27,7 +27,7 @@ const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 let starting: Promise<ApiServer> | undefined;
 let cluster: ApiClient | undefined;
-let operator: OperatorProcess | undefined;
+let operator: Replica | undefined;
 let failure: StepError | undefined;
 
 const options = readOptions();
@@ -44,7 +44,7 @@ try {
   if (!(error instanceof StepError)) throw error;
   if (!over.aborted) failure = error;
 } finally {
-  if (failure) operator?.kill();
+  if (failure) operator?.signal('SIGKILL');
   else await operator?.stop();
   const api = await starting?.catch(() => undefined); // an interrupted start would go on and keep the process alive
   await cluster?.[Symbol.asyncDispose]();
@@ -97,8 +97,14 @@ async function installCrd(): Promise<string> {
 }
 
 async function launchOperator(): Promise<string> {
-  operator = startOperator(join(scratch, 'kubeconfig'));
-  await operator.logged('controller leads');
+  const command = [join(import.meta.dirname, '../apps/webapp-operator/src/main.ts')];
+  operator = new Replica({
+    ordinal: 0,
+    command,
+    env: { KUBECONFIG: join(scratch, 'kubeconfig'), K8SOP_PROBE_PORT: '0' },
+  });
+  operator.start();
+  await operator.leads();
   return `process ${operator.pid} watches WebApps; its only input is a kubeconfig`;
 }
 
@@ -135,7 +141,7 @@ async function deleteOne(): Promise<string> {
 }
 
 async function stopOperator(): Promise<string> {
-  const code = await operator?.stop();
+  const code = (await operator?.stop())?.code;
   if (code !== 0) throw new Error(`the operator exited with code ${code}`);
   return 'the operator shut down gracefully on SIGTERM and exited with 0';
 }
@@ -152,7 +158,7 @@ async function stayUp(): Promise<void> {
 function report(): void {
   if (failure) {
     console.error(`\nstep "${failure.step}" failed: ${failure.message}\n`);
-    if (operator) console.error(`The operator's last lines:\n${operator.tail()}\n`);
+    if (operator) console.error(`The operator's last lines:\n${operator.tail}\n`);
     if (options.json) console.log(JSON.stringify({ ok: false, steps, failed: failure.step, error: failure.message }));
     process.exitCode = 1;
   } else if (over.aborted && options.once) {
@@ -203,7 +209,7 @@ function readOptions(): { once: boolean; json: boolean } {
 
 /** Ends at once. */
 function leave(): never {
-  operator?.kill();
+  operator?.signal('SIGKILL');
   rmSync(scratch, { recursive: true, force: true });
   process.exit(1);
 }

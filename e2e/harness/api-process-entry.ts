@@ -23,7 +23,7 @@ const api = await startApiServer({
   traceSize: 50_000,
   host: process.argv[2] ?? '127.0.0.1',
 });
-const report = (message: ApiReport): void => void process.send?.(message);
+const report = (message: ApiReport): void => void (process.connected && process.send?.(message));
 
 function drain(): void {
   const writes: FencedWrite[] = [];
@@ -38,20 +38,33 @@ function drain(): void {
   if (writes.length + refused.length > 0) report({ type: 'writes', writes, refused });
 }
 
-async function obey(command: ApiCommand): Promise<void> {
+let endOutage = async (): Promise<void> => {};
+
+async function execute(command: ApiCommand): Promise<void> {
   switch (command.type) {
-    case 'outage':
+    case 'down': {
       drain();
-      await api.restart(() => new Promise((up) => setTimeout(up, command.ms)));
-      report({ type: 'up' });
-      return;
+      const [down, up] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const restarted = api.restart(() => {
+        down.resolve();
+        return up.promise;
+      });
+      endOutage = () => {
+        up.resolve();
+        return restarted;
+      };
+      return await down.promise;
+    }
+    case 'up':
+      return await endOutage();
+    case 'inject':
+      return void api.inject(...command.fault);
     case 'collect':
-      globalThis.gc?.();
-      report({ type: 'collected' });
-      return;
+      return globalThis.gc?.();
     case 'stop':
       clearInterval(timer);
       drain();
+      await endOutage();
       await api.stop();
       process.disconnect();
   }
@@ -66,5 +79,8 @@ function everyTurn(): void {
 }
 
 const timer = setInterval(everyTurn, drainEveryMs);
-process.on('message', (command: ApiCommand) => void obey(command));
+let queue = Promise.resolve();
+process.on('message', (command: ApiCommand) => {
+  queue = queue.then(() => execute(command)).then(() => report({ type: 'done' }));
+});
 report({ type: 'started', url: api.url, ca: api.ca, token, kubeconfig: api.kubeconfig() });

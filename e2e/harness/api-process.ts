@@ -1,7 +1,9 @@
 /** The embedded API server in a process of its own, and what it reports: every fenced write, in the server's order. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type { ApiServer } from '@k8sop/apiserver';
 import type { ApiAccess } from '../../packages/operator/test/api-client.ts';
 import { type FencedWrite, FenceOracle } from './fence-oracle.ts';
 import { nodeArguments } from './package-sources.ts';
@@ -10,8 +12,7 @@ export type ApiReport =
   | ({ readonly type: 'started'; readonly kubeconfig: string } & ApiAccess)
   | { readonly type: 'writes'; readonly writes: readonly FencedWrite[]; readonly refused: readonly FencedWrite[] }
   | ({ readonly type: 'paused' } & Pause)
-  | { readonly type: 'collected' }
-  | { readonly type: 'up' };
+  | { readonly type: 'done' };
 
 /** A time in which the server did nothing, in `hostMs`. */
 export interface Pause {
@@ -20,7 +21,8 @@ export interface Pause {
 }
 
 export type ApiCommand =
-  | { readonly type: 'outage'; readonly ms: number }
+  | { readonly type: 'down' | 'up' }
+  | { readonly type: 'inject'; readonly fault: Parameters<ApiServer['inject']> }
   | { readonly type: 'collect' }
   | { readonly type: 'stop' };
 
@@ -36,8 +38,9 @@ export interface ApiProcess {
   nextWrite(when: (write: FencedWrite) => boolean): Promise<FencedWrite>;
   /** Told of each write from now on. @returns stops telling. */
   onWrite(listener: (write: FencedWrite) => void): () => void;
-  /** Breaks every connection and refuses new ones for so long; resolves when the server is back, its objects kept. */
-  outage(ms: number): Promise<void>;
+  /** Breaks every connection and refuses new ones for so many milliseconds, or while a function runs. The objects are kept. */
+  outage(during: number | (() => Promise<void>)): Promise<void>;
+  inject(...fault: Parameters<ApiServer['inject']>): Promise<void>;
   /** For up to some tenths of a second the server answers no request: better before a measurement than within it. */
   collectGarbage(): Promise<void>;
   stop(): Promise<void>;
@@ -67,12 +70,10 @@ export async function startApiProcess({ host, signal }: ApiProcessOptions): Prom
   const refused: FencedWrite[] = [];
   const pauses: Pause[] = [];
   const started = Promise.withResolvers<Extract<ApiReport, { type: 'started' }>>();
-  let up = Promise.withResolvers<void>();
-  let collected = Promise.withResolvers<void>();
+  const pending: (() => void)[] = [];
   child.on('message', (report: ApiReport) => {
     if (report.type === 'started') started.resolve(report);
-    else if (report.type === 'up') up.resolve();
-    else if (report.type === 'collected') collected.resolve();
+    else if (report.type === 'done') pending.shift()?.();
     else if (report.type === 'paused') keep(pauses, report);
     else {
       keep(refused, ...report.refused);
@@ -83,7 +84,11 @@ export async function startApiProcess({ host, signal }: ApiProcessOptions): Prom
     }
   });
   void exited.then(([code]) => started.reject(new Error(`the API server exited with code ${code}`)));
-  const tell = (command: ApiCommand): void => void child.send(command);
+  /** Resolves when the command is done. If the server has exited, the next request fails instead. */
+  const order = async (command: ApiCommand): Promise<void> => {
+    if (child.connected) child.send(command);
+    await Promise.race([new Promise<void>((done) => pending.push(done)), exited]);
+  };
   const { kubeconfig, url, ca, token } = await started.promise;
 
   return {
@@ -112,20 +117,14 @@ export async function startApiProcess({ host, signal }: ApiProcessOptions): Prom
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    async outage(ms) {
-      up = Promise.withResolvers<void>();
-      tell({ type: 'outage', ms });
-      await up.promise;
+    async outage(during) {
+      await order({ type: 'down' });
+      await (typeof during === 'number' ? delay(during) : during());
+      await order({ type: 'up' });
     },
-    async collectGarbage() {
-      collected = Promise.withResolvers<void>();
-      tell({ type: 'collect' });
-      await Promise.race([collected.promise, exited]); // a server that has gone fails the next request
-    },
-    async stop() {
-      if (child.connected) tell({ type: 'stop' });
-      await exited;
-    },
+    inject: (...fault) => order({ type: 'inject', fault }),
+    collectGarbage: () => order({ type: 'collect' }),
+    stop: () => order({ type: 'stop' }),
   };
 }
 

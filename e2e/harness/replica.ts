@@ -1,10 +1,12 @@
 /**
  * One replica of the operator, as a pod would run it: a process of its own with a name, a data directory and the addresses of
- * its peers. It leads its own process group, so a Ctrl-C in the terminal reaches only us; we send one SIGTERM.
+ * its peers. It leads its own process group, so a Ctrl-C in the terminal reaches only us. If we are killed, its IPC channel closes,
+ * and it terminates itself.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { request } from 'undici';
 import { hostMs } from './host-clock.ts';
 
@@ -32,7 +34,10 @@ export interface ReplicaOptions {
 }
 
 const tailLength = 40;
-const endLimitMs = 10_000;
+const logLimitMs = 90_000;
+const endWithParent = `--import=data:text/javascript,${encodeURIComponent(
+  "process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); process.channel?.unref();",
+)}`;
 
 export class Replica implements AsyncDisposable {
   readonly ordinal: number;
@@ -44,6 +49,7 @@ export class Replica implements AsyncDisposable {
   readonly #waiting = new Set<(line: LogLine) => void>();
   #probePort = 0;
   #readiness = '';
+  #stderr = '';
   #starts = 0;
   #closed = false;
 
@@ -75,32 +81,50 @@ export class Replica implements AsyncDisposable {
     return this.#seen;
   }
 
+  /** The end of what this start wrote there. */
+  get stderr(): string {
+    return this.#stderr;
+  }
+
   /** `extra` is added to the environment of this start alone. */
   start(extra: Readonly<Record<string, string>> = {}): void {
     if (this.running) throw new Error(`replica ${this.ordinal} runs already`);
     if (this.#closed) throw new Error(`replica ${this.ordinal} was stopped permanently`);
     const { command, env, prefix = [] } = this.#options;
-    const [program = process.execPath, ...args] = [...prefix, process.execPath, ...command];
+    const [program = process.execPath, ...args] = [...prefix, process.execPath, endWithParent, ...command];
     this.#starts += 1;
     this.#probePort = 0;
     this.#readiness = '';
     this.#seen = [];
+    this.#stderr = '';
     const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
     const child = spawn(program, args, {
       env: { PATH, HOME, NODE_COMPILE_CACHE, ...env, ...extra },
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,
     });
     this.#child = child;
-    this.#exited = once(child, 'exit');
-    for (const stream of [child.stdout, child.stderr])
-      createInterface({ input: stream }).on('line', (line) => this.#read(line));
+    const streams = [child.stdout, child.stderr] as Readable[];
+    this.#exited = Promise.all([once(child, 'exit'), ...streams.map((stream) => once(stream, 'close'))]);
+    for (const input of streams) createInterface({ input }).on('line', (line) => this.#read(line));
+    child.stderr?.on('data', (chunk) => (this.#stderr = `${this.#stderr}${chunk}`.slice(-20_000)));
   }
 
   /** @returns when the signal had been sent, in `hostMs`. */
-  signal(name: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'): number {
+  signal(name: NodeJS.Signals): number {
     this.#child?.kill(name);
     return hostMs();
+  }
+
+  /** Sends the signal and waits for the exit. */
+  async stop(name: NodeJS.Signals = 'SIGTERM'): Promise<{ readonly code: number | null; readonly afterMs: number }> {
+    const sentMs = this.signal(name);
+    return { code: await this.ended(), afterMs: hostMs() - sentMs };
+  }
+
+  /** Closes our end of its stdout, as a log collector does when it exits. */
+  closeOutput(): void {
+    this.#child?.stdout?.destroy();
   }
 
   /** Resolves with the exit code; null after a signal. */
@@ -113,7 +137,10 @@ export class Replica implements AsyncDisposable {
   async logged(when: (line: LogLine) => boolean): Promise<LogLine> {
     const found = this.#seen.find(when);
     if (found !== undefined) return found;
-    const { promise, resolve } = Promise.withResolvers<LogLine>();
+    const { promise, resolve, reject } = Promise.withResolvers<LogLine>();
+    const fail = (): void =>
+      reject(new Error(`replica ${this.ordinal} did not log the line. Its last lines:\n${this.tail}`));
+    const limit = setTimeout(fail, logLimitMs);
     const look = (line: LogLine): void => {
       if (when(line)) resolve(line);
     };
@@ -124,8 +151,19 @@ export class Replica implements AsyncDisposable {
       });
       return await Promise.race([promise, ended]);
     } finally {
+      clearTimeout(limit);
       this.#waiting.delete(look);
     }
+  }
+
+  /** Resolves when it leads, so that its caches have synced. */
+  async leads(): Promise<void> {
+    await this.logged(({ msg }) => msg === 'controller leads');
+  }
+
+  async probeUrl(): Promise<string> {
+    await this.logged(() => this.#probePort !== 0);
+    return `http://${this.#options.probeHost ?? '127.0.0.1'}:${this.#probePort}`;
   }
 
   /** Resolves once the readiness probe says yes: a leader is known and this replica has caught up. */
@@ -142,12 +180,7 @@ export class Replica implements AsyncDisposable {
   async probe(): Promise<boolean> {
     if (this.#probePort === 0) return false;
     try {
-      const { statusCode, body } = await request(
-        `http://${this.#options.probeHost ?? '127.0.0.1'}:${this.#probePort}/readyz?verbose`,
-        {
-          headersTimeout: 2_000,
-        },
-      );
+      const { statusCode, body } = await request(`${await this.probeUrl()}/readyz?verbose`, { headersTimeout: 2_000 });
       this.#readiness = await body.text();
       return statusCode === 200;
     } catch {
@@ -155,15 +188,10 @@ export class Replica implements AsyncDisposable {
     }
   }
 
-  /** Ends it for good, with SIGTERM first; a later start throws. */
+  /** Kills it; a later start throws. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
-    if (!this.running) return;
-    this.signal('SIGCONT');
-    this.signal('SIGTERM');
-    const limit = setTimeout(() => this.signal('SIGKILL'), endLimitMs);
-    await this.ended();
-    clearTimeout(limit);
+    await this.stop('SIGKILL');
   }
 
   #read(text: string): void {

@@ -1,13 +1,15 @@
 /**
- * A whole experiment: API server, replicas, and the oracle that watches them. Everything it starts ends with it, even when it is
+ * A whole cluster: API server, replicas, and the oracle that watches them. Everything it starts ends with it, even when it is
  * interrupted or fails halfway through `open`.
  */
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
+import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import type { MembershipRecord } from '../../packages/operator/src/leader-election/raft/bootstrap/membership-config-map.ts';
+import { scaleStatefulSet } from '../../packages/operator/test/scale-stateful-set.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
 import { type ApiProcess, startApiProcess } from './api-process.ts';
@@ -31,12 +33,6 @@ export interface StageOptions {
   readonly dnsLagMs?: number | undefined;
   readonly signal: AbortSignal;
   readonly onLine?: (line: LogLine) => void;
-}
-
-export interface ClusterRecord {
-  readonly clusterId: string;
-  readonly voters: readonly { readonly id: number; readonly uuid: string }[];
-  readonly pendingVoters: unknown;
 }
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -96,6 +92,11 @@ export class Stage implements AsyncDisposable {
     return new Stage({ directory, server, api, replicas }, surroundings, options, opened.move());
   }
 
+  /** The path of the administrator's kubeconfig. */
+  get kubeconfig(): string {
+    return join(this.directory, 'kubeconfig');
+  }
+
   replica(ordinal: number): Replica {
     const replica = this.replicas[ordinal];
     if (replica === undefined) throw new Error(`there is no replica ${ordinal}`);
@@ -144,9 +145,22 @@ export class Stage implements AsyncDisposable {
     }
   }
 
+  /** The port of each replica for its peers. */
+  get peerPorts(): number[] {
+    return this.#peers.split(',').map((peer) => Number(peer.split(':')[1]));
+  }
+
+  start(...ordinals: readonly number[]): void {
+    for (const ordinal of ordinals) this.replica(ordinal).start();
+  }
+
+  async kill(...ordinals: readonly number[]): Promise<void> {
+    await Promise.all(ordinals.map((ordinal) => this.replica(ordinal).stop('SIGKILL')));
+  }
+
   /** Starts these replicas and waits until each is ready. */
   async startAll(ordinals: readonly number[] = this.replicas.map(({ ordinal }) => ordinal)): Promise<void> {
-    for (const ordinal of ordinals) this.replica(ordinal).start();
+    this.start(...ordinals);
     await Promise.all(ordinals.map((ordinal) => this.replica(ordinal).ready(this.signal)));
   }
 
@@ -165,45 +179,38 @@ export class Stage implements AsyncDisposable {
    * Resolves when that many vote and none of them is a replica that was wiped since: until then the loss of one more may be
    * the loss of the majority.
    */
-  async awaitVoters(count: number): Promise<void> {
-    await this.api.until(configMaps, (byName) => {
-      const voters = votersOf(byName.get(recordName));
-      return voters.length === count && !voters.some(({ uuid }) => this.#wiped.has(uuid));
-    });
+  awaitVoters(count: number, generation?: number): Promise<MembershipRecord> {
+    return this.record(
+      (record) =>
+        record.voters.length === count &&
+        record.generation === (generation ?? record.generation) &&
+        !record.voters.some(({ uuid }) => this.#wiped.has(uuid)),
+    );
   }
 
   /** The content of the membership ConfigMap, once no change is pending and the condition holds. */
-  async record(wanted: (record: ClusterRecord) => boolean = () => true): Promise<ClusterRecord> {
+  async record(wanted: (record: MembershipRecord) => boolean = () => true): Promise<MembershipRecord> {
     const byName = await this.api.until(configMaps, (found) => {
       const record = recordOf(found.get(recordName));
       return record?.pendingVoters === null && wanted(record);
     });
-    return recordOf(byName.get(recordName)) as ClusterRecord;
+    return recordOf(byName.get(recordName)) as MembershipRecord;
   }
 
   async deleteMembershipConfigMap(): Promise<void> {
     await this.api.delete(`${configMaps}/${recordName}`);
   }
 
-  /** Says in a StatefulSet how many replicas are wanted. Starting and stopping them is up to the caller. */
-  async scale(replicas: number): Promise<void> {
-    if ((await this.api.get(`${statefulSets}/${operatorName}`)) !== undefined) {
-      await this.api.patch(`${statefulSets}/${operatorName}`, { spec: { replicas } });
-      return;
-    }
-    const labels = { app: operatorName };
-    const containers = [{ name: 'operator', image: 'webapp-operator:1' }];
-    await this.api.create(statefulSets, {
-      apiVersion: 'apps/v1',
-      kind: 'StatefulSet',
-      metadata: { name: operatorName },
-      spec: {
-        replicas,
-        serviceName: peerServiceName,
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: { containers } },
-      },
-    });
+  /** Sets the StatefulSet's replicas and first ordinal. The caller starts and stops the processes. */
+  async scale(replicas: number, { from: start = 0 } = {}): Promise<void> {
+    await scaleStatefulSet(this.api, { name: operatorName, replicas, start });
+  }
+
+  /** Reports in the StatefulSet's status how many pods exist. */
+  async reportPods(replicas: number): Promise<void> {
+    const path = `${statefulSets}/${operatorName}`;
+    const observedGeneration = (await this.api.get(path))?.metadata.generation;
+    await this.api.patch(`${path}/status`, { status: { replicas, observedGeneration } });
   }
 
   dataDirectory(ordinal: number): string {
@@ -232,7 +239,7 @@ export class Stage implements AsyncDisposable {
     return this.#resources.use(new Replica({ ...options, env }));
   }
 
-  /** The end: SIGTERM to all, SIGKILL to those that take over 10 s, then the server. Idempotent. */
+  /** Kills the replicas, then stops the server. Idempotent. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#resources.disposeAsync();
   }
@@ -299,12 +306,12 @@ const diskDirectory = (directory: string, ordinal: number): string => join(direc
 const dataDirectory = (directory: string, ordinal: number): string => join(diskDirectory(directory, ordinal), 'data');
 
 /** The ConfigMap's only key holds the record of the cluster. */
-function recordOf(configMap: Thing | undefined): ClusterRecord | undefined {
+function recordOf(configMap: Thing | undefined): MembershipRecord | undefined {
   const [text] = Object.values(configMap?.data ?? {});
-  return text === undefined ? undefined : (JSON.parse(text) as ClusterRecord);
+  return text === undefined ? undefined : (JSON.parse(text) as MembershipRecord);
 }
 
-function votersOf(configMap: Thing | undefined): ClusterRecord['voters'] {
+function votersOf(configMap: Thing | undefined): MembershipRecord['voters'] {
   return recordOf(configMap)?.voters ?? [];
 }
 

@@ -22,8 +22,8 @@ const maxUnderWay = 8;
 export const webappName = (index: number): string => `app-${String(index).padStart(2, '0')}`;
 
 /** Creates the objects. */
-export async function createWebApps(api: ApiClient, count: number): Promise<void> {
-  for (let index = 0; index < count; index++) {
+export async function createWebApps(api: ApiClient, count: number, { from = 0 } = {}): Promise<void> {
+  for (let index = from; index < count; index++) {
     await api.create(webappsPath, WebApp.manifest(webappName(index), { spec: { image: 'nginx:1', replicas: 1 } }));
   }
 }

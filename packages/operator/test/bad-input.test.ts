@@ -6,7 +6,6 @@ import { Container, Deployment, isBuilderError, Service } from '@k8sop/builders'
 import { Action, type Context, isRuntimeError, Manager, Operator } from '@k8sop/operator';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp } from './fixtures/web-app.ts';
-import { OperatorProcess } from './operator-process.ts';
 import { RunningOperator } from './running-operator.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 
@@ -32,22 +31,13 @@ describe('kubeconfig', () => {
     { what: 'without current context', text: 'apiVersion: v1\nkind: Config\nclusters: []\n', names: 'current-context' },
   ];
 
-  it.each(cases)('$what: run() rejects with a code, names the file, and the process exits 1', async (one) => {
+  it.each(cases)('$what: run() rejects with a code, and names the file', async (one) => {
     const file = join(directory, one.what.replaceAll(' ', '-'));
     await Promise.all([one.text].filter((text) => text !== undefined).map((text) => writeFile(file, text)));
     const failure: unknown = await operator.run({ kubeconfig: file }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: 'KUBECONFIG_INVALID' });
     expect(String(failure)).toContain(file);
     expect(String(failure)).toContain(one.names);
-    await using child = new OperatorProcess('./fixtures/operator-main.ts', { KUBECONFIG: file });
-    expect(await child.exitCode()).toBe(1);
-    expect(child.stderr).toContain('KUBECONFIG_INVALID');
-  });
-
-  it('refuses a probe port in the environment that is none', async () => {
-    await using child = new OperatorProcess('./fixtures/operator-main.ts', { K8SOP_PROBE_PORT: 'http' });
-    expect(await child.exitCode()).toBe(1);
-    expect(child.stderr).toContain('K8SOP_PROBE_PORT: "http" is not a port');
   });
 });
 

@@ -17,7 +17,6 @@ import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp, type WebAppObject } from './fixtures/web-app.ts';
-import { OperatorProcess } from './operator-process.ts';
 import { RunningOperator } from './running-operator.ts';
 import { Tally } from './tally.ts';
 import { paths, type TestCluster, type Thing } from './test-cluster.ts';
@@ -456,29 +455,3 @@ const NAMES = [
   'k8sop_reconcile_stuck',
   'k8sop_event_loop_lag_seconds',
 ];
-
-describe('signals', () => {
-  it('one Ctrl-C that arrives twice within milliseconds stops gently', async () => {
-    await using operator = new OperatorProcess('./fixtures/slow-main.ts', { KUBECONFIG: cluster.kubeconfig });
-    await operator.leads();
-    await cluster.create(paths.webapps, webApp('a'));
-    await operator.logged(({ msg }) => msg === 'run has begun');
-    operator.signal('SIGINT');
-    operator.signal('SIGTERM');
-    expect(await operator.exitCode()).toBe(0);
-    expect(await cluster.get(`${paths.deployments}/a`)).toBeDefined();
-  }, 60_000);
-
-  it('a second signal half a second later exits 1 at once', async () => {
-    const env = { KUBECONFIG: cluster.kubeconfig, BEHAVE: 'ignore-signal', K8SOP_LOG_LEVEL: 'debug' };
-    await using operator = new OperatorProcess('./fixtures/operator-main.ts', env);
-    await operator.leads();
-    await cluster.create(paths.webapps, webApp('bad'));
-    await operator.logged(({ msg }) => msg === 'misbehaves');
-    operator.signal('SIGINT');
-    await operator.logged(({ msg }) => msg === 'manager stops');
-    await delay(550);
-    operator.signal('SIGINT');
-    expect(await operator.exitCode()).toBe(1);
-  }, 60_000);
-});

@@ -8,7 +8,7 @@ import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock, 
 import { vi } from 'vitest';
 import { MembershipConfigMap, type StoredRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
-import { scaleStatefulSet } from './ha-cluster.ts';
+import { scaleStatefulSet } from './scale-stateful-set.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 
 const waitMs = 40_000;

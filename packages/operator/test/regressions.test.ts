@@ -1,14 +1,11 @@
 /** One test per defect of an earlier framework, each against a real server over HTTPS. */
-import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Selector, Service } from '@k8sop/builders';
+import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Service } from '@k8sop/builders';
 import { Action, Condition, type Context, customResource, Manager, Operator, RuntimeError } from '@k8sop/operator';
 import { type Leadership, type LeadershipGate, unelectedLeadership } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp } from './fixtures/web-app.ts';
-import { OperatorProcess } from './operator-process.ts';
 import { RunningOperator } from './running-operator.ts';
 import { Tally } from './tally.ts';
 import { paths, type TestCluster, type Thing } from './test-cluster.ts';
@@ -16,7 +13,6 @@ import { startWithWebApps, webApps } from './web-apps.ts';
 
 type Ctx = Context<typeof WebApp>;
 const probes = { port: 0, host: '127.0.0.1' };
-const run = promisify(execFile);
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -405,17 +401,6 @@ describe('regressions', () => {
     expect(first).toEqual([3, 1, undefined]);
   }, 60_000);
 
-  it('SIGTERM in mid-run lets the run finish and the process end', async () => {
-    await using operator = new OperatorProcess('./fixtures/slow-main.ts', { KUBECONFIG: cluster.kubeconfig });
-    await operator.leads();
-    await cluster.create(paths.webapps, webApp('a'));
-    await operator.logged(({ msg }) => msg === 'run has begun');
-    const { code, afterMs } = await operator.stop();
-    expect(code).toBe(0);
-    expect(afterMs).toBeLessThan(25_000);
-    expect(await cluster.get(`${paths.deployments}/a`)).toBeDefined();
-  }, 60_000);
-
   it('a follower is ready over plain HTTP', async () => {
     const operator = webApps(async () => Action.awaitChange()).withLeaderElection(new ManualGate());
     await using running = RunningOperator.launch(cluster.kubeconfig, operator);
@@ -449,15 +434,5 @@ describe('regressions', () => {
     const { text } = await running.probe('/metrics');
     expect(text).toContain('controller="sites.example.com"');
     expect(text).toContain('controller="webapps.example.com"');
-  }, 60_000);
-
-  it('the quick start compiles', async () => {
-    const file = new URL('../../../apps/webapp-operator/tsconfig.json', import.meta.url).pathname;
-    const { stdout } = await run('tsc', ['-p', file, '--listFilesOnly']);
-    expect(stdout).toContain('webapp-operator/src/main.ts');
-    const quickStart = new URL('./fixtures/quick-start.ts', import.meta.url).pathname;
-    const { stdout: built } = await run('node', ['--conditions=@k8sop/source', '--check', quickStart]);
-    expect(built).toBe('');
-    expect(new Selector().insert('app', 'x').toJSON()).toEqual({ matchLabels: { app: 'x' } });
   }, 60_000);
 });

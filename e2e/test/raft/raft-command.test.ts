@@ -1,9 +1,10 @@
 /** `k8sop-raft status` and `recover`, built, against real replicas. */
 import { readdir } from 'node:fs/promises';
+import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { HaCluster } from './ha-cluster.ts';
-import { RaftCommand } from './raft-command.ts';
-import { paths } from './test-cluster.ts';
+import { RaftCommand } from '../../../packages/operator/test/raft-command.ts';
+import { paths } from '../../../packages/operator/test/test-cluster.ts';
+import { openBusyStage, writeOfGeneration } from './busy-stage.ts';
 
 let command: RaftCommand;
 
@@ -12,11 +13,7 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => command[Symbol.asyncDispose]());
 
-async function probeUrl(cluster: HaCluster, ordinal: number): Promise<string> {
-  return `http://127.0.0.1:${await cluster.replica(ordinal).probePort()}`;
-}
-
-describe('k8sop-raft called wrongly', () => {
+describe('k8sop-raft with bad input', () => {
   it.each([
     [[], /a command is missing/],
     [['stat'], /unknown command stat/],
@@ -27,17 +24,17 @@ describe('k8sop-raft called wrongly', () => {
     [['recover', 'a', '--withdraw', '--accept-data-loss'], /contradict each other/],
     [['recover', 'a', '--wait', 'soon'], /--wait/],
     [['status', '--jsn'], /--jsn/],
-  ])('%j ends with 2 and shows the usage', async (args, why) => {
+  ])('%j exits with 2 and prints the usage', async (args, why) => {
     const { code, err } = await command.run(args);
     expect({ code, err }).toEqual({ code: 2, err: expect.stringMatching(why) });
     expect(err).toContain('usage: k8sop-raft COMMAND');
   });
 
-  it('explains itself when asked', async () => {
+  it('prints its usage for --help', async () => {
     expect(await command.run(['--help'])).toMatchObject({ code: 0, out: expect.stringContaining('status [TARGET…]') });
   });
 
-  it('says what a target should have been, and what does not answer', async () => {
+  it('reports an invalid target, and a target that does not respond', async () => {
     expect(await command.run(['status', '/nowhere'])).toMatchObject({
       code: 1,
       err: expect.stringContaining('/nowhere is neither the URL of a probe port'),
@@ -46,9 +43,9 @@ describe('k8sop-raft called wrongly', () => {
     expect(silent).toMatchObject({ code: 1, err: expect.stringContaining('is the operator running') });
   });
 
-  it('says that there is no such cluster', async () => {
-    await using cluster = await HaCluster.start({ storage: 'memory' });
-    const missing = await command.run(['recover', 'nothing', '--kubeconfig', cluster.kube.kubeconfig]);
+  it('reports a cluster that does not exist', async () => {
+    const stage = await openBusyStage();
+    const missing = await command.run(['recover', 'nothing', '--kubeconfig', stage.kubeconfig]);
     expect(missing).toMatchObject({
       code: 1,
       err: expect.stringContaining('there is no ConfigMap default/raft-nothing: check the cluster'),
@@ -56,7 +53,7 @@ describe('k8sop-raft called wrongly', () => {
   });
 });
 
-/** On a busy machine a lease may lapse, or the leader change, between two looks. */
+/** On a busy machine a lease may expire, or the leader change, between two polls. */
 const patience = { timeout: 60_000, interval: 100 };
 
 function reportsIn(out: string): readonly Readonly<Record<string, unknown>>[] {
@@ -67,11 +64,11 @@ function reportsIn(out: string): readonly Readonly<Record<string, unknown>>[] {
 }
 
 describe('k8sop-raft on a cluster on disk', () => {
-  it('shows who leads, members and health; of a directory, too', async () => {
-    await using cluster = await HaCluster.start({ storage: 'level' });
-    cluster.run(0, 1, 2);
-    const { clusterId } = await cluster.voters(3);
-    const urls = await Promise.all([0, 1, 2].map((ordinal) => probeUrl(cluster, ordinal)));
+  it('prints the leader, members and health of a replica or a data directory', async () => {
+    const stage = await openBusyStage();
+    stage.start(0, 1, 2);
+    const { clusterId } = await stage.awaitVoters(3);
+    const urls = await Promise.all([0, 1, 2].map((ordinal) => stage.replica(ordinal).probeUrl()));
     const reports = await vi.waitFor(async () => {
       const { code, out } = await command.run(['status', ...urls, '--json']);
       const found = reportsIn(out);
@@ -89,7 +86,7 @@ describe('k8sop-raft on a cluster on disk', () => {
       generation: 1,
       leader,
       health: { ok: true },
-      storage: cluster.dataDir(leader),
+      storage: stage.dataDirectory(leader),
       members: [0, 1, 2].map((ordinal) => ({ ...member, ordinal, seenMsAgo: expect.any(Number) })),
     });
     expect(reports[follower]).toMatchObject({ leaseMs: null, term: reports[leader]?.['term'] });
@@ -97,10 +94,10 @@ describe('k8sop-raft on a cluster on disk', () => {
       const { out } = await command.run(['status', ...urls]);
       expect(out).toMatch(/leader +\d \(this node\)\n +lease +\d+ ms left/);
     }, patience);
-    await cluster.kill(follower);
+    await stage.kill(follower);
     const gone = await command.run(['status', ...urls]);
     expect(gone).toMatchObject({ code: 1, err: expect.stringContaining('does not respond') });
-    const stored = await command.run(['status', cluster.dataDir(follower), '--json']);
+    const stored = await command.run(['status', stage.dataDirectory(follower), '--json']);
     expect(stored.code).toBe(0);
     expect(JSON.parse(stored.out)).toMatchObject({
       from: 'directory',
@@ -109,55 +106,63 @@ describe('k8sop-raft on a cluster on disk', () => {
     });
   }, 120_000);
 
-  it('lets an empty replica found a cluster whose record and members are gone, once a person agrees', async () => {
-    await using cluster = await HaCluster.start({ storage: 'level' });
-    const recover = ['recover', 'ha', '--kubeconfig', cluster.kube.kubeconfig];
+  it('with --accept-data-loss, lets an empty replica bootstrap after the ConfigMap and all members are lost', async () => {
+    const stage = await openBusyStage();
+    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     expect(await command.run(recover)).toMatchObject({ code: 1, err: expect.stringContaining('--accept-data-loss') });
     const agreeing = command.run([...recover, '--accept-data-loss', '--json', '--wait', '60s']);
-    await cluster.kube.until(paths.configmaps, (byName) => byName.has('raft-ha'));
-    cluster.run(0); // two of three replicas are silent
+    await stage.api.until(paths.configmaps, (byName) => byName.has(`raft-${operatorName}`));
+    stage.start(0); // two of three replicas are silent
     const agreed = await agreeing;
     expect(agreed.code).toBe(0);
     expect(JSON.parse(agreed.out)).toMatchObject({ type: 'recovered', generation: 1, founder: 0, voters: [0] });
-    await cluster.written(1);
+    await writeOfGeneration(stage, 1);
   }, 120_000);
 
-  it('recovers a lost majority once a person agrees, and deletes nothing', async () => {
-    await using cluster = await HaCluster.start({ storage: 'level' });
-    cluster.run(0, 1, 2);
-    const { clusterId } = await cluster.voters(3);
-    await cluster.kill(0, 1);
-    await cluster.wipe(0);
-    await cluster.wipe(1);
-    cluster.run(0, 1);
-    await cluster.replica(0).logged(({ msg }) => msg.includes('the majority is lost'), 90_000);
-    const waiting = await command.run(['status', await probeUrl(cluster, 0)]);
-    expect(waiting).toMatchObject({ code: 1, out: expect.stringContaining('or run k8sop-raft recover ha') });
-    const recover = ['recover', 'ha', '--kubeconfig', cluster.kube.kubeconfig];
+  it('recovers a lost majority only with --accept-data-loss, and deletes nothing', async () => {
+    const stage = await openBusyStage();
+    stage.start(0, 1, 2);
+    const { clusterId } = await stage.awaitVoters(3);
+    await stage.kill(0, 1);
+    const { why } = await stage.replica(2).logged(({ msg }) => msg === 'raft: no leader');
+    expect(why).toBe('of the voters 0, 1, 2, no response from 0, 1: start them, or make them reachable');
+    await stage.wipe(0);
+    await stage.wipe(1);
+    stage.start(0, 1);
+    for (const ordinal of [0, 1]) {
+      const line = await stage.replica(ordinal).logged(({ msg }) => msg.includes('the majority is lost'));
+      expect(line['command']).toBe(`k8sop-raft recover ${operatorName} --namespace default`);
+    }
+    const waiting = await command.run(['status', await stage.replica(0).probeUrl()]);
+    expect(waiting).toMatchObject({
+      code: 1,
+      out: expect.stringContaining(`or run k8sop-raft recover ${operatorName}`),
+    });
+    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     const asked = await command.run(recover);
     expect(asked).toMatchObject({ code: 1, out: expect.stringContaining('everything in ctx.replicated is lost') });
     expect(asked.err).toContain('nothing was changed; run it again with --accept-data-loss');
-    expect((await cluster.record(() => true)).generation).toBe(1);
+    expect((await stage.record()).generation).toBe(1);
     const agreed = await command.run([...recover, '--accept-data-loss', '--json']);
     expect(agreed.code).toBe(0);
     expect(JSON.parse(agreed.out)).toMatchObject({ type: 'recovered', clusterId, generation: 2 });
-    const record = await cluster.voters(3, 2);
-    await cluster.written(2);
+    const record = await stage.awaitVoters(3, 2);
+    await writeOfGeneration(stage, 2);
     expect(record).toMatchObject({ clusterId });
     expect(record.abandon).toBeUndefined();
-    expect(await readdir(cluster.dataDir(2))).toContain('corrupt-1');
-    expect(cluster.overlaps).toEqual([]);
+    expect(await readdir(stage.dataDirectory(2))).toContain('corrupt-1');
+    expect(stage.server.oracle.overlaps).toEqual([]);
   }, 120_000);
 
-  it('gives up nothing while a majority lives, and takes the agreement back', async () => {
-    await using cluster = await HaCluster.start({ storage: 'level' });
-    cluster.run(0, 1, 2);
-    await cluster.voters(3);
-    const recover = ['recover', 'ha', '--kubeconfig', cluster.kube.kubeconfig];
+  it('abandons nothing while a majority is live, and --withdraw cancels the request', async () => {
+    const stage = await openBusyStage();
+    stage.start(0, 1, 2);
+    await stage.awaitVoters(3);
+    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     const refused = await command.run([...recover, '--accept-data-loss', '--wait', '1s']);
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('no node has found the majority lost') });
-    expect(await cluster.record(() => true)).toMatchObject({ generation: 1, abandon: 1 });
+    expect(await stage.record()).toMatchObject({ generation: 1, abandon: 1 });
     expect(await command.run([...recover, '--withdraw'])).toMatchObject({ code: 0 });
-    expect((await cluster.record(() => true)).abandon).toBeUndefined();
+    expect((await stage.record()).abandon).toBeUndefined();
   }, 120_000);
 });

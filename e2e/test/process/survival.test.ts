@@ -3,16 +3,17 @@
  * and its own misbehaving reconciles. During each, SIGTERM ends it in time, and the next start converges.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp } from './fixtures/web-app.ts';
-import { OperatorProcess } from './operator-process.ts';
-import { paths, type TestCluster, type Thing } from './test-cluster.ts';
-import { startWithWebApps } from './web-apps.ts';
+import { webApp } from '../../../packages/operator/test/fixtures/web-app.ts';
+import type { Replica } from '../../harness/replica.ts';
+import { startProgram } from './start-program.ts';
+import { paths, type TestCluster, type Thing } from '../../../packages/operator/test/test-cluster.ts';
+import { startWithWebApps } from '../../../packages/operator/test/web-apps.ts';
 
 const DRAIN_LIMIT_MS = 5_000 + 5_000; // the guarantee, and a busy machine
 const STOP_LIMIT_MS = 25_000 + 5_000;
 
 let cluster: TestCluster;
-let operator: OperatorProcess;
+let operator: Replica;
 
 beforeEach(async () => {
   cluster = await startWithWebApps();
@@ -23,8 +24,8 @@ afterEach(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-function start(env: Readonly<Record<string, string>> = {}): OperatorProcess {
-  operator = new OperatorProcess('./fixtures/operator-main.ts', { KUBECONFIG: cluster.kubeconfig, ...env });
+function start(env: Readonly<Record<string, string>> = {}): Replica {
+  operator = startProgram('./operator-main.ts', { KUBECONFIG: cluster.kubeconfig, ...env });
   return operator;
 }
 
@@ -115,7 +116,7 @@ const scenarios: readonly Scenario[] = [
 ];
 
 describe.each(scenarios)('$what', ({ env = {}, cause, stopLimitMs = DRAIN_LIMIT_MS }) => {
-  it('does not keep other objects from converging, nor the process from ending; the next start goes on', async () => {
+  it('blocks neither other objects nor shutdown, and the next process converges', async () => {
     await start(env).leads();
     await cluster.create(paths.webapps, webApp('first'));
     await converges('first');
@@ -205,7 +206,7 @@ describe('SIGTERM in the middle', () => {
   }, 120_000);
 });
 
-describe('500 WebApps created at once', () => {
+describe('500 WebApps created concurrently', () => {
   const count = 500;
   const created = async (): Promise<void> => {
     for (let from = 0; from < count; from += 250) {

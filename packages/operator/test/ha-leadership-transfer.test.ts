@@ -5,8 +5,6 @@ import { describe, expect, it, vi } from 'vitest';
 import { KvStateMachine } from '../src/leader-election/raft/raft-thread/kv-state-machine.ts';
 import { RaftNode } from '../src/leader-election/raft/raft-thread/raft-node.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
-import { HaCluster } from './ha-cluster.ts';
-import { paths } from './test-cluster.ts';
 
 const bounds = { timeout: 20_000, interval: 5 };
 
@@ -72,22 +70,4 @@ describe('a planned hand-over', () => {
     expect({ role, lastTerm, commit }).toEqual({ role: 'follower', lastTerm: term, commit: lastIndex });
     expect(term).toBeGreaterThan(before.term);
   }, 60_000);
-
-  it('fails no run that writes to the replicated state', async () => {
-    await using cluster = await HaCluster.start({ storage: 'memory', env: { REPLICATE: 'yes' } });
-    const manifest = (name: string): object => ({
-      apiVersion: 'example.com/v1',
-      kind: 'WebApp',
-      metadata: { name },
-      spec: { image: 'nginx', replicas: 1 },
-    });
-    await Promise.all(Array.from({ length: 20 }, (_, i) => cluster.kube.create(paths.webapps, manifest(`app-${i}`))));
-    cluster.run(0, 1, 2);
-    await cluster.voters(3);
-    const leader = cluster.replica(await cluster.leader());
-    await cluster.written(1);
-    leader.signal('SIGTERM');
-    expect(await leader.exitCode()).toBe(0);
-    expect(leader.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
-  }, 120_000);
 });

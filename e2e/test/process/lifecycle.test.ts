@@ -1,17 +1,19 @@
-/** The life of the process around an operator: how it begins and ends when something is in the way. */
+/** How an operator's process starts and stops when something is wrong. */
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Action, Manager, Operator } from '@k8sop/operator';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp } from './fixtures/web-app.ts';
-import { type LogLine, OperatorProcess } from './operator-process.ts';
-import { CapturedLog, RunningOperator } from './running-operator.ts';
-import { Tally } from './tally.ts';
-import { paths, type TestCluster } from './test-cluster.ts';
-import { startWithWebApps } from './web-apps.ts';
+import { webApp, WebApp } from '../../../packages/operator/test/fixtures/web-app.ts';
+import type { LogLine } from '../../harness/replica.ts';
+import { startProgram } from './start-program.ts';
+import { CapturedLog, RunningOperator } from '../../../packages/operator/test/running-operator.ts';
+import { Tally } from '../../../packages/operator/test/tally.ts';
+import { paths, type TestCluster } from '../../../packages/operator/test/test-cluster.ts';
+import { startWithWebApps } from '../../../packages/operator/test/web-apps.ts';
 
-const program = './fixtures/operator-main.ts';
+const program = './operator-main.ts';
 const probes = { port: 0, host: '127.0.0.1' };
 
 let cluster: TestCluster;
@@ -28,14 +30,14 @@ async function deadKubeconfig(): Promise<string> {
   return file;
 }
 
-/** The line about a promise that the run of `key` did not await. */
+/** The line about a promise that the reconcile of `key` did not await. */
 const strayOf =
   (key: string) =>
   (line: LogLine): boolean =>
     line.msg.startsWith('a promise that a reconcile did not await') && line['key'] === key;
 
-describe('the beginning', () => {
-  it('hears signals before anything else, and no longer once it has failed', async () => {
+describe('startup', () => {
+  it('installs its signal handlers first, and removes them when it fails', async () => {
     const before = process.listenerCount('SIGTERM');
     const operator = new Operator(WebApp).reconcile(async () => Action.awaitChange());
     const running = operator.run({ kubeconfig: '/nowhere/kubeconfig' });
@@ -44,7 +46,7 @@ describe('the beginning', () => {
     expect(process.listenerCount('SIGTERM')).toBe(before);
   }, 20_000);
 
-  it('does nothing when told to stop before', async () => {
+  it('reconciles nothing if the signal is already aborted', async () => {
     const runs = new Tally<string>();
     await cluster.create(paths.webapps, webApp('a'));
     const operator = new Operator(WebApp).reconcile(async ({ name }) => runs.add(name)).probes(probes);
@@ -53,7 +55,7 @@ describe('the beginning', () => {
     expect(runs.seen).toEqual([]);
   }, 20_000);
 
-  it('may come again after the end: the same operator runs twice', async () => {
+  it('can run the same operator again after it has stopped', async () => {
     const runs = new Tally<string>();
     await cluster.create(paths.webapps, webApp('a'));
     const operator = new Operator(WebApp).reconcile(async ({ name }) => runs.add(name)).probes(probes);
@@ -65,22 +67,31 @@ describe('the beginning', () => {
     expect(runs.seen).toEqual(['a', 'a']);
   }, 20_000);
 
-  it('names the probe port that another process has, and exits 1', async () => {
+  it.each([
+    { env: { KUBECONFIG: '/nowhere/kubeconfig' }, message: 'KUBECONFIG_INVALID' },
+    { env: { K8SOP_PROBE_PORT: 'http' }, message: 'K8SOP_PROBE_PORT: "http" is not a port' },
+  ])('exits with 1 for $env', async ({ env, message }) => {
+    await using child = startProgram(program, env);
+    expect(await child.ended()).toBe(1);
+    expect(child.stderr).toContain(message);
+  });
+
+  it('names the probe port that is in use, and exits with 1', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     const { port } = other.address() as AddressInfo;
-    await using child = new OperatorProcess(program, {
+    await using child = startProgram(program, {
       KUBECONFIG: cluster.kubeconfig,
       K8SOP_PROBE_PORT: String(port),
     });
-    expect(await child.exitCode()).toBe(1);
+    expect(await child.ended()).toBe(1);
     expect(child.stderr).toContain(`probe port ${port} cannot be opened (EADDRINUSE)`);
     other.close();
   }, 20_000);
 
-  it('survives a promise that a handler did not await, and tells whose run it was', async () => {
+  it('survives a promise that a handler did not await, and logs the key of its object', async () => {
     await cluster.create(paths.webapps, webApp('a'));
-    await using child = new OperatorProcess('./fixtures/forgetful-main.ts', { KUBECONFIG: cluster.kubeconfig });
+    await using child = startProgram('./forgetful-main.ts', { KUBECONFIG: cluster.kubeconfig });
     expect(await child.logged(strayOf('default/a'))).toMatchObject({ level: 'error' });
     await cluster.create(paths.webapps, webApp('b'));
     expect(await child.logged(strayOf('default/b'))).toBeDefined();
@@ -88,7 +99,7 @@ describe('the beginning', () => {
     expect(await child.logged(strayOf('default/c'))).toBeDefined();
   }, 20_000);
 
-  it('keeps only the controller waiting whose kind the server cannot list', async () => {
+  it('delays only the controller whose kind the server cannot list', async () => {
     const broken = cluster.api.inject({ resource: 'widgets' }, { status: 500 });
     const Widget = { apiVersion: 'example.com/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
     const runs = new Tally<string>();
@@ -104,17 +115,17 @@ describe('the beginning', () => {
   }, 20_000);
 });
 
-describe('the end', () => {
-  it('comes at once while the address of the API server does not answer', async () => {
-    await using child = new OperatorProcess(program, { KUBECONFIG: await deadKubeconfig() });
+describe('shutdown', () => {
+  it('is prompt while the API server is unreachable', async () => {
+    await using child = startProgram(program, { KUBECONFIG: await deadKubeconfig() });
     const line = await child.logged(({ msg }) => msg === 'the API server is unavailable; retrying');
     expect(line).toMatchObject({ level: 'warn', err: { message: expect.stringContaining('127.0.0.1:1') } });
     const { code, afterMs } = await child.stop();
     expect({ code, inTime: afterMs < 7_000 }).toEqual({ code: 0, inTime: true });
   }, 30_000);
 
-  it('does not come because no process reads the log any more', async () => {
-    await using child = new OperatorProcess(program, { KUBECONFIG: cluster.kubeconfig });
+  it('is not caused by a closed stdout', async () => {
+    await using child = startProgram(program, { KUBECONFIG: cluster.kubeconfig });
     await child.leads();
     child.closeOutput();
     for (const name of ['a', 'b']) {
@@ -123,4 +134,30 @@ describe('the end', () => {
     }
     expect((await child.stop()).code).toBe(0);
   }, 30_000);
+});
+
+describe('signals', () => {
+  it('SIGTERM lets the reconcile in progress finish, also if a second signal follows within milliseconds', async () => {
+    await using operator = startProgram('./slow-main.ts', { KUBECONFIG: cluster.kubeconfig });
+    await operator.leads();
+    await cluster.create(paths.webapps, webApp('a'));
+    await operator.logged(({ msg }) => msg === 'reconcile has begun');
+    operator.signal('SIGTERM');
+    operator.signal('SIGINT');
+    expect(await operator.ended()).toBe(0);
+    expect(await cluster.get(`${paths.deployments}/a`)).toBeDefined();
+  }, 60_000);
+
+  it('a second signal half a second later exits with 1 immediately', async () => {
+    const env = { KUBECONFIG: cluster.kubeconfig, BEHAVE: 'ignore-signal', K8SOP_LOG_LEVEL: 'debug' };
+    await using operator = startProgram('./operator-main.ts', env);
+    await operator.leads();
+    await cluster.create(paths.webapps, webApp('bad'));
+    await operator.logged(({ msg }) => msg === 'misbehaves');
+    operator.signal('SIGINT');
+    await operator.logged(({ msg }) => msg === 'manager stops');
+    await delay(550); // the time between the signals is the input
+    operator.signal('SIGINT');
+    expect(await operator.ended()).toBe(1);
+  }, 60_000);
 });

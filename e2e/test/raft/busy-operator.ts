@@ -1,0 +1,49 @@
+/**
+ * A Raft replica that writes ten times a second for each WebApp while it leads. For the images `block` and `hang`, its main thread is
+ * blocked before each write, for ten seconds or a minute. With `REPLICATE`, each reconcile also writes to the replicated state.
+ * With `SECRET_DIR`, the peers use mutual TLS, and an election timeout that a busy machine does not reach.
+ */
+import { join } from 'node:path';
+import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
+import { ConfigMap } from '@k8sop/builders';
+import { Action, type Context, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
+import { WebApp } from '../../../packages/operator/test/fixtures/web-app.ts';
+
+const { REPLICATE, SECRET_DIR } = process.env;
+const blockMs = new Map([
+  ['block', 10_000],
+  ['hang', 60_000],
+]);
+const nothing = new Int32Array(new SharedArrayBuffer(4));
+let count = 0;
+
+async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
+  count += 1;
+  const forMs = blockMs.get(ctx.resource.spec.image);
+  if (forMs !== undefined) {
+    ctx.log.info('the main thread is blocked');
+    Atomics.wait(nothing, 0, 0, forMs);
+  }
+  if (REPLICATE !== undefined) {
+    await ctx.replicated.put(ctx.name, new TextEncoder().encode(`${count}`), { signal: ctx.signal });
+  }
+  await ctx.apply(new ConfigMap(ctx.name).data('count', `${count} of ${process.pid}`));
+  return Action.requeue('100ms', { exact: true });
+}
+
+function secured(raft: RaftConfig, secret: string): RaftConfig {
+  const files = { certFile: join(secret, 'tls.crt'), keyFile: join(secret, 'tls.key'), caFile: join(secret, 'ca.crt') };
+  return raft
+    .electionTimeout('8s')
+    .heartbeat('250ms')
+    .tls(TlsConfig.mtls(files, { reloadMs: 200 }));
+}
+
+const raft = new RaftConfig(operatorName).serviceName(peerServiceName).host('127.0.0.1');
+
+await new Operator(WebApp)
+  .reconcile(reconcile)
+  .owns(ConfigMap)
+  .probes({ port: 0, host: '127.0.0.1' })
+  .withLeaderElection(SECRET_DIR === undefined ? raft : secured(raft, SECRET_DIR))
+  .run();
