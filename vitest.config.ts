@@ -36,7 +36,6 @@ export default defineConfig({
         },
       },
     ],
-    benchmark: { include: ['packages/*/bench/**/*.bench.ts'] },
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/compile') }, // for programs run from source
     maxWorkers: 3, // on two cores: tests mostly wait for sockets and processes
     testTimeout: 60_000, // ends what hangs; a slow machine is not a failure

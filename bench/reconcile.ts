@@ -26,7 +26,7 @@ import { parseArgs } from 'node:util';
 import { customResource } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { buildPackage, here, median, startOptions } from './as-installed.ts';
-import { heard } from '../packages/operator/bench/child-messages.ts';
+import { heard } from './child-messages.ts';
 import { type Access, Load, webappPath } from './reconcile-load.ts';
 
 const RESTARTS = 5;

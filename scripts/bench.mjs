@@ -1,17 +1,12 @@
+/** `npm run bench -- NAME OPTIONS…` runs `bench/NAME.ts` of the repository or of a package. */
 import { spawnSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 
 const [name = '', ...options] = process.argv.slice(2);
-const file = 'results/bench.json';
-const [scenario] = globSync(`{packages/*/bench,bench}/${name}.ts`);
-const run = scenario
-  ? spawnSync('node', ['--conditions=@k8sop/source', scenario, ...options], { stdio: 'inherit' })
-  : spawnSync('vitest', ['bench', '--run', name, `--outputFile.json=${file}`], { stdio: 'inherit' });
-if (!scenario && options.includes('--json') && run.status === 0) {
-  const tasks = JSON.parse(readFileSync(file, 'utf8'))
-    .testResults.flatMap((result) => result.assertionResults)
-    .flatMap((test) => test.benchmarks ?? [])
-    .flatMap(({ name, tasks }) => tasks.map((task) => ({ bench: name, task: task.name, ...task.latency })));
-  console.log(JSON.stringify({ node: process.version, tasks }));
+const [program] = globSync(`{packages/*/bench,bench}/${name}.ts`);
+if (program === undefined) {
+  console.error(`there is no benchmark "${name}"; docs/performance.md names them`);
+  process.exit(2);
 }
-process.exitCode = run.status ?? 1;
+process.exitCode =
+  spawnSync('node', ['--conditions=@k8sop/source', program, ...options], { stdio: 'inherit' }).status ?? 1;

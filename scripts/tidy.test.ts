@@ -23,8 +23,9 @@ const marks = new RegExp(['TO' + 'DO', 'FIX' + 'ME', 'X' + 'XX'].map((mark) => `
 
 const isTest = (file: string): boolean => file.endsWith('.test.ts');
 const isSource = (file: string): boolean => /^packages\/[^/]+\/src\//.test(file) && !isTest(file);
+/** A docstring on the first line, or on the first declaration after the imports. A list of exports needs none. */
 const opensWithConcept = (file: string): boolean =>
-  /\/\*\*|^\s*\/\/ /m.test(read(file).split('\n').slice(0, 40).join('\n'));
+  basename(file) === 'index.ts' || /^(#!.*\n)?(import [^;]*;\s+)*\/\*\*/.test(read(file));
 
 const isLarge = (file: string): boolean =>
   basename(file) !== 'pnpm-lock.yaml' && statSync(resolve(root, file)).size > largestBytes;
@@ -43,11 +44,11 @@ function looseVersions(file: string): string[] {
 }
 
 describe('the tree', () => {
-  it('has no file or folder whose name says nothing', () => {
+  it('has no file or folder with a grab-bag name', () => {
     expect(sources.filter(isVague)).toEqual([]);
   });
 
-  it('holds no unfinished business', () => {
+  it('has no marker of unfinished work', () => {
     expect(sources.filter((file) => marks.test(read(file)))).toEqual([]);
   });
 
@@ -56,7 +57,7 @@ describe('the tree', () => {
     expect(sources.filter(isTest).filter((file) => soft.test(read(file)))).toEqual([]);
   });
 
-  it('imports nothing by name that an older Node lacks, so that it can say which one it needs', () => {
+  it('imports nothing by name that an older Node lacks, so that it can print the version that it needs', () => {
     const recent = /^import \{[^}]*\b(findPackageJSON|registerHooks|stripTypeScriptTypes|globSync)\b/m;
     expect(sources.filter(isSource).filter((file) => recent.test(read(file)))).toEqual([]);
   });

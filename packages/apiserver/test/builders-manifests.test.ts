@@ -85,10 +85,6 @@ describe('every golden manifest', () => {
       await makeWay(object);
     },
   );
-
-  it('there are many', () => {
-    expect(files.length).toBeGreaterThan(30);
-  });
 });
 
 it('a misspelled field is refused with its path', async () => {

@@ -88,10 +88,9 @@ async function play(): Promise<Score & { readonly areas: Record<string, Score>; 
 }
 
 describe.skipIf(!existsSync(player))(`rules of Kubernetes (skipped unless they lie in ${dir})`, () => {
-  it('answers nearly all of them in the same way, in every area', { timeout: 60_000 }, async () => {
-    const { total, areas: scores, failed } = await play();
+  it('responds to each as kube-apiserver does, in every area', { timeout: 60_000 }, async () => {
+    const { areas: scores, failed } = await play();
     expect(Object.keys(scores).toSorted()).toEqual(areas.toSorted());
-    expect(failed.slice(Math.floor(total * 0.05))).toEqual([]);
-    expect(Object.entries(scores).filter(([, { same, total: all }]) => same < all * 0.9)).toEqual([]);
+    expect(failed).toEqual([]);
   });
 });

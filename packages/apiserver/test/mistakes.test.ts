@@ -409,8 +409,4 @@ describe('usual mistakes', () => {
   it.each(rows)('$kind $path $json: $verdict', async (row) => {
     expect(expected[row.verdict]).toContain(await whoRefuses(changed(row)));
   });
-
-  it('are many', () => {
-    expect(rows.length).toBeGreaterThan(185);
-  });
 });

@@ -185,12 +185,13 @@ describe('throws', () => {
       await Promise.all([failure].filter((error) => error !== undefined).map((error) => Promise.reject(error)));
       return Action.awaitChange();
     });
-    await using running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    await running.log.logged(({ msg }) => msg === 'reconcile failed; not retried until something changes');
-    await delay(400);
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(webApp('a') as WebAppObject);
+    await runs.atLeast(1);
+    await t.advance('1m');
+    await t.idle();
     expect(runs.seen).toHaveLength(1);
-    await cluster.patch(`${paths.webapps}/a`, { spec: { replicas: 2 } });
+    await t.apply(webApp('a', 'nginx:2') as WebAppObject);
     const seen = await runs.atLeast(4);
     expect(seen.map(({ attempt }) => attempt)).toEqual([1, 1, 1, 2]);
   }, 60_000);
@@ -305,12 +306,13 @@ describe('triggers', () => {
       runs.add(`${ctx.name} ${ctx.triggers.map(({ reason }) => reason).join()}`);
       return Action.awaitChange();
     }).watches(ConfigMap, () => ['a', 'b'].flatMap(targetsOf));
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('b'));
-    await runs.atLeast(1);
-    await cluster.create(paths.webapps, webApp('a'));
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.idle();
+    await t.apply(webApp('b') as WebAppObject);
+    await t.idle();
+    await t.apply(webApp('a') as WebAppObject);
     await runs.atLeast(3);
-    await delay(100);
+    await t.idle();
     expect(runs.seen).toEqual(['b created', 'a created', 'b watched']);
   }, 60_000);
 
@@ -342,8 +344,8 @@ describe('triggers', () => {
     await cluster.create(paths.webapps, labelled('mine'));
     await using _running = await RunningOperator.start(cluster, operator);
     await runs.atLeast(1);
-    await delay(100);
-    expect(runs.seen).toEqual(['default/mine']);
+    await cluster.create(paths.webapps, labelled('last')); // queued after all objects of the list
+    expect(await runs.atLeast(2)).toEqual(['default/mine', 'default/last']);
   }, 60_000);
 });
 

@@ -1,11 +1,11 @@
 /** One test per defect of an earlier framework, each against a real server over HTTPS. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Service } from '@k8sop/builders';
 import { Action, Condition, type Context, customResource, Manager, Operator, RuntimeError } from '@k8sop/operator';
+import { testOperator } from '@k8sop/operator/testing';
 import { type Leadership, type LeadershipGate, unelectedLeadership } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp } from './fixtures/web-app.ts';
+import { webApp, WebApp, type WebAppObject } from './fixtures/web-app.ts';
 import { RunningOperator } from './running-operator.ts';
 import { Tally } from './tally.ts';
 import { paths, type TestCluster, type Thing } from './test-cluster.ts';
@@ -78,9 +78,6 @@ const noteFor = (replicas: number, image: string): { image: string; note?: strin
 const sortedFinalizers = (thing: Thing | undefined): readonly string[] =>
   [...(thing?.metadata.finalizers ?? [])].sort();
 
-const conditionsOf = (thing: Thing | undefined): readonly Record<string, unknown>[] =>
-  (thing?.['status'] as { conditions?: readonly Record<string, unknown>[] } | undefined)?.conditions ?? [];
-
 describe('regressions', () => {
   it('children are watched: an edited Deployment is restored without a requeue', async () => {
     const operator = webApps(async (ctx) => {
@@ -112,10 +109,12 @@ describe('regressions', () => {
     const ends = new Tally<string>();
     let active = 0;
     let most = 0;
+    const starts = new Tally<string>();
     const operator = webApps(async (ctx) => {
       active += 1;
       most = Math.max(most, active);
-      await delay(10, undefined, { signal: ctx.signal });
+      starts.add(ctx.name);
+      await starts.atLeast(Math.ceil(starts.seen.length / 10) * 10); // each waits for nine others
       active -= 1;
       ends.add(ctx.name);
       return Action.awaitChange();
@@ -184,7 +183,10 @@ describe('regressions', () => {
       runs.add(ctx.name);
       return Action.awaitChange();
     });
-    await cluster.create(paths.webapps, webApp('a'));
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(webApp('a') as WebAppObject);
+    await t.idle();
+    const own = (await t.get(WebApp, 'a'))?.status?.conditions ?? [];
     const foreign = {
       type: 'Backup',
       status: 'True',
@@ -192,17 +194,14 @@ describe('regressions', () => {
       message: '',
       lastTransitionTime: '2026-01-01T00:00:00Z',
     };
-    await cluster.patch(`${paths.webapps}/a/status`, { status: { conditions: [foreign] } });
-    await using _running = await RunningOperator.start(cluster, operator);
-    await runs.atLeast(1);
-    const first = conditionsOf(await cluster.get(`${paths.webapps}/a`));
-    await delay(1100); // transition times have whole seconds
-    await cluster.patch(`${paths.webapps}/a`, { metadata: { annotations: { touched: 'yes' } } });
-    await runs.atLeast(2);
-    expect(conditionsOf(await cluster.get(`${paths.webapps}/a`))).toEqual(first);
-    expect(first.map(({ type }) => type)).toEqual(['Backup', 'Ready']);
-    const writes = cluster.api.trace.requests({ subresource: 'status', verb: 'patch' });
-    expect(writes.filter(({ userAgent }) => userAgent?.includes('webapps') === true)).toHaveLength(1);
+    await t.setStatus(WebApp, 'a', { conditions: [foreign, ...own] });
+    await t.advance('1m');
+    await t.apply(webApp('a', 'nginx:2') as WebAppObject);
+    await t.idle();
+    expect(runs.seen.length).toBeGreaterThan(1);
+    expect(own).toMatchObject([{ type: 'Ready' }]);
+    expect((await t.get(WebApp, 'a'))?.status?.conditions).toEqual([foreign, { ...own[0], observedGeneration: 2 }]);
+    expect(t.writes()).toHaveLength(2); // one for each generation
   }, 60_000);
 
   it('a status write does not trigger its own controller: one run per change', async () => {
@@ -212,12 +211,11 @@ describe('regressions', () => {
       await ctx.setStatus({ note: `run ${runs.seen.length}` });
       return Action.awaitChange();
     });
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    await runs.atLeast(1);
-    await cluster.patch(`${paths.webapps}/a`, { spec: { replicas: 2 } });
-    await runs.atLeast(2);
-    await delay(300); // an echo would have arrived by now
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(webApp('a') as WebAppObject);
+    await t.idle();
+    await t.apply(webApp('a', 'nginx:2') as WebAppObject);
+    await t.idle();
     expect(runs.seen).toHaveLength(2);
   }, 60_000);
 
@@ -271,12 +269,12 @@ describe('regressions', () => {
   it('onDelete without a configured finalizer runs once per deletion', async () => {
     const deletions = new Tally<string>();
     const operator = webApps(async () => Action.awaitChange()).onDelete(async (ctx) => deletions.add(ctx.name));
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    await cluster.until(paths.webapps, (all) => all.get('a')?.metadata.finalizers !== undefined);
-    await cluster.delete(`${paths.webapps}/a`);
-    await cluster.until(paths.webapps, (all) => !all.has('a'));
-    await delay(200);
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(webApp('a') as WebAppObject);
+    await t.until(WebApp, 'a', ({ metadata }) => metadata.finalizers);
+    await t.delete(WebApp, 'a');
+    await t.untilGone(WebApp, 'a');
+    await t.idle();
     expect(deletions.seen).toEqual(['a']);
   }, 60_000);
 
@@ -305,12 +303,14 @@ describe('regressions', () => {
     for (let i = 0; i < 20; i++) await cluster.create(paths.webapps, webApp(`a${i}`));
     await using running = RunningOperator.launch(cluster.kubeconfig, operator);
     await running.log.logged(({ msg }) => msg === 'manager starts');
-    while ((await running.probe('/readyz')).status !== 200) await delay(10);
+    await expect.poll(() => running.probe('/readyz'), { timeout: 30_000 }).toMatchObject({ status: 200 });
     expect((await running.probe('/leader')).text).toContain('standby');
     const lists = cluster.api.trace.requests({ verb: 'list' }).length;
     await cluster.create(paths.webapps, webApp('short-lived'));
     await cluster.delete(`${paths.webapps}/short-lived`);
-    await delay(200);
+    for (const name of ['x', 'y']) await cluster.create(paths.webapps, webApp(name));
+    const metrics = async (): Promise<string> => (await running.probe('/metrics')).text;
+    await expect.poll(metrics, { timeout: 30_000 }).toMatch(/k8sop_cache_objects\{[^}]*\} 22\n/); // it has seen all changes
     expect((await running.probe('/metrics')).text).toMatch(/workqueue_depth\{[^}]*\} 0\n/); // nothing is due there
     expect(runs.seen).toEqual([]);
     const openedMs = performance.now();

@@ -1,11 +1,10 @@
 /** Controllers that look at a part of the cluster only: namespaces, selectors and predicates, with and without a finalizer. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterRole, ConfigMap } from '@k8sop/builders';
 import { Action, type Context, customResource, type KubeObject, Operator, Predicate } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp } from './fixtures/web-app.ts';
+import { webApp, WebApp, type WebAppObject } from './fixtures/web-app.ts';
 import { RunningOperator } from './running-operator.ts';
 import { Tally } from './tally.ts';
 import { paths, type TestCluster } from './test-cluster.ts';
@@ -143,14 +142,12 @@ describe('namespaces()', () => {
       .selector('mine=yes')
       .withFinalizer()
       .probes({ port: 0, host: '127.0.0.1' });
-    await using _running = await RunningOperator.start(cluster, operator);
-    const role = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', rules: [] };
-    const roles = '/apis/rbac.authorization.k8s.io/v1/clusterroles';
-    await cluster.create(roles, { ...role, metadata: { name: 'a', labels: { mine: 'yes' } } });
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(ClusterRole.manifest('a', { metadata: { labels: { mine: 'yes' } }, rules: [] }));
     await runs.atLeast(1);
-    await cluster.delete(`${roles}/a`);
-    await cluster.until(roles, (all) => !all.has('a'));
-    await delay(200);
+    await t.delete(ClusterRole, 'a');
+    await t.untilGone(ClusterRole, 'a');
+    await t.idle();
     expect(runs.seen).toEqual(['a']);
   }, 60_000);
 });
@@ -164,14 +161,13 @@ describe('selected children', () => {
       runs.add(ctx.name);
       return Action.awaitChange();
     }).owns({ kind: ConfigMap, labels: 'part=settings', metadataOnly: false });
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    await runs.atLeast(1);
-    await cluster.patch(`${paths.webapps}/a`, { spec: { replicas: 3 } });
-    await runs.atLeast(2);
-    await delay(200);
+    await using t = await testOperator(operator, { within: '40s' });
+    await t.apply(webApp('a') as WebAppObject);
+    await t.idle();
+    await t.apply(webApp('a', 'nginx:2') as WebAppObject);
+    await t.idle();
     expect(runs.seen).toEqual(['a', 'a']);
-    await cluster.patch(`${paths.configmaps}/a`, { data: { run: 'edited' } });
+    await t.apply(new ConfigMap('a').data('other', 'edited'));
     expect(await runs.atLeast(3)).toHaveLength(3);
   }, 60_000);
 });

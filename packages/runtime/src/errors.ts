@@ -18,7 +18,7 @@ export type RuntimeErrorCode =
   | 'WATCH_DENIED' // RBAC permissions are missing for the named verb and resource
   | 'KUBECONFIG_INVALID' // the named file or field cannot be used, or a plugin returned no credentials: the message names the fix
   | 'STREAM_CORRUPT' // a watch stream broke inside a line: reconnected
-  | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry
+  | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry. If the message says that the state is full (256 MiB), delete keys first
   | 'API_UNREACHABLE' // no usable response from the API server after all attempts: check the address; retried
   | 'KIND_UNKNOWN' // neither built in, registered nor installed: pass the kind's token, or in a test its CRD
   | 'CONVERSION_FAILED' // an object cannot be converted to another version, or checkConversions found data loss: fix up or down
