@@ -1,4 +1,7 @@
-/** JSON frames over TCP: 4 bytes of length, then text. A frame that is too long or no JSON ends the connection. */
+/**
+ * JSON frames over TCP: 4 bytes of length, then the JSON. A frame that is too long or not valid JSON closes the
+ * connection.
+ */
 import type { Socket } from 'node:net';
 
 const maxFrameBytes = 8 * 1024 * 1024;
@@ -14,7 +17,7 @@ export class FramedSocket {
     socket.on('error', () => {}); // followed by 'close', which all users listen to
   }
 
-  /** Resolves when the connection is over, for whatever reason. */
+  /** Resolves when the connection has closed, for whatever reason. */
   get closed(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#socket.closed) resolve();
@@ -22,7 +25,7 @@ export class FramedSocket {
     });
   }
 
-  /** Bytes that the other side has not taken yet. */
+  /** Bytes that are queued and not yet sent. */
   get waitingBytes(): number {
     return this.#socket.writableLength;
   }

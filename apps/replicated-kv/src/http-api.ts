@@ -14,7 +14,7 @@ import { decode, encode, type KvCommand, type KvStore } from './kv-store.ts';
 import type { NodeAddress } from './options.ts';
 
 const maxBodyBytes = 256 * 1024;
-const answerWithinMs = 5_000;
+const requestTimeoutMs = 5_000;
 
 export interface HttpApiOptions {
   readonly driver: RaftDriver;
@@ -22,7 +22,7 @@ export interface HttpApiOptions {
   readonly addresses: ReadonlyMap<NodeId, NodeAddress>;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly body?: unknown;
   readonly headers?: Record<string, string>;
@@ -30,14 +30,14 @@ interface Answer {
 
 export function createHttpApi(options: HttpApiOptions): Server {
   return createServer((request, response) => {
-    void answer(options, request).then(
+    void handle(options, request).then(
       (result) => write(response, result),
       (error: unknown) => write(response, failure(options, request, error)),
     );
   });
 }
 
-async function answer(options: HttpApiOptions, request: IncomingMessage): Promise<Answer> {
+async function handle(options: HttpApiOptions, request: IncomingMessage): Promise<ApiResponse> {
   const path = new URL(request.url ?? '/', 'http://node').pathname;
   const [, area = '', name = '', action = ''] = path.split('/').map(decodeURIComponent);
   const route = `${request.method} ${area}${action === '' ? '' : `/${action}`}`;
@@ -46,7 +46,7 @@ async function answer(options: HttpApiOptions, request: IncomingMessage): Promis
     case 'GET status':
       return { status: 200, body: statusOf(options) };
     case 'GET kv': {
-      await options.driver.readIndex({ signal: AbortSignal.timeout(answerWithinMs) });
+      await options.driver.readIndex({ signal: AbortSignal.timeout(requestTimeoutMs) });
       const value = options.store.get(name);
       return value === undefined ? { status: 404, body: { error: `no key "${name}"` } } : { status: 200, body: value };
     }
@@ -64,7 +64,7 @@ async function answer(options: HttpApiOptions, request: IncomingMessage): Promis
 }
 
 async function propose(driver: RaftDriver, command: KvCommand): Promise<unknown> {
-  const { result } = await driver.propose(encode(command), { signal: AbortSignal.timeout(answerWithinMs) });
+  const { result } = await driver.propose(encode(command), { signal: AbortSignal.timeout(requestTimeoutMs) });
   return decode(result);
 }
 
@@ -76,13 +76,13 @@ function casOf(key: string, body: string): KvCommand {
   return { op: 'cas', key, expected: expected as string | null, value: value as string | null };
 }
 
-async function changeMember(driver: RaftDriver, id: NodeId, add: boolean): Promise<Answer> {
+async function changeMember(driver: RaftDriver, id: NodeId, add: boolean): Promise<ApiResponse> {
   const member = memberOf(driver.status().configuration, id);
   if (member === undefined) return { status: 404, body: { error: `node ${id} is not a member; start it with --join` } };
   const step: ChangeStep = add ? { type: 'addVoter', member } : { type: 'remove', id };
   await driver.changeConfiguration(
     { transition: 'auto', steps: [step] },
-    { signal: AbortSignal.timeout(answerWithinMs) },
+    { signal: AbortSignal.timeout(requestTimeoutMs) },
   );
   return { status: 204 };
 }
@@ -102,7 +102,7 @@ function statusOf({ driver, store }: HttpApiOptions): unknown {
   };
 }
 
-function failure({ addresses, driver }: HttpApiOptions, request: IncomingMessage, error: unknown): Answer {
+function failure({ addresses, driver }: HttpApiOptions, request: IncomingMessage, error: unknown): ApiResponse {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof SyntaxError) return { status: 400, body: { error: message } };
   if (isRaftError(error, 'RAFT_NOT_LEADER')) {
@@ -126,7 +126,7 @@ async function read(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function write(response: ServerResponse, { status, body, headers = {} }: Answer): void {
+function write(response: ServerResponse, { status, body, headers = {} }: ApiResponse): void {
   const text = body === undefined ? '' : typeof body === 'string' ? `${body}\n` : `${JSON.stringify(body)}\n`;
   response.writeHead(status, {
     'content-type': typeof body === 'string' ? 'text/plain' : 'application/json',

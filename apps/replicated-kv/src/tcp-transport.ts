@@ -1,6 +1,6 @@
 /**
- * raft-core's port `Transport` over plain TCP, to show that the core does not care what carries its messages. One connection
- * to each peer for what this node has to say; questions and snapshots use connections of their own.
+ * raft-core's port `Transport` over plain TCP, to show that the core does not care what carries its messages. One
+ * connection to each peer for this node's outgoing messages; unary calls and snapshots use connections of their own.
  *
  * A sample: no encryption, and messages of all classes share a connection. `@k8sop/raft-grpc` is what production uses.
  */
@@ -38,7 +38,7 @@ type Frame =
 
 const outboxBytes = 4 * 1024 * 1024;
 const reconnectMs = 50;
-const questionMs = 3_000;
+const callTimeoutMs = 3_000;
 
 interface Link {
   socket: FramedSocket | undefined;
@@ -51,8 +51,8 @@ export class TcpTransport implements Transport {
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
   readonly #links = new Map<NodeId, Link>();
   readonly #accepted = new Set<FramedSocket>();
-  /** By node, the hello believed last: tells a process on a copy of a storage from the original. */
-  readonly #believed = new Map<NodeId, Hello>();
+  /** The last accepted hello of each node, to detect a process that runs on a copy of its storage. */
+  readonly #acceptedHellos = new Map<NodeId, Hello>();
   #server: Server | undefined;
   #closed = false;
   #handler: TransportHandler | undefined;
@@ -75,7 +75,7 @@ export class TcpTransport implements Transport {
     const hello = this.#started.hello();
     for (const message of messages) {
       const { socket } = this.#links.get(message.to) ?? {};
-      if (socket === undefined) continue; // Raft repeats what matters
+      if (socket === undefined) continue; // Raft resends lost messages
       if (message.type === 'append' && socket.waitingBytes > outboxBytes) this.#lost(message.to, 'its outbox is full');
       else socket.send({ type: 'message', message, hello } satisfies Frame);
     }
@@ -99,11 +99,11 @@ export class TcpTransport implements Transport {
   }
 
   async identify(to: NodeId, { signal }: WaitOptions): Promise<IdentifyAnswer> {
-    return (await this.#ask(to, { type: 'identify' }, signal)) as IdentifyAnswer;
+    return (await this.#call(to, { type: 'identify' }, signal)) as IdentifyAnswer;
   }
 
   async join(to: NodeId, request: JoinRequest, { signal }: WaitOptions): Promise<JoinAnswer> {
-    return (await this.#ask(to, { type: 'join', request }, signal)) as JoinAnswer;
+    return (await this.#call(to, { type: 'join', request }, signal)) as JoinAnswer;
   }
 
   async sendSnapshot(offer: SnapshotOffer, source: SnapshotSource, { signal }: WaitOptions): Promise<void> {
@@ -140,7 +140,7 @@ export class TcpTransport implements Transport {
   #dial(id: NodeId, link: Link): void {
     const socket = this.#open(id, (frame) => {
       if (frame.type !== 'hello') return socket.destroy();
-      this.#believe(frame.hello);
+      this.#acceptHello(frame.hello);
       link.socket = socket;
       this.#started.peerConnected(frame.hello);
     });
@@ -158,17 +158,17 @@ export class TcpTransport implements Transport {
     return new FramedSocket(connect(raftPort, host), (frame) => onFrame(frame as Frame));
   }
 
-  async #ask(to: NodeId, question: Frame, signal: AbortSignal): Promise<unknown> {
+  async #call(to: NodeId, request: Frame, signal: AbortSignal): Promise<unknown> {
     if (!this.#addresses.has(to)) throw new RaftError('RAFT_PEER_UNREACHABLE', `node ${to} has no address in --nodes`);
-    const answered = Promise.withResolvers<unknown>();
+    const response = Promise.withResolvers<unknown>();
     const socket = this.#open(to, (frame) => {
-      if (frame.type === 'answer') answered.resolve(frame.answer);
+      if (frame.type === 'answer') response.resolve(frame.answer);
     });
-    socket.send(question);
-    void socket.closed.then(() => answered.reject(unreachable(to)));
-    const timer = setTimeout(() => answered.reject(unreachable(to)), questionMs);
+    socket.send(request);
+    void socket.closed.then(() => response.reject(unreachable(to)));
+    const timer = setTimeout(() => response.reject(unreachable(to)), callTimeoutMs);
     try {
-      return await settled(answered.promise, socket, signal);
+      return await settled(response.promise, socket, signal);
     } finally {
       clearTimeout(timer);
     }
@@ -183,7 +183,7 @@ export class TcpTransport implements Transport {
       switch (frame.type) {
         case 'hello':
         case 'message':
-          sender = this.#believe(frame.hello);
+          sender = this.#acceptHello(frame.hello);
           if (frame.type === 'message') handler.receive(frame.message, sender);
           else {
             handler.peerConnected(sender);
@@ -207,7 +207,7 @@ export class TcpTransport implements Transport {
         case 'error':
         case 'received':
         case 'installed':
-          return socket.destroy(); // an answer without a question
+          return socket.destroy(); // a response without a request
       }
     });
     this.#accepted.add(socket);
@@ -222,7 +222,7 @@ export class TcpTransport implements Transport {
     { offer, hello }: Extract<Frame, { type: 'snapshot' }>,
     chunks: ((bytes: Uint8Array) => void)[],
   ): Promise<void> {
-    const sender = this.#believe(hello);
+    const sender = this.#acceptHello(hello);
     const { signal } = new AbortController();
     await using sink = await this.#started.receiveSnapshot(offer, sender);
     while (sink.sizeBytes < offer.snapshot.sizeBytes) {
@@ -238,11 +238,11 @@ export class TcpTransport implements Transport {
     socket.send({ type: 'installed' } satisfies Frame);
   }
 
-  /** @throws a `RaftError`, which ends the connection. */
-  #believe(hello: Hello): Hello {
-    const problem = helloProblem(this.#started.hello(), hello, this.#believed.get(hello.id));
+  /** @throws a `RaftError`, which closes the connection. */
+  #acceptHello(hello: Hello): Hello {
+    const problem = helloProblem(this.#started.hello(), hello, this.#acceptedHellos.get(hello.id));
     if (problem !== undefined) throw new RaftError('RAFT_WRONG_CLUSTER', problem);
-    if (this.#addresses.has(hello.id)) this.#believed.set(hello.id, hello);
+    if (this.#addresses.has(hello.id)) this.#acceptedHellos.set(hello.id, hello);
     return hello;
   }
 
@@ -264,7 +264,7 @@ async function settled<T>(work: Promise<T>, socket: FramedSocket, signal: AbortS
     signal.throwIfAborted();
     return await work;
   } catch (error) {
-    work.catch(() => {}); // ends by itself when the socket is closed
+    work.catch(() => {}); // settles when the socket is closed
     throw signal.aborted ? signal.reason : error;
   } finally {
     signal.removeEventListener('abort', onAbort);

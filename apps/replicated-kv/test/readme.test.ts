@@ -14,7 +14,7 @@ const script = [...readme.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, code]) 
 const expected = [...script.matchAll(/^# => (.*)$/gm)].map(([, text]) => text);
 
 describe('the tutorial', () => {
-  it('does what it says', { timeout: 120_000 }, async ({ onTestFailed }) => {
+  it('prints the documented output', { timeout: 120_000 }, async ({ onTestFailed }) => {
     const raft = await freeBase(); // the tutorial's ports differ only in their last digit
     const http = raft + 100;
     const withPorts = script
@@ -23,7 +23,7 @@ describe('the tutorial', () => {
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-tutorial-'));
     const shell = spawn('bash', ['-e'], {
       cwd: folder,
-      detached: true, // its own process group, which ends whole
+      detached: true, // its own process group, so that all of it can be killed
       env: { ...process.env, PATH: `${dirname(process.execPath)}:${process.env['PATH']}`, TMPDIR: directory },
       stdio: ['pipe', 'pipe', 'pipe'],
     });

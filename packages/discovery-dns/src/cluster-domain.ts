@@ -14,7 +14,7 @@ export function clusterDomainFrom(resolvConf: string): string {
     .at(-1); // the last search line wins, as in resolv.conf(5)
   const names = search?.split(/\s+/) ?? [];
   const services = names.filter((name) => name.startsWith('svc.'));
-  // In a namespace called svc its entry begins like that, too, and ends in the one that is meant.
+  // In a namespace called svc, the namespace's entry also begins with `svc.`, and ends in the wanted entry.
   const service = services.find((name) => names.some((other) => other.endsWith(`.${name}`))) ?? services[0];
   const found = service?.slice('svc.'.length).replace(/\.$/, '');
   return found === undefined || found === '' ? defaultClusterDomain : found;

@@ -1,8 +1,8 @@
 /**
  * Addresses of the pods behind a headless Service: one DNS name per ordinal, a port from SRV records where present.
  *
- * DNS is an address book and nothing else: a failed, empty, shorter or reordered response changes no address, and who is
- * a member is decided by consensus.
+ * DNS is an address book and nothing else: a failed, empty, shorter or reordered response changes no address, and
+ * consensus alone decides the membership.
  *
  * @see https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
  */
@@ -35,7 +35,10 @@ export interface HeadlessServiceDiscoveryOptions extends HeadlessService {
   readonly clock?: Clock;
 }
 
-/** A lookup takes no longer, however many servers there are and whatever they do, in ms. What has arrived by then counts. */
+/**
+ * The timeout of a whole lookup in ms, regardless of the number of servers. Responses that have arrived by then are
+ * used.
+ */
 const lookupLimitMs = 5_000;
 
 interface Peer {
@@ -48,7 +51,7 @@ interface Peer {
 }
 
 /**
- * Guarantees: the last good address of a peer stays in force through errors, timeouts and empty responses; lookups of one
+ * Guarantees: the last good address of a peer stays in use through errors, timeouts and empty responses; lookups of one
  * peer never overlap and never follow each other faster than `minLookupIntervalMs`.
  */
 export class HeadlessServiceDiscovery implements PeerDiscovery {
@@ -103,7 +106,7 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
     return peer;
   }
 
-  /** Never rejects: a failure leaves everything as it was, and the next `resolve` tries again. */
+  /** Never rejects: a failure changes nothing, and the next `resolve` retries. */
   async #lookUp(id: NodeId, peer: Peer): Promise<PeerAddress | undefined> {
     const name = podDnsName(this.#service, ordinalOf(id));
     const stop = new AbortController();
@@ -135,7 +138,7 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
   }
 }
 
-/** The known host while DNS still names it, else the first in sorted order: the order of an answer never matters. */
+/** The known host while DNS still names it, else the first in sorted order: the order of the records never matters. */
 function chooseHost(hosts: readonly string[], known: string | undefined): string | undefined {
   return known !== undefined && hosts.includes(known) ? known : [...hosts].sort()[0];
 }

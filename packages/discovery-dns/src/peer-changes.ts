@@ -1,6 +1,6 @@
 /**
- * Address changes on their way to one consumer. Only the newest address of each peer is kept, so the buffer never holds
- * more than one entry per peer, however slow the consumer.
+ * Queued address changes for one consumer. Only the newest address of each peer is kept, so the buffer never holds more
+ * than one entry per peer, however slow the consumer.
  */
 import type { NodeId, PeerAddress, PeerAddressChange } from '@k8sop/raft-core';
 

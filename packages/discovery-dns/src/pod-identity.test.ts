@@ -24,13 +24,13 @@ describe('pod identity', () => {
     'operator--',
     'Operator-1',
     'op-2147483648',
-  ])('refuses the host name "%s" and says what to do', (hostname) => {
+  ])('rejects the host name "%s", with the fix in the message', (hostname) => {
     expect(() => parsePodName(hostname)).toThrow(
       expect.objectContaining({ code: 'POD_NAME_INVALID', message: expect.stringContaining('StatefulSet') }),
     );
   });
 
-  it('gives full DNS names, since dns.resolve knows no search list', () => {
+  it('returns fully qualified names, since dns.resolve uses no search list', () => {
     expect(podDnsName(service, 2)).toBe('op-2.op-raft.prod.svc.cluster.local');
     expect(serviceDnsName(service)).toBe('op-raft.prod.svc.cluster.local');
   });
@@ -40,7 +40,7 @@ describe('pod identity', () => {
     { field: 'namespace', value: '' },
     { field: 'set', value: 'a'.repeat(64) },
     { field: 'clusterDomain', value: 'cluster.local.' },
-  ])('refuses $field "$value", naming both', ({ field, value }) => {
+  ])('rejects $field "$value", naming both', ({ field, value }) => {
     expect(() => assertHeadlessService({ ...service, [field]: value })).toThrow(
       expect.objectContaining({ code: 'DNS_NAME_INVALID', message: expect.stringContaining(`${field} "${value}"`) }),
     );

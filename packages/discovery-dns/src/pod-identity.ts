@@ -30,7 +30,7 @@ const highestOrdinal = 2 ** 31 - 1;
 /**
  * Reads the ordinal from a host name such as `my-operator-0`, or from the pod's full DNS name.
  *
- * @throws code `POD_NAME_INVALID` when the name has no ordinal; the message says what to set instead.
+ * @throws code `POD_NAME_INVALID` when the name has no ordinal; the message names what to set instead.
  */
 export function parsePodName(hostname: string): PodIdentity {
   const [first = ''] = hostname.split('.');

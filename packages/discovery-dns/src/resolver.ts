@@ -45,7 +45,7 @@ export function dnsResolver({ timeoutMs = 1_000, tries = 2, servers }: DnsResolv
   };
 }
 
-/** One resolver per lookup: `cancel` ends every query of its resolver. */
+/** One resolver per lookup: `cancel` cancels every query of its resolver. */
 async function cancellable<T>(
   resolver: NodeResolver,
   signal: AbortSignal,

@@ -21,7 +21,7 @@ describe('the port of a pod', () => {
     expect(portOf('b.svc', records)).toBe(port);
   });
 
-  it('does not depend on the order of the answer', () => {
+  it('does not depend on the order of the records', () => {
     const records = fc.array(
       fc.record({
         target: fc.constantFrom('a.svc', 'b.svc'),

@@ -1,4 +1,7 @@
-/** A small real DNS server on loopback (UDP and TCP, RFC 1035): answers from a table that the test changes while it runs. */
+/**
+ * A small real DNS server on loopback (UDP and TCP, RFC 1035): responds from a table that the test changes while it
+ * runs.
+ */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket as TcpSocket } from 'node:net';
@@ -6,16 +9,16 @@ import { type AddressInfo, createServer, type Server, type Socket as TcpSocket }
 export type DnsAnswer = { addresses?: string[]; services?: { target: string; port: number }[] };
 
 export interface DnsServer extends AsyncDisposable {
-  /** `127.0.0.1:port`, as `dnsResolver({ servers })` takes it. */
+  /** `127.0.0.1:port`, as `dnsResolver({ servers })` accepts it. */
   readonly address: string;
-  /** Names answered, newest last. */
+  /** Names queried, newest last. */
   readonly asked: string[];
   readonly names: Map<string, DnsAnswer>;
-  /** What every query gets: the table, an error, or silence. A name that the table lacks has NXDOMAIN. */
+  /** The response to every query: the table, an error, or silence. A name that the table lacks has NXDOMAIN. */
   mode: 'table' | 'servfail' | 'nxdomain' | 'refused' | 'silent';
-  /** Answers over UDP say that they were cut off, and hold nothing. */
+  /** Responses over UDP are empty and have the truncation bit set. */
   truncates: boolean;
-  /** So many of the next queries over UDP are lost. */
+  /** The number of upcoming UDP queries to drop. */
   loses: number;
   /** Queries that came over TCP. */
   overTcp: number;
@@ -43,10 +46,10 @@ export async function startDnsServer(): Promise<DnsServer> {
     },
   };
   socket.on('message', (query, from) => {
-    const answer = answerTo(server, query);
+    const answer = respondTo(server, query);
     if (server.loses > 0) server.loses -= 1;
     else if (answer !== undefined) {
-      socket.send(server.truncates ? cutOff(query, answer) : answer, from.port, from.address);
+      socket.send(server.truncates ? truncate(query, answer) : answer, from.port, from.address);
     }
   });
   tcp.on('connection', (client) => serveTcp(server, client));
@@ -54,7 +57,7 @@ export async function startDnsServer(): Promise<DnsServer> {
   return Object.assign(server, { address: `127.0.0.1:${port}` });
 }
 
-/** One port for both; a port that only one of them gets is tried no second time. */
+/** One port for both; it is not retried if only TCP can bind it. */
 async function listen(tcp: Server, udp: ReturnType<typeof createSocket>): Promise<number> {
   tcp.listen(0, '127.0.0.1');
   await once(tcp, 'listening');
@@ -67,12 +70,12 @@ async function listen(tcp: Server, udp: ReturnType<typeof createSocket>): Promis
 /** RFC 1035 §4.2.2: each message follows its length. */
 function serveTcp(server: DnsServer, client: TcpSocket): void {
   let held = Buffer.alloc(0);
-  client.on('error', () => {}); // the client went away
+  client.on('error', () => {}); // the client disconnected
   client.on('data', (chunk) => {
     held = Buffer.concat([held, chunk]);
     while (held.length >= 2 && held.length >= 2 + held.readUInt16BE(0)) {
       const end = 2 + held.readUInt16BE(0);
-      const answer = answerTo(server, held.subarray(2, end));
+      const answer = respondTo(server, held.subarray(2, end));
       held = held.subarray(end);
       server.overTcp += 1;
       if (answer === undefined) return;
@@ -83,7 +86,7 @@ function serveTcp(server: DnsServer, client: TcpSocket): void {
   });
 }
 
-function answerTo(server: DnsServer, query: Buffer): Buffer | undefined {
+function respondTo(server: DnsServer, query: Buffer): Buffer | undefined {
   const { name, type, end } = question(query);
   server.asked.push(name);
   if (server.mode === 'silent') return undefined;
@@ -94,8 +97,8 @@ function answerTo(server: DnsServer, query: Buffer): Buffer | undefined {
     : response(query, end, recordsOf(answer, type));
 }
 
-/** The answer's head and question, with the bit that says that the rest did not fit. */
-function cutOff(query: Buffer, answer: Buffer): Buffer {
+/** The response's header and question, with the truncation bit set. */
+function truncate(query: Buffer, answer: Buffer): Buffer {
   const short = Buffer.from(answer.subarray(0, question(query).end));
   short.writeUInt16BE(short.readUInt16BE(2) | truncated, 2);
   short.writeUInt16BE(0, 6);
@@ -131,7 +134,7 @@ function encodeName(name: string): Buffer {
   ]);
 }
 
-/** No record without an error code says that the name exists and has none of that type. */
+/** A response without records or an error code means that the name exists but has no record of that type. */
 function response(query: Buffer, end: number, records: Buffer[], code = 0): Buffer {
   const header = Buffer.from(query.subarray(0, 12));
   header.writeUInt16BE(0x8180 | code, 2);

@@ -1,4 +1,4 @@
-/** Against a real DNS server on loopback, whose answers are not to be trusted. */
+/** Against a real DNS server on loopback, whose responses are unreliable. */
 import { type PeerAddressChange, nodeIdOf } from '@k8sop/raft-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HeadlessServiceDiscovery } from '../src/headless-service-discovery.ts';
@@ -26,7 +26,7 @@ interface Waits {
   readonly freshAnswerMs?: number;
 }
 
-/** Waits for an answer as long as a busy machine takes to give one, unless told otherwise. */
+/** By default, waits for a response as long as a busy machine may need. */
 function open({ tries = 1, timeoutMs = 4_000, freshAnswerMs = 60_000 }: Waits = {}): HeadlessServiceDiscovery {
   return new HeadlessServiceDiscovery({
     ...service,
@@ -44,17 +44,17 @@ async function ask(ordinal: number): Promise<string> {
 }
 
 describe('headless-service discovery', () => {
-  it('finds each ordinal by its full name, so position in an answer means nothing', async () => {
+  it('finds each ordinal by its full name, so position in a response means nothing', async () => {
     expect(await Promise.all([ask(0), ask(1), ask(2)])).toEqual(['10.0.0.1:8080', '10.0.0.2:8080', '10.0.0.3:8080']);
     expect(new Set(dns.asked)).toEqual(new Set([pod(0), pod(1), pod(2), srvName]));
   });
 
-  it('takes the port from SRV records where they are present', async () => {
+  it('reads the port from SRV records where they are present', async () => {
     dns.names.set(srvName, { services: [{ target: pod(1), port: 9999 }] });
     expect(await Promise.all([ask(0), ask(1)])).toEqual(['10.0.0.1:8080', '10.0.0.2:9999']);
   });
 
-  it('asks once for a good address, however often it is wanted', async () => {
+  it('caches a good address', async () => {
     await ask(0);
     const before = dns.asked.length;
     for (let i = 0; i < 50; i++) await discovery.resolve(nodeIdOf(0), { signal });
@@ -68,21 +68,21 @@ describe('headless-service discovery', () => {
     expect(await Promise.all([ask(0), ask(1), ask(2)])).toEqual(['10.0.0.1:8080', '10.0.0.2:8080', '10.0.0.3:8080']);
   });
 
-  it('keeps an address when the answer turns empty or the name disappears', async () => {
+  it('keeps an address when the response becomes empty or the name disappears', async () => {
     await Promise.all([ask(0), ask(1)]);
     dns.names.set(pod(0), { addresses: [] });
     dns.names.delete(pod(1));
     expect(await Promise.all([ask(0), ask(1)])).toEqual(['10.0.0.1:8080', '10.0.0.2:8080']);
   });
 
-  it('keeps the port that SRV records told when only they fail', async () => {
+  it('keeps the port from SRV records when only their lookup fails', async () => {
     dns.names.set(srvName, { services: [{ target: pod(0), port: 9999 }] });
     await ask(0);
     dns.names.delete(srvName);
     expect(await ask(0)).toBe('10.0.0.1:9999');
   });
 
-  it('moves with a pod that got a new address, and tells so once', async () => {
+  it('updates the address of a pod that moved, and reports the change once', async () => {
     const stop = new AbortController();
     const changes: PeerAddressChange[] = [];
     await ask(0);
@@ -96,14 +96,14 @@ describe('headless-service discovery', () => {
     expect(changes).toEqual([{ id: 1, address: { host: '10.0.9.9', port: 8080 } }]);
   });
 
-  it('stays with a known address while a reordered answer still names it', async () => {
+  it('keeps a known address while a reordered response still names it', async () => {
     dns.names.set(pod(0), { addresses: ['10.0.0.2', '10.0.0.1'] });
     expect(await ask(0)).toBe('10.0.0.1:8080');
     dns.names.set(pod(0), { addresses: ['10.0.0.0', '10.0.0.1', '10.0.0.2'] });
     expect(await ask(0)).toBe('10.0.0.1:8080');
   });
 
-  it('asks again over TCP for an answer that did not fit, as that of a large Service does', async () => {
+  it('retries over TCP after a truncated response, as for a large Service', async () => {
     dns.truncates = true;
     const services = Array.from({ length: 60 }, (_, ordinal) => ({ target: pod(ordinal), port: 9000 + ordinal }));
     dns.names.set(srvName, { services });
@@ -111,18 +111,18 @@ describe('headless-service discovery', () => {
     expect(dns.overTcp).toBeGreaterThanOrEqual(2); // address and port
   });
 
-  it('sends a lost query again', async () => {
+  it('retries a lost query', async () => {
     discovery = open({ tries: 5, timeoutMs: 250 });
     dns.loses = 2;
     expect(await ask(1)).toBe('10.0.0.2:8080');
   });
 
-  it('asks full names only, whatever the search list of the machine says', async () => {
+  it('queries only fully qualified names, regardless of the search list', async () => {
     expect(await ask(7)).toBe('unknown');
     expect(dns.asked.every((name) => name.endsWith('.op-raft.prod.svc.cluster.local'))).toBe(true);
   });
 
-  it('knows nothing of a name that never resolved, and finds it later', async () => {
+  it('returns no address for a name that never resolved, and finds it later', async () => {
     expect(await ask(7)).toBe('unknown');
     dns.names.set(pod(7), { addresses: ['10.0.0.8'] });
     expect(await ask(7)).toBe('10.0.0.8:8080');

@@ -1,4 +1,7 @@
-/** Resolvers that do their worst: silence, thousands of addresses, another answer each time. Nothing grows, nothing hangs. */
+/**
+ * Misbehaving resolvers: no response, thousands of addresses, different records each time. Nothing grows, nothing
+ * hangs.
+ */
 import { nodeIdOf, type PeerAddress, type PeerAddressChange } from '@k8sop/raft-core';
 import { ManualClock } from '@k8sop/raft-core/testing';
 import { describe, expect, it } from 'vitest';
@@ -17,7 +20,7 @@ function open(resolver: Resolver): { clock: ManualClock; discovery: HeadlessServ
   return { clock, discovery: new HeadlessServiceDiscovery({ ...service, port: 8080, resolver, clock }) };
 }
 
-/** What is found by the time a lookup may take. */
+/** The result once the lookup timeout has passed. */
 async function found({ clock, discovery }: ReturnType<typeof open>): Promise<PeerAddress | undefined> {
   clock.advance(250); // not too soon after the one before
   discovery.refresh(id);
@@ -26,13 +29,13 @@ async function found({ clock, discovery }: ReturnType<typeof open>): Promise<Pee
   return await resolved;
 }
 
-/** So many addresses, none of them in the answer before. */
+/** Many addresses, none of which was in the previous response. */
 function crowd(turn: number): string[] {
   return Array.from({ length: 4_000 }, (_, i) => `10.${turn % 250}.${i >> 8}.${i % 256}`);
 }
 
 describe('a resolver that', () => {
-  it('never answers, not even when cancelled, is given up after 5 s and asked again', async () => {
+  it('never responds, even when cancelled, times out after 5 s and is queried again', async () => {
     let asked = 0;
     const addresses = (): Promise<never> => {
       asked += 1;
@@ -44,12 +47,12 @@ describe('a resolver that', () => {
     expect(world.clock.pendingCount).toBe(0);
   });
 
-  it('answers for addresses and not for SRV records costs the wait, and the usual port is used', async () => {
+  it('responds for addresses but not for SRV records delays the lookup, and the default port is used', async () => {
     const world = open({ addresses: () => Promise.resolve(['10.0.0.2']), services: silence });
     expect(await found(world)).toEqual({ host: '10.0.0.2', port: 8080 });
   });
 
-  it('gives thousands of addresses, others each time, changes one address a lookup and keeps one change', async () => {
+  it('returns thousands of different addresses each time causes one change per lookup, of which the last is kept', async () => {
     let turn = 0;
     const world = open({ addresses: () => Promise.resolve(crowd(turn++)), services: none });
     for (let i = 0; i < 100; i++) {

@@ -1,4 +1,4 @@
-/** A peer's id is not its position in a DNS answer, and an error removes no peer. */
+/** A peer's id is not its position in a DNS response, and an error removes no peer. */
 import { nodeIdOf, type PeerAddressChange } from '@k8sop/raft-core';
 import { ManualClock } from '@k8sop/raft-core/testing';
 import { describe, expect, it } from 'vitest';
@@ -11,14 +11,14 @@ const good = ordinals.map((ordinal) => `10.0.0.${ordinal + 1}`);
 
 /** The ordinal that a pod's name begins with. */
 const ordinalIn = (name: string): number => Number(/^op-(\d+)\./.exec(name)?.[1]);
-/** An answer that names the pod's own address among others, at another place each time. */
+/** A response that names the pod's own address among others, at another place each time. */
 const shuffled = (name: string, turn: number): string[] => {
   const others = ['10.9.9.1', '10.9.9.2', '10.9.9.3'];
   others.splice(turn % 4, 0, good[ordinalIn(name)] as string);
   return others;
 };
 
-/** What is told when a pod is found for the first time. */
+/** The change that is reported when a pod is first found. */
 function first(ordinal: number): PeerAddressChange {
   return { id: nodeIdOf(ordinal), address: { host: good[ordinal] as string, port: 8080 } };
 }
@@ -53,12 +53,12 @@ async function hosts(discovery: HeadlessServiceDiscovery): Promise<(string | und
   return (await Promise.all(resolved)).map((address) => address?.host);
 }
 
-describe('DNS answers never change who a peer is', () => {
+describe("DNS responses never change a peer's identity", () => {
   it.each([
     ['shuffled', async (name: string, turn: number) => shuffled(name, turn)],
     ['empty', async () => []],
     ['SERVFAIL', () => Promise.reject(new Error('queryA ESERVFAIL'))],
-  ])('%s for five minutes: every address stays, and no change is told', async (_, answer) => {
+  ])('%s for five minutes: every address stays, and no change is reported', async (_, answer) => {
     const { resolver, clock, discovery } = open();
     expect(await hosts(discovery)).toEqual(good);
     const stop = new AbortController();
@@ -74,7 +74,7 @@ describe('DNS answers never change who a peer is', () => {
       clock.advance(500);
       for (const ordinal of ordinals) discovery.refresh(nodeIdOf(ordinal)); // each connect fails
       const found = hosts(discovery);
-      clock.advance(300); // longer than a known address waits for a fresh answer
+      clock.advance(300); // longer than a known address waits for a fresh response
       expect(await found).toEqual(good);
     }
     stop.abort();

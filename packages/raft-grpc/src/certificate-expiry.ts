@@ -1,4 +1,4 @@
-/** What PEM files say of certificates: who issued them, and when they expire, for an alert long before. Pure. */
+/** Reads the issuer and expiry of PEM certificates, so that an alert can fire well before expiry. Pure. */
 import { X509Certificate } from 'node:crypto';
 
 export interface CertificateExpiry {
@@ -18,18 +18,18 @@ export function certificatesIn(pem: Buffer): readonly X509Certificate[] {
 
 /** Whether one of the CAs signed the certificate, or an intermediate below it. */
 export function isIssuedBy(cert: Buffer, ca: Buffer): boolean {
-  const authorities = certificatesIn(ca);
-  return certificatesIn(cert).some((member) => authorities.some(({ publicKey }) => member.verify(publicKey)));
+  const cas = certificatesIn(ca);
+  return certificatesIn(cert).some((member) => cas.some(({ publicKey }) => member.verify(publicKey)));
 }
 
 export function certificateExpiry({ cert, ca }: { readonly cert: Buffer; readonly ca: Buffer }): CertificateExpiry {
   const chain = certificatesIn(cert);
-  const authorities = certificatesIn(ca);
-  const issuers = authorities.filter((authority) => chain.some((member) => member.checkIssued(authority)));
-  const ends = (certificates: readonly X509Certificate[]): number[] =>
+  const cas = certificatesIn(ca);
+  const issuers = cas.filter((candidate) => chain.some((member) => member.checkIssued(candidate)));
+  const expiries = (certificates: readonly X509Certificate[]): number[] =>
     certificates.map(({ validTo }) => new Date(validTo).getTime());
   return {
-    certExpiresAtMs: Math.min(...ends(chain)),
-    caExpiresAtMs: Math.max(...ends(issuers.length > 0 ? issuers : authorities)),
+    certExpiresAtMs: Math.min(...expiries(chain)),
+    caExpiresAtMs: Math.max(...expiries(issuers.length > 0 ? issuers : cas)),
   };
 }

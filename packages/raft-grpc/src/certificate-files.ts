@@ -1,13 +1,14 @@
 /**
- * Certificate, key and authority from files, read again while they are in use. Files that turn bad are reported and the last
- * good content stays in force. Nothing of a key appears in an error.
+ * Certificate, key and CA from files, reloaded while they are in use. Files that become invalid are reported, and the
+ * last good content stays in use. No part of a key appears in an error.
  *
- * Three files are never read in one step: a reading that falls between the writing of one and of the next, or between the
- * directories that kubelet swaps, finds a key that belongs to another certificate. Such a reading mends itself, so only what
- * two readings in a row find in the same content is a problem.
+ * The three files cannot be read atomically. A read between two writes, or while the kubelet swaps directories, may
+ * find a key that belongs to another certificate. That resolves itself, so a problem is reported only if two
+ * consecutive reads find it in the same content.
  *
- * An authority may be replaced in one step, as cert-manager does, and reaches the nodes at different times. So each node first
- * believes both, then shows its new certificate, then forgets the old authority, with time between for the slowest one to follow.
+ * A CA may be replaced in one step, as cert-manager does, and reaches the nodes at different times. So each node first
+ * trusts both CAs, then presents its new certificate, and then stops trusting the old CA. It waits between the steps
+ * for the slowest node.
  */
 import { createHash, type X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -22,50 +23,50 @@ export interface Certificates {
   readonly ca: Buffer;
 }
 
-/** The kubelet needs a minute, give or take a half, to bring a changed Secret into every pod. */
-export const authorityStepMs = 120_000;
+/** The kubelet needs 30 to 90 seconds to sync a changed Secret into every pod. */
+export const caRotationStepMs = 120_000;
 
 export class CertificateFiles {
   readonly #files: TlsFiles;
   readonly #onProblem: (message: string) => void;
-  readonly #isBelieved: () => boolean;
+  readonly #isTrusted: () => boolean;
   readonly #onRotated = new Set<() => void>();
   #current: Certificates;
-  /** What the last good reading found. */
+  /** The content of the last good read. */
   #found: Certificates;
-  /** Of the next step towards it. */
+  /** The timer of the next rotation step. */
   #step: NodeJS.Timeout | undefined;
   #timer: NodeJS.Timeout | undefined;
   #reloading: Promise<void> | undefined;
-  /** What the last reading found wrong, and in what content. */
+  /** The problem that the last read found, with a hash of the content. */
   #suspect: string | undefined;
 
   private constructor(
     files: TlsFiles,
     current: Certificates,
     onProblem: (message: string) => void,
-    isBelieved: () => boolean,
+    isTrusted: () => boolean,
   ) {
     this.#files = files;
     this.#current = current;
     this.#found = current;
     this.#onProblem = onProblem;
-    this.#isBelieved = isBelieved;
+    this.#isTrusted = isTrusted;
   }
 
   /**
-   * Files that are wrong are read once more before it gives up. `isBelieved`: whether any node believes the certificate in use; one
-   * that none believes makes way for the next at once.
+   * Invalid files are read a second time before this throws. `isTrusted`: whether any peer trusts the certificate in
+   * use; if none does, the next certificate is used immediately.
    * @throws `RAFT_INVALID_OPTION` naming the file and what is wrong with it, an expired certificate included.
    */
   static async open(
     files: TlsFiles,
     reloadMs: number,
     onProblem: (message: string) => void,
-    isBelieved: () => boolean = () => true,
+    isTrusted: () => boolean = () => true,
   ): Promise<CertificateFiles> {
     const first = await readCertificates(files).catch(() => readCertificates(files));
-    const opened = new CertificateFiles(files, first, onProblem, isBelieved);
+    const opened = new CertificateFiles(files, first, onProblem, isTrusted);
     opened.#timer = setInterval(() => void opened.reload(), reloadMs).unref();
     return opened;
   }
@@ -78,15 +79,15 @@ export class CertificateFiles {
     return certificateExpiry(this.#current);
   }
 
-  /** Calls back after each change of what is in use. Returns a function that stops it. */
+  /** Calls back after each change of the certificates in use. Returns a function that stops it. */
   onRotated(callback: () => void): () => void {
     this.#onRotated.add(callback);
     return () => this.#onRotated.delete(callback);
   }
 
   /**
-   * Reads the files, or joins the reading under way. Never rejects: the last good content stays, and a problem is reported from
-   * the second time on that the same one is found in the same content.
+   * Reads the files, or joins the read in progress. Never rejects: the last good content stays, and a problem is
+   * reported once two consecutive reads find it in the same content.
    */
   reload(): Promise<void> {
     this.#reloading ??= this.#readAgain().finally(() => {
@@ -103,7 +104,7 @@ export class CertificateFiles {
       const { cert, key, ca } = this.#found;
       if (next.cert.equals(cert) && next.key.equals(key) && next.ca.equals(ca)) return;
       this.#found = next;
-      this.#use(this.#isBelieved() ? stepsBetween(this.#current, next) : [next]);
+      this.#use(this.#isTrusted() ? stepsBetween(this.#current, next) : [next]);
     } catch (error) {
       const { message } = error as Error;
       const suspect = `${message} ${fingerprint(found)}`;
@@ -116,7 +117,7 @@ export class CertificateFiles {
     clearTimeout(this.#step);
     if (first === undefined) return;
     this.#current = first;
-    if (later.length > 0) this.#step = setTimeout(() => this.#use(later), authorityStepMs).unref();
+    if (later.length > 0) this.#step = setTimeout(() => this.#use(later), caRotationStepMs).unref();
     for (const callback of this.#onRotated) callback();
   }
 
@@ -126,15 +127,15 @@ export class CertificateFiles {
   }
 }
 
-/** What to use in turn. One step will do where the new authorities include the one of the certificate in use. */
+/** The rotation steps. One step suffices if the new CAs include the issuer of the certificate in use. */
 function stepsBetween(before: Certificates, next: Certificates): readonly Certificates[] {
   if (isIssuedBy(before.cert, next.ca)) return [next];
   const ca = Buffer.concat([next.ca, Buffer.from('\n'), before.ca]);
-  const isOver = certificateExpiry(before).certExpiresAtMs <= Date.now() + authorityStepMs;
-  return [...(isOver ? [] : [{ ...before, ca }]), { ...next, ca }, next];
+  const expiresSoon = certificateExpiry(before).certExpiresAtMs <= Date.now() + caRotationStepMs;
+  return [...(expiresSoon ? [] : [{ ...before, ca }]), { ...next, ca }, next];
 }
 
-/** What each file holds, or why it cannot be read. */
+/** The content of each file, or its read error. */
 type Found = { readonly [K in keyof Certificates]: Buffer | NodeJS.ErrnoException };
 
 async function readCertificates(files: TlsFiles): Promise<Certificates> {
@@ -170,7 +171,7 @@ function readable(field: string, path: string, found: Buffer | NodeJS.ErrnoExcep
   return found;
 }
 
-/** Tells contents apart without keeping them. */
+/** Identifies contents without keeping them. */
 function fingerprint({ cert, key, ca }: Found): string {
   const hash = createHash('sha256');
   for (const part of [cert, key, ca]) {
@@ -180,7 +181,10 @@ function fingerprint({ cert, key, ca }: Found): string {
   return hash.digest('hex');
 }
 
-/** A chain is as good as its first certificate; of authorities one is enough, as after a rotation that left the old one in. */
+/**
+ * A chain expires with its first certificate. A CA bundle needs only one valid CA, because a rotation may leave the old
+ * one in it.
+ */
 function assertCertificate(field: 'certFile' | 'caFile', path: string, pem: Buffer): void {
   let found: readonly X509Certificate[];
   try {

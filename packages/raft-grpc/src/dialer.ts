@@ -1,4 +1,7 @@
-/** Makes gRPC clients to peers: the address that is known, credentials from the TLS configuration, one connection each. */
+/**
+ * Creates gRPC clients to peers: the address that is known, credentials from the TLS configuration, one connection
+ * each.
+ */
 import { type ChannelOptions, Client, credentials } from '@grpc/grpc-js';
 import { type NodeId, RaftError } from '@k8sop/raft-core';
 import type { CertificateFiles } from './certificate-files.ts';
@@ -12,14 +15,14 @@ export interface DialerOptions {
   readonly mutual: boolean;
   /** The name that a peer's certificate must carry. */
   readonly peerName: ((id: NodeId) => string) | undefined;
-  /** What errors call a node. */
+  /** A node's name in errors. */
   readonly nodeName: (id: NodeId) => string;
 }
 
 /** Frames hold one entry of 1 MiB at most, or several that fit 64 KiB. */
 export const maxFrameBytes: number = 4 * 1024 * 1024;
 
-/** Both ends notice a dead connection within two seconds; streams that break do so at once. */
+/** Both ends notice a dead connection within two seconds; a broken stream is noticed immediately. */
 export const channelOptions: ChannelOptions = {
   'grpc.keepalive_time_ms': 1_000,
   'grpc.keepalive_timeout_ms': 1_000,

@@ -1,14 +1,14 @@
-/** Between gRPC statuses and the codes of raft-core. */
+/** Maps between gRPC statuses and the error codes of raft-core. */
 import { type ServiceError, status } from '@grpc/grpc-js';
 import { RaftError, type RaftErrorCode } from '@k8sop/raft-core';
 import { diallingProblem } from './tls-problem.ts';
 
-/** A frame that no version of ours sends: its stream is reset, the core never sees it. */
+/** A frame that no version of this package sends: its stream is reset, the core never sees it. */
 export function malformed(what: string): RaftError {
   return new RaftError('RAFT_INVALID_INPUT', `malformed frame: ${what}`);
 }
 
-/** Codes that the other side must tell apart; all others say "not now". */
+/** Codes that the other side must distinguish; all others map to UNAVAILABLE. */
 const statuses = new Map<RaftErrorCode, status>([
   ['RAFT_INVALID_INPUT', status.INVALID_ARGUMENT],
   ['RAFT_WRONG_CLUSTER', status.FAILED_PRECONDITION],
@@ -18,14 +18,14 @@ const statuses = new Map<RaftErrorCode, status>([
   ['STORAGE_FULL', status.RESOURCE_EXHAUSTED],
 ]);
 
-/** What ends a stream or a call at the accepting side. */
+/** The status with which the server ends a stream or call. */
 export function statusOf(error: unknown): { code: status; details: string } {
   const details = error instanceof Error ? error.message : String(error);
   if (!(error instanceof RaftError)) return { code: status.INTERNAL, details };
   return { code: statuses.get(error.code) ?? status.UNAVAILABLE, details };
 }
 
-/** What the dialling side makes of a failed call to `peer`, such as "node 3". */
+/** The client's error for a failed call to `peer`, such as "node 3". */
 export function errorOf(peer: string, error: unknown): RaftError {
   if (error instanceof RaftError) return error;
   const { code, details, message } = error as Partial<ServiceError>;

@@ -1,8 +1,8 @@
 /**
- * `Transport` over gRPC: a server that accepts peers, and one link per peer for what this node has to say.
+ * `Transport` over gRPC: a server that accepts peers, and one link per peer for this node's outgoing messages.
  *
- * Each node dials every peer and sends on the streams that it dialled; a node that dies closes all of them, which its peers
- * notice within milliseconds.
+ * Each node dials every peer and sends on the streams that it dialled; a node that dies closes all of them, which its
+ * peers notice within milliseconds.
  */
 import type { Http2Server } from 'node:http2';
 import { type Client, Server, ServerCredentials } from '@grpc/grpc-js';
@@ -33,7 +33,7 @@ import {
   localHosts,
   type NodeAddress,
   PeerAddresses,
-  toldHost,
+  advertisedHost,
   usableAddresses,
 } from './peer-addresses.ts';
 import { PeerLink } from './peer-link.ts';
@@ -42,9 +42,9 @@ import { peerService } from './peer-service.ts';
 import { ProblemReporter } from './problem-reporter.ts';
 import { raftService } from './raft-service.ts';
 import { sendSnapshot } from './snapshot-sender.ts';
-import { Strangers } from './strangers.ts';
+import { UnidentifiedConnections } from './unidentified-connections.ts';
 import type { TlsConfig } from './tls-config.ts';
-import { askIdentify, askJoin } from './unary-calls.ts';
+import { callIdentify, callJoin } from './unary-calls.ts';
 
 export interface GrpcTransportOptions {
   /** Addresses of peers. */
@@ -139,7 +139,7 @@ export class GrpcTransport implements Transport {
     const { tls = { mode: 'disabled' }, peerName } = this.#options;
     this.#handler = handler;
     const { knownAddresses } = this.#options;
-    if (knownAddresses) this.#learn(usableAddresses(knownAddresses), { id: 0 }); // second-hand by now
+    if (knownAddresses) this.#learn(usableAddresses(knownAddresses), { id: 0 }); // no longer first-hand
     if (tls.mode !== 'disabled') {
       const files = await CertificateFiles.open(
         tls.files,
@@ -162,10 +162,10 @@ export class GrpcTransport implements Transport {
       peerName,
       nodeName: this.#nodeName,
     });
-    const strangers = new Strangers();
+    const unidentified = new UnidentifiedConnections();
     const server = new Server({
       ...channelOptions,
-      'grpc.max_connection_idle_ms': 60_000, // peers always have streams open; strangers lose their place
+      'grpc.max_connection_idle_ms': 60_000, // peers always have streams open; idle unidentified connections are closed
       'grpc.max_receive_message_length': maxFrameBytes,
     });
     server.addService(
@@ -177,25 +177,25 @@ export class GrpcTransport implements Transport {
         certificateName: mutual ? peerName : undefined,
         nodeName: this.#nodeName,
         problem: (message) => this.#problem(message),
-        addresses: () => this.#told(),
+        addresses: () => this.#advertised(),
         located: (addresses, by) => this.#learn(addresses, by),
         introduced: (address, client) => {
           if (this.#addresses.lacks(address.id)) this.#learn([address], { id: address.id, client });
         },
         heard: (id, client) => {
-          strangers.trust(client);
+          unidentified.trust(client);
           this.#links.get(id)?.peerIsBack();
         },
       }),
     );
-    const peers = server.createConnectionInjector(ServerCredentials.createInsecure()); // TLS is the listener's
-    for (const http2 of http2ServersOf(server)) strangers.limit(http2);
+    const peers = server.createConnectionInjector(ServerCredentials.createInsecure()); // the listener handles TLS
+    for (const http2 of http2ServersOf(server)) unidentified.limit(http2);
     this.#server = server;
     const { host, port = 8080 } = this.#options;
     this.#listener = await PeerListener.open(host === undefined ? ['::', '0.0.0.0'] : [host], port, {
       certificates: this.#certificates,
       mutual,
-      strangers,
+      unidentified,
       accept: (socket) => peers.injectConnection(socket),
       problem: (message) => this.#problem(message),
     });
@@ -242,7 +242,7 @@ export class GrpcTransport implements Transport {
 
   async identify(to: NodeId, { signal }: WaitOptions): Promise<IdentifyAnswer> {
     return await this.#ask(to, signal, async (client) => {
-      const { answer, addresses } = await askIdentify(client, this.#nodeName(to), this.#ownAddress(), signal);
+      const { answer, addresses } = await callIdentify(client, this.#nodeName(to), this.#ownAddress(), signal);
       this.#assertIs(to, answer.hello, 'RAFT_PEER_UNREACHABLE');
       this.#learn(addresses, { id: to });
       return answer;
@@ -251,7 +251,7 @@ export class GrpcTransport implements Transport {
 
   async join(to: NodeId, request: JoinRequest, { signal }: WaitOptions): Promise<JoinAnswer> {
     const asked = { request, address: this.#ownAddress() };
-    return await this.#ask(to, signal, (client) => askJoin(client, this.#nodeName(to), asked, signal));
+    return await this.#ask(to, signal, (client) => callJoin(client, this.#nodeName(to), asked, signal));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -283,7 +283,7 @@ export class GrpcTransport implements Transport {
       name: this.#nodeName(id),
       dialer: this.#dialer as Dialer,
       ownHello: () => handler.hello(),
-      addresses: () => this.#told(),
+      addresses: () => this.#advertised(),
       accept: (hello, addresses) => {
         this.#accept(id, hello);
         this.#learn(addresses, { id });
@@ -310,32 +310,35 @@ export class GrpcTransport implements Transport {
       this.#hellos.accept(handler.hello(), hello);
     } catch (error) {
       if (!isRaftError(error, 'RAFT_STORAGE_CLONED')) throw error;
-      throw new RaftError('RAFT_WRONG_CLUSTER', error.message, { cause: error }); // it is theirs
+      throw new RaftError('RAFT_WRONG_CLUSTER', error.message, { cause: error }); // the peer is the copy, not this node
     }
     handler.peerConnected(hello);
   }
 
   #ownAddress(): NodeAddress {
-    return { id: this.#started.hello().id, host: toldHost(this.#options.host), port: this.port };
+    return { id: this.#started.hello().id, host: advertisedHost(this.#options.host), port: this.port };
   }
 
-  #told(): readonly NodeAddress[] {
+  #advertised(): readonly NodeAddress[] {
     const own = this.#ownAddress();
     return [own, ...this.#addresses.known.filter(({ id }) => id !== own.id)];
   }
 
-  /** `by`: the node that says so, and the `address:port` that it speaks from, unless we have dialled it and know where it is. */
+  /**
+   * `by`: the node that reported them, and its source `address:port`, unless this node dialled it and so knows its
+   * address.
+   */
   #learn(addresses: readonly NodeAddress[], by: { readonly id: NodeId; readonly client?: string }): void {
     const { learnAddresses = true, tls, peerName, port: ownPort = 8080 } = this.#options;
-    const isNamed = tls === undefined || tls.mode === 'disabled' || peerName !== undefined; // else certificates name what is dialled
+    const isNamed = tls === undefined || tls.mode === 'disabled' || peerName !== undefined; // otherwise certificates are checked against the dialled address
     if (!learnAddresses || !isNamed) return;
     if (addresses.length === 0) return;
     const ownId = this.#started.hello().id;
     const local = localHosts();
-    const listening = { host: toldHost(this.#options.host), port: this.port || ownPort };
-    for (const { id, host: told, port } of addresses) {
+    const listening = { host: advertisedHost(this.#options.host), port: this.port || ownPort };
+    for (const { id, host: advertised, port } of addresses) {
       const isOwn = id === by.id;
-      const host = isOwn && told === '' && by.client !== undefined ? clientHost(by.client, local) : told;
+      const host = isOwn && advertised === '' && by.client !== undefined ? clientHost(by.client, local) : advertised;
       if (id === ownId || host === undefined || host === '' || leadsTo(listening, { host, port }, local)) continue;
       if (this.#addresses.learn({ id, host, port }, isOwn)) this.#links.get(id)?.peerMoved();
     }
@@ -366,7 +369,7 @@ export class GrpcTransport implements Transport {
   }
 
   #problem(message: string): void {
-    this.#problems.tell(message);
+    this.#problems.report(message);
   }
 }
 

@@ -1,20 +1,20 @@
 /**
- * Which hellos were accepted, so that two processes on copies of one disk are told apart. Only under one id: with mutual TLS a
- * node proves its id but not its uuid, and one that claims another's must not take its place. Bounded: what was heard longest ago
- * is forgotten first.
+ * The accepted hellos, to distinguish two processes on copies of one disk. They are compared only within one id: mutual
+ * TLS proves a node's id but not its uuid, so a node that claims another's uuid must not displace it. Bounded: the
+ * least recently seen entry is evicted first.
  */
 import { cloneProblem, type Hello, helloProblem, type NodeId, RaftError, type RaftErrorCode } from '@k8sop/raft-core';
 
 const maxNodes = 256;
-/** A replaced disk brings a new one, which happens seldom. */
+/** A replaced disk has a new uuid, which is rare. */
 const maxUuidsPerNode = 8;
 
 export class HelloRegistry {
   readonly #nodeName: (id: NodeId) => string;
-  /** By id, then by uuid. Not by both in one string: each message looks here. */
+  /** By id, then by uuid. A combined string key would be too slow, because every message is checked here. */
   readonly #seen = new Map<NodeId, Map<string, Hello>>();
 
-  /** `nodeName`: what errors call a node. */
+  /** `nodeName`: a node's name in errors. */
   constructor(nodeName: (id: NodeId) => string) {
     this.#nodeName = nodeName;
   }
@@ -30,7 +30,8 @@ export class HelloRegistry {
   }
 
   /**
-   * Of an accepted hello, for as long as its stream lives: a process on a copy, started more often, takes its place.
+   * Rechecks an accepted hello while its stream is open: a process on a copy of the storage with a higher start count
+   * displaces it.
    * @throws `RAFT_STORAGE_CLONED`.
    */
   assertCurrent(theirs: Hello): void {
@@ -44,7 +45,7 @@ export class HelloRegistry {
   }
 }
 
-/** Sets the newest entry; beyond `limit` the oldest one goes. */
+/** Sets the newest entry; beyond `limit` the oldest entry is evicted. */
 function remember<K, V>(entries: Map<K, V>, key: K, value: V, limit: number): void {
   entries.delete(key);
   entries.set(key, value);
@@ -55,7 +56,7 @@ function remember<K, V>(entries: Map<K, V>, key: K, value: V, limit: number): vo
   }
 }
 
-/** True when a peer should be told again: what it checks, or what its core uses, has changed. */
+/** True when the hello must be resent, because a field that the peer checks or uses has changed. */
 export function helloChanged(a: Hello, b: Hello): boolean {
   return a.clusterId !== b.clusterId || a.generation !== b.generation || a.promiseMs !== b.promiseMs;
 }

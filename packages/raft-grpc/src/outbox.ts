@@ -1,9 +1,9 @@
 /**
  * Frames waiting for one stream. Bounded in bytes; what happens at the bound depends on what waits:
  *
- * - a newer heartbeat (or its answer) replaces a queued one: only the newest matters;
- * - votes, pre-votes and hand-over are small and never dropped while the stream lives;
- * - appends that do not fit are dropped, and the caller is told, so that the core probes again later.
+ * - a newer heartbeat (or heartbeat response) replaces a queued one: only the newest matters;
+ * - votes, pre-votes and leadership transfer messages are small and never dropped while the stream lives;
+ * - appends that do not fit are dropped, and the caller is notified, so that the core probes again later.
  */
 export interface OutboxFrame<F> {
   readonly frame: F;
@@ -50,7 +50,7 @@ export class Outbox<F> {
     return taken;
   }
 
-  /** Puts frames back in front, in order: a stream took only some of them. */
+  /** Puts frames back in front, in order: a stream accepted only some of them. */
   putBack(items: readonly OutboxFrame<F>[]): void {
     this.#waiting = [...items, ...this.#waiting];
     for (const { sizeBytes } of items) this.#sizeBytes += sizeBytes;

@@ -1,10 +1,10 @@
 import type { PeerDiscovery } from '@k8sop/raft-core';
 import { describe, expect, it } from 'vitest';
-import { clientHost, leadsTo, PeerAddresses, toldHost } from './peer-addresses.ts';
+import { clientHost, leadsTo, PeerAddresses, advertisedHost } from './peer-addresses.ts';
 
 const signal = new AbortController().signal;
 const stale = { host: '10.0.0.1', port: 8080 };
-const told = { host: '10.0.0.2', port: 8080 };
+const advertised = { host: '10.0.0.2', port: 8080 };
 
 function addressesBeside(discovered: typeof stale | undefined): PeerAddresses {
   const discovery: PeerDiscovery = { resolve: async () => discovered, refresh: () => {}, async *changes() {} };
@@ -12,32 +12,32 @@ function addressesBeside(discovered: typeof stale | undefined): PeerAddresses {
 }
 
 describe('the address of a peer', () => {
-  it('is the one that it told, before that of discovery', async () => {
+  it('is the one that it advertised, in preference to that of discovery', async () => {
     const addresses = addressesBeside(stale);
     expect(await addresses.resolve(2, { signal })).toEqual(stale);
-    expect(addresses.learn({ id: 2, ...told }, true)).toBe(true);
-    expect(await addresses.resolve(2, { signal })).toEqual(told);
-    expect(addresses.learn({ id: 2, ...told }, true)).toBe(false); // it is being tried
+    expect(addresses.learn({ id: 2, ...advertised }, true)).toBe(true);
+    expect(await addresses.resolve(2, { signal })).toEqual(advertised);
+    expect(addresses.learn({ id: 2, ...advertised }, true)).toBe(false); // it is being tried
   });
 
   it('alternates with that of discovery once it has failed', async () => {
     const addresses = addressesBeside(stale);
-    addresses.learn({ id: 2, ...told }, true);
+    addresses.learn({ id: 2, ...advertised }, true);
     const tried = [];
     for (let attempt = 0; attempt < 4; attempt++) {
       tried.push(await addresses.resolve(2, { signal }));
       addresses.failed(2);
     }
-    expect(tried).toEqual([told, stale, told, stale]);
+    expect(tried).toEqual([advertised, stale, advertised, stale]);
     expect(addresses.known).toEqual([]);
   });
 
-  it('is taken from others only where nothing better is known', async () => {
+  it('is accepted from others only where nothing better is known', async () => {
     const addresses = addressesBeside(undefined);
     addresses.learn({ id: 2, ...stale }, false);
-    addresses.learn({ id: 2, ...told }, true);
+    addresses.learn({ id: 2, ...advertised }, true);
     addresses.learn({ id: 2, ...stale }, false);
-    expect(addresses.known).toEqual([{ id: 2, ...told }]);
+    expect(addresses.known).toEqual([{ id: 2, ...advertised }]);
   });
 });
 
@@ -63,7 +63,7 @@ it.each([
   ['localhost', ''],
   ['10.1.2.3', '10.1.2.3'],
   ['fd00::7', 'fd00::7'],
-])('a socket that listens on %s is told as "%s"', (host, address) => expect(toldHost(host)).toBe(address));
+])('a socket that listens on %s is advertised as "%s"', (host, address) => expect(advertisedHost(host)).toBe(address));
 
 it.each([
   { listens: '', host: '::6', port: 8080, own: true },

@@ -1,7 +1,7 @@
 /**
- * Where peers are. A pod that restarts has a new address long before DNS forgets the old one, so nodes tell each other: each its
- * own, and those at which it reaches others. Discovery answers for peers of which nothing was told, and takes turns with what was
- * told once that has failed: neither is certain to be the newer one.
+ * Peer addresses. A restarted pod has a new address long before DNS drops the old one, so each node advertises its own
+ * address and those at which it reaches others. Discovery is used for peers with no advertised address, and alternates
+ * with an advertised address that has failed, because either may be newer.
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -11,15 +11,18 @@ export interface NodeAddress extends PeerAddress {
   readonly id: NodeId;
 }
 
-/** Addresses that are taken from one source, and the highest node among them. */
+/** The most addresses accepted from one source, and the highest node id among them. */
 const maxAddresses = 64;
 const maxNodeId = 2 ** 31;
 
-/** Those that peers can be told. Others are left out, whether a peer named them or a file: discovery knows addresses, too. */
+/**
+ * Keeps the addresses that are valid to advertise, whether they come from a peer or a file. Discovery covers the
+ * others.
+ */
 export function usableAddresses(
-  told: readonly (PeerAddress & { readonly id: number | bigint })[],
+  advertised: readonly (PeerAddress & { readonly id: number | bigint })[],
 ): readonly NodeAddress[] {
-  return told
+  return advertised
     .slice(0, maxAddresses)
     .map(({ id, host, port }) => ({ id: Number(id), host, port }))
     .filter(({ id, host, port }) => isUpTo(maxNodeId, id) && isUpTo(65_535, port) && (host === '' || isIP(host) !== 0));
@@ -30,10 +33,10 @@ function isUpTo(most: number, value: number): boolean {
 }
 
 interface Peer {
-  told: PeerAddress | undefined;
-  /** A connect to the address that was told has failed since. */
+  advertised: PeerAddress | undefined;
+  /** A connect to the advertised address has failed since. */
   failed: boolean;
-  /** The address that was given out last; undefined while discovery is being asked. */
+  /** The address that was returned last; undefined while discovery is being queried. */
   tried: PeerAddress | undefined;
 }
 
@@ -50,60 +53,60 @@ export class PeerAddresses {
   /** Undefined while the address is not known. */
   async resolve(id: NodeId, { signal }: { readonly signal: AbortSignal }): Promise<PeerAddress | undefined> {
     const peer = this.#peer(id);
-    const { told, failed, tried } = peer;
+    const { advertised, failed, tried } = peer;
     peer.tried = undefined;
-    const usesTold = told !== undefined && !(failed && isSame(tried, told));
-    const address = usesTold ? told : ((await this.#discovery.resolve(id, { signal })) ?? peer.told);
+    const usesAdvertised = advertised !== undefined && !(failed && isSame(tried, advertised));
+    const address = usesAdvertised ? advertised : ((await this.#discovery.resolve(id, { signal })) ?? peer.advertised);
     peer.tried = address;
     return address;
   }
 
-  /** The address that was given out last did not work. */
+  /** The address that was returned last did not work. */
   failed(id: NodeId): void {
     const peer = this.#peer(id);
-    if (isSame(peer.tried, peer.told)) peer.failed = true;
+    if (isSame(peer.tried, peer.advertised)) peer.failed = true;
     this.#discovery.refresh(id);
   }
 
   /**
-   * Takes a peer's own word, and another node's for a peer of which nothing better is known.
+   * Accepts an address from the peer itself, or from another node if no better address is known.
    * @returns true when this is not the address that is being tried.
    */
   learn({ id, host, port }: NodeAddress, firstHand: boolean): boolean {
     const peer = this.#peer(id);
-    if (!firstHand && peer.told !== undefined && !peer.failed) return false;
-    const isNew = !isSame(peer.told, { host, port });
-    peer.told = { host, port };
+    if (!firstHand && peer.advertised !== undefined && !peer.failed) return false;
+    const isNew = !isSame(peer.advertised, { host, port });
+    peer.advertised = { host, port };
     peer.failed = false;
     if (isNew) this.#changed(this.known);
-    return !isSame(peer.tried, peer.told);
+    return !isSame(peer.tried, peer.advertised);
   }
 
   /** Whether this node has looked for the peer, and no address that a node reported works. */
   lacks(id: NodeId): boolean {
     const peer = this.#peers.get(id);
-    return peer !== undefined && (peer.told === undefined || peer.failed);
+    return peer !== undefined && (peer.advertised === undefined || peer.failed);
   }
 
-  /** What other nodes may be told. */
+  /** The addresses to advertise to other nodes. */
   get known(): readonly NodeAddress[] {
-    return [...this.#peers].flatMap(([id, { told, failed }]) =>
-      told === undefined || failed ? [] : [{ id, ...told }],
+    return [...this.#peers].flatMap(([id, { advertised, failed }]) =>
+      advertised === undefined || failed ? [] : [{ id, ...advertised }],
     );
   }
 
   #peer(id: NodeId): Peer {
     let peer = this.#peers.get(id);
     if (peer === undefined) {
-      peer = { told: undefined, failed: false, tried: undefined };
+      peer = { advertised: undefined, failed: false, tried: undefined };
       this.#peers.set(id, peer);
     }
     return peer;
   }
 }
 
-/** The address to tell of a socket that listens on `host`; empty where that is any address, or a name. */
-export function toldHost(host: string | undefined): string {
+/** The address to advertise for a socket that listens on `host`; empty where that is any address, or a name. */
+export function advertisedHost(host: string | undefined): string {
   const isAny = host === undefined || host === '0.0.0.0' || host === '::';
   return !isAny && (isIPv4(host) || isIPv6(host)) ? host : '';
 }
@@ -128,7 +131,7 @@ export function leadsTo(own: PeerAddress, address: PeerAddress, local: readonly 
  */
 export function clientHost(client: string, local: readonly string[]): string | undefined {
   const host = client.slice(0, client.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
-  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host; // IPv4 on a socket for both
+  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host; // an IPv4 client on a dual-stack socket
   if (local.includes(mapped.replace(/%.*/, ''))) return undefined; // a link-local address comes with its interface
   if (isIPv4(mapped)) return mapped.startsWith('127.') ? undefined : mapped;
   return isIPv6(mapped) && mapped !== '::1' ? mapped : undefined;

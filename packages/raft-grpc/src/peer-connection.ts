@@ -20,18 +20,18 @@ import {
   replicateHello,
 } from './wire-codec.ts';
 
-/** What a frame costs beside its entries' data, roughly; the outbox bound need not be exact. */
+/** The approximate size of a frame without its entries' data; the outbox bound need not be exact. */
 const frameOverheadBytes = 64;
 const replacing = new Set<Message['type']>(['heartbeat', 'heartbeatResponse']);
 
 export interface ConnectionOptions {
   readonly id: NodeId;
-  /** What errors call the peer. */
+  /** The peer's name in errors. */
   readonly name: string;
   readonly ownHello: () => Hello;
   /** The addresses of nodes that the peer gets with our hello. */
   readonly addresses: () => readonly NodeAddress[];
-  /** Throws to refuse the peer's hello. `addresses`: those of nodes, as the peer knows them. */
+  /** Throws to reject the peer's hello. `addresses`: those of nodes, as the peer knows them. */
   readonly accept: (hello: Hello, addresses: readonly NodeAddress[]) => void;
   readonly outboxBytes: number;
   /** Wait for connect and hellos, in ms. */
@@ -47,8 +47,8 @@ export class PeerConnection {
   readonly #replicate: Stream<wire.ReplicateFrame>;
   readonly #controlWriter: StreamWriter<wire.ControlFrame>;
   readonly #replicateWriter: StreamWriter<wire.ReplicateFrame>;
-  #toldHello: Hello;
-  /** Resolves with the reason once the connection is over. */
+  #sentHello: Hello;
+  /** Resolves with the reason once the connection has closed. */
   readonly ended: Promise<string>;
 
   private constructor(
@@ -56,19 +56,19 @@ export class PeerConnection {
     control: Stream<wire.ControlFrame>,
     replicate: Stream<wire.ReplicateFrame>,
     options: ConnectionOptions,
-    toldHello: Hello,
+    sentHello: Hello,
   ) {
     this.#client = client;
     this.#control = control;
     this.#replicate = replicate;
     this.#options = options;
-    this.#toldHello = toldHello;
+    this.#sentHello = sentHello;
     this.#controlWriter = new StreamWriter(control, options.outboxBytes);
     this.#replicateWriter = new StreamWriter(replicate, options.outboxBytes);
     this.ended = Promise.race([endOf(control), endOf(replicate)]);
   }
 
-  /** @throws `RAFT_PEER_UNREACHABLE`, or `RAFT_WRONG_CLUSTER` when one side refuses the other. */
+  /** @throws `RAFT_PEER_UNREACHABLE`, or `RAFT_WRONG_CLUSTER` when one side rejects the other. */
   static async open(client: Client, options: ConnectionOptions, signal: AbortSignal): Promise<PeerConnection> {
     const { name } = options;
     const hello = options.ownHello();
@@ -101,9 +101,9 @@ export class PeerConnection {
     return this.#client;
   }
 
-  /** False: dropped for want of room. */
+  /** False: dropped because the outbox is full. */
   send(message: Exclude<Message, SnapshotOffer>): boolean {
-    this.#tellChangedHello();
+    this.#sendChangedHello();
     if (isReplication(message)) {
       return this.#replicateWriter.push({
         frame: replicateFrame(message),
@@ -120,7 +120,7 @@ export class PeerConnection {
     });
   }
 
-  /** Lets queued frames leave, for `graceMs` at most, then closes. */
+  /** Flushes queued frames, for `graceMs` at most, then closes. */
   async close(graceMs: number): Promise<void> {
     this.#control.end();
     this.#replicate.end();
@@ -136,10 +136,10 @@ export class PeerConnection {
     this.#client.close();
   }
 
-  #tellChangedHello(): void {
+  #sendChangedHello(): void {
     const hello = this.#options.ownHello();
-    if (!helloChanged(hello, this.#toldHello)) return;
-    this.#toldHello = hello;
+    if (!helloChanged(hello, this.#sentHello)) return;
+    this.#sentHello = hello;
     const always = { sizeBytes: frameOverheadBytes, replaces: undefined, droppable: false };
     this.#controlWriter.push({ ...always, frame: controlHello(hello, this.#options.addresses()) });
     this.#replicateWriter.push({ ...always, frame: replicateHello(hello) });
@@ -161,13 +161,13 @@ function firstFrame<F>(stream: Stream<F>, signal: AbortSignal): Promise<F> {
   });
 }
 
-/** Resolves with the reason when the stream is over; later errors are swallowed, the stream is gone. */
+/** Resolves with the reason when the stream has ended; later errors are swallowed, the stream is gone. */
 function endOf<F>(stream: Stream<F>): Promise<string> {
   return new Promise((resolve) => {
     stream.on('error', (error: Error) => resolve(error.message));
     stream.on('end', () => resolve('the peer closed the stream'));
     stream.on('close', () => resolve('the stream closed'));
-    stream.on('data', () => {}); // nothing follows the hello; reading on notices the end
+    stream.on('data', () => {}); // nothing follows the hello; reading on detects the end of the stream
   });
 }
 

@@ -1,7 +1,7 @@
 /**
- * Keeps one peer connected: dials, exchanges hellos, reports when the connection breaks, and dials again after a short,
- * growing wait, or as soon as the peer has connected to us. While there is no connection messages are dropped, which Raft
- * allows; queueing them would only make old news of them.
+ * Keeps one peer connected: dials, exchanges hellos, reports when the connection breaks, and dials again after a short
+ * exponential backoff, or as soon as the peer has connected to us. While there is no connection messages are dropped,
+ * which Raft allows; queued messages would only be stale.
  */
 import { isRaftError, type Message, type RaftError, type SnapshotOffer } from '@k8sop/raft-core';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,14 +16,14 @@ export interface PeerLinkOptions extends ConnectionOptions {
   /** In [0, 1). */
   readonly random: () => number;
   readonly unreachable: (reason: string) => void;
-  /** Called with what keeps this link from working and will not pass by itself. */
+  /** Called with a failure of this link that will not resolve itself. */
   readonly problem: (message: string) => void;
-  /** Called when the peer believes a process on a copy of our storage instead of us. */
+  /** Called when the peer accepts a process on a copy of this node's storage instead of this node. */
   readonly cloned: (error: RaftError) => void;
 }
 
 const closeGraceMs = 500;
-/** A renewal that has failed for longer than a rotation takes needs a person. */
+/** A renewal that has failed for longer than a rotation takes is reported as a problem. */
 const slowRenewalMs = 1_000;
 const longestRenewalWaitMs = 10_000;
 
@@ -32,9 +32,9 @@ export class PeerLink {
   readonly #stop = new AbortController();
   #connection: PeerConnection | undefined;
   #running: Promise<void> = Promise.resolve();
-  /** Ends the wait before the next attempt; a new one for each attempt. */
+  /** Cancels the backoff before the next attempt; replaced for each attempt. */
   #peerIsBack = new AbortController();
-  /** Ends the attempt under way. */
+  /** Aborts the attempt in progress. */
   #attempt = new AbortController();
 
   constructor(options: PeerLinkOptions) {
@@ -55,14 +55,14 @@ export class PeerLink {
   }
 
   /**
-   * The peer has just connected to us: a lost connection is dialled without further wait. A peer that came back can answer us
-   * then, instead of after the rest of a wait that grew while it was away.
+   * The peer has just connected to this node, so a lost connection is dialled immediately. A restarted peer then gets
+   * responses without waiting for a backoff that grew while it was unreachable.
    */
   peerIsBack(): void {
     if (!this.connected) this.#peerIsBack.abort();
   }
 
-  /** The peer is elsewhere: an attempt at its former address, which may stay without an answer, gives way to one at the new. */
+  /** The peer has a new address: aborts an attempt at its former address, which may hang, and dials the new one. */
   peerMoved(): void {
     if (this.connected) return;
     this.#attempt.abort(new Error('the peer has another address'));
@@ -75,8 +75,8 @@ export class PeerLink {
   }
 
   /**
-   * Replaces the connection by one with current certificates; the old closes once the new is open. Tries until it works: during
-   * a rotation the other side may believe the new certificate later than this one has it. Never rejects.
+   * Replaces the connection by one with current certificates; the old closes once the new is open. Retries until it
+   * works: during a rotation the other side may trust the new certificate later than this one has it. Never rejects.
    */
   async renew(): Promise<void> {
     const { signal } = this.#stop;
@@ -97,7 +97,7 @@ export class PeerLink {
 
   async #replace(old: PeerConnection, next: PeerConnection): Promise<void> {
     if (this.#connection !== old || this.#stop.signal.aborted) {
-      next.abort(); // it broke in the meantime and was dialled anew, with current certificates
+      next.abort(); // it broke in the meantime and was dialled again, with current certificates
       return;
     }
     this.#use(next);
@@ -130,12 +130,12 @@ export class PeerLink {
         if (signal.aborted) return;
         if (attempt.signal.aborted) continue;
         this.#options.dialer.failed(this.#options.id);
-        this.#tell(error);
+        this.#reportProblem(error);
         this.#report((error as Error).message);
       }
       if (signal.aborted) return;
       const either = AbortSignal.any([signal, this.#peerIsBack.signal]);
-      await sleep(waitMs * (0.8 + 0.4 * random()), undefined, { signal: either }).catch(() => {}); // the loop looks why
+      await sleep(waitMs * (0.8 + 0.4 * random()), undefined, { signal: either }).catch(() => {}); // the loop checks the reason
       this.#peerIsBack = new AbortController();
       waitMs = Math.min(waitMs * 2, reconnectMaxMs);
     }
@@ -164,7 +164,7 @@ export class PeerLink {
     }
   }
 
-  #tell(error: unknown): void {
+  #reportProblem(error: unknown): void {
     if (isRaftError(error, 'RAFT_STORAGE_CLONED')) this.#options.cloned(error);
     if (isRaftError(error, 'RAFT_WRONG_CLUSTER') || isRaftError(error, 'RAFT_PEER_UNTRUSTED'))
       this.#options.problem(error.message);

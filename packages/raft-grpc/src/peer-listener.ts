@@ -1,29 +1,29 @@
 /**
- * The port that peers connect to: accepts a bounded number of connections, speaks TLS where it is configured, and hands on
- * only connections whose client may speak. Refused clients are reported now and then, with what to change.
+ * The port that peers connect to: accepts a bounded number of connections, terminates TLS if it is configured, and
+ * passes on only authorized connections. Rejected clients are reported at a limited rate, with the fix.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import { RaftError } from '@k8sop/raft-core';
 import type { CertificateFiles } from './certificate-files.ts';
-import type { Strangers } from './strangers.ts';
+import type { UnidentifiedConnections } from './unidentified-connections.ts';
 import { handshakeProblem } from './tls-problem.ts';
 
 export interface PeerListenerOptions {
   /** Undefined: plain text. */
   readonly certificates: CertificateFiles | undefined;
-  /** Clients must present a certificate of our authority. */
+  /** Clients must present a certificate from the trusted CA. */
   readonly mutual: boolean;
   /** Receives each new connection. */
-  readonly strangers: Strangers;
-  /** Called with each connection that may speak. */
+  readonly unidentified: UnidentifiedConnections;
+  /** Called with each authorized connection. */
   readonly accept: (socket: Socket) => void;
   readonly problem: (message: string) => void;
 }
 
-/** Seven voters and some learners use one each, twice while certificates rotate; questions before a join come on top. */
+/** Seven voters and some learners use one each, twice while certificates rotate; Identify and Join calls need more. */
 const maxConnections = 256;
-/** A client that does not finish its handshake gives its place up. */
+/** A client that does not finish its handshake is disconnected. */
 const handshakeTimeoutMs = 5_000;
 
 export class PeerListener {
@@ -57,7 +57,7 @@ export class PeerListener {
     return typeof address === 'object' && address !== null ? address.port : 0;
   }
 
-  /** Ends the listening and every connection. */
+  /** Stops listening and closes every connection. */
   close(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
@@ -89,9 +89,9 @@ export class PeerListener {
         handshakeTimeout: handshakeTimeoutMs,
         noDelay: true,
         requestCert: mutual,
-        rejectUnauthorized: false, // judged below, where it is still known who it was
+        rejectUnauthorized: false, // checked below, where the client's address is still known
       },
-      (socket) => this.#judge(socket),
+      (socket) => this.#authorize(socket),
     );
     server.on('connection', (socket) => this.#track(socket));
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
@@ -102,9 +102,9 @@ export class PeerListener {
     return server;
   }
 
-  #judge(socket: TLSSocket): void {
+  #authorize(socket: TLSSocket): void {
     const { mutual, problem } = this.#options;
-    socket.on('error', () => {}); // its streams end with it, and tell
+    socket.on('error', () => {}); // its streams end with it, and report that
     if (!mutual || socket.authorized) return this.#options.accept(socket);
     const shown = socket.getPeerX509Certificate() !== undefined;
     // Node types this as an Error, and sets the code of the verification
@@ -113,12 +113,12 @@ export class PeerListener {
     socket.destroy();
   }
 
-  /** False: the connection was closed, because peers hold every place. */
+  /** False: the connection was closed, because peers occupy all connection slots. */
   #track(socket: Socket): boolean {
-    const { strangers, problem } = this.#options;
+    const { unidentified, problem } = this.#options;
     socket.on('error', () => {}); // its streams end with it, and report that
     if (this.#sockets.size >= maxConnections) {
-      const closed = strangers.evictOldest() ?? socket.destroy();
+      const closed = unidentified.evictOldest() ?? socket.destroy();
       problem(
         `a connection was closed: ${maxConnections} are open already; restrict the Raft port with a NetworkPolicy`,
       );
@@ -126,13 +126,13 @@ export class PeerListener {
       this.#sockets.delete(closed);
     }
     this.#sockets.add(socket);
-    strangers.add(socket);
+    unidentified.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
     return true;
   }
 }
 
-/** Without the client's port: it differs each time, and the same problem is told once in a while. */
+/** Without the client's port: it differs each time, which would defeat the deduplication of problems. */
 function nameOf(socket: Socket): string {
   return `the client at ${socket.remoteAddress ?? 'an unknown address'}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The accepting side: accepts a stream's hello or closes it, then hands each message to the core with the identity that
- * the hello attested. A malformed frame ends its stream and never reaches the core.
+ * The accepting side: accepts a stream's hello or closes it, then passes each message to the core with the identity
+ * that the hello attested. A malformed frame ends its stream and never reaches the core.
  */
 import type { EventEmitter } from 'node:events';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
@@ -26,19 +26,19 @@ import {
   replicateHello,
   replicateMessage,
 } from './wire-codec.ts';
-import { askerAddress, identifyResponse, joinRequest, joinResponse } from './unary-codec.ts';
+import { callerAddress, identifyResponse, joinRequest, joinResponse } from './unary-codec.ts';
 
 export interface PeerServiceOptions {
   readonly handler: TransportHandler;
   readonly hellos: HelloRegistry;
   /** With mutual TLS: the name that the certificate of a node must carry. */
   readonly certificateName: ((id: NodeId) => string) | undefined;
-  /** What errors call a node. */
+  /** A node's name in errors. */
   readonly nodeName: (id: NodeId) => string;
   readonly problem: (message: string) => void;
-  /** Called with each node whose hello was accepted, and the `address:port` that it speaks from. */
+  /** Called with each node whose hello was accepted, and its source `address:port`. */
   readonly heard: (id: NodeId, client: string) => void;
-  /** The addresses of nodes that peers get. */
+  /** The node addresses to advertise to peers. */
   readonly addresses: () => readonly NodeAddress[];
   /** Called with the addresses of nodes that an accepted node knows. */
   readonly located: (addresses: readonly NodeAddress[], by: { readonly id: NodeId; readonly client: string }) => void;
@@ -63,20 +63,20 @@ export function peerService(options: PeerServiceOptions): RaftServiceHandlers {
       serveMessages(options, call, controlMessage, (hello) => controlHello(hello, options.addresses())),
     replicate: (call) => serveMessages(options, call, replicateMessage, replicateHello),
     snapshot: (call) => {
-      const silence = hangUpOnSilence(call);
-      call.on('error', () => clearTimeout(silence)); // the reader below sees the end of the stream
+      const helloTimer = closeWithoutHello(call);
+      call.on('error', () => clearTimeout(helloTimer)); // the reader below sees the end of the stream
       const accept = (hello: wire.Hello | undefined): Hello => {
-        clearTimeout(silence);
+        clearTimeout(helloTimer);
         return acceptHello(options, call, hello);
       };
       receiveSnapshot(call, handler, accept).then(
         () => call.end(),
-        (error: unknown) => call.emit('error', asStatus(error)), // grpc-js answers with the error's status
+        (error: unknown) => call.emit('error', asStatus(error)), // grpc-js responds with the error's status
       );
     },
     identify: (call, answer) => {
       try {
-        for (const address of askerAddress(call.request)) {
+        for (const address of callerAddress(call.request)) {
           if (certificateProblem(options, call, address.id) === undefined) options.introduced(address, call.getPeer());
         }
         answer(null, identifyResponse(handler.identify(), options.addresses()));
@@ -90,7 +90,7 @@ export function peerService(options: PeerServiceOptions): RaftServiceHandlers {
         const { id } = request.member;
         assertCertificate(options, call, id);
         const answer = await handler.join(request);
-        if (answer.type === 'joined') options.located(askerAddress(call.request), { id, client: call.getPeer() });
+        if (answer.type === 'joined') options.located(callerAddress(call.request), { id, client: call.getPeer() });
         return joinResponse(answer);
       };
       asked().then(
@@ -101,13 +101,13 @@ export function peerService(options: PeerServiceOptions): RaftServiceHandlers {
   };
 }
 
-/** A stream that says nothing for this long does not come from a node. */
+/** A stream that sends nothing for this long does not come from a node. */
 const helloTimeoutMs = 5_000;
 
 /** @returns the timer, to be cleared at the first hello and at the end of the stream. */
-function hangUpOnSilence(call: Pick<EventEmitter, 'emit'>): NodeJS.Timeout {
-  const hangUp = (): void => void call.emit('error', asStatus(malformed(`no hello within ${helloTimeoutMs} ms`)));
-  return setTimeout(hangUp, helloTimeoutMs);
+function closeWithoutHello(call: Pick<EventEmitter, 'emit'>): NodeJS.Timeout {
+  const close = (): void => void call.emit('error', asStatus(malformed(`no hello within ${helloTimeoutMs} ms`)));
+  return setTimeout(close, helloTimeoutMs);
 }
 
 type Call = Pick<ServerUnaryCall<unknown, unknown>, 'getAuthContext' | 'getPeer'>;
@@ -122,11 +122,11 @@ function serveMessages<F extends MessageFrame>(
   const { handler } = options;
   let hello: Hello | undefined;
   let over = false;
-  const silence = hangUpOnSilence(call);
+  const helloTimer = closeWithoutHello(call);
   const end = (reason: string): void => {
     if (over) return;
     over = true;
-    clearTimeout(silence);
+    clearTimeout(helloTimer);
     if (hello !== undefined && !options.closed()) handler.peerUnreachable(hello.id, reason);
   };
   call.on('data', (frame: F) => {
@@ -137,7 +137,7 @@ function serveMessages<F extends MessageFrame>(
         if (hello !== undefined && hello.uuid !== theirs.uuid) throw malformed('a hello of another node on one stream');
         if (hello === undefined) call.write(answer(handler.hello()));
         hello = theirs;
-        clearTimeout(silence);
+        clearTimeout(helloTimer);
         return;
       }
       options.hellos.assertCurrent(hello);
@@ -145,7 +145,7 @@ function serveMessages<F extends MessageFrame>(
       if (message !== undefined) handler.receive(message, hello);
     } catch (error) {
       end((error as Error).message);
-      call.emit('error', asStatus(error)); // grpc-js answers with the error's status
+      call.emit('error', asStatus(error)); // grpc-js responds with the error's status
     }
   });
   call.on('end', () => {
@@ -187,7 +187,7 @@ function acceptHello(options: PeerServiceOptions, call: Call, frame: wire.Hello 
   return theirs;
 }
 
-/** With mutual TLS a node is who its certificate says, not who it claims to be. @throws `RAFT_PEER_UNTRUSTED`. */
+/** With mutual TLS a node is identified by its certificate, not by its claim. @throws `RAFT_PEER_UNTRUSTED`. */
 function assertCertificate(options: PeerServiceOptions, call: Call, id: NodeId): void {
   const problem = certificateProblem(options, call, id);
   if (problem !== undefined) throw new RaftError('RAFT_PEER_UNTRUSTED', problem);

@@ -2,33 +2,33 @@ import { describe, expect, it } from 'vitest';
 import { ProblemReporter } from './problem-reporter.ts';
 
 describe('problems', () => {
-  it('come once a minute each', () => {
-    const told: string[] = [];
+  it('are reported at most once a minute each', () => {
+    const reported: string[] = [];
     let nowMs = 0;
     const problems = new ProblemReporter(
-      (message) => told.push(message),
+      (message) => reported.push(message),
       () => nowMs,
     );
-    problems.tell('a');
-    problems.tell('b');
-    problems.tell('a');
+    problems.report('a');
+    problems.report('b');
+    problems.report('a');
     nowMs = 59_999;
-    problems.tell('a');
+    problems.report('a');
     nowMs = 60_000;
-    problems.tell('a');
-    expect(told).toEqual(['a', 'b', 'a']);
+    problems.report('a');
+    expect(reported).toEqual(['a', 'b', 'a']);
   });
 
-  it('do not pile up: of many sentences the oldest is forgotten', () => {
-    const told: string[] = [];
+  it('are bounded: the oldest of many messages is evicted', () => {
+    const reported: string[] = [];
     const problems = new ProblemReporter(
-      (message) => told.push(message),
+      (message) => reported.push(message),
       () => 0,
     );
-    for (let i = 0; i <= 64; i++) problems.tell(`${i}`);
-    problems.tell('64');
-    expect(told).toHaveLength(65);
-    problems.tell('0');
-    expect(told).toHaveLength(66);
+    for (let i = 0; i <= 64; i++) problems.report(`${i}`);
+    problems.report('64');
+    expect(reported).toHaveLength(65);
+    problems.report('0');
+    expect(reported).toHaveLength(66);
   });
 });

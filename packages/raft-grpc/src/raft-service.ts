@@ -1,12 +1,12 @@
-/** The generated service as grpc-js wants it: protobuf-es writes no stubs, and this is all that is missing. */
+/** The generated service as a grpc-js definition: protobuf-es writes no stubs, and this is all that is missing. */
 import { type DescMessage, fromBinary, type MessageShape, toBinary } from '@bufbuild/protobuf';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import * as wire from './gen/k8sop/raft/v1/raft_pb.js';
 
 const view = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 /**
- * Plain bytes, so that what messages carry is no `Buffer` either: it reaches storage and state machines. The log keeps it for
- * long, and a view would keep all that it was read with: a small frame of a large buffer is copied.
+ * Converts to a plain `Uint8Array`, because message data reaches storage and state machines. The log keeps it for long,
+ * and a view would retain its whole buffer, so a small frame in a large buffer is copied.
  */
 const plain = (bytes: Buffer): Uint8Array =>
   bytes.buffer.byteLength > 2 * bytes.byteLength

@@ -1,4 +1,7 @@
-/** One incoming snapshot stream: hello, offer, chunks in order, each acknowledged; the last answer says that it is installed. */
+/**
+ * One incoming snapshot stream: hello, offer, chunks in order, each acknowledged; the last response confirms that it is
+ * installed.
+ */
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { type Hello, snapshotChunkBytes, type TransportHandler } from '@k8sop/raft-core';
 import type * as wire from './gen/k8sop/raft/v1/raft_pb.js';
@@ -13,11 +16,11 @@ export async function receiveSnapshot(
   const stop = new AbortController();
   const { signal } = stop;
   const frames = call[Symbol.asyncIterator]() as AsyncIterator<wire.SnapshotFrame>;
-  const answer = (frame: Parameters<typeof snapshotProgress>[0]): void => void call.write(snapshotProgress(frame));
+  const respond = (frame: Parameters<typeof snapshotProgress>[0]): void => void call.write(snapshotProgress(frame));
   try {
     const first = await nextFrame(frames);
     const sender = accept(first.case === 'hello' ? first.value : undefined);
-    answer({ case: 'hello', value: helloFrame(handler.hello()) });
+    respond({ case: 'hello', value: helloFrame(handler.hello()) });
 
     const second = await nextFrame(frames);
     if (second.case !== 'offer') throw malformed('snapshot stream without an offer');
@@ -25,16 +28,16 @@ export async function receiveSnapshot(
     const { sizeBytes } = offer.snapshot;
 
     await using sink = await handler.receiveSnapshot(offer, sender);
-    answer({ case: 'receivedBytes', value: BigInt(sink.sizeBytes) });
+    respond({ case: 'receivedBytes', value: BigInt(sink.sizeBytes) });
     while (sink.sizeBytes < sizeBytes) {
       const { offset, data } = chunkOf(await nextFrame(frames));
       if (count(offset, 'offset') !== sink.sizeBytes) throw malformed(`chunk at ${offset}, ${sink.sizeBytes} expected`);
       await sink.write(data, { signal });
-      answer({ case: 'receivedBytes', value: BigInt(sink.sizeBytes) });
+      respond({ case: 'receivedBytes', value: BigInt(sink.sizeBytes) });
     }
     await sink.finish({ signal });
     handler.receive(offer, sender);
-    answer({ case: 'installed', value: true });
+    respond({ case: 'installed', value: true });
   } finally {
     stop.abort();
   }

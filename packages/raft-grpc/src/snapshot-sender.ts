@@ -10,11 +10,11 @@ const chunksInFlight = 2;
 
 export interface SnapshotTransfer {
   readonly offer: SnapshotOffer;
-  /** What errors call the receiver. */
+  /** The receiver's name in errors. */
   readonly peer: string;
   readonly source: SnapshotSource;
   readonly ownHello: Hello;
-  /** Throws to refuse the receiver's hello. */
+  /** Throws to reject the receiver's hello. */
   readonly accept: (hello: Hello) => void;
 }
 
@@ -28,7 +28,7 @@ export async function sendSnapshot(client: Client, transfer: SnapshotTransfer, s
     signal.throwIfAborted();
     await transferOver(stream, transfer, signal);
   } catch (error) {
-    stream.on('error', () => {}); // cancelling makes one
+    stream.on('error', () => {}); // cancelling emits an error
     stream.cancel();
     signal.throwIfAborted();
     throw errorOf(transfer.peer, error);

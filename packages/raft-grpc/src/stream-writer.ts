@@ -1,4 +1,6 @@
-/** Writes frames to one outgoing stream: at once while it takes them, through a bounded outbox while it does not. */
+/**
+ * Writes frames to one outgoing stream: immediately while it accepts them, through a bounded outbox while it does not.
+ */
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { Outbox, type OutboxFrame } from './outbox.ts';
 

@@ -22,9 +22,9 @@ export interface TlsReload {
 
 export type TlsConfig =
   | { readonly mode: 'disabled' }
-  /** The accepting side proves its name; any client may dial. */
+  /** The accepting side is authenticated; any client may dial. */
   | { readonly mode: 'tls'; readonly files: TlsFiles; readonly reloadMs: number }
-  /** Both sides prove their names. */
+  /** Both sides are authenticated. */
   | { readonly mode: 'mtls'; readonly files: TlsFiles; readonly reloadMs: number };
 
 export const TlsConfig: {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { diallingProblem, handshakeProblem } from './tls-problem.ts';
 
-describe('a failed handshake with a node says what to change', () => {
+describe('a failed handshake with a node is reported with the fix', () => {
   it.each([
     ['Error: certificate has expired', /has expired: renew it there/],
     ['Error: certificate is not yet valid', /compare the clocks/],
@@ -19,14 +19,14 @@ describe('a failed handshake with a node says what to change', () => {
   });
 
   it.each(['connect ECONNREFUSED 10.0.0.7:8080', 'Failed to connect', 'read ECONNRESET'])(
-    'and %s is none of its business',
+    '%s is not a TLS problem',
     (details) => {
       expect(diallingProblem(`No connection established. Last error: ${details}`)).toBeUndefined();
     },
   );
 });
 
-describe('a failed handshake of a client says what to change', () => {
+describe('a failed handshake of a client is reported with the fix', () => {
   it.each([
     ['CERT_HAS_EXPIRED', /has expired: renew it there/],
     ['CERT_NOT_YET_VALID', /compare the clocks/],
@@ -41,7 +41,7 @@ describe('a failed handshake of a client says what to change', () => {
     expect(handshakeProblem(code, 'text of OpenSSL')).toMatch(says);
   });
 
-  it('one that merely went away, as a port check does, is not a problem', () => {
+  it('a client that only disconnects, like a TCP probe, is not a problem', () => {
     expect(handshakeProblem('ECONNRESET', 'socket hang up')).toBeUndefined();
   });
 });

@@ -1,4 +1,4 @@
-/** The two questions that any node may ask any other: who are you, and may I join. `peer` is what errors call the other. */
+/** The two unary calls that any node may make to any other: Identify and Join. `peer` is the other's name in errors. */
 import type { Client, MethodDefinition } from '@grpc/grpc-js';
 import type { IdentifyAnswer, JoinAnswer, JoinRequest } from '@k8sop/raft-core';
 import { create } from '@bufbuild/protobuf';
@@ -18,7 +18,7 @@ export interface Identified {
   readonly addresses: readonly NodeAddress[];
 }
 
-export async function askIdentify(
+export async function callIdentify(
   client: Client,
   peer: string,
   own: NodeAddress,
@@ -29,7 +29,7 @@ export async function askIdentify(
   return { answer: identifyAnswer(response), addresses: addressesOf(response.hello) };
 }
 
-export async function askJoin(
+export async function callJoin(
   client: Client,
   peer: string,
   { request, address }: { readonly request: JoinRequest; readonly address: NodeAddress },
@@ -49,7 +49,8 @@ function call<I, O>(
     if (signal.aborted) return reject(signal.reason);
     const cancel = (): void => sent.cancel();
     let late = false;
-    // Not a gRPC deadline: that is a time of day, and a clock put right would end calls at once, or hours later.
+    // Not a gRPC deadline: that is wall-clock time, and a clock adjustment would time calls out immediately, or hours
+    // later.
     const limit = setTimeout(() => {
       late = true;
       cancel();

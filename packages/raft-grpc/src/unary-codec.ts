@@ -1,4 +1,4 @@
-/** The answers and questions of Identify and Join ⇄ their protobuf messages. */
+/** The requests and responses of Identify and Join ⇄ their protobuf messages. */
 import { create } from '@bufbuild/protobuf';
 import type { Electorate, IdentifyAnswer, JoinAnswer, JoinRequest } from '@k8sop/raft-core';
 import * as wire from './gen/k8sop/raft/v1/raft_pb.js';
@@ -50,8 +50,8 @@ export function joinRequestFrame(
   return create(wire.JoinRequestSchema, { clusterId, id, uuid: member.uuid, leave, address: addressFrame(address) });
 }
 
-/** Where the asker says that it listens; empty from earlier versions. */
-export function askerAddress({ address }: wire.JoinRequest | wire.IdentifyRequest): readonly NodeAddress[] {
+/** The address that the caller advertises; empty from earlier versions. */
+export function callerAddress({ address }: wire.JoinRequest | wire.IdentifyRequest): readonly NodeAddress[] {
   return address === undefined ? [] : usableAddresses([address]);
 }
 

@@ -35,7 +35,7 @@ const wireTypes: Readonly<Record<EntryType, wire.EntryType>> = {
 };
 const coreTypes = new Map(Object.entries(wireTypes).map(([type, number]) => [number, type as EntryType]));
 
-/** Between whom a stream carries messages. */
+/** The sender and receiver of a stream. */
 export interface Ends {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -44,7 +44,7 @@ export interface Ends {
 export type ReplicateMessage = Extract<Message, { type: 'append' | 'appendAccepted' | 'appendRejected' }>;
 export type ControlMessage = Exclude<Message, ReplicateMessage | SnapshotOffer>;
 
-/** Which of the two streams a message takes. */
+/** Which of the two streams a message uses. */
 export function isReplication(message: ControlMessage | ReplicateMessage): message is ReplicateMessage {
   return messageClass(message.type) === 'replicate';
 }
@@ -104,7 +104,7 @@ function controlBody(message: ControlMessage): NonNullable<MessageInitShape<type
 }
 
 /**
- * Undefined for a message that a later version added: it is ignored, as if it had been lost on its way.
+ * Undefined for a message that a later version added: it is ignored, as if it had been lost.
  * @throws a malformed-frame error for values that the core could not hold.
  */
 export function controlMessage({ term, frame }: wire.ControlFrame, ends: Ends): Message | undefined {

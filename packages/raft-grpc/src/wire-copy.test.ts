@@ -19,7 +19,7 @@ const messages: readonly Exclude<Message, SnapshotOffer>[] = [
   { ...ends, type: 'appendAccepted', matchIndex: 5, round: 9 },
 ];
 
-describe('the copy of a message by way of the wire', () => {
+describe('wireCopy', () => {
   it.each(messages)('equals $type', (message) => {
     const copy = wireCopy(message);
     expect(copy).toEqual(message);

@@ -1,4 +1,7 @@
-/** When certificates end: told for an alert, at the start and after each change; an old authority in the bundle does no harm. */
+/**
+ * Certificate expiry is reported at startup and after each change, for an alert. An expired CA in the bundle is
+ * harmless.
+ */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +20,7 @@ const hourMs = 3_600_000;
 const neverMs = 2 ** 30;
 const dnsName = 'a.example';
 const startMs = Date.now();
-/** Certificates count in seconds; tests may take their time. */
+/** Certificates have a resolution of seconds, and tests may be slow. */
 const inHours = (ms: number): number => Math.round((ms - startMs) / hourMs);
 
 const noPeers: PeerDiscovery = {
@@ -30,15 +33,15 @@ function contentOf({ certFile, caFile }: TlsFiles): { cert: Buffer; ca: Buffer }
   return { cert: readFileSync(certFile), ca: readFileSync(caFile) };
 }
 
-describe('the end of the certificates in use', () => {
-  it('is that of the certificate, and of the authority that issued it', async () => {
+describe('the expiry of the certificates in use', () => {
+  it('is that of the certificate, and of the CA that issued it', async () => {
     const [signer, other] = [await newAuthority('signer', 300 * hourMs), await newAuthority('other', 5 * hourMs)];
     const options = { signer, trusts: [other, signer], dnsName, validForMs: 100 * hourMs };
     const expiry = certificateExpiry(contentOf(await writeNode(join(directory, 'two'), options)));
     expect([inHours(expiry.certExpiresAtMs), inHours(expiry.caExpiresAtMs)]).toEqual([100, 300]);
   });
 
-  it('is that of an intermediate where it ends first', async () => {
+  it('is that of an intermediate that expires first', async () => {
     const signer = await newAuthority('signer');
     const files = await writeNode(join(directory, 'chain'), {
       signer,
@@ -56,29 +59,29 @@ describe('the end of the certificates in use', () => {
     expect(inHours(certificateExpiry(contentOf(files)).certExpiresAtMs)).toBe(7);
   });
 
-  it('is told at the start and after a change', async () => {
+  it('is reported at the start and after a change', async () => {
     const signer = await newAuthority('signer', 300 * hourMs);
     const options = { signer, trusts: [signer], dnsName };
     const files = await writeNode(join(directory, 'told'), { ...options, validForMs: 10 * hourMs });
-    const told: CertificateExpiry[] = [];
+    const reported: CertificateExpiry[] = [];
     await using transport = new GrpcTransport({
       discovery: noPeers,
       host: '127.0.0.1',
       port: 0,
       tls: TlsConfig.mtls(files, { reloadMs: 20 }),
       peerName: () => dnsName,
-      onCertificates: (expiry) => void told.push(expiry),
+      onCertificates: (expiry) => void reported.push(expiry),
     });
     await transport.start({} as Parameters<GrpcTransport['start']>[0], { signal: new AbortController().signal });
-    expect(told.map(({ certExpiresAtMs }) => inHours(certExpiresAtMs))).toEqual([10]);
+    expect(reported.map(({ certExpiresAtMs }) => inHours(certExpiresAtMs))).toEqual([10]);
     await writeNode(join(directory, 'told'), { ...options, validForMs: 20 * hourMs });
-    await expect.poll(() => told.length, { timeout: 50_000 }).toBe(2);
-    expect(told.map(({ certExpiresAtMs }) => inHours(certExpiresAtMs))).toEqual([10, 20]);
-    expect(told.map(({ caExpiresAtMs }) => inHours(caExpiresAtMs))).toEqual([300, 300]);
+    await expect.poll(() => reported.length, { timeout: 50_000 }).toBe(2);
+    expect(reported.map(({ certExpiresAtMs }) => inHours(certExpiresAtMs))).toEqual([10, 20]);
+    expect(reported.map(({ caExpiresAtMs }) => inHours(caExpiresAtMs))).toEqual([300, 300]);
   }, 60_000);
 });
 
-describe('a bundle of authorities', () => {
+describe('a bundle of CAs', () => {
   it('may hold one that has expired, in whatever place', async () => {
     const [ours, old] = [await newAuthority('ours'), await newAuthority('old', -hourMs)];
     for (const trusts of [
@@ -92,7 +95,7 @@ describe('a bundle of authorities', () => {
     }
   });
 
-  it('of which all have expired is refused', async () => {
+  it('of which all have expired is rejected', async () => {
     const old = await newAuthority('old', -hourMs);
     const files = await writeNode(join(directory, 'old'), { signer: old, trusts: [old, old], dnsName });
     await expect(CertificateFiles.open(files, neverMs, () => {})).rejects.toMatchObject({
@@ -101,7 +104,7 @@ describe('a bundle of authorities', () => {
     });
   });
 
-  it('with a certificate cut short is refused, whatever stands before it', async () => {
+  it('with a truncated certificate is rejected, whatever precedes it', async () => {
     const ours = await newAuthority('ours');
     const files = await writeNode(join(directory, 'cut'), { signer: ours, trusts: [ours], dnsName });
     const whole = readFileSync(files.caFile, 'utf8');

@@ -1,11 +1,11 @@
-/** Readings of three files that are written one after the other: what is reported, what is taken up, and when. */
+/** Reloads of three files that are written one after the other: what is reported, what is used, and when. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { authorityStepMs, CertificateFiles } from '../src/certificate-files.ts';
+import { caRotationStepMs, CertificateFiles } from '../src/certificate-files.ts';
 import type { TlsFiles } from '../src/tls-config.ts';
 import { type Authority, newAuthority, writeNode } from './certificates.ts';
 import { holdTimers } from './held-timers.ts';
@@ -30,24 +30,24 @@ function copy(from: string, to: string): void {
   writeFileSync(to, readFileSync(from));
 }
 
-/** Files in use, and what is told of them. */
+/** Opened files, and the problems reported for them. */
 async function opened(): Promise<{
   files: TlsFiles;
   certificates: CertificateFiles;
-  told: string[];
+  reported: string[];
   rotated: Buffer[];
 }> {
   const files = await issued();
-  const told: string[] = [];
+  const reported: string[] = [];
   const rotated: Buffer[] = [];
-  const certificates = await CertificateFiles.open(files, neverMs, (message) => void told.push(message));
+  const certificates = await CertificateFiles.open(files, neverMs, (message) => void reported.push(message));
   certificates.onRotated(() => void rotated.push(certificates.current.cert));
-  return { files, certificates, told, rotated };
+  return { files, certificates, reported, rotated };
 }
 
-describe('a reading between the writing of two files', () => {
-  it('is silent, keeps what was good, and the next one takes the new content up', async () => {
-    const { files, certificates, told, rotated } = await opened();
+describe('a reload between the writes of two files', () => {
+  it('reports nothing and keeps the good content, and the next reload uses the new content', async () => {
+    const { files, certificates, reported, rotated } = await opened();
     const before = certificates.current;
     const next = await issued();
     copy(next.certFile, files.certFile);
@@ -57,27 +57,27 @@ describe('a reading between the writing of two files', () => {
     await certificates.reload();
     expect(certificates.current.key).toEqual(readFileSync(next.keyFile));
     expect(rotated).toEqual([readFileSync(next.certFile)]);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 
-  it('is silent each time, when the content is another each time', async () => {
-    const { files, certificates, told } = await opened();
+  it('reports nothing while the content differs each time', async () => {
+    const { files, certificates, reported } = await opened();
     for (let i = 0; i < 5; i += 1) {
       copy((await issued()).certFile, files.certFile);
       await certificates.reload();
     }
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 
-  it('is forgotten once a reading is good', async () => {
-    const { files, certificates, told } = await opened();
+  it('is forgotten once a reload succeeds', async () => {
+    const { files, certificates, reported } = await opened();
     for (let i = 0; i < 3; i += 1) {
       renameSync(files.keyFile, `${files.keyFile}.away`);
       await certificates.reload();
       renameSync(`${files.keyFile}.away`, files.keyFile);
       await certificates.reload();
     }
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 
   it('does not keep a node from starting', async () => {
@@ -98,7 +98,7 @@ describe('a reading between the writing of two files', () => {
   });
 });
 
-describe('a problem that lasts', () => {
+describe('a persistent problem', () => {
   it.each([
     {
       problem: 'the key of another certificate',
@@ -116,19 +116,19 @@ describe('a problem that lasts', () => {
       says: /certFile \S+ expired on .*; renew it$/,
     },
   ])('is reported when it is found again: $problem', async ({ change, says }) => {
-    const { files, certificates, told, rotated } = await opened();
+    const { files, certificates, reported, rotated } = await opened();
     await change(files);
     await certificates.reload();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     await certificates.reload();
-    expect(told).toEqual([expect.stringMatching(says)]);
+    expect(reported).toEqual([expect.stringMatching(says)]);
     expect(rotated).toEqual([]);
   });
 });
 
-describe('an authority that is replaced in one step', () => {
-  it('is believed beside the old one before its certificate is shown, and for as long after', async () => {
-    const timePasses = holdTimers(authorityStepMs);
+describe('a CA that is replaced in one step', () => {
+  it('is trusted together with the old CA before its certificate is presented, and for as long afterwards', async () => {
+    const timePasses = holdTimers(caRotationStepMs);
     const { files, certificates, rotated } = await opened();
     const before = certificates.current;
     const signer = await newAuthority('theirs');
@@ -147,11 +147,11 @@ describe('an authority that is replaced in one step', () => {
   });
 });
 
-describe('two readings at the same time', () => {
-  it('are one, so that a problem is not confirmed by its own moment', async () => {
-    const { files, certificates, told } = await opened();
+describe('two concurrent reloads', () => {
+  it('share one read, so that they do not confirm a transient problem', async () => {
+    const { files, certificates, reported } = await opened();
     rmSync(files.keyFile);
     await Promise.all([certificates.reload(), certificates.reload(), certificates.reload()]);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 });

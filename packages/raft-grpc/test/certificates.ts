@@ -1,4 +1,4 @@
-/** Certificates for tests: an authority, and nodes signed by it, written as PEM files into one directory a node. */
+/** Certificates for tests: a CA, and nodes signed by it, written as PEM files into one directory a node. */
 import 'reflect-metadata';
 import type { webcrypto } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ export async function newAuthority(name: string, validForMs: number = dayMs): Pr
   return { certificate, keys };
 }
 
-/** Writes the node's files; `trusts` are the authorities it believes. */
+/** Writes the node's files; `trusts` are the CAs that it trusts. */
 export async function writeNode(
   directory: string,
   options: { signer: Authority; trusts: readonly Authority[]; dnsName: string; validForMs?: number },

@@ -1,6 +1,6 @@
 /**
- * What an answer to an append says after it has crossed the wire: an acceptance of a part, of nothing, and a rejection are
- * never taken for success, and whatever cannot be told is refused.
+ * Append responses after they have crossed the wire: a partial acceptance, an empty acceptance and a rejection are
+ * never mistaken for full success, and an ambiguous frame is rejected.
  */
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { ScriptedCluster, scriptedUuid } from '@k8sop/raft-core/testing';
@@ -28,12 +28,12 @@ function overTheWire(message: ReplicateMessage): unknown {
   return replicateMessage(fromBinary(ReplicateFrameSchema, bytes), ends);
 }
 
-describe('the answer to an append, decoded', () => {
-  it.each(answers)('says $says, as it was sent', ({ message }) => {
+describe('a decoded append response', () => {
+  it.each(answers)('acknowledges $says, as it was sent', ({ message }) => {
     expect(overTheWire(message)).toEqual(message);
   });
 
-  it('is refused when it says neither', () => {
+  it('is rejected when it is neither an acceptance nor a rejection', () => {
     const silent = create(ReplicateFrameSchema, { term: 2n });
     expect(() => replicateMessage(silent, ends)).toThrow(expect.objectContaining({ code: 'RAFT_INVALID_INPUT' }));
   });

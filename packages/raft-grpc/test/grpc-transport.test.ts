@@ -43,7 +43,7 @@ const offerOf = (content: Uint8Array): SnapshotOffer => ({
 });
 
 describe('messages', () => {
-  it('arrive in order, entire, and with the identity that the hello attested', async () => {
+  it('arrive in order, intact, and with the identity that the hello attested', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -66,7 +66,7 @@ describe('messages', () => {
     expect(a.received).toEqual([]);
   });
 
-  it('tell a changed hello before the next message', async () => {
+  it('are preceded by a changed hello', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book, {}, { clusterId: '', generation: 0 });
     await using b = await TestNode.start(2, book);
@@ -89,7 +89,7 @@ describe('a hello', () => {
     { why: 'another generation', hello: { generation: 2 }, says: 'generation' },
     { why: 'an unknown protocol', hello: { protocolMin: 7, protocolMax: 9 }, says: 'protocol' },
     { why: 'no id at all', hello: { id: 0 }, says: 'id 0' },
-  ])('of $why is refused, told to both sides, and no message passes', async ({ hello, says }) => {
+  ])('of $why is rejected, reported on both sides, and no message passes', async ({ hello, says }) => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book, {}, hello);
     await using b = await TestNode.start(2, book);
@@ -100,7 +100,7 @@ describe('a hello', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('of a second process on a copied data directory is refused', async () => {
+  it('of a second process on a copied data directory is rejected', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -113,7 +113,7 @@ describe('a hello', () => {
 });
 
 describe('a copied data directory', () => {
-  it('of two processes with one start count the second is refused, and told that it is the copy', async () => {
+  it('of two processes with one start count the second is rejected, and notified that it is the copy', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -128,10 +128,10 @@ describe('a copied data directory', () => {
         'node 2 rejected this node: node 1 runs start 1 of uuid uuid-1, as another process does',
       ),
     });
-    await linked(a, b); // the first goes on
+    await linked(a, b); // the first continues
   });
 
-  it('the process that was started more often takes the place of the other, which is cut off and told', async () => {
+  it('the process that was started more often displaces the other, which is disconnected and notified', async () => {
     const book: AddressBook = new Map();
     const cloned = Promise.withResolvers<RaftError>();
     await using a = await TestNode.start(1, book, { onCloned: (error) => cloned.resolve(error) });
@@ -147,7 +147,7 @@ describe('a copied data directory', () => {
     expect(b.received).toEqual([]);
   });
 
-  it("a node that claims another's storage under an id of its own cuts no peer off", async () => {
+  it("a node that claims another's storage under an id of its own disconnects no peer", async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -162,7 +162,7 @@ describe('a copied data directory', () => {
 });
 
 describe('a lost peer', () => {
-  it('is noticed when its streams break, and is connected again when it is back', async () => {
+  it('is noticed when its streams break, and is reconnected after its restart', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     const b = await TestNode.start(2, book);
@@ -178,7 +178,7 @@ describe('a lost peer', () => {
     expect(again.connected[0]).toMatchObject({ id: 1, uuid: 'uuid-1' });
   });
 
-  it('whose address answers as another node is not talked to', async () => {
+  it('whose address responds as another node is sent no messages', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using c = await TestNode.start(3, book);
@@ -191,7 +191,7 @@ describe('a lost peer', () => {
 });
 
 describe('closing', () => {
-  it('while it starts gives the port back', async () => {
+  it('while it starts releases the port', async () => {
     const book: AddressBook = new Map();
     const [port = 0] = await freePorts(1);
     const closed = new TestNode(1, book, { port });
@@ -242,24 +242,27 @@ describe('bad frames', () => {
   });
 });
 
-describe('a stranger', () => {
+describe('an unidentified client', () => {
   const { setTimeout } = globalThis;
-  /** The wait for a hello is over at once; all others take their time. */
+  /** Makes the hello timeout expire immediately; other timers are unchanged. */
   const impatient = (call: () => void, ms?: number): NodeJS.Timeout => setTimeout(call, ms === 5_000 ? 1 : ms);
 
-  it.each(['control', 'replicate', 'snapshot'] as const)('silent on a %s stream is hung up on', async (rpc) => {
-    const book: AddressBook = new Map();
-    await using _node = await TestNode.start(2, book);
-    const clock = vi.spyOn(globalThis, 'setTimeout').mockImplementation(impatient as typeof setTimeout);
-    const client = new Client(`127.0.0.1:${book.get(2)}`, credentials.createInsecure());
-    const asIs = (bytes: Buffer): Buffer => bytes;
-    const stream = client.makeBidiStreamRequest(raftService[rpc].path, asIs, asIs);
-    stream.on('data', () => {});
-    const [error] = await once(stream, 'error');
-    clock.mockRestore();
-    client.close();
-    expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining('no hello') });
-  });
+  it.each(['control', 'replicate', 'snapshot'] as const)(
+    'that sends no hello on a %s stream is disconnected',
+    async (rpc) => {
+      const book: AddressBook = new Map();
+      await using _node = await TestNode.start(2, book);
+      const clock = vi.spyOn(globalThis, 'setTimeout').mockImplementation(impatient as typeof setTimeout);
+      const client = new Client(`127.0.0.1:${book.get(2)}`, credentials.createInsecure());
+      const asIs = (bytes: Buffer): Buffer => bytes;
+      const stream = client.makeBidiStreamRequest(raftService[rpc].path, asIs, asIs);
+      stream.on('data', () => {});
+      const [error] = await once(stream, 'error');
+      clock.mockRestore();
+      client.close();
+      expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining('no hello') });
+    },
+  );
 });
 
 describe('a connection', () => {
@@ -303,7 +306,7 @@ describe('the outbox', () => {
 describe('a snapshot', () => {
   const content = Buffer.alloc(300_000, 'state ');
 
-  it('arrives whole, is installed, and only then the sender knows', async () => {
+  it('arrives whole, is installed, and only then is the sender notified', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -327,7 +330,7 @@ describe('a snapshot', () => {
     expect(b.sink.chunks[1]?.byteLength).toBe(64 * 1024);
   });
 
-  it('that the receiver refuses tells the sender why', async () => {
+  it('that the receiver rejects fails with the reason', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -340,7 +343,7 @@ describe('a snapshot', () => {
     });
   });
 
-  it('stops when its signal aborts, and the receiver lets go of its sink', async () => {
+  it('stops when its signal aborts, and the receiver disposes its sink', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book);
@@ -356,7 +359,7 @@ describe('a snapshot', () => {
     expect(b.sink).toMatchObject({ finished: false, disposed: true });
   });
 
-  it('to an unconnected peer says so', async () => {
+  it('to an unconnected peer fails with RAFT_PEER_UNREACHABLE', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     const offer = offerOf(content);
@@ -366,8 +369,8 @@ describe('a snapshot', () => {
   });
 });
 
-describe('questions', () => {
-  it('are answered by any node at any time', async () => {
+describe('Identify and Join', () => {
+  it('are served by any node at any time', async () => {
     const book: AddressBook = new Map();
     await using a = await TestNode.start(1, book);
     await using b = await TestNode.start(2, book, {}, { clusterId: 'other', generation: 9 });
@@ -378,14 +381,14 @@ describe('questions', () => {
     );
   });
 
-  it('to a node that is not there say that it cannot be reached', async () => {
+  it('to an unreachable node fail with RAFT_PEER_UNREACHABLE', async () => {
     const book: AddressBook = new Map([[2, 1]]);
     await using a = await TestNode.start(1, book);
     await expect(a.transport.identify(2, { signal })).rejects.toMatchObject({ code: 'RAFT_PEER_UNREACHABLE' });
     await expect(a.transport.identify(9, { signal })).rejects.toThrow('no known address');
   });
 
-  it('that another node answers, at an address that it took over, count as unanswered', async () => {
+  it('fail when another node has taken over the address', async () => {
     const book: AddressBook = new Map();
     const stale: number[] = [];
     const discovery = { ...discoveryOf(book), refresh: (id: number) => void stale.push(id) };
@@ -402,13 +405,13 @@ describe('questions', () => {
 
 describe('options', () => {
   it.each([
-    { why: 'a port that is none', options: { port: 70_000 }, says: 'port 70000' },
+    { why: 'an invalid port', options: { port: 70_000 }, says: 'port 70000' },
     {
       why: 'mtls without names',
       options: { tls: { mode: 'mtls', files: { certFile: '', keyFile: '', caFile: '' }, reloadMs: 1 } as const },
       says: 'peerName',
     },
-  ])('with $why are refused by name', ({ options, says }) => {
+  ])('with $why are rejected, naming the option', ({ options, says }) => {
     expect(() => new GrpcTransport({ discovery: discoveryOf(new Map()), ...options })).toThrow(says);
   });
 

@@ -1,9 +1,9 @@
-/** Long waits that a test ends when it wants to. */
+/** Long timers that a test fires on demand. */
 import { vi } from 'vitest';
 
 /**
- * From now on notes each timer of this length, until `vi.restoreAllMocks`.
- * @returns what makes those due that were not cleared
+ * Records each timer of this length, until `vi.restoreAllMocks`.
+ * @returns a function that fires the timers that were not cleared
  */
 export function holdTimers(delayMs: number): () => void {
   const { setTimeout, clearTimeout } = globalThis;

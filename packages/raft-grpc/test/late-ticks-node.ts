@@ -41,11 +41,11 @@ export async function startVoter(
 
 interface Taps {
   readonly received?: (message: Message) => void;
-  /** Told of a message once it was given to the transport. */
+  /** Called with a message once it was given to the transport. */
   readonly sent?: (message: Message) => void;
 }
 
-/** The transport, with its messages told on the way. */
+/** Wraps the transport to observe its messages. */
 export function tapped(transport: Transport, { received, sent }: Taps): Transport {
   return {
     start: async (handler, options) => {

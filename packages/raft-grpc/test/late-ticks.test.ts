@@ -15,7 +15,7 @@ const stallMs = 400;
 const stallCount = 5;
 const beatsPerStall = 10;
 
-type Told =
+type WorkerMessage =
   | { readonly type: 'ports'; readonly ports: readonly (readonly [number, number])[] }
   | { readonly type: 'leads' };
 
@@ -25,14 +25,14 @@ it(`campaigns in none of ${stallCount} stalls of ${stallMs} ms, and reads what t
     execArgv: ['--conditions=@k8sop/source'],
     workerData: beatsSent,
   });
-  const told = on(worker, 'message');
+  const reported = on(worker, 'message');
   const book: AddressBook = new Map();
-  const { ports } = await next(told, 'ports');
+  const { ports } = await next(reported, 'ports');
   for (const [id, port] of ports) book.set(id, port);
-  await next(told, 'leads');
+  await next(reported, 'leads');
 
   const events: string[] = [];
-  const deferring = new Set<() => void>(); // on a busy machine a tick may be late before a stall, and put off until after it
+  const deferring = new Set<() => void>(); // on a busy machine a tick may be late before a stall, and deferred until after it
   const defer: Clock['defer'] = (callback) => {
     deferring.add(callback);
     return monotonicClock.defer(() => {
@@ -56,7 +56,7 @@ it(`campaigns in none of ${stallCount} stalls of ${stallMs} ms, and reads what t
     while (events.slice(heard).filter((event) => event === 'heartbeat').length < 3) await turn();
     while (deferring.size > 0) await turn();
     events.length = 0;
-    standStill(beatsSent);
+    blockEventLoop(beatsSent);
     while (!events.includes('lateTick')) await turn();
     const beforeTick = events.slice(0, events.indexOf('lateTick'));
     expect(beforeTick.filter((event) => event === 'heartbeat').length).toBeGreaterThan(3);
@@ -70,8 +70,8 @@ it(`campaigns in none of ${stallCount} stalls of ${stallMs} ms, and reads what t
   await once(worker, 'exit');
 }, 60_000);
 
-/** Blocks this thread for as long as a stall takes, and until a leader short of processor time has sent enough meanwhile. */
-function standStill(beatsSent: Int32Array): void {
+/** Blocks this thread for as long as a stall takes, and until a leader short of CPU time has sent enough meanwhile. */
+function blockEventLoop(beatsSent: Int32Array): void {
   const fromMs = performance.now();
   const from = Atomics.load(beatsSent, 0);
   for (;;) {
@@ -82,14 +82,14 @@ function standStill(beatsSent: Int32Array): void {
 }
 
 /** The worker's next message of this type. */
-async function next<T extends Told['type']>(
-  told: AsyncIterator<readonly Told[]>,
+async function next<T extends WorkerMessage['type']>(
+  reported: AsyncIterator<readonly WorkerMessage[]>,
   type: T,
-): Promise<Told & { readonly type: T }> {
+): Promise<WorkerMessage & { readonly type: T }> {
   for (;;) {
-    const { value, done } = await told.next();
+    const { value, done } = await reported.next();
     expect(done, `the worker ended without ${type}`).toBe(false);
-    const message = (value as readonly Told[]).find((told) => told.type === type);
-    if (message !== undefined) return message as Told & { readonly type: T };
+    const message = (value as readonly WorkerMessage[]).find((reported) => reported.type === type);
+    if (message !== undefined) return message as WorkerMessage & { readonly type: T };
   }
 }

@@ -1,4 +1,7 @@
-/** A peer that came back at another address is reached there at once, though discovery names the former one for much longer. */
+/**
+ * A peer that restarted at another address is reached there immediately, though discovery names the former one for much
+ * longer.
+ */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -14,7 +17,7 @@ const local = Object.values(networkInterfaces()).flatMap((all = []) => all.map((
 /** IPv6 where the machine has it. */
 const hosts = ['127.0.0.3', ...local.filter((address) => address === '::1')];
 
-/** Where the peer was: connections open, and nothing ever answers. */
+/** The peer's former address: it accepts connections and never responds. */
 let former: Server;
 let formerPort = 0;
 
@@ -59,7 +62,7 @@ it.each(hosts)('reaches a peer that moved to %s', async (host) => {
   expect(a.unreachable).toEqual([]);
 });
 
-it('reaches a peer that moved where a third node says that it is', async () => {
+it('reaches a peer that moved at the address that a third node advertises', async () => {
   const book: AddressBook = new Map();
   const options = { discovery: laggingDiscovery(book), ...patient };
   await using a = await TestNode.start(1, book, options);
@@ -77,7 +80,7 @@ it('reaches a peer that moved where a third node says that it is', async () => {
   expect(c.unreachable).toEqual([]);
 });
 
-it('reaches a node that asked to join where it says that it listens', async () => {
+it('reaches a node that asked to join at its advertised address', async () => {
   const book: AddressBook = new Map();
   const options = { discovery: laggingDiscovery(book), ...patient };
   await using a = await TestNode.start(1, book, options);
@@ -92,7 +95,7 @@ it('reaches a node that asked to join where it says that it listens', async () =
   expect(a.unreachable).toEqual([]);
 });
 
-it('reaches a peer that called Identify, and tells a third node its address, while DNS has no record of it', async () => {
+it('reaches a peer that called Identify, and advertises its address to a third node, while DNS has no record of it', async () => {
   const book: AddressBook = new Map();
   const discovery = negativeCache(book);
   const wait = { signal: AbortSignal.timeout(20_000) };
@@ -118,7 +121,7 @@ it('keeps the working address of a peer when another process calls Identify with
   expect(known).toMatchObject([{ id: 2, host: '127.0.0.3' }]);
 });
 
-it('reaches a peer after its own restart where that peer was before it', async () => {
+it('after its own restart, reaches a peer at the cached address', async () => {
   const book: AddressBook = new Map();
   const options = { discovery: laggingDiscovery(book), ...patient };
   let remembered: readonly NodeAddress[] = [];
@@ -134,7 +137,7 @@ it('reaches a peer after its own restart where that peer was before it', async (
   expect(a.unreachable).toEqual([]);
 });
 
-it('never dials its own address, although it remembers it for a peer', async () => {
+it('never dials its own address, although that is cached for a peer', async () => {
   const book: AddressBook = new Map();
   const [port = 0] = await freePorts(1);
   await using b = await TestNode.start(2, book);
@@ -144,10 +147,10 @@ it('never dials its own address, although it remembers it for a peer', async () 
 });
 
 it.each([
-  { what: 'a port that is none', odd: { port: -1 } },
-  { what: 'a node that is none', odd: { id: -1 } },
+  { what: 'an invalid port', odd: { port: -1 } },
+  { what: 'an invalid node id', odd: { id: -1 } },
   { what: 'a host that fits no frame', odd: { host: 'x'.repeat(5_000_000) } },
-])('connects although it remembers $what', async ({ odd }) => {
+])('connects although its cached addresses contain $what', async ({ odd }) => {
   const book: AddressBook = new Map();
   const knownAddresses = [{ id: 9, host: '127.0.0.9', port: 8080, ...odd }];
   await using a = await TestNode.start(1, book, { knownAddresses });

@@ -156,7 +156,7 @@ export class TestNode implements TransportHandler, AsyncDisposable {
     return this.joinAnswer;
   }
 
-  /** Resolves as soon as `condition` holds; looked at after each callback. */
+  /** Resolves as soon as `condition` holds; checked after each callback. */
   async until(condition: () => boolean): Promise<void> {
     while (!condition()) await new Promise<void>((resolve) => this.#waiting.add(resolve));
   }

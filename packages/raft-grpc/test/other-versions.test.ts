@@ -1,4 +1,7 @@
-/** Frames of neighbours in a rolling update: with messages that this version does not know, or without fields that it has. */
+/**
+ * Frames of adjacent versions in a rolling update: with messages that this version does not know, or without fields
+ * that it has.
+ */
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { helloProblem, type Message } from '@k8sop/raft-core';
 import { ScriptedCluster, scriptedUuid } from '@k8sop/raft-core/testing';
@@ -17,7 +20,7 @@ describe('a later version', () => {
     expect(bare(15)).toBeUndefined();
   });
 
-  it('may not have this one store an entry that it does not know', () => {
+  it('cannot make this version store an entry of an unknown type', () => {
     const entry = create(wire.EntrySchema, { term: 5n, type: 9 as wire.EntryType });
     const value = create(wire.AppendRequestSchema, { promiseMs: 150, entries: [entry] });
     const bytes = toBinary(
@@ -28,23 +31,23 @@ describe('a later version', () => {
   });
 });
 
-describe('a field that a neighbour does not send', () => {
+describe('a field that an adjacent version does not send', () => {
   it.each([
-    { field: 'voteRequest.transfer', number: 5, reads: { transfer: false }, so: 'promises hold the vote up' },
+    { field: 'voteRequest.transfer', number: 5, reads: { transfer: false }, so: 'vote promises block the vote' },
     { field: 'voteResponse.granted', number: 6, reads: { granted: false }, so: 'there is no vote' },
-    { field: 'timeoutNow.stopped', number: 9, reads: { stopped: false }, so: 'the order is ignored' },
+    { field: 'timeoutNow.stopped', number: 9, reads: { stopped: false }, so: 'the message is ignored' },
   ])('$field: $so', ({ number, reads }) => {
     expect(bare(number)).toMatchObject(reads);
   });
 
-  it('heartbeat.promise_ms: the message is refused, so that no lease rests on it', () => {
+  it('heartbeat.promise_ms: the message is rejected, so that no lease depends on it', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     const message = bare(7) as Message;
     const event = { type: 'message', message, senderUuid: scriptedUuid(1) } as const;
     expect(() => script.step(2, event)).toThrow('promise of 0 ms is out of range');
   });
 
-  it('any of a hello: the connection is refused', () => {
+  it('any field of a hello: the connection is rejected', () => {
     const own = { protocolMin: 1, protocolMax: 1, clusterId: 'c', generation: 1, id: 1, uuid: 'u1', startCount: 1 };
     const whole = { ...own, id: 2, uuid: 'u2', bootId: 'b2', promiseMs: 150 };
     const ours = { ...own, bootId: 'b1', promiseMs: 150 };

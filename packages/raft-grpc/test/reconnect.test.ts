@@ -1,6 +1,7 @@
 /**
- * A peer that was down for long is connected again within a second of its return: waits between attempts stay short, whether
- * the peer is down for two seconds or for an hour, and each attempt dials anew, so that the first after its return succeeds.
+ * A peer that was down for long is connected again within a second of its return: the backoff stays short, whether the
+ * peer is down for two seconds or for an hour, and each attempt dials again, so that the first after its return
+ * succeeds.
  */
 import { setImmediate } from 'node:timers/promises';
 import type { PeerDiscovery } from '@k8sop/raft-core';
@@ -8,7 +9,7 @@ import { expect, it, vi } from 'vitest';
 import { freePorts } from './free-ports.ts';
 import { type AddressBook, discoveryOf, TestNode } from './node.ts';
 
-/** Attempts after which the wait does not grow any more: 20, 40, 80, 160, 320, 500, 500 ms. */
+/** Attempts after which the backoff stops growing: 20, 40, 80, 160, 320, 500, 500 ms. */
 const attemptsToLongestWait = 8;
 const waitsMs: number[] = [];
 
@@ -21,7 +22,7 @@ vi.mock(import('node:timers/promises'), async (original) => {
   return { ...timers, setTimeout };
 });
 
-it('reconnects at the first attempt to a peer that was down until waits were longest, and those are short', async () => {
+it('reconnects at the first attempt after the backoff has reached its cap, which is short', async () => {
   const [port = 0] = await freePorts(1);
   const book: AddressBook = new Map([[2, port]]);
   let failedAttempts = 0;
@@ -32,9 +33,9 @@ it('reconnects at the first attempt to a peer that was down until waits were lon
   expect(a.unreachable.length).toBeGreaterThanOrEqual(attemptsToLongestWait - 1);
 
   await using b = await TestNode.start(2, book, { port });
-  const underWay = failedAttempts + 1;
+  const inProgress = failedAttempts + 1;
   await b.until(() => b.connected.some(({ id }) => id === 1));
-  expect(failedAttempts).toBeLessThanOrEqual(underWay);
-  expect(Math.max(...waitsMs.filter((_, i) => i < underWay))).toBeLessThanOrEqual(600);
+  expect(failedAttempts).toBeLessThanOrEqual(inProgress);
+  expect(Math.max(...waitsMs.filter((_, i) => i < inProgress))).toBeLessThanOrEqual(600);
   expect(Math.max(...waitsMs)).toBeGreaterThan(300);
 });

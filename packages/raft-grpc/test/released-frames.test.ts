@@ -1,4 +1,7 @@
-/** Frames that the first release sent, of each kind: they mean the same to every later version. Never written again. */
+/**
+ * Frames that the first release sent, of each kind: they mean the same to every later version. The recording is never
+ * regenerated.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DescMessage, fromBinary, type MessageShape } from '@bufbuild/protobuf';
@@ -53,7 +56,7 @@ function plain(value: unknown): unknown {
 
 describe('a frame of the first release', () => {
   it.each(recorded.map((frame, i) => ({ ...frame, title: `${i}: ${frame.frame} ${JSON.stringify(frame.content)}` })))(
-    'means what it meant, $title',
+    'keeps its meaning, $title',
     ({ frame, hex, content }) => {
       const read = readers[frame] as (bytes: Uint8Array) => unknown;
       expect(plain(read(new Uint8Array(Buffer.from(hex, 'hex'))))).toMatchObject(content as object);

@@ -1,4 +1,4 @@
-/** Who may talk to whom, over real TLS: a node is who its certificate says, and certificates change under traffic. */
+/** Peer authentication over real TLS: a certificate identifies a node, and certificates rotate under traffic. */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,7 @@ describe('mutual TLS', () => {
     expect(await a.transport.identify(2, { signal })).toMatchObject({ term: 3 });
   });
 
-  it('keeps the connection of a peer, and closes one on which no peer speaks', async () => {
+  it('keeps the connection of a peer, and closes one that sends no hello', async () => {
     const tenSecondsPass = holdTimers(10_000);
     const book: AddressBook = new Map();
     const files = await filesFor(1);
@@ -58,7 +58,7 @@ describe('mutual TLS', () => {
     const options = { cert, key, ca, servername: peerName(2), ALPNProtocols: ['h2'] };
     const silent = connect({ host: '127.0.0.1', port: book.get(2) as number, ...options });
     silent.resume();
-    await once(silent, 'data'); // it was let in
+    await once(silent, 'data'); // it was accepted
     tenSecondsPass();
     await once(silent, 'close');
     vi.restoreAllMocks();
@@ -67,7 +67,7 @@ describe('mutual TLS', () => {
     expect(b.unreachable).toEqual([]);
   });
 
-  it('refuses a node that claims an id which its certificate does not name', async () => {
+  it('rejects a node that claims an id which its certificate does not name', async () => {
     const book: AddressBook = new Map();
     await using a = await secured(1, book, await filesFor(3)); // node 3's certificate
     await using b = await secured(2, book, await filesFor(2));
@@ -89,7 +89,7 @@ describe('mutual TLS', () => {
     );
   });
 
-  it('refuses certificates of another authority, on both sides', async () => {
+  it('rejects certificates of another CA, on both sides', async () => {
     const book: AddressBook = new Map();
     await using a = await secured(1, book, await filesFor(1, { signer: theirs, trusts: [theirs] }));
     await using b = await secured(2, book, await filesFor(2));
@@ -102,7 +102,7 @@ describe('mutual TLS', () => {
     await expect(a.transport.identify(2, { signal })).rejects.toMatchObject({ code: 'RAFT_PEER_UNTRUSTED' });
   });
 
-  it('refuses a client of another authority and one without TLS, and says where they are', async () => {
+  it('rejects a client of another CA and one without TLS, and reports their addresses', async () => {
     const book: AddressBook = new Map();
     await using a = await secured(1, book, await filesFor(1));
     const stranger = await filesFor(2, { signer: theirs, trusts: [ours] });
@@ -119,7 +119,7 @@ describe('mutual TLS', () => {
     expect([a.received, a.connected]).toEqual([[], []]);
   });
 
-  it('refuses a certificate that expires while its node runs, and both sides say so', async () => {
+  it('rejects a certificate that expires while its node runs, and both sides report it', async () => {
     const book: AddressBook = new Map();
     const expired = await filesFor(1, { validForMs: -60_000 });
     const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 3_600_000); // it has an hour left
@@ -139,7 +139,7 @@ describe('mutual TLS', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('reconnects to a peer that has not read the new authority yet', async () => {
+  it('reconnects to a peer that has not read the new CA yet', async () => {
     const book: AddressBook = new Map();
     const files = await filesFor(1);
     await using a = await secured(1, book, files, 20);
@@ -152,13 +152,13 @@ describe('mutual TLS', () => {
     expect([...a.problems, ...b.problems]).toEqual([]);
   });
 
-  it('takes up a new certificate and a new authority while messages flow, without losing the peer', async () => {
+  it('rotates to a new certificate and a new CA while messages flow, without losing the peer', async () => {
     const book: AddressBook = new Map();
     const [filesA, filesB] = [await filesFor(1), await filesFor(2)];
     await using a = await secured(1, book, filesA, 20);
     await using b = await secured(2, book, filesB, 20);
     await linked(a, b);
-    // as a rotation goes: first all trust both, then all get a certificate of the new one
+    // as in a rotation: first all trust both, then all get a certificate of the new one
     for (const [id, files] of [
       [1, filesA],
       [2, filesB],
@@ -166,19 +166,19 @@ describe('mutual TLS', () => {
       await writeNode(join(files.certFile, '..'), { signer: theirs, trusts: [ours, theirs], dnsName: peerName(id) });
     }
     const before = b.connected.length;
-    await b.until(() => b.connected.length > before); // the renewed connection said hello
+    await b.until(() => b.connected.length > before); // the renewed connection sent its hello
     await linked(a, b);
     expect(a.unreachable).toEqual([]);
   });
 });
 
-describe('TLS of the accepting side alone', () => {
+describe('server-only TLS', () => {
   const oneSided = async (id: NodeId, book: AddressBook, files: TlsFiles): Promise<TestNode> =>
     await TestNode.start(id, book, { tls: TlsConfig.tls(files, { reloadMs: 60_000 }), peerName });
 
-  it('connects nodes, and asks who dials for no certificate', async () => {
+  it('connects nodes without requesting a client certificate', async () => {
     const book: AddressBook = new Map();
-    await using a = await oneSided(1, book, await filesFor(3)); // what it would show names another node
+    await using a = await oneSided(1, book, await filesFor(3)); // its certificate names another node
     await using b = await oneSided(2, book, await filesFor(2));
     await linked(a, b);
     expect(b.connected[0]).toMatchObject({ id: 1 });
@@ -202,7 +202,7 @@ describe('TLS of the accepting side alone', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('and refuses who does not speak TLS', async () => {
+  it('rejects a plaintext client', async () => {
     const book: AddressBook = new Map();
     await using a = await oneSided(1, book, await filesFor(1));
     await using plain = await TestNode.start(3, book);
@@ -244,7 +244,7 @@ describe('certificate files', () => {
     await expect(secured(1, new Map(), files)).rejects.toThrow(/certFile .* expired on .*; renew it/);
   });
 
-  it('that turn bad while in use are reported, and the last good ones stay', async () => {
+  it('that become invalid while in use are reported, and the last good ones stay', async () => {
     const book: AddressBook = new Map();
     const files = await filesFor(1);
     await using a = await secured(1, book, files, 20);

@@ -1,11 +1,11 @@
 /**
- * What does a durable append cost beside the disk alone? One entry of 256 bytes at a time, in turns: the system's own `write`
- * and `fdatasync` at the end of a growing file, LevelDB's synced put, and the store's `append`. Then `saveHardState` back to
- * back, where each waits for the second copy of the one before. The ratios within one run are what compares between machines;
- * `append` over `level` is what this package adds. A regression here means that an append crosses the thread pool, or copies,
- * once more than it did.
+ * What does a durable append cost beside the disk alone? One entry of 256 bytes at a time, in turns: the system's own
+ * `write` and `fdatasync` at the end of a growing file, LevelDB's synced put, and the store's `append`. Then
+ * `saveHardState` back to back, where each waits for the second copy of the one before. The ratios within one run are
+ * what compares between machines; `append` over `level` is what this package adds. A regression here means that an
+ * append crosses the thread pool, or copies, once more than it did.
  *
- * Run: `npm run bench -- raft-level [--directory DIR] [--json]`; the directory should lie on the disk that counts.
+ * Run: `npm run bench -- raft-level [--directory DIR] [--json]`; the directory should be on the disk to measure.
  */
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';

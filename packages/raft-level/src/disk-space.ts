@@ -1,19 +1,19 @@
 /**
- * Refuses a write before it begins when the disk is nearly full. A write that fails half-way leaves LevelDB's log with half
- * a record, behind which later records are lost; so the store does not let it come to that, and stops writing when other
- * files took the room in between.
+ * Rejects a write before it begins when the disk is nearly full. A write that fails half-way leaves a partial record in
+ * LevelDB's log, and all later records would be lost. So the store checks first, and stops writing if other files have
+ * used up the space in between.
  *
- * The file system is asked synchronously: that takes some 3 µs, and a turn through the thread pool milliseconds while an election
- * keeps all cores busy, for which a vote would wait.
+ * The file system is queried synchronously, which takes about 3 µs. A trip through the thread pool takes milliseconds
+ * while an election keeps all cores busy, and a vote would wait for it.
  */
 import { statfsSync } from 'node:fs';
 import { RaftError } from '@k8sop/raft-core';
 
 /** Free space that entries and received snapshots never use, in bytes. 32 MiB. */
 export const reserveBytes: number = 32 * 1024 * 1024;
-/** The part of it left for LevelDB to rewrite its files; what takes no room to speak of, or gives some back, may use the rest. */
+/** The part of it left for LevelDB to rewrite its files; writes that are tiny, or that free space, may use the rest. */
 export const lastReserveBytes: number = 16 * 1024 * 1024;
-/** Ask the file system again after this many bytes. */
+/** Query the file system again after this many bytes. */
 const recheckBytes = 4 * 1024 * 1024;
 
 export type FreeBytes = (directory: string) => number;
@@ -26,7 +26,7 @@ export function freeBytesOf(directory: string): number {
 export class DiskSpace {
   readonly #directory: string;
   readonly #freeBytes: FreeBytes;
-  /** Bytes that may be written before the next look. */
+  /** Bytes that may be written before the next check. */
   #credit = 0;
 
   constructor(directory: string, freeBytes: FreeBytes = freeBytesOf) {
@@ -34,7 +34,7 @@ export class DiskSpace {
     this.#freeBytes = freeBytes;
   }
 
-  /** For what the disk fills with. @throws `STORAGE_FULL`: nothing was written, try again when there is room. */
+  /** For entries and received snapshots. @throws `STORAGE_FULL`: nothing was written, retry when there is space. */
   claim(sizeBytes: number): void {
     if (this.#credit < sizeBytes) {
       const free = this.#above(reserveBytes, sizeBytes);

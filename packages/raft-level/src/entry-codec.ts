@@ -1,8 +1,8 @@
 /**
  * Entries as database values: `crc u32, type u8, term u64, data`, numbers big-endian.
  *
- * LevelDB drops damaged log records without a word, so each value carries a checksum over its key and itself: an entry
- * that reads well is the entry that was written, at the index where it was written.
+ * LevelDB drops corrupt log records silently, so each value carries a checksum over its key and itself: an entry that
+ * passes the check is the entry that was written, at the index where it was written.
  */
 import { crc32 } from 'node:zlib';
 import { type Entry, entryTypeCode, entryTypeOf, type LogIndex, RaftError } from '@k8sop/raft-core';
@@ -23,7 +23,8 @@ export function encodeEntry(entry: Entry, key: Uint8Array): Uint8Array {
 
 /**
  * The entry stored under `index`, or undefined when the bytes are not what was written.
- * @throws `STORAGE_FORMAT_NEWER` for a type that only later versions know: it is sound, and must neither be skipped nor cut off.
+ * @throws `STORAGE_FORMAT_NEWER` for a type that only later versions know: it is valid, and must be neither skipped nor
+ * truncated.
  */
 export function decodeEntry(index: LogIndex, value: Uint8Array): Entry | undefined {
   if (value.byteLength < headerBytes) return undefined;
@@ -49,7 +50,7 @@ export function encodeGeneration(generation: number): Uint8Array {
   return value;
 }
 
-/** Reverse of `encodeGeneration`; undefined when damaged. */
+/** Reverse of `encodeGeneration`; undefined when corrupt. */
 export function decodeGeneration(value: Uint8Array): number | undefined {
   if (value.byteLength !== 12) return undefined;
   const view = new DataView(value.buffer, value.byteOffset, 12);

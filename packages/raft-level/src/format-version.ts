@@ -1,6 +1,6 @@
 /**
- * The file `FORMAT` says which version wrote a data directory. A newer format is rejected, a directory of something else
- * too; nothing in it is touched.
+ * The file `FORMAT` records which version wrote a data directory. A newer format is rejected, and so is another
+ * program's directory; nothing in it is touched.
  */
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const mark = 'k8sop-raft ';
 export const scratchFolder = 'scratch';
 const ownNames = new Set([fileName, 'log', 'meta', 'snapshots', scratchFolder]);
 
-/** What may lie in an otherwise empty directory: mount points, and what was set aside before. */
+/** False for the entries that an otherwise empty directory may have: `lost+found`, and folders quarantined earlier. */
 export function isForeign(name: string): boolean {
   return name !== 'lost+found' && !name.startsWith('corrupt-');
 }
@@ -28,14 +28,14 @@ export function isForeign(name: string): boolean {
 /**
  * Marks an empty directory as ours, or checks the mark.
  *
- * @throws `STORAGE_FORMAT_NEWER`, `STORAGE_CORRUPT` (mark missing or unreadable, and no files but ours), `STORAGE_FAILED` (a
- *   directory of something else, even where it has a `log` of its own).
+ * @throws `STORAGE_FORMAT_NEWER`, `STORAGE_CORRUPT` (mark missing or unreadable, and no files but ours),
+ * `STORAGE_FAILED` (another program's directory, even where it has a `log` of its own).
  */
 export async function claimDirectory(directory: string): Promise<void> {
   const names = (await readdir(directory)).filter(isForeign);
   const path = join(directory, fileName);
   const found = names.includes(fileName) ? await readFile(path, 'utf8') : '';
-  // A mark cut short with nothing beside it: the disk ran full, or the power failed, while it was written.
+  // A truncated mark and no other file: the disk filled up, or the power failed, while it was written.
   const unfinished = names.every((name) => name === fileName) && formatLine(formatVersion).startsWith(found);
   if (unfinished && found !== formatLine(formatVersion)) {
     await writeFile(path, formatLine(formatVersion), { flush: true });
@@ -44,7 +44,7 @@ export async function claimDirectory(directory: string): Promise<void> {
   }
   const others = names.filter((name) => !ownNames.has(name));
   const marked = found.startsWith(mark);
-  // The caller sets damaged files of ours aside; files of others are not even moved.
+  // The caller quarantines this package's corrupt files; another program's files are never moved.
   if (others.length > 0 && !marked) {
     throw new RaftError(
       'STORAGE_FAILED',
@@ -55,7 +55,7 @@ export async function claimDirectory(directory: string): Promise<void> {
   assertReadable(directory, found);
 }
 
-/** `k8sop-raft <version> <crc32 of the words before>`: a damaged version never looks like a newer one. */
+/** `k8sop-raft <version> <crc32 of the words before>`: a corrupt version never looks like a newer one. */
 export function formatLine(version: number): string {
   const marked = `${mark}${version}`;
   return `${marked} ${crc32(marked).toString(16).padStart(8, '0')}\n`;

@@ -1,13 +1,13 @@
 /**
- * Describes a data directory without changing a byte of it, even a corrupt one: what can still be read is reported, and what cannot is
- * named. LevelDB writes on open, so the log is read from a temporary copy.
+ * Describes a data directory without changing a byte of it, even a corrupt one: it reports the readable data, and names
+ * the unreadable parts. LevelDB writes on open, so the log is read from a temporary copy.
  */
 import { cp, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Entry, RaftError } from '@k8sop/raft-core';
-import { readCondemned } from './condemned-file.ts';
+import { readCorruptionMarker } from './corruption-marker.ts';
 import { DiskSpace } from './disk-space.ts';
 import { assertReadable } from './format-version.ts';
 import { LogDatabase } from './log-database.ts';
@@ -29,10 +29,10 @@ export interface DataDirectoryReport {
   readonly entryCount: number;
   /** Indexes whose record is corrupt, at most 100. */
   readonly damaged: readonly number[];
-  /** Stretches of missing indexes, at most 100. */
+  /** Ranges of missing indexes, at most 100. */
   readonly gaps: readonly { readonly from: number; readonly to: number }[];
   readonly snapshots: readonly { readonly name: string; readonly sizeBytes: number }[];
-  /** What could not be read at all, and why a node would not start with this directory, in words. */
+  /** The parts that could not be read, and why a node would not start with this directory. */
   readonly problems: readonly string[];
 }
 
@@ -61,16 +61,16 @@ export async function inspectDataDirectory(
     'absent' as const,
   );
   const snapshots = await attempt('snapshots', () => listSnapshots(join(root, 'snapshots')), []);
-  const verdict = await attempt('condemned', () => readCondemned(root), undefined);
-  if (verdict !== undefined) problems.push(`marked as corrupt: ${verdict}`);
+  const marker = await attempt('condemned', () => readCorruptionMarker(root), undefined);
+  if (marker !== undefined) problems.push(`marked as corrupt: ${marker}`);
   const log = await attempt('log', () => inspectLog(root, options.maxEntries ?? 100), emptyLog);
-  const { refusal, ...found } = log;
-  if (refusal !== undefined && verdict === undefined) problems.push(refusal);
+  const { problem, ...found } = log;
+  if (problem !== undefined && marker === undefined) problems.push(problem);
   return { directory: root, format: format?.trim(), slots, watermark, snapshots, problems, ...found };
 }
 
 type LogReport = Pick<DataDirectoryReport, 'generation' | 'entries' | 'entryCount' | 'damaged' | 'gaps'>;
-const emptyLog: LogReport & { readonly refusal?: string | undefined } = {
+const emptyLog: LogReport & { readonly problem?: string | undefined } = {
   generation: undefined,
   entries: [],
   entryCount: 0,
@@ -81,14 +81,14 @@ const emptyLog: LogReport & { readonly refusal?: string | undefined } = {
 async function inspectLog(root: string, maxEntries: number): Promise<typeof emptyLog> {
   const copy = await temporaryDirectory();
   try {
-    // In this order: what a running node acknowledges meanwhile is in the log then, and is not missed there.
+    // In this order, so that entries that a running node acknowledges meanwhile are in the copied log.
     if (await isThere(join(root, 'meta'))) await cp(join(root, 'meta'), join(copy, 'meta'), { recursive: true });
     await cp(join(root, 'log'), join(copy, 'log'), { recursive: true });
     await symlink(join(root, 'snapshots'), join(copy, 'snapshots'));
     const database = await LogDatabase.open(copy);
     try {
       const report = await readLog(database, maxEntries);
-      return { ...report, refusal: await refusalOf(root, copy, database) };
+      return { ...report, problem: await openProblem(root, copy, database) };
     } finally {
       await database.close();
     }
@@ -99,14 +99,14 @@ async function inspectLog(root: string, maxEntries: number): Promise<typeof empt
   }
 }
 
-/** What a node would say that starts with this directory; undefined: it would start. */
-async function refusalOf(root: string, copy: string, database: LogDatabase): Promise<string | undefined> {
+/** The error with which a node would fail to open this directory; undefined if it would start. */
+async function openProblem(root: string, copy: string, database: LogDatabase): Promise<string | undefined> {
   const snapshots = new SnapshotFiles(join(copy, 'snapshots'), new DiskSpace(copy));
   try {
     await recoverState({ directory: copy, database, snapshots, newUuid: () => 'none' });
     return undefined;
   } catch (error) {
-    // Files that change are those of a running node, which has checked them, and of which a copy may be half old and half new.
+    // Changing files belong to a running node, which has checked them; a copy of them may be inconsistent.
     if (!isDeepStrictEqual(await readSlots(join(root, 'meta')), await readSlots(join(copy, 'meta')))) return undefined;
     return (error as Error).message.replaceAll(copy, root);
   }
@@ -119,7 +119,7 @@ async function isThere(path: string): Promise<boolean> {
   );
 }
 
-/** In a container whose root is read-only `/dev/shm` may be all that takes a file. */
+/** In a container whose root is read-only `/dev/shm` may be the only writable place. */
 async function temporaryDirectory(): Promise<string> {
   const places = [tmpdir(), '/dev/shm'];
   for (const place of places) {
@@ -149,7 +149,7 @@ async function readLog(database: LogDatabase, maxEntries: number): Promise<LogRe
     entries.push(entry);
     if (entries.length > maxEntries) entries.shift();
   }
-  const generation = await database.generation().catch(() => undefined); // damaged: shown as unknown
+  const generation = await database.generation().catch(() => undefined); // corrupt: shown as unknown
   return { generation, entries, entryCount, damaged, gaps };
 }
 

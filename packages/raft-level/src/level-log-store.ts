@@ -1,9 +1,9 @@
 /**
  * A `LogStore` on disk: LevelDB for entries, small synced files for what LevelDB could lose silently.
  *
- * Rules of one write: the batch is synced before the answer, and the watermark follows it. After a write that failed
- * half-way no other is begun: behind half a record LevelDB would lose it without a word. Opening and verification are in
- * `open-level-log-store.ts`.
+ * Rules of one write: the batch is synced before the call resolves, and the watermark follows it. After a write that
+ * failed half-way no other is begun: LevelDB would silently lose it after a partial record. Opening and verification
+ * are in `open-level-log-store.ts`.
  */
 import {
   type AppendBatch,
@@ -21,7 +21,7 @@ import {
   type StoredState,
   type WaitOptions,
 } from '@k8sop/raft-core';
-import { condemn } from './condemned-file.ts';
+import { markCorrupt } from './corruption-marker.ts';
 import type { DiskSpace } from './disk-space.ts';
 import type { LogDatabase } from './log-database.ts';
 import type { MetaFile } from './meta-file.ts';
@@ -40,7 +40,7 @@ export interface LevelLogStoreParts {
   readonly lastIndex: LogIndex;
 }
 
-/** Bytes that a small file may take when it is rewritten. */
+/** Bytes that a small file may need when it is rewritten. */
 const metaBytes = 64 * 1024;
 const recordOverheadBytes = 64;
 
@@ -51,7 +51,7 @@ export class LevelLogStore implements LogStore {
   #lastIndex: LogIndex;
   #writing = false;
   #closed = false;
-  /** Why nothing is written any longer. */
+  /** The failure that stopped all writes. */
   #failure: RaftError | undefined;
   /** Removal of compacted entries, which no caller waits for. */
   #removal: Promise<void> = Promise.resolve();
@@ -166,7 +166,8 @@ export class LevelLogStore implements LogStore {
       await this.#updateMeta((current) => ({ ...current, snapshot, firstIndex, logGeneration: generation }));
       const removeTo = this.#lastIndex;
       this.#beginReplacing(generation, snapshot.index);
-      // Entries beyond the snapshot go in the write that makes the generation current, or a power loss could bring them back into it.
+      // Entries beyond the snapshot are removed in the write that makes the generation current, or a power loss could
+      // bring them back into it.
       await database.write({ removeFrom: firstIndex, removeTo, entries: [], generation });
       this.#removeBelow(firstIndex);
       watermark.write({ generation, lastIndex: snapshot.index, commit: snapshot.index });
@@ -192,7 +193,7 @@ export class LevelLogStore implements LogStore {
 
   async condemn(reason: string, { signal }: WaitOptions): Promise<void> {
     this.#assertOpen(signal);
-    await condemn(this.#parts.directory, reason);
+    await markCorrupt(this.#parts.directory, reason);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -205,7 +206,7 @@ export class LevelLogStore implements LogStore {
     await this.#parts.meta.close();
   }
 
-  /** Reads go on beside a write: from here on they find nothing that it removes. */
+  /** Reads run concurrently with a write: from here on they find no entry that it removes. */
   #beginReplacing(generation: number, lastIndex: LogIndex): void {
     this.#generation = generation;
     this.#lastIndex = lastIndex;
@@ -219,13 +220,13 @@ export class LevelLogStore implements LogStore {
       .catch(() => {}); // no caller waits: the next write reports it
   }
 
-  /** Hard state first, then the watermark's word that it was acknowledged. */
+  /** Hard state first, then the watermark, which records that it was acknowledged. */
   async #updateMeta(change: Parameters<MetaFile['update']>[0]): Promise<void> {
     const { seq } = await this.#parts.meta.update(change);
     this.#parts.watermark.write({ metaSeq: seq });
   }
 
-  /** For what takes no room to speak of, or gives some back. */
+  /** For writes that are tiny, or that free space. */
   async #writeSmall(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     await this.#write(signal, () => this.#parts.space.claimLast(metaBytes), work);
   }
@@ -245,7 +246,7 @@ export class LevelLogStore implements LogStore {
     }
   }
 
-  /** Runs what writes. A failure is the end of writing, unless nothing was begun. */
+  /** Runs a write. A failure stops all further writes, unless nothing was begun. */
   async #orFail(what: string, work: () => Promise<void>): Promise<void> {
     try {
       await work();

@@ -8,10 +8,10 @@ import { corrupt, storageError } from './storage-error.ts';
 
 /** Keys removed by one call, so that no synced write waits long behind a removal. */
 const sliceKeys = 250;
-/** Room that removed entries may go on taking: merging for less would be work at each start and each snapshot. */
+/** Space that removed entries may still occupy: compacting for less would add work at each start and each snapshot. */
 const maxRemovedBytes = 8 * 1024 * 1024;
 
-/** One record as it lies there; `entry` is undefined when damaged. */
+/** One record as stored; `entry` is undefined when corrupt. */
 export interface StoredRecord {
   readonly index: LogIndex;
   readonly entry: Entry | undefined;
@@ -40,7 +40,7 @@ export class LogDatabase {
     return new LogDatabase(level, directory);
   }
 
-  /** Undefined when the key is missing. @throws `STORAGE_CORRUPT` when it is damaged. */
+  /** Undefined when the key is missing. @throws `STORAGE_CORRUPT` when it is corrupt. */
   async generation(): Promise<number | undefined> {
     const value = await this.#guard(this.#level.get(generationKey));
     if (value === undefined) return undefined;
@@ -67,7 +67,7 @@ export class LogDatabase {
     }
   }
 
-  /** Of the last record, sound or not; 0 without any. */
+  /** The index of the last record, valid or not; 0 without any. */
   async lastIndex(): Promise<LogIndex> {
     const range = { gte: entryKeyRange.first, lt: entryKeyRange.end };
     const [key] = await this.#guard(this.#level.keys({ ...range, reverse: true, limit: 1 }).all());
@@ -100,8 +100,9 @@ export class LogDatabase {
   }
 
   /**
-   * Removes entries below `end`, slice by slice, unsynced: the caller has made `end` durable elsewhere. Then gives back the
-   * room that they took: LevelDB does so when it merges files, and large entries fill a disk long before it merges by itself.
+   * Removes entries below `end`, slice by slice, unsynced: the caller has made `end` durable elsewhere. Then reclaims
+   * their space with a LevelDB compaction, because large entries fill a disk long before LevelDB compacts
+   * automatically.
    */
   async removeBelow(end: LogIndex, signal: AbortSignal): Promise<void> {
     const [first, last] = [entryKeyRange.first, entryKey(end)];

@@ -1,12 +1,12 @@
 /**
- * What must survive beside the log: identity, hard state, snapshot reference. Kept twice, in slots A and B.
+ * The durable state besides the log: identity, hard state, snapshot reference. Kept twice, in slots A and B.
  *
- * An update writes slot A and syncs it before it resolves; slot B follows when the election is over that the vote was for, or
- * before the next update begins. At rest both are equal, so one damaged slot never revives an older vote. At open the slot with
- * the higher `seq` counts and the other is made equal to it.
+ * An update writes slot A and syncs it before it resolves; slot B follows after the election that the vote was for, or
+ * before the next update begins. At rest both are equal, so one corrupt slot never revives an older vote. At open the
+ * slot with the higher `seq` counts and the other is made equal to it.
  *
- * A slot keeps its size or grows, by whole blocks, so that overwriting it changes nothing in the file system's own records: a
- * vote waits for the sync.
+ * A slot keeps its size or grows, by whole blocks, so that overwriting it changes nothing in the file system's
+ * metadata: a vote waits for the sync.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { readFile } from 'node:fs/promises';
@@ -20,7 +20,7 @@ import {
   type SnapshotRef,
   type StoreIdentity,
 } from '@k8sop/raft-core';
-import { decodeChecked, encodeChecked } from './checked-text.ts';
+import { decodeChecked, encodeChecked } from './checksummed-line.ts';
 import { openSynced, overwriteSynced, replaceSynced } from './synced-file.ts';
 
 export interface Meta {
@@ -37,7 +37,7 @@ export interface Meta {
 
 export const slotNames = ['slot-a', 'slot-b'] as const;
 
-/** Both slots as found; undefined for one that is missing, torn or damaged. */
+/** Both slots as found; undefined for one that is missing, torn or corrupt. */
 export async function readSlots(directory: string): Promise<readonly [Meta | undefined, Meta | undefined]> {
   const [a, b] = await Promise.all(slotNames.map((name) => readSlot(join(directory, name))));
   return [a, b];
@@ -65,8 +65,8 @@ function parseMeta(value: unknown): Meta | undefined {
     hardState?.term,
     hardState?.vote,
   ];
-  const sound = counts.every((count) => typeof count === 'number' && isCount(count)) && isUuid(identity.uuid);
-  return sound && (snapshot === null || isConfiguration(snapshot.configuration)) ? meta : undefined;
+  const valid = counts.every((count) => typeof count === 'number' && isCount(count)) && isUuid(identity.uuid);
+  return valid && (snapshot === null || isConfiguration(snapshot.configuration)) ? meta : undefined;
 }
 
 function isConfiguration(value: Configuration | undefined): boolean {
@@ -82,7 +82,7 @@ export class MetaFile {
   readonly #slots: readonly [FileHandle, FileHandle];
   /** Settles when slot B is equal, too. */
   #tail: Promise<void> = Promise.resolve();
-  /** Resolved when a caller waits for that. */
+  /** Resolved when a caller waits for slot B. */
   #wanted = Promise.withResolvers<void>();
 
   private constructor(meta: Meta, slots: readonly [FileHandle, FileHandle]) {
@@ -91,8 +91,8 @@ export class MetaFile {
   }
 
   /**
-   * Opens both slots and makes them equal to `meta`, durably. The slot that counted, `newest`, is overwritten last: whatever
-   * cuts this short leaves it, or its successor in the other.
+   * Opens both slots and makes them equal to `meta`, durably. The slot that counted, `newest`, is overwritten last: a
+   * crash leaves either it, or its successor in the other slot.
    */
   static async open(directory: string, meta: Meta, newest: 0 | 1): Promise<MetaFile> {
     const [a, b] = await Promise.all(slotNames.map((name) => openSynced(join(directory, name))));
@@ -115,7 +115,7 @@ export class MetaFile {
   /** Durable when resolved. Updates run one after the other; `change` sees the state before its own. */
   async update(change: (meta: Meta) => Omit<Meta, 'seq'>): Promise<Meta> {
     const before = this.#tail;
-    const answered = Promise.withResolvers<Meta>();
+    const updated = Promise.withResolvers<Meta>();
     this.#wanted.resolve();
     const wanted = Promise.withResolvers<void>();
     this.#wanted = wanted;
@@ -125,12 +125,12 @@ export class MetaFile {
       const bytes = this.#encode(meta);
       await overwriteSynced(this.#slots[0], bytes);
       this.#meta = meta;
-      answered.resolve(meta);
+      updated.resolve(meta);
       await Promise.race([wanted.promise, sleep(electionMs, undefined, { ref: false })]);
       await overwriteSynced(this.#slots[1], bytes);
     })();
-    this.#tail.catch(answered.reject); // a failed slot fails this update or, for slot B, every later one
-    return answered.promise;
+    this.#tail.catch(updated.reject); // a failed slot fails this update or, for slot B, every later one
+    return updated.promise;
   }
 
   #encode(meta: Meta): Uint8Array {

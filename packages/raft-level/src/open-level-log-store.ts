@@ -1,6 +1,6 @@
 /**
  * Opens a data directory and verifies it: everything acknowledged is there, or the directory is rejected as
- * `STORAGE_CORRUPT`. Nothing is deleted but what was never acknowledged.
+ * `STORAGE_CORRUPT`. Only data that was never acknowledged is deleted.
  */
 import { randomUUID } from 'node:crypto';
 import { access, constants, mkdir } from 'node:fs/promises';
@@ -29,8 +29,8 @@ export interface LevelLogStoreOptions {
 /**
  * Opens or creates the storage of one node. The new start count is durable when this resolves.
  *
- * @throws `STORAGE_CORRUPT` (set the directory aside, rejoin as a new member), `STORAGE_FORMAT_NEWER`, `STORAGE_FULL`,
- *   `STORAGE_FAILED` (in use, not writable, or a directory of something else; the message names it and the fix).
+ * @throws `STORAGE_CORRUPT` (quarantine the directory, rejoin as a new member), `STORAGE_FORMAT_NEWER`, `STORAGE_FULL`,
+ * `STORAGE_FAILED` (in use, not writable, or another program's directory; the message names it and the fix).
  */
 export async function openLevelLogStore(options: LevelLogStoreOptions): Promise<LogStore> {
   const directory = resolve(options.directory);
@@ -64,8 +64,8 @@ async function openParts(
   const snapshots = new SnapshotFiles(join(directory, 'snapshots'), space);
   const { found, log, generation: current } = await recoverState({ directory, database, snapshots, newUuid });
   await database.removeBelow(found.meta.firstIndex, new AbortController().signal);
-  // After the removal, and also when nothing is cut: LevelDB begins a new file with each, and the first sync of a new file takes
-  // longer than those that follow. An election would wait for it.
+  // After the removal, and also when nothing is truncated: LevelDB begins a new file with each, and the first sync of a
+  // new file takes longer than those that follow. An election would wait for it.
   const [removeFrom, removeTo] = log.cutFrom > 0 ? [log.cutFrom, log.foundTo] : [1, 0];
   await database.write({ removeFrom, removeTo, entries: [], generation: current });
   await snapshots.removeOthers(found.meta.snapshot);

@@ -1,9 +1,9 @@
 /**
- * Decides at open what the log is: which records count, which are cut, and when the directory contradicts itself.
+ * Decides at open which log records are valid, which are truncated, and when the directory contradicts itself.
  *
- * LevelDB may have lost acknowledged records without saying so. The watermark knows up to where records were acknowledged:
- * at or below it every record must be there and sound; above it, a bad record and all behind it were never acknowledged
- * and are cut.
+ * LevelDB may have lost acknowledged records silently. The watermark records up to where records were acknowledged: at
+ * or below it every record must be present and valid; above it, a bad record and all after it were never acknowledged
+ * and are truncated.
  */
 import type { LogIndex, Term } from '@k8sop/raft-core';
 import type { StoredRecord } from './log-database.ts';
@@ -15,11 +15,11 @@ export interface RecoveredLog {
   readonly lastTerm: Term;
   /** Records from here on are to be removed; 0: none. */
   readonly cutFrom: LogIndex;
-  /** Highest index found, sound or not. */
+  /** Highest index found, valid or not. */
   readonly foundTo: LogIndex;
 }
 
-/** A sentence says which rule the directory breaks. */
+/** On failure, `problem` names the rule that the directory breaks. */
 export type Recovery =
   | { readonly ok: true; readonly log: RecoveredLog }
   | { readonly ok: false; readonly problem: string };
@@ -45,11 +45,11 @@ export async function recoverLog(
   let cutFrom = 0;
   let foundTo = lastIndex;
   for await (const { index, entry } of records) {
-    if (index < meta.firstIndex) continue; // void, its removal was under way
+    if (index < meta.firstIndex) continue; // void, its removal was in progress
     foundTo = index;
     if (cutFrom > 0) continue;
-    const sound = entry !== undefined && index === lastIndex + 1 && entry.term >= lastTerm;
-    if (sound) {
+    const valid = entry !== undefined && index === lastIndex + 1 && entry.term >= lastTerm;
+    if (valid) {
       lastIndex = index;
       lastTerm = entry.term;
     } else if (index <= acknowledged || lastIndex < acknowledged) {

@@ -1,10 +1,10 @@
 /**
- * Holds a data directory to its own word: finds its newest state, and each thing that was acknowledged and is not there. Writes to
- * the log's database only, and only what an interrupted removal left to do.
+ * Verifies a data directory: finds its newest state, and detects acknowledged data that is missing. Writes to the log's
+ * database only, and only to finish an interrupted removal.
  */
 import { join } from 'node:path';
 import { emptyHardState, isRaftError } from '@k8sop/raft-core';
-import { readCondemned } from './condemned-file.ts';
+import { readCorruptionMarker } from './corruption-marker.ts';
 import type { LogDatabase } from './log-database.ts';
 import { type Meta, readSlots } from './meta-file.ts';
 import { type RecoveredLog, recoverLog } from './recover-log.ts';
@@ -37,8 +37,8 @@ export interface RecoveredState {
 /** @throws `STORAGE_CORRUPT` with the rule that is broken; `STORAGE_FAILED` when a file cannot be read. */
 export async function recoverState(parts: StateParts): Promise<RecoveredState> {
   const { directory, database, snapshots } = parts;
-  const verdict = await readCondemned(directory);
-  if (verdict !== undefined) throw corrupt(directory, verdict);
+  const marker = await readCorruptionMarker(directory);
+  if (marker !== undefined) throw corrupt(directory, marker);
   const generation = await database.generation();
   const found = await readMeta(parts);
   const { meta, watermark } = found;
@@ -56,13 +56,13 @@ export async function recoverState(parts: StateParts): Promise<RecoveredState> {
   if (meta.snapshot)
     await snapshots.verify(meta.snapshot).catch((error: unknown) => {
       const isLost = isRaftError(error, 'STORAGE_CORRUPT') || isRaftError(error, 'STORAGE_OUT_OF_RANGE');
-      if (!isLost) throw storageError(directory, 'reading the snapshot', error); // it may be sound: try again
+      if (!isLost) throw storageError(directory, 'reading the snapshot', error); // it may be healthy: retry
       throw corrupt(directory, `the snapshot of ${meta.snapshot?.index} is missing or corrupt`, error);
     });
   return { found, log: recovery.log, generation: current };
 }
 
-/** The newer sound slot, which one it is, and the watermark; or a new storage's first state. */
+/** The newer valid slot, which one it is, and the watermark; or a new storage's first state. */
 async function readMeta({ directory, database, newUuid }: StateParts): Promise<FoundMeta> {
   const metaDirectory = join(directory, 'meta');
   const [a, b] = await readSlots(metaDirectory);

@@ -1,9 +1,9 @@
 /**
- * One snapshot as a file. Content is cut into chunks of 64 KiB, each behind `length u32, crc u32`, so any offset can be read and
- * checked alone.
+ * One snapshot as a file. Content is split into chunks of 64 KiB, each behind `length u32, crc u32`, so any offset can
+ * be read and checked alone.
  *
- * A file is synced before it gets its final name, and the directory after. A disk that runs full before that costs the
- * snapshot and nothing else: `STORAGE_FULL`, and the sink takes no more.
+ * A file is synced before it gets its final name, and the directory after. A disk that fills up before that fails only
+ * the snapshot: `STORAGE_FULL`, and the sink accepts no more writes.
  */
 import { type FileHandle, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -53,9 +53,9 @@ export class FileSink implements SnapshotSink {
   #fullChunks: number;
   #checksum: number;
   #open = true;
-  /** Resolves when the last call has ended. */
+  /** Resolves when the last call has finished. */
   #idle: Promise<void> = Promise.resolve();
-  /** Why this sink takes nothing more: half of a chunk may be in the file, or the file is another sink's. */
+  /** Why this sink accepts no more writes: half of a chunk may be in the file, or the file is another sink's. */
   #failure: RaftError | undefined;
 
   private constructor(options: FileSinkOptions, handle: FileHandle, fullChunks: number, checksum: number) {
@@ -69,7 +69,7 @@ export class FileSink implements SnapshotSink {
     let handle: FileHandle | undefined;
     try {
       handle = await openOrCreate(options.path);
-      const { chunks, checksum } = await soundChunks(handle);
+      const { chunks, checksum } = await validChunks(handle);
       await handle.truncate(chunks * frameBytes);
       return new FileSink(options, handle, chunks, checksum);
     } catch (error) {
@@ -131,8 +131,11 @@ export class FileSink implements SnapshotSink {
     await rm(this.#options.path, { force: true });
   }
 
-  /** Takes nothing more. Resolves when the file is free for another sink: what is under way ends first, `finish` too. */
-  async giveWay(): Promise<void> {
+  /**
+   * Accepts no more writes. Resolves when the file is free for another sink: a call in progress completes first,
+   * `finish` too.
+   */
+  async supersede(): Promise<void> {
     const { index, term } = this.#options.meta;
     this.#failure ??= new RaftError('STORAGE_CLOSED', `snapshot ${index}-${term}: a later transfer has taken over`);
     await this.#idle;
@@ -160,7 +163,7 @@ export class FileSink implements SnapshotSink {
     this.#pendingBytes = 0;
   }
 
-  /** What a failed sync leaves is not known to be on the disk, however it reads: nothing of it is kept. */
+  /** After a failed sync the data is not known to be on disk, even if it can be read, so none of it is kept. */
   async #sync(): Promise<void> {
     try {
       await this.#handle.sync();
@@ -184,7 +187,7 @@ export class FileSink implements SnapshotSink {
       return await work();
     } catch (error) {
       const failure = sinkError(this.#options.directory, error);
-      if (failure !== error) this.#failure = failure; // what comes with a code of its own was found before anything was written
+      if (failure !== error) this.#failure = failure; // an error with its own code was raised before anything was written
       throw failure;
     } finally {
       call.resolve();
@@ -219,7 +222,7 @@ export class FileSource implements SnapshotSource {
   }
 }
 
-/** One chunk's content, or undefined when it is missing, torn or damaged. */
+/** One chunk's content, or undefined when it is missing, torn or corrupt. */
 async function readChunk(handle: FileHandle, number: number): Promise<Uint8Array | undefined> {
   const frame = new Uint8Array(frameBytes);
   const { bytesRead } = await handle.read(frame, 0, frameBytes, number * frameBytes);
@@ -231,8 +234,8 @@ async function readChunk(handle: FileHandle, number: number): Promise<Uint8Array
   return whole && view.getUint32(4) === crc32(content) ? content : undefined;
 }
 
-/** How many full, sound chunks a partial file begins with, and the checksum of their content. */
-async function soundChunks(handle: FileHandle): Promise<{ chunks: number; checksum: number }> {
+/** How many full, valid chunks a partial file begins with, and the checksum of their content. */
+async function validChunks(handle: FileHandle): Promise<{ chunks: number; checksum: number }> {
   let chunks = 0;
   let checksum = 0;
   for (;;) {
@@ -243,7 +246,7 @@ async function soundChunks(handle: FileHandle): Promise<{ chunks: number; checks
   }
 }
 
-/** A full disk ends the snapshot, not the store: the snapshot has not been acknowledged. */
+/** A full disk fails the snapshot, not the store: the snapshot has not been acknowledged. */
 function sinkError(directory: string, error: unknown): RaftError {
   if (error instanceof RaftError || !isDiskFull(error)) return storageError(directory, 'writing a snapshot', error);
   return new RaftError(

@@ -49,16 +49,17 @@ export class SnapshotFiles {
   }
 
   /**
-   * A sink for an announced snapshot, at the end of what is already here and sound. Other partial files are removed. It takes
-   * over from the sink before it, which may belong to a transfer that broke, or to a leader that was replaced.
+   * A sink for an announced snapshot, positioned after the valid chunks that are already stored. Other partial files
+   * are removed. It takes over from the sink before it, which may belong to a transfer that broke, or to a leader that
+   * was replaced.
    */
   async receive(snapshot: SnapshotRef): Promise<SnapshotSink> {
     const opened = this.#receiving.then(async (before) => {
-      await before?.giveWay();
+      await before?.supersede();
       return await this.#openPart(snapshot);
     });
     this.#receiving = opened.catch(() => undefined);
-    return (await opened) ?? wholeAlready(snapshot);
+    return (await opened) ?? completedSink(snapshot);
   }
 
   /** Undefined: the snapshot is here, finished. */
@@ -106,7 +107,7 @@ export class SnapshotFiles {
       throw corrupt(this.#directory, `${snapshotFileName(snapshot)} has another checksum`);
   }
 
-  /** At open: removes finished snapshots other than `keep`, and what own snapshots left unfinished. */
+  /** At open: removes finished snapshots other than `keep`, and unfinished local snapshots. */
   async removeOthers(keep: SnapshotRef | null): Promise<void> {
     const kept = keep === null ? '' : snapshotFileName(keep);
     await this.#removeWhere((name) => (name.endsWith('.snap') && name !== kept) || name.endsWith('.own'));
@@ -132,8 +133,8 @@ export class SnapshotFiles {
   }
 }
 
-/** The sender of a snapshot that is here hears that nothing is missing. */
-function wholeAlready(snapshot: SnapshotRef): SnapshotSink {
+/** A sink for a snapshot that is already stored: it reports that no bytes are missing. */
+function completedSink(snapshot: SnapshotRef): SnapshotSink {
   return {
     sizeBytes: snapshot.sizeBytes,
     write: () => Promise.reject(mismatch(snapshot, `more than the announced ${snapshot.sizeBytes} B arrived`)),

@@ -1,4 +1,4 @@
-/** Turns what the file system and LevelDB throw into the storage codes of raft-core. */
+/** Turns errors of the file system and LevelDB into the storage codes of raft-core. */
 import { RaftError } from '@k8sop/raft-core';
 
 /** `STORAGE_CORRUPT`, naming the directory and what to do. Nothing is ever deleted to recover. */
@@ -10,10 +10,12 @@ export function corrupt(directory: string, what: string, cause?: unknown): RaftE
   );
 }
 
-/** Codes pass through; a full disk is `STORAGE_FAILED` here, because a write that began may have left half of itself. */
+/**
+ * Codes pass through; a full disk is `STORAGE_FAILED` here, because a write that began may have been partly written.
+ */
 export function storageError(directory: string, what: string, error: unknown): RaftError {
   if (error instanceof RaftError) return error;
-  const text = describe(error).replaceAll(directory, '…'); // what the directory is called says nothing about the error
+  const text = describe(error).replaceAll(directory, '…'); // the directory's name must not affect the classification
   if (isDiskFull(error)) {
     return new RaftError(
       'STORAGE_FAILED',
@@ -44,7 +46,7 @@ export function storageError(directory: string, what: string, error: unknown): R
   return new RaftError('STORAGE_FAILED', `${what} in ${directory} failed: ${text}`, { cause: error });
 }
 
-/** No room, whether reported by the file system, a quota, a limit of the process, or LevelDB in words. */
+/** No space, whether reported by the file system, a quota, a limit of the process, or a LevelDB message. */
 export function isDiskFull(error: unknown): boolean {
   return /ENOSPC|EDQUOT|EFBIG|no space left|quota exceeded|file too large/i.test(describe(error));
 }

@@ -1,12 +1,12 @@
-/** Small durable files: written whole, synced, and their directory synced when a name appears or goes. */
+/** Small durable files: written whole, synced, and their directory synced when a name is created or removed. */
 import { constants } from 'node:fs';
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { RaftError } from '@k8sop/raft-core';
 
 /**
- * A write can wait for the disk by itself: one turn through the thread pool instead of two, and a vote waits for it. Elsewhere than on
- * Linux the flag is missing, or does not reach further than the disk's own cache.
+ * With this flag the write itself syncs, which saves a vote one trip through the thread pool. Outside Linux the flag is
+ * missing, or does not reach further than the disk's own cache.
  */
 const syncedFlag = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
@@ -20,11 +20,11 @@ export async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
-/** Creates a directory and what is missing above it, durably. The path is absolute. */
+/** Creates a directory and its missing parents, durably. The path is absolute. */
 export async function createDirectory(directory: string): Promise<void> {
   const first = await mkdir(directory, { recursive: true, mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
-    // What Node says where the file system takes no writes.
+    // Node reports this code on a read-only file system.
     const problem = `data directory ${directory} cannot be created; mount a volume there that can be written`;
     throw new RaftError('STORAGE_FAILED', problem, { cause: error });
   });
@@ -49,7 +49,7 @@ export async function overwriteSynced(handle: FileHandle, bytes: Uint8Array): Pr
   if (syncedFlag === 0) await handle.datasync();
 }
 
-/** Writes all bytes at a position; one `write` may take fewer than it was given. */
+/** Writes all bytes at a position; one `write` may write fewer than it was given. */
 export async function writeFully(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
   let done = 0;
   while (done < bytes.byteLength) {

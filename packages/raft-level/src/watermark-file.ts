@@ -58,8 +58,9 @@ export class WatermarkFile {
   }
 
   /**
-   * The operating system has it when this returns: it then survives the death of this process. Synchronous on purpose: 36 bytes
-   * into the page cache take microseconds, a turn through the thread pool ten times as long, and every append waits for it.
+   * The operating system has it when this returns: it then survives the death of this process. Synchronous on purpose:
+   * 36 bytes into the page cache take microseconds, a trip through the thread pool ten times as long, and every append
+   * waits for it.
    */
   write(change: Partial<Watermark>): void {
     this.#current = { ...this.#current, ...change };

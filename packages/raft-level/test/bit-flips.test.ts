@@ -1,5 +1,5 @@
 /**
- * One flipped bit in every byte of every file of a small store: the store opens with the identical state, or says
+ * One flipped bit in every byte of every file of a small store: the store opens with the identical state, or fails with
  * STORAGE_CORRUPT. LevelDB alone opens with a hole.
  */
 import { readFileSync } from 'node:fs';
@@ -47,7 +47,7 @@ const files = filesIn(directory).map((path) => ({
 
 describe('a flipped bit', () => {
   it.each(files)(
-    'in $name ($sizeBytes bytes) changes nothing or is found',
+    'in $name ($sizeBytes bytes) changes nothing or is detected',
     { timeout: 120_000 },
     async ({ name, sizeBytes }) => {
       const outcomes = new Set<string>();

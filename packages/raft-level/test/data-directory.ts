@@ -1,4 +1,4 @@
-/** Temporary data directories for tests: made, copied at a moment, damaged, and removed at the end. */
+/** Temporary data directories for tests: created, copied, corrupted, and removed at the end. */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +70,7 @@ export async function contentOf(store: LogStore): Promise<Content> {
   };
 }
 
-/** Opens a directory, reads it back and closes it; a refusal is `{ refused: code }`. */
+/** Opens a directory, reads it back and closes it; a rejection is `{ refused: code }`. */
 export async function reopen(directory: string): Promise<Content | { readonly refused: string }> {
   try {
     await using store = await openStore(directory);

@@ -1,6 +1,6 @@
 /**
- * A power loss takes each write that no sync followed, and each new name that no sync of its directory followed, however well the
- * file itself was synced.
+ * A power loss loses each write that no sync followed, and each new name that no sync of its directory followed,
+ * however well the file itself was synced.
  */
 import { constants, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ it('a new data directory is returned once all of its names would survive a power
   }
 });
 
-it('a vote is on the disk before it is answered', async () => {
+it('a vote is on the disk before it is acknowledged', async () => {
   const directory = newDirectory();
   await using store = await openStore(directory);
   synced.clear();

@@ -1,6 +1,6 @@
 /**
- * Stories of a disk that runs full, told by a process that has a small file system of its own and may fill it to the last byte.
- * `node full-disk-node.ts STORY DIRECTORY` prints what happened as one line of JSON.
+ * Full-disk scenarios, run by a process that has a small file system of its own and may fill it to the last byte. `node
+ * full-disk-node.ts SCENARIO DIRECTORY` prints what happened as one line of JSON.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { configurationOf, type Entry, type LogStore, type SnapshotRef } from '@k
 import { lastReserveBytes } from '../src/disk-space.ts';
 import { type Content, entry, openStore, reopen, signal } from './data-directory.ts';
 
-const [, , story = '', root = ''] = process.argv;
+const [, , scenario = '', root = ''] = process.argv;
 const directory = join(root, 'data');
 const filler = join(root, 'filler');
 const pieceBytes = 16 * 1024;
@@ -21,7 +21,7 @@ const metaAt = (index: number): Parameters<LogStore['createSnapshot']>[0] => ({
   timing: null,
 });
 
-/** Takes all room but `keepBytes`, at once: nothing of the store runs meanwhile. */
+/** Fills the disk except for `keepBytes`, synchronously, so that the store does not run meanwhile. */
 function fillDisk(keepBytes = 0): void {
   const file = openSync(filler, 'w');
   try {
@@ -38,7 +38,7 @@ function freeDisk(): void {
   rmSync(filler, { force: true });
 }
 
-/** What a write came to: `done`, or the code of its refusal. */
+/** The outcome of a write: `done`, or its error code. */
 async function outcomeOf(work: Promise<unknown>): Promise<string> {
   try {
     await work;
@@ -60,8 +60,8 @@ function piece(index: number): Entry {
   return { ...entry(index, 1), data: Buffer.alloc(pieceBytes, `piece ${index} `) };
 }
 
-/** Appends pieces from `from` on until one is refused. */
-async function appendUntilRefused(store: LogStore, from: number): Promise<{ acknowledged: number; refusal: string }> {
+/** Appends pieces from `from` on until one is rejected. */
+async function appendUntilRejected(store: LogStore, from: number): Promise<{ acknowledged: number; refusal: string }> {
   for (let index = from; ; index++) {
     const outcome = await outcomeOf(append(store, [piece(index)]));
     if (outcome !== 'done') return { acknowledged: index - 1, refusal: outcome };
@@ -85,14 +85,14 @@ function own(store: LogStore, content: Buffer): Promise<SnapshotRef> {
   })();
 }
 
-const stories: Readonly<Record<string, () => Promise<unknown>>> = {
-  /** Another program takes the last byte after the store looked: a write fails half-way. */
+const scenarios: Readonly<Record<string, () => Promise<unknown>>> = {
+  /** Another program fills the disk after the store's check: a write fails half-way. */
   async 'taken-meanwhile'() {
     const store = await openStore(directory);
     await vote(store, 1);
     await append(store, [entry(1, 1)]);
     fillDisk(10 * pieceBytes);
-    const { acknowledged, refusal } = await appendUntilRefused(store, 2);
+    const { acknowledged, refusal } = await appendUntilRejected(store, 2);
     freeDisk();
     const afterwards = await outcomeOf(append(store, [piece(acknowledged + 1)]));
     const vote2 = await outcomeOf(vote(store, 2));
@@ -105,23 +105,23 @@ const stories: Readonly<Record<string, () => Promise<unknown>>> = {
     return { acknowledged, refusal, afterwards, vote2, whileFull, files, found };
   },
 
-  /** The process may write no longer file: no word of it from the file system. */
+  /** The process hits its file size limit, which the free space does not show. */
   async 'file-limit'() {
     const store = await openStore(directory);
     await vote(store, 1);
     await append(store, [entry(1, 1)]);
-    const { acknowledged, refusal } = await appendUntilRefused(store, 2);
+    const { acknowledged, refusal } = await appendUntilRejected(store, 2);
     const afterwards = await outcomeOf(append(store, [entry(acknowledged + 1, 1)]));
     await store[Symbol.asyncDispose]();
     return { acknowledged, refusal, afterwards };
   },
 
-  /** The store sees it coming. */
+  /** The store's own check detects it. */
   async 'own-growth'() {
     const store = await openStore(directory);
     await vote(store, 1);
     await append(store, [entry(1, 1)]);
-    const { acknowledged, refusal } = await appendUntilRefused(store, 2);
+    const { acknowledged, refusal } = await appendUntilRejected(store, 2);
     const still = {
       vote: await outcomeOf(vote(store, 2)),
       snapshot: await outcomeOf(own(store, Buffer.alloc(mebibyte, 'state'))),
@@ -150,7 +150,9 @@ const stories: Readonly<Record<string, () => Promise<unknown>>> = {
     };
   },
 
-  /** Entries are removed while another program takes the last byte: what is appended behind half a record would be lost. */
+  /**
+   * Entries are removed while another program fills the disk: anything appended after a partial record would be lost.
+   */
   async 'removal-fails'() {
     const store = await openStore(directory);
     await vote(store, 1);
@@ -163,10 +165,10 @@ const stories: Readonly<Record<string, () => Promise<unknown>>> = {
     await sink.write(Buffer.from('state'), { signal });
     await sink.finish({ signal });
     await store.compact(count, { signal });
-    fillDisk(); // before the removal, begun with the answer, wrote anything
+    fillDisk(); // before the removal, which starts when the call resolves, wrote anything
     let outcome = 'done';
     while (outcome !== 'STORAGE_FAILED') {
-      outcome = await outcomeOf(vote(store, 2)); // looks first, and finds no room, until the removal has failed
+      outcome = await outcomeOf(vote(store, 2)); // checks first, and finds no space, until the removal has failed
       await sleep(5);
     }
     freeDisk();
@@ -179,7 +181,7 @@ const stories: Readonly<Record<string, () => Promise<unknown>>> = {
     return { afterwards, firstIndex, lastIndex, goesOn };
   },
 
-  /** A snapshot made here and one that is received, each cut short. */
+  /** A local and a received snapshot, each interrupted. */
   async snapshots() {
     const content = Buffer.alloc(2 * mebibyte, 'the state of the machine, ');
     const store = await openStore(directory);
@@ -244,7 +246,7 @@ const stories: Readonly<Record<string, () => Promise<unknown>>> = {
   },
 };
 
-/** Writes the rest in small chunks until one is refused. */
+/** Writes the rest in small chunks until one is rejected. */
 async function fillSink(sink: Awaited<ReturnType<LogStore['receiveSnapshot']>>, content: Buffer): Promise<string> {
   while (sink.sizeBytes < content.byteLength) {
     const outcome = await outcomeOf(
@@ -255,6 +257,6 @@ async function fillSink(sink: Awaited<ReturnType<LogStore['receiveSnapshot']>>, 
   return 'done';
 }
 
-const tell = stories[story];
-if (tell === undefined) throw new Error(`no story ${story}; there are ${Object.keys(stories).join(', ')}`);
-process.stdout.write(`${JSON.stringify(await tell())}\n`);
+const run = scenarios[scenario];
+if (run === undefined) throw new Error(`no scenario ${scenario}; there are ${Object.keys(scenarios).join(', ')}`);
+process.stdout.write(`${JSON.stringify(await run())}\n`);

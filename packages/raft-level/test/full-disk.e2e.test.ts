@@ -1,6 +1,7 @@
 /**
- * Disks that really run full. Each story (`full-disk-node.ts`) runs in a process with a mount namespace and a small file system
- * of its own, which ends with it; where mounting is not allowed, a limit on the size of files has to do.
+ * Disks that really fill up. Each scenario (`full-disk-node.ts`) runs in a process with a mount namespace and a small
+ * file system of its own, which is removed with it; where mounting is not allowed, a limit on the size of files is used
+ * instead.
  */
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
@@ -17,10 +18,10 @@ const node = [process.execPath, '--conditions=@k8sop/source', join(import.meta.d
 const mountable = spawnSync('unshare', ['-rm', 'sh', '-c', 'mount -t tmpfs k8sop "$0"', tmpdir()]).status === 0;
 const where = mountable ? '' : ' (skipped: needs a mount namespace of its own, `unshare -rm`)';
 
-/** @returns what the story's process printed */
-function tell(story: string): unknown {
+/** @returns what the scenario's process printed */
+function runScenario(scenario: string): unknown {
   const directory = newDirectory();
-  const command = [smallDisk, directory, ...node, story, directory];
+  const command = [smallDisk, directory, ...node, scenario, directory];
   return resultOf(spawnSync('unshare', ['-rm', 'sh', '-c', ...command], { encoding: 'utf8', timeout: 110_000 }));
 }
 
@@ -30,25 +31,25 @@ function resultOf({ status, stdout, stderr }: { status: number | null; stdout: s
 }
 
 describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
-  it('in mid-write ends writing: nothing is acknowledged behind half a record, and all before it is there again', () => {
-    const told = tell('taken-meanwhile') as { acknowledged: number };
-    const { acknowledged } = told;
+  it('in mid-write stops all writes: nothing is acknowledged after a partial record, and everything before it is recovered', () => {
+    const result = runScenario('taken-meanwhile') as { acknowledged: number };
+    const { acknowledged } = result;
     expect(acknowledged).toBeGreaterThan(1);
-    expect(told).toEqual({
+    expect(result).toEqual({
       acknowledged,
       refusal: 'STORAGE_FAILED',
       afterwards: 'STORAGE_FAILED', // although there was room again
       vote2: 'STORAGE_FAILED',
       whileFull: [{ refused: 'STORAGE_FULL' }, { refused: 'STORAGE_FULL' }],
-      files: ['FORMAT', 'log', 'meta', 'snapshots'], // nothing was set aside, nothing is gone
+      files: ['FORMAT', 'log', 'meta', 'snapshots'], // nothing was quarantined or deleted
       found: { lastIndex: acknowledged, term: 1, whole: acknowledged },
     });
   });
 
-  it('that the log itself fills still takes votes, the snapshot and the compaction that empty it', () => {
-    const told = tell('own-growth') as { acknowledged: number };
-    const { acknowledged } = told;
-    expect(told).toEqual({
+  it('that the log itself fills still accepts votes, the snapshot and the compaction that empty it', () => {
+    const result = runScenario('own-growth') as { acknowledged: number };
+    const { acknowledged } = result;
+    expect(result).toEqual({
       acknowledged,
       refusal: 'STORAGE_FULL',
       still: { vote: 'done', snapshot: 'done', compact: 'done' },
@@ -59,8 +60,8 @@ describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
     });
   });
 
-  it('during the removal of compacted entries ends writing as well', () => {
-    expect(tell('removal-fails')).toEqual({
+  it('during the removal of compacted entries also stops all writes', () => {
+    expect(runScenario('removal-fails')).toEqual({
       afterwards: 'STORAGE_FAILED',
       firstIndex: 20_000,
       lastIndex: 20_000,
@@ -68,8 +69,8 @@ describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
     });
   });
 
-  it('costs a snapshot and nothing else; a received one is resumed', () => {
-    expect(tell('snapshots')).toMatchObject({
+  it('fails only a snapshot; a received one is resumed', () => {
+    expect(runScenario('snapshots')).toMatchObject({
       ownRefused: ['STORAGE_FULL', 'STORAGE_FULL'],
       left: 1, // the finished one
       goesOn: 'done',
@@ -83,20 +84,22 @@ describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
   });
 
   it('at the very first start leaves a directory that opens as new', () => {
-    expect(tell('first-open')).toEqual({
+    expect(runScenario('first-open')).toEqual({
       whileFull: [{ refused: 'STORAGE_FULL' }, { refused: 'STORAGE_FULL' }],
       found: { lastIndex: 0, term: 0, whole: 0 },
     });
   });
 });
 
-describe('a limit that the file system does not tell', { timeout: 120_000 }, () => {
-  it('ends writing at the first write that fails, and loses nothing acknowledged', async () => {
+describe('a file size limit that the free space does not show', { timeout: 120_000 }, () => {
+  it('stops all writes at the first write that fails, and loses nothing acknowledged', async () => {
     const directory = newDirectory();
     const command = ['-c', shortFiles, 'sh', ...node, 'file-limit', directory];
-    const told = resultOf(spawnSync('sh', command, { encoding: 'utf8', timeout: 110_000 })) as { acknowledged: number };
-    const { acknowledged } = told;
-    expect(told).toEqual({ acknowledged, refusal: 'STORAGE_FAILED', afterwards: 'STORAGE_FAILED' });
+    const result = resultOf(spawnSync('sh', command, { encoding: 'utf8', timeout: 110_000 })) as {
+      acknowledged: number;
+    };
+    const { acknowledged } = result;
+    expect(result).toEqual({ acknowledged, refusal: 'STORAGE_FAILED', afterwards: 'STORAGE_FAILED' });
     expect(acknowledged).toBeGreaterThan(1);
     const found = await reopen(join(directory, 'data'));
     expect(found).toMatchObject({ state: { lastIndex: acknowledged } });

@@ -1,4 +1,7 @@
-/** What a store on disk owes beyond the port: restarts, crashes in mid-write, foreign and full disks, second processes. */
+/**
+ * The guarantees of a store on disk beyond the port: restarts, crashes in mid-write, foreign and full disks, second
+ * processes.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -25,7 +28,7 @@ import { inspectDataDirectory } from '../src/inspect-data-directory.ts';
 import { LogDatabase } from '../src/log-database.ts';
 import { type Meta, MetaFile, readSlots } from '../src/meta-file.ts';
 import { openLevelLogStore } from '../src/open-level-log-store.ts';
-import { setAsideDataDirectory } from '../src/set-aside.ts';
+import { setAsideDataDirectory } from '../src/quarantine.ts';
 import { storageError } from '../src/storage-error.ts';
 import {
   contentOf,
@@ -53,7 +56,7 @@ async function fill(store: LogStore, to: number, term = 1): Promise<void> {
   await store.append({ truncateFrom: 0, entries, commit: 0 }, { signal });
 }
 
-/** Of both copies of the hard state. */
+/** The terms in both copies of the hard state. */
 async function savedTerms(directory: string): Promise<unknown> {
   return (await readSlots(join(directory, 'meta'))).map((slot) => slot?.hardState.term);
 }
@@ -130,7 +133,7 @@ describe('two transfers of one snapshot', () => {
     expect(await reopen(copyOf(directory))).toMatchObject({ state: { snapshot: announced } });
   });
 
-  it('of which the first hangs are one: the second goes on with it, and the first takes nothing more', async () => {
+  it('share one file when the first hangs: the second resumes it, and the first accepts no more writes', async () => {
     const directory = newDirectory();
     await using store = await openStore(directory);
     await fill(store, 1);
@@ -148,7 +151,7 @@ describe('two transfers of one snapshot', () => {
 });
 
 describe('a crash', () => {
-  it('after an answer loses nothing', async () => {
+  it('after an acknowledged write loses nothing', async () => {
     const directory = newDirectory();
     await using store = await openStore(directory);
     await fill(store, 5);
@@ -198,14 +201,14 @@ describe('a crash', () => {
     for (let size = 0; size <= slot.byteLength; size++) {
       const crashed = copyOf(unchanged);
       const old = readFileSync(join(crashed, 'meta/slot-a'));
-      const torn = Buffer.concat([slot.subarray(0, size), old.subarray(size)]); // overwritten in place, not yet cut
+      const torn = Buffer.concat([slot.subarray(0, size), old.subarray(size)]); // overwritten in place, not yet truncated
       writeFileSync(join(crashed, 'meta/slot-a'), torn);
       outcomes.add(JSON.stringify(await reopen(crashed)));
     }
     expect(outcomes).toEqual(new Set([JSON.stringify(before), JSON.stringify(after)]));
   });
 
-  it('finds a second copy of the hard state that lacks the last change at most, and soon not even that', async () => {
+  it('leaves a second copy of the hard state that lags by at most one change, and soon by none', async () => {
     const directory = newDirectory();
     await using store = await openStore(directory);
     for (const term of [1, 2, 3]) await store.saveHardState({ term, vote: 1, promiseMs: 200 }, { signal });
@@ -272,7 +275,7 @@ describe('a crash', () => {
     const [meta] = await readSlots(join(directory, 'meta'));
     const broken = join(directory, 'broken');
     mkdirSync(broken);
-    symlinkSync('/dev/null', join(broken, stale)); // cannot be cut to size: writing ends there
+    symlinkSync('/dev/null', join(broken, stale)); // cannot be truncated, so the write fails there
     writeFileSync(join(broken, kept), 'the newest');
     await expect(MetaFile.open(broken, meta as Meta, newest)).rejects.toThrow(/EINVAL|invalid/i);
     expect(readFileSync(join(broken, kept), 'utf8')).toBe('the newest');
@@ -290,7 +293,7 @@ describe('a crash', () => {
 });
 
 describe('compaction', () => {
-  it('forgets entries and older snapshots at once, and for good', async () => {
+  it('discards entries and older snapshots immediately and permanently', async () => {
     const directory = newDirectory();
     await using store = await openStore(directory);
     await fill(store, 30);
@@ -305,7 +308,7 @@ describe('compaction', () => {
     expect(filesIn(join(directory, 'snapshots'))).toHaveLength(1);
   });
 
-  it('gives the room of large entries back soon, not when LevelDB comes round to it', async () => {
+  it("reclaims the space of large entries without waiting for LevelDB's own compaction", async () => {
     const directory = newDirectory();
     await using store = await openStore(directory);
     await fill(store, 1);
@@ -327,10 +330,10 @@ describe('compaction', () => {
   });
 });
 
-describe('reads beside a truncation', () => {
+describe('reads concurrent with a truncation', () => {
   afterEach(() => void vi.restoreAllMocks());
 
-  it('that are under way find an entry missing, and nothing damaged', async () => {
+  it('that are in progress fail with STORAGE_OUT_OF_RANGE, not as corrupt', async () => {
     await using store = await openStore(newDirectory());
     await fill(store, 3);
     vi.spyOn(LogDatabase.prototype, 'record').mockImplementationOnce(async function (this: LogDatabase, index) {
@@ -342,7 +345,7 @@ describe('reads beside a truncation', () => {
     });
   });
 
-  it('that begin before it is answered find what remains', async () => {
+  it('that begin before it resolves return the remaining entries', async () => {
     await using store = await openStore(newDirectory());
     await fill(store, 3);
     const found = Promise.withResolvers<readonly Entry[]>();
@@ -356,11 +359,11 @@ describe('reads beside a truncation', () => {
   });
 });
 
-describe('a snapshot that cannot be read for now', () => {
+describe('a snapshot that cannot be read temporarily', () => {
   it.each([
     { why: 'its file does not open', obstruct: (path: string) => symlinkSync(path, path) },
     { why: 'reading its file fails', obstruct: (path: string) => mkdirSync(path) },
-  ])('is not taken for a damaged one: $why', async ({ obstruct }) => {
+  ])('is not mistaken for a corrupt snapshot: $why', async ({ obstruct }) => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 3);
@@ -383,7 +386,7 @@ describe('bad directories', () => {
     { says: 'IO error: /data/corrupt-1/log/000003.log: Disk quota exceeded', code: 'STORAGE_FAILED', part: 'ran full' },
     { says: 'IO error: /data/corrupt-1/log/LOCK: Input/output error', code: 'STORAGE_FAILED', part: 'Input/output' },
     { says: 'Corruption: checksum mismatch', code: 'STORAGE_CORRUPT', part: 'checksum mismatch' },
-  ])('are not told from their name: $says', ({ says, code, part }) => {
+  ])('are not classified by their path: $says', ({ says, code, part }) => {
     const error = storageError('/data/corrupt-1', 'writing', new Error(says));
     expect(error).toMatchObject({ code, message: expect.stringContaining(part) });
   });
@@ -392,7 +395,7 @@ describe('bad directories', () => {
     { what: 'a file', files: ['photos.zip'], named: 'photos.zip' },
     { what: 'files beside a log', files: ['data.db', 'log/today'], named: 'data.db' },
     { what: 'files beside a format', files: ['FORMAT', 'data.db', 'meta/a'], named: 'data.db' },
-  ])('of something else are refused and stay as they are: $what', async ({ files, named }) => {
+  ])('of another program are rejected and stay as they are: $what', async ({ files, named }) => {
     const directory = newDirectory();
     for (const file of files) {
       mkdirSync(dirname(join(directory, file)), { recursive: true });
@@ -407,7 +410,7 @@ describe('bad directories', () => {
     expect(filesIn(directory)).toEqual(files.map((file) => join(directory, file)));
   });
 
-  it('with a damaged format are set aside, also when a killed process left its scratch folder', async () => {
+  it('with a corrupt format are quarantined, also when a killed process left its scratch folder', async () => {
     const directory = newDirectory();
     await (await openStore(directory))[Symbol.asyncDispose]();
     mkdirSync(join(directory, scratchFolder, 'log'), { recursive: true });
@@ -418,7 +421,7 @@ describe('bad directories', () => {
     await (await openStore(directory))[Symbol.asyncDispose]();
   });
 
-  it("of another program's LevelDB are refused and stay as they are", async () => {
+  it("of another program's LevelDB are rejected and stay as they are", async () => {
     const directory = newDirectory();
     const database = new ClassicLevel(directory);
     await database.put('theirs', 'value');
@@ -434,7 +437,7 @@ describe('bad directories', () => {
     await again.close();
   });
 
-  it('of a newer format are refused, naming both versions', async () => {
+  it('of a newer format are rejected, naming both versions', async () => {
     const directory = newDirectory();
     await (await openStore(directory))[Symbol.asyncDispose]();
     writeFileSync(join(directory, 'FORMAT'), formatLine(formatVersion + 1));
@@ -444,7 +447,7 @@ describe('bad directories', () => {
     });
   });
 
-  it('open in another process are refused', async () => {
+  it('open in another process are rejected', async () => {
     const directory = newDirectory();
     const program = `
       const { openLevelLogStore } = await import(${JSON.stringify(new URL('../src/open-level-log-store.ts', import.meta.url).href)});
@@ -463,10 +466,10 @@ describe('bad directories', () => {
       other.kill('SIGKILL');
       await once(other, 'exit');
     }
-    await (await openStore(directory))[Symbol.asyncDispose](); // the lock went with its process
+    await (await openStore(directory))[Symbol.asyncDispose](); // the lock was released with its process
   });
 
-  it('that lost their hard state beside a log are damaged, not new', async () => {
+  it('that lost their hard state beside a log are corrupt, not new', async () => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 3);
@@ -475,7 +478,7 @@ describe('bad directories', () => {
     expect(await reopen(directory)).toEqual({ refused: 'STORAGE_CORRUPT' });
   });
 
-  it('with an older hard state than was acknowledged are damaged: a vote must not be given twice', async () => {
+  it('with an older hard state than was acknowledged are corrupt: a vote must not be given twice', async () => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 1);
@@ -487,7 +490,7 @@ describe('bad directories', () => {
     expect(await reopen(directory)).toEqual({ refused: 'STORAGE_CORRUPT' });
   });
 
-  it('that the cluster has proven wrong stay refused with the reason, although their files agree', async () => {
+  it('that the cluster has proven corrupt stay rejected with the reason, although their files are consistent', async () => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 3);
@@ -504,7 +507,7 @@ describe('bad directories', () => {
     expect(await reopen(directory)).toMatchObject({ state: { lastIndex: 0 } });
   });
 
-  it('are set aside whole, and the node starts as another member', async () => {
+  it('are quarantined as a whole, and the node starts as another member', async () => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 3);
@@ -521,7 +524,7 @@ describe('bad directories', () => {
 });
 
 describe('a full disk', () => {
-  it('refuses a write before it begins, loses nothing, and goes on when there is room', async () => {
+  it('rejects a write before it begins, loses nothing, and continues when there is space', async () => {
     const directory = newDirectory();
     let free = Number.MAX_SAFE_INTEGER;
     await using store = await openLevelLogStore({ directory, freeBytes: () => free });
@@ -540,7 +543,7 @@ describe('a full disk', () => {
 });
 
 describe('writes', () => {
-  it('never overlap: the second is refused and writes nothing', async () => {
+  it('never overlap: the second is rejected and writes nothing', async () => {
     await using store = await openStore(newDirectory());
     await store.saveHardState({ term: 1, vote: 0, promiseMs: 0 }, { signal });
     const first = store.append({ truncateFrom: 0, entries: [entry(1, 1)], commit: 0 }, { signal });
@@ -554,17 +557,17 @@ describe('writes', () => {
   it.each([
     { why: 'a gap', batch: { truncateFrom: 0, entries: [entry(5, 1)], commit: 0 } },
     { why: 'a gap inside', batch: { truncateFrom: 0, entries: [entry(4, 1), entry(6, 1)], commit: 0 } },
-    { why: 'a falling term', batch: { truncateFrom: 0, entries: [entry(4, 2), entry(5, 1)], commit: 0 } },
+    { why: 'a decreasing term', batch: { truncateFrom: 0, entries: [entry(4, 2), entry(5, 1)], commit: 0 } },
     { why: 'an entry that is there already', batch: { truncateFrom: 0, entries: [entry(3, 1)], commit: 0 } },
     { why: 'a truncation beyond the end', batch: { truncateFrom: 9, entries: [], commit: 0 } },
-  ])('refuse $why and write nothing', async ({ batch }) => {
+  ])('reject $why and write nothing', async ({ batch }) => {
     await using store = await openStore(newDirectory());
     await fill(store, 3);
     await expect(store.append(batch, { signal })).rejects.toMatchObject({ code: 'STORAGE_OUT_OF_RANGE' });
     expect(await store.load({ signal })).toMatchObject({ lastIndex: 3 });
   });
 
-  it('after dispose say that the store is closed', async () => {
+  it('after dispose fail with STORAGE_CLOSED', async () => {
     const store = await openStore(newDirectory());
     await store[Symbol.asyncDispose]();
     await store[Symbol.asyncDispose]();
@@ -573,7 +576,7 @@ describe('writes', () => {
 });
 
 describe('inspection', () => {
-  it('tells what is there and changes no byte', async () => {
+  it('reports the contents and changes no byte', async () => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 4);
@@ -598,7 +601,7 @@ describe('inspection', () => {
     ['log/*.log', '', /the truncation generation is missing/],
     ['snapshots/*.snap', 'x', /the snapshot of 2 is missing or corrupt/],
     ['meta/watermark', 'x', /the watermark has a bad checksum/],
-  ])('tells why a node would not start: %s is damaged', async (pattern, content, why) => {
+  ])('reports why a node would not start: %s is corrupt', async (pattern, content, why) => {
     const directory = newDirectory();
     const store = await openStore(directory);
     await fill(store, 4);

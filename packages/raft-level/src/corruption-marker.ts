@@ -1,6 +1,6 @@
 /**
- * The file `meta/condemned`: the cluster has proven that this directory lost what it had acknowledged. Its own files may agree with
- * each other, as those of an older copy do, so nothing else keeps it from opening.
+ * The corruption marker `meta/condemned`: the cluster has proven that this directory lost acknowledged data. Its files
+ * may be consistent with each other, like those of an older copy, so nothing else would prevent it from opening.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,13 +9,13 @@ import { syncDirectory } from './synced-file.ts';
 const pathIn = (directory: string): string => join(directory, 'meta', 'condemned');
 
 /** Durable when resolved. */
-export async function condemn(directory: string, reason: string): Promise<void> {
+export async function markCorrupt(directory: string, reason: string): Promise<void> {
   await writeFile(pathIn(directory), reason, { flush: true, mode: 0o600 });
   await syncDirectory(join(directory, 'meta'));
 }
 
 /** Why the directory must not be used; undefined when it may be. */
-export async function readCondemned(directory: string): Promise<string | undefined> {
+export async function readCorruptionMarker(directory: string): Promise<string | undefined> {
   try {
     return (await readFile(pathIn(directory), 'utf8')) || 'acknowledged entries are missing'; // power failed while it was written
   } catch (error) {

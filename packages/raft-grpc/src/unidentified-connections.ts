@@ -1,6 +1,6 @@
 /**
- * Strangers are connections on which no hello has been accepted yet. Anyone who can reach the port can open one, so a stranger gets
- * one stream, a few KiB and a few seconds, and the oldest one yields its place to a new connection.
+ * Limits connections on which no hello has been accepted yet. Anyone who can reach the port can open one, so each gets
+ * one stream, a few KiB and a few seconds, and the oldest is evicted for a new connection.
  */
 import type { Http2Server, Http2Session, Http2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -15,16 +15,16 @@ const timeoutMs = 10_000;
 /** Control, replicate and snapshot, with room for streams that are closing. */
 const peerStreams = 64;
 
-interface Stranger {
+interface UnidentifiedConnection {
   readonly socket: Socket;
   readonly timer: NodeJS.Timeout;
   session: Http2Session | undefined;
   bytes: number;
 }
 
-export class Strangers {
+export class UnidentifiedConnections {
   /** By `address:port`, oldest first. */
-  readonly #byClient = new Map<string, Stranger>();
+  readonly #byClient = new Map<string, UnidentifiedConnection>();
 
   /** Applies the limits to the streams of this server. Call it before the first connection. */
   limit(server: Http2Server): void {
@@ -34,11 +34,11 @@ export class Strangers {
 
   add(socket: Socket): void {
     const client = clientOf(socket);
-    const stranger = { socket, timer: setTimeout(() => socket.destroy(), timeoutMs), session: undefined, bytes: 0 };
-    this.#byClient.set(client, stranger);
+    const connection = { socket, timer: setTimeout(() => socket.destroy(), timeoutMs), session: undefined, bytes: 0 };
+    this.#byClient.set(client, connection);
     socket.once('close', () => {
-      clearTimeout(stranger.timer);
-      if (this.#byClient.get(client) === stranger) this.#byClient.delete(client);
+      clearTimeout(connection.timer);
+      if (this.#byClient.get(client) === connection) this.#byClient.delete(client);
     });
   }
 
@@ -49,8 +49,9 @@ export class Strangers {
   }
 
   /**
-   * Closes the oldest stranger's connection and returns it; undefined when there is none. In the older half, one that has sent
-   * nothing goes first: a flood of connections replaces them all in less time than a peer needs for its handshake.
+   * Closes the oldest unidentified connection and returns it; undefined when there is none. In the older half, one that
+   * has sent nothing goes first: a flood of connections replaces them all in less time than a peer needs for its
+   * handshake.
    */
   evictOldest(): Socket | undefined {
     const older = [...this.#byClient].slice(0, Math.ceil(this.#byClient.size / 2));
@@ -58,23 +59,23 @@ export class Strangers {
     return client === undefined ? undefined : this.#remove(client)?.socket.destroy();
   }
 
-  #remove(client: string): Stranger | undefined {
-    const stranger = this.#byClient.get(client);
+  #remove(client: string): UnidentifiedConnection | undefined {
+    const connection = this.#byClient.get(client);
     this.#byClient.delete(client);
-    clearTimeout(stranger?.timer);
-    return stranger;
+    clearTimeout(connection?.timer);
+    return connection;
   }
 
   #meter(stream: Http2Stream): void {
     const { session } = stream;
     const client = session === undefined ? '' : clientOf(session.socket);
-    const stranger = this.#byClient.get(client);
-    if (stranger === undefined) return;
-    stranger.session = session;
+    const connection = this.#byClient.get(client);
+    if (connection === undefined) return;
+    connection.session = session;
     const count = (chunk: Buffer): void => {
-      stranger.bytes += chunk.byteLength;
-      if (this.#byClient.get(client) !== stranger) stream.off('data', count);
-      else if (stranger.bytes > maxBytes) stranger.socket.destroy();
+      connection.bytes += chunk.byteLength;
+      if (this.#byClient.get(client) !== connection) stream.off('data', count);
+      else if (connection.bytes > maxBytes) connection.socket.destroy();
     };
     stream.on('data', count);
   }

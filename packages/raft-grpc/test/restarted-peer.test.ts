@@ -1,4 +1,7 @@
-/** A peer that comes back connects to all peers at once, and each of them connects to it then, however long it meant to wait. */
+/**
+ * A restarted peer connects to all peers immediately, and each of them then connects back without waiting for its
+ * backoff.
+ */
 import type { PeerDiscovery } from '@k8sop/raft-core';
 import { expect, it } from 'vitest';
 import { freePorts } from './free-ports.ts';

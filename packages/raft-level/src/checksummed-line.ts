@@ -1,11 +1,11 @@
-/** One line of text behind its checksum, as small files hold it: `crc32 in hex, space, JSON, spaces, newline`. */
+/** The format of the small files, one line with a checksum: `crc32 in hex, space, JSON, spaces, newline`. */
 import { crc32 } from 'node:zlib';
 
 /** Sizes are multiples of this, so that a record which grows a little still has the size of the one that it replaces. */
 const blockBytes = 512;
 const frameBytes = 10; // checksum, space, newline
 
-/** The line, filled up with spaces to whole blocks and at least `minBytes`. */
+/** The line, padded with spaces to whole blocks and at least `minBytes`. */
 export function encodeChecked(value: unknown, minBytes = 0): Uint8Array {
   const json = Buffer.from(JSON.stringify(value));
   const sizeBytes = Math.max(minBytes, Math.ceil((json.byteLength + frameBytes) / blockBytes) * blockBytes);
