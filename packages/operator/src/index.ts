@@ -18,6 +18,7 @@ export type {
 export {
   atLeastOneOf,
   atMostOneOf,
+  BuiltIn,
   cel,
   Conditions,
   type CustomObject,
@@ -25,8 +26,10 @@ export {
   customResource,
   EmbeddedResource,
   exactlyOneOf,
+  type FieldAt,
   immutable,
   IntOrString,
+  JobTemplate,
   LabelSelector,
   type ObjectOf,
   PodTemplate,

@@ -5,6 +5,7 @@
  */
 
 // For users
+export { BuiltIn, type FieldAt } from './built-in.ts';
 export {
   atLeastOneOf,
   atMostOneOf,
@@ -25,7 +26,7 @@ export {
   Raw,
   type SchemaOptions,
 } from './schema-functions.ts';
-export { Conditions, EmbeddedResource, LabelSelector, PodTemplate } from './well-known-schemas.ts';
+export { Conditions, EmbeddedResource, JobTemplate, LabelSelector, PodTemplate } from './well-known-schemas.ts';
 export type { VersionContent, VersionConversion } from './version-conversion.ts';
 
 // For tools that work on any CRD

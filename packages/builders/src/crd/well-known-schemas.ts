@@ -2,10 +2,12 @@
  * Schemas of types that many custom resources embed: conditions, label selectors, pod templates, whole objects.
  */
 import type { TUnsafe } from 'typebox';
+import type { V1JobTemplateSpec } from '../gen/batch/v1.ts';
 import type { V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1Condition, V1LabelSelector } from '../gen/meta/v1.ts';
 import { optionsOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
+import { builtInSchema } from './built-in.ts';
 import { type SchemaOptions, unsafe } from './schema-functions.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
@@ -66,12 +68,13 @@ export function LabelSelector(options: SchemaOptions = {}): TUnsafe<V1LabelSelec
 }
 
 /**
- * A pod template. Its `spec` is kept as written and validated when the API server gets the pod: the full schema would
- * add hundreds of kilobytes to the CRD and reject fields of newer clusters.
+ * A pod template. By default its `spec` is kept as written, and validated only when the API server gets the pod. With `strict`, the CRD has
+ * the full schema, which also treats the fields of newer Kubernetes versions as unknown.
  *
  * @see https://kubernetes.io/docs/reference/generated/kubernetes-api/v1.36/#podtemplatespec-v1-core
  */
-export function PodTemplate(options: SchemaOptions = {}): TUnsafe<V1PodTemplateSpec> {
+export function PodTemplate(options: SchemaOptions & { readonly strict?: boolean } = {}): TUnsafe<V1PodTemplateSpec> {
+  const { strict = false, ...rest } = optionsOf(options, 'PodTemplate()');
   const template: StructuralSchema = {
     type: 'object',
     properties: {
@@ -79,7 +82,16 @@ export function PodTemplate(options: SchemaOptions = {}): TUnsafe<V1PodTemplateS
       spec: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
     },
   };
-  return unsafe({ ...template, ...optionsOf(options, 'PodTemplate()') });
+  return unsafe({ ...(strict ? builtInSchema('@core.PodTemplateSpec') : template), ...rest });
+}
+
+/**
+ * A Job template with its full schema, as in a CronJob.
+ *
+ * @see https://kubernetes.io/docs/reference/generated/kubernetes-api/v1.36/#jobtemplatespec-v1-batch
+ */
+export function JobTemplate(options: SchemaOptions = {}): TUnsafe<V1JobTemplateSpec> {
+  return unsafe({ ...builtInSchema('@batch.JobTemplateSpec'), ...optionsOf(options, 'JobTemplate()') });
 }
 
 /** A whole Kubernetes object: apiVersion, kind and metadata are validated, the rest is kept as it is. */

@@ -21,6 +21,8 @@ export interface FieldDefinition {
   readonly keys: readonly string[];
   /** True for lists of unique scalars, which merge. */
   readonly isSet: boolean;
+  /** Whether apply replaces the value whole, where the field overrides its type. */
+  readonly isAtomic?: boolean | undefined;
   /** Values that the API accepts, of the items for a list; undefined for any. */
   readonly values: readonly string[] | undefined;
   /** True where `0`, `false` and `''` mean an absent field. */
@@ -34,6 +36,8 @@ export interface Definition {
   readonly fields: ReadonlyMap<string, FieldDefinition>;
   /** Names of the required ones. */
   readonly required: readonly string[];
+  /** True if apply replaces the value whole. */
+  readonly isAtomic: boolean;
 }
 
 /** The definition that a type names, such as `@core.Pod`; undefined for all other types. */
@@ -47,11 +51,11 @@ export function definitionsIn(text: string): FindDefinition {
     const known = definitions.get(type);
     if (known !== undefined || !type.startsWith('@')) return known;
     lines ??= new Map(text.split('\n').map(readLine));
-    const line = lines.get(type.slice(1));
+    const line = lines.get(type.slice(1)) ?? lines.get(`${type.slice(1)}~`);
     if (line === undefined) return undefined;
     const fields = new Map(line === '' ? [] : line.split(';').map(readField));
     const required = [...fields.keys()].filter((name) => fields.get(name)?.required);
-    const definition = { fields, required };
+    const definition = { fields, required, isAtomic: lines.has(`${type.slice(1)}~`) };
     definitions.set(type, definition);
     return definition;
   };
@@ -70,7 +74,7 @@ export function typeOfKind(apiVersion: string, kind: string): string {
 
 function readLine(line: string): [name: string, fields: string] {
   const equals = line.indexOf('=');
-  return [line.slice(0, line[equals - 1] === '~' ? equals - 1 : equals), line.slice(equals + 1)];
+  return [line.slice(0, equals), line.slice(equals + 1)];
 }
 
 function readField(text: string): [name: string, field: FieldDefinition] {
@@ -84,6 +88,7 @@ function readField(text: string): [name: string, field: FieldDefinition] {
     required,
     keys: option('k')?.split(',') ?? [],
     isSet: options.includes('s'),
+    isAtomic: options.includes('g') ? false : options.includes('a') || undefined,
     values: option('e')?.split(','),
     omitsZero: options.includes('z'),
     default: preset === undefined ? undefined : (JSON.parse(preset) as string),
