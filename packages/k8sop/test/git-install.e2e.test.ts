@@ -4,29 +4,24 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
-import { check, deploy, deployed, sound } from './new-operator.ts';
+import { compile, sound } from './new-operator.ts';
 
-/** What the README does with the installed package. The new operator finds it in the folder above its own. */
-async function followReadme(project: EmptyProject): Promise<Record<string, unknown>> {
+/** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */
+async function useInstalled(project: EmptyProject): Promise<string> {
+  await project.copy(join(import.meta.dirname, 'project'));
+  await mustRun(project.folder, process.execPath, 'check.ts');
   await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
-  const folder = join(project.folder, 'my-operator');
-  const checked = await check(folder);
-  const ran = await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
-  return { ...checked, ran, ...(await deploy(folder)) };
+  const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
+  expect(await compile(folder)).toEqual(sound.complaints);
+  return await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
 }
 
-const asWritten = {
-  ...sound,
-  ran: expect.stringContaining('patch deployments.apps default/shop') as string,
-  ...deployed,
-};
+const reconciled = 'patch deployments.apps default/shop';
 
-it('npm installs the package from a git URL, ready for all that the README does', { timeout: 600_000 }, async () => {
+it('npm installs the package from a git URL', { timeout: 600_000 }, async () => {
   await using project = await EmptyProject.create();
   await mustRun(project.folder, 'npm', 'install', '--allow-git=root', '--prefer-offline', `git+file://${checkout}`);
-  await project.copy(join(import.meta.dirname, 'project'));
-  expect(await project.run(process.execPath, 'check.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
-  expect(await followReadme(project)).toEqual(asWritten);
+  expect(await useInstalled(project)).toContain(reconciled);
   const megabytes = Number.parseInt(await mustRun(project.folder, 'du', '-sm', 'node_modules'), 10);
   expect(megabytes).toBeLessThan(150);
 });
@@ -45,10 +40,7 @@ it('pnpm installs it too, once its build is allowed', { timeout: 600_000 }, asyn
   const url = `git+file://${clone}#${(await mustRun(clone, 'git', 'rev-parse', 'HEAD')).trim()}`;
   await project.write('pnpm-workspace.yaml', `allowBuilds:\n  "k8sop@${url}": true\n`);
   await pnpm(project.folder, 'add', url);
-  await project.copy(join(import.meta.dirname, 'project'));
-  expect(await project.run(process.execPath, 'check.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
-  await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
-  expect(await check(join(project.folder, 'my-operator'))).toEqual(sound);
+  expect(await useInstalled(project)).toContain(reconciled);
 });
 
 it('a fresh clone packs the package as the README does', { timeout: 600_000 }, async () => {

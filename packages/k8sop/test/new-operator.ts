@@ -22,14 +22,15 @@ export async function shellBlock(index: number): Promise<string> {
   return code.replaceAll(/ +#.*$/gm, '').trim();
 }
 
-/**
- * Compiles a project inside another one, whose packages it finds, and runs its tests. Vitest is the checkout's: only its types are
- * missing.
- */
+/** The compiler's errors for a project inside another one, whose packages it finds. Only the types of Vitest are missing. */
+export async function compile(folder: string): Promise<string> {
+  return (await run(folder, process.execPath, compiler, '--pretty', 'false')).stdout;
+}
+
+/** Compiles such a project, and runs its tests with the checkout's Vitest. */
 export async function check(folder: string): Promise<{ readonly complaints: string; readonly tests: string }> {
-  const compiled = await run(folder, process.execPath, compiler, '--pretty', 'false');
   const tested = await run(folder, process.execPath, program('vitest', 'vitest.mjs'), 'run');
-  return { complaints: compiled.stdout, tests: tested.stdout };
+  return { complaints: await compile(folder), tests: tested.stdout };
 }
 
 /** What `check` finds in a new operator. */

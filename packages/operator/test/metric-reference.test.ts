@@ -1,7 +1,8 @@
 /** The reference of metrics is written from what a running operator registers: `vitest run FILE -u` rewrites it. */
 import { RaftConfig } from '@k8sop/operator';
 import { PrometheusMetrics } from '@k8sop/runtime';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { Authority } from './certificates.ts';
 import { RunningOperator } from './running-operator.ts';
 import { startWithWebApps, webApps } from './web-apps.ts';
 
@@ -16,7 +17,7 @@ const head = `# Metrics
 
 The [probe port](environment.md#probe-port) serves these series on \`/metrics\`, together with those of a registry passed to \`.metrics()\`.
 Series that controller-runtime or client-go also have use the same names, so their dashboards work. Labels never hold object names.
-\`k8sop_raft_*\` exists only with \`RaftConfig\`, and [webhooks](../guide/webhooks.md#in-the-cluster) add \`k8sop_webhook_*\`.
+\`k8sop_raft_*\` exists only with \`RaftConfig\`, and \`k8sop_webhook_*\` only with [webhooks](../guide/webhooks.md).
 See also [alerts and the dashboard](../how-to/alerts.md).
 
 | Series | Type | Labels | Meaning |
@@ -25,12 +26,19 @@ See also [alerts and the dashboard](../how-to/alerts.md).
 
 it('docs/reference/metrics.md has each series of an operator', async () => {
   await using cluster = await startWithWebApps();
+  const { certificate, key } = await (await Authority.create('ca')).issue(['web-webhooks.default.svc']);
+  const stringData = { 'tls.crt': certificate, 'tls.key': key };
+  await cluster.create('/api/v1/namespaces/default/secrets', { metadata: { name: 'web-webhooks-tls' }, stringData });
+  vi.stubEnv('K8SOP_WEBHOOK_NAME', 'web');
+  vi.stubEnv('K8SOP_WEBHOOK_ADDRESS', '127.0.0.1:0');
+  vi.stubEnv('K8SOP_WEBHOOK_CERTIFICATES', 'external');
   const { registry } = new PrometheusMetrics();
   const operator = webApps(async () => {})
+    .validate(() => undefined)
     .metrics(registry)
     .withLeaderElection(new RaftConfig('metrics').nodeId(0).peers({ 0: '127.0.0.1:1' }).port(0));
   await using running = await RunningOperator.start(cluster, operator);
-  expect((await running.probe('/metrics')).status).toBe(200);
+  await expect.poll(() => running.probe('/readyz'), { timeout: 30_000 }).toMatchObject({ status: 200 });
   const all = registry.getMetricsAsArray() as unknown as readonly Series[];
   const types = new Map((await registry.getMetricsAsJSON()).map(({ name, type }) => [name, String(type)]));
   const rows = all
