@@ -1,4 +1,6 @@
-/** Kubeconfigs mean what they mean to kubectl: both read the same file, and the API server says who they are. */
+/**
+ * Kubeconfigs mean the same as in kubectl: both clients read one file, and a SelfSubjectReview returns their identity.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
@@ -83,14 +85,14 @@ function kubeconfig(user: object, cluster: object = {}): string {
   });
 }
 
-/** Who the API server takes us for. */
+/** The user that the API server authenticates this client as. */
 async function ourUser(environment: object = {}): Promise<object | undefined> {
   await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: file, ...environment }) });
   const review = { apiVersion: reviewKind.apiVersion, kind: reviewKind.kind, metadata: { name: '' } };
   return (await client.create(reviewKind, review, { signal })).object.status?.userInfo;
 }
 
-/** Who it takes kubectl for; what kubectl complains about, when it fails. */
+/** The user that kubectl is authenticated as, or its stderr if it fails. */
 async function kubectlUser(through: Kubectl | undefined = kubectl): Promise<unknown> {
   const { code, stdout, stderr } = (await through?.run(['--kubeconfig', file, 'auth', 'whoami', '-o', 'json'])) ?? {};
   return code === 0 ? (JSON.parse(stdout ?? '') as SelfSubjectReview).status?.userInfo : { stderr };
@@ -101,7 +103,7 @@ const exec = (command: string, more: object = {}): object => ({
 });
 const infoIn = (name: string): object => ({ env: [{ name: 'INFO', value: join(directory, name) }] });
 
-describe('kubectl and we are the same user', () => {
+describe('authenticates as the same user as kubectl', () => {
   const as = { token: 'inline-token', as: 'Zoë' };
   it.each<{ what: string; user: () => object; name: string }>([
     { what: 'a token', user: () => ({ token: 'inline-token' }), name: 'admin' },
@@ -150,8 +152,8 @@ describe('kubectl and we are the same user', () => {
 
   it.each([
     { what: 'UTF-8 with a byte-order mark', encode: (text: string) => Buffer.from(`\ufeff${text}`) },
-    { what: 'UTF-16, little end first', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le') },
-    { what: 'UTF-16, big end first', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16() },
+    { what: 'UTF-16, little-endian', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le') },
+    { what: 'UTF-16, big-endian', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16() },
   ])('a file in $what', async ({ encode }) => {
     await writeFile(file, encode(kubeconfig({ token: 'inline-token' })));
     expect(await ourUser()).toMatchObject({ username: 'admin' });
@@ -166,14 +168,14 @@ describe('kubectl and we are the same user', () => {
     expect(await ourUser()).toMatchObject({ username: 'admin' });
   });
 
-  it('the last of several equal keys', async () => {
+  it('the last of duplicate keys wins', async () => {
     const text = kubeconfig({ token: 'wrong' }).replace('"wrong"', '"wrong", "token": "inline-token"');
     await writeFile(file, text);
     expect(await ourUser()).toMatchObject({ username: 'admin' });
     expect(await kubectlUser()).toMatchObject({ username: 'admin' });
   });
 
-  it('a plugin learns the same of the cluster', async () => {
+  it('an exec plugin receives the same cluster information', async () => {
     const extensions = [{ name: 'client.authentication.k8s.io/exec', extension: { audience: 'here' } }];
     const cluster = { extensions, 'tls-server-name': 'localhost' };
     const read = async (name: string): Promise<unknown> => JSON.parse(await readFile(join(directory, name), 'utf8'));
@@ -200,7 +202,7 @@ describe('kubectl and we are the same user', () => {
   });
 });
 
-describe('what kubectl refuses, we refuse by file, field and fix', () => {
+describe('rejects what kubectl rejects, naming file, field and fix', () => {
   it.each<{ what: string; user: object; cluster?: object; says: string }>([
     {
       what: 'a number as token',
@@ -233,12 +235,12 @@ describe('what kubectl refuses, we refuse by file, field and fix', () => {
       says: 'users["u"].exec.apiVersion "client.authentication.k8s.io/v1alpha1" is not supported; write',
     },
     {
-      what: 'a plugin that does not say whether it asks questions',
+      what: 'a plugin without interactiveMode',
       user: exec('./plugin.sh', { interactiveMode: undefined }),
       says: 'users["u"].exec.interactiveMode is missing; write Never, IfAvailable or Always',
     },
     {
-      what: 'a plugin that asks questions, without terminal',
+      what: 'an interactive plugin without a terminal',
       user: exec('./plugin.sh', { interactiveMode: 'Always' }),
       says: 'it asks questions (interactiveMode: Always), and standard input is not a terminal',
     },
@@ -273,8 +275,8 @@ describe('without TLS', () => {
   it.each<[string, object]>([
     ['a token', { token: 'secret' }],
     ['a password', { username: 'ann', password: 'secret' }],
-    ['what a plugin gives', exec('./windows.sh')],
-  ])('%s is sent to this machine only', async (_what, user) => {
+    ['the token of a plugin', exec('./windows.sh')],
+  ])('%s is sent to loopback only', async (_what, user) => {
     const headersFor = async (host: string): Promise<object> => {
       await writeFile(file, kubeconfig({ ...user, as: 'eve' }, { server: `http://${host}:8080` }));
       return (await (await openClusterAuth({ kubeconfig: file })).credentials({ signal })).headers;
@@ -287,7 +289,7 @@ describe('without TLS', () => {
 });
 
 describe('a plugin', () => {
-  it('shows what it tells people while it runs', async () => {
+  it('has its stderr forwarded while it runs', async () => {
     await writeFile(file, kubeconfig(exec('./plugin.sh', infoIn('info'))));
     const entry = new URL('../src/client/open-cluster-auth.ts', import.meta.url).href;
     const script = `
@@ -303,7 +305,7 @@ describe('a plugin', () => {
   });
 
   it.runIf(process.platform === 'linux')(
-    'that hangs is named in the log, and ended when all who wait for it have given up',
+    'that hangs is logged, and is killed once all callers have aborted',
     async () => {
       const pidFile = join(directory, 'pid');
       await writeFile(pidFile, '');
