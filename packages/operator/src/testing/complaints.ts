@@ -16,6 +16,17 @@ export class Complaints {
     this.logger = this.#listen(next, {});
   }
 
+  /** `logger`, silent once `signal` has aborted. */
+  loggerUntil(signal: AbortSignal, logger: Logger = this.logger): Logger {
+    const at =
+      (level: 'debug' | 'info' | 'warn' | 'error') =>
+      (msg: string, fields?: LogFields): void => {
+        if (!signal.aborted) logger[level](msg, fields);
+      };
+    const child = (fields: LogFields): Logger => this.loggerUntil(signal, logger.child(fields));
+    return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
+  }
+
   /** As lines for a message; '' when there were none. */
   get text(): string {
     return this.#newest.map((line) => `\n  the operator logged: ${line}`).join('');

@@ -4,4 +4,5 @@ export { type PlanOptions, planUpdate } from '../plan/plan-update.ts';
 export type { FieldChange, Finding, Plan, PlanAction, PlanSubject } from '../plan/plan.ts';
 export type { RightsReport } from './rbac-report.ts';
 export type { ObjectOptions, WaitOptions } from './test-objects.ts';
-export { type OperatorTest, testOperator, type TestOptions } from './test-operator.ts';
+export type { TestOptions } from './test-cluster.ts';
+export { type OperatorSource, type OperatorTest, testOperator } from './test-operator.ts';

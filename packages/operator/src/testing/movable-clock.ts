@@ -9,14 +9,19 @@ interface Pending {
 
 export class MovableClock implements Clock {
   readonly #pending: Set<Pending> = new Set();
+  readonly #base: Clock;
   #aheadMs = 0;
 
+  constructor(base: Clock = systemClock) {
+    this.#base = base;
+  }
+
   wallMs(): number {
-    return systemClock.wallMs() + this.#aheadMs;
+    return this.#base.wallMs() + this.#aheadMs;
   }
 
   nowMs(): number {
-    return systemClock.nowMs() + this.#aheadMs;
+    return this.#base.nowMs() + this.#aheadMs;
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
@@ -38,7 +43,7 @@ export class MovableClock implements Clock {
 
   #arm(pending: Pending): void {
     pending.timer?.cancel();
-    pending.timer = systemClock.setTimer(pending.dueMs - this.nowMs(), () => {
+    pending.timer = this.#base.setTimer(pending.dueMs - this.nowMs(), () => {
       this.#pending.delete(pending);
       pending.callback();
     });

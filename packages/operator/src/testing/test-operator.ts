@@ -1,55 +1,28 @@
 /**
- * Runs an operator against an API server, both in the process of the test. Nothing of the operator is replaced but its clock,
- * which goes with the machine's and can be put forward, and its election.
+ * Runs an operator against an API server, both in the process of the test. Only its election and its clock are replaced; that clock
+ * runs with the machine's, and can be advanced.
  */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { type ApiServer, startApiServer } from '@k8sop/apiserver';
-import type { Manifests } from '@k8sop/builders';
+import type { ApiServer } from '@k8sop/apiserver';
 import {
   type AnyKind,
   type Duration,
-  HttpKubeClient,
   type KubeObject,
   type Manifestable,
-  openClusterAuth,
   parseDuration,
   type ResourceKind,
   type StatusOf,
 } from '@k8sop/runtime';
-import { groupOf } from '../deploy/rbac.ts';
 import type { Manager } from '../manager.ts';
 import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
-import { runControllers } from '../run-controllers.ts';
-import { hasWebhooks } from '../webhooks/webhook-needs.ts';
-import { Complaints } from './complaints.ts';
-import { MovableClock } from './movable-clock.ts';
-import { kindsOf, reportRights, type RightsReport } from './rbac-report.ts';
-import { type ObjectOptions, TestObjects, type WaitOptions } from './test-objects.ts';
-import { Workload } from './workload.ts';
+import type { Interference } from './operator-client.ts';
+import { OperatorProcess } from './operator-process.ts';
+import { reportRights, type RightsReport } from './rbac-report.ts';
+import { startTestCluster, type TestCluster, type TestOptions } from './test-cluster.ts';
+import type { ObjectOptions, WaitOptions } from './test-objects.ts';
 
-export interface TestOptions {
-  /**
-   * Further custom resources that the cluster has. Kinds that the operator reconciles, owns or watches are installed automatically if
-   * `customResource` made them.
-   */
-  readonly kinds?: readonly AnyKind[];
-  /** CustomResourceDefinitions of kinds that `customResource` did not make, as `k8sop-manifests import crds.yaml` writes them. */
-  readonly definitions?: readonly Manifestable<KubeObject>[];
-  /**
-   * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails. @default 'all'
-   */
-  readonly rights?: 'all' | 'manifests';
-  /**
-   * Deployments, Jobs and other workloads get pods, which become ready on simulated nodes. `t.api.simulate` lets them fail or take
-   * time. @default false: they stay as the operator writes them
-   */
-  readonly workloads?: boolean;
-  /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners fail a test */
-  readonly within?: Duration;
-}
+/** An operator or a manager, or a function that makes a new one for each start, as a new process would. */
+export type OperatorSource<K extends AnyKind> = Operator<K, never> | Manager | (() => Operator<K, never> | Manager);
 
 /** A running operator and its cluster. Both stop at the end of the block: `await using t = await testOperator(operator)`. */
 export interface OperatorTest extends AsyncDisposable {
@@ -94,6 +67,11 @@ export interface OperatorTest extends AsyncDisposable {
    */
   advance(by: Duration): Promise<void>;
   /**
+   * Crashes the operator and starts it again, with empty caches. Reconciles in progress make no further write: their `ctx.signal` aborts,
+   * and their writes never return. Pass a function to `testOperator`, so that the operator also loses its variables.
+   */
+  restart(): Promise<void>;
+  /**
    * The operator's writes in order, except events: `patch deployments.apps default/shop`,
    * `patch webapps.example.com/status default/shop`.
    */
@@ -113,74 +91,39 @@ export interface OperatorTest extends AsyncDisposable {
  * It leads from the start: an election is left out, and with it `ctx.replicated`.
  */
 export async function testOperator<K extends AnyKind>(
-  operator: Operator<K, never> | Manager,
-  { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s' }: TestOptions = {},
+  operator: OperatorSource<K>,
+  options: TestOptions = {},
 ): Promise<OperatorTest> {
-  const { controllers, settings } = partsOf(operator);
-  const specs = controllers.map(({ spec }) => spec);
-  const { election: _, ...process } = settings;
-  const withinMs = parseDuration(within, 'within');
+  const first = instanceOf(operator);
+  return runOperator(await startTestCluster(first, options), first, operator).t;
+}
 
-  const clock = new MovableClock();
-  const api = await startApiServer({
-    auth: rights === 'all' ? 'allow' : 'rbac',
-    tokens: { tester: { name: 'tester', groups: ['system:masters'] }, operator: { name: 'operator' } },
-    workloads,
-    clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
-  });
-  const folder = await mkdtemp(join(tmpdir(), 'k8sop-test-'));
-  const kubeconfig = async (user: string): Promise<string> => {
-    const file = join(folder, user);
-    await writeFile(file, api.kubeconfig(user), { mode: 0o600 });
-    return file;
-  };
+export function instanceOf<K extends AnyKind>(source: OperatorSource<K>): Operator<K, never> | Manager {
+  return typeof source === 'function' ? source() : source;
+}
 
-  const client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: await kubeconfig('tester') }) });
-  const known = [...new Set([...specs.flatMap(kindsOf), ...kinds])];
-  const complaints = new Complaints(process.logger);
-  const objects = new TestObjects(client, known, complaints);
-  const webhooks = hasWebhooks(specs)
-    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, complaints)
-    : undefined;
-  const close = async (): Promise<void> => {
-    await client[Symbol.asyncDispose]();
-    await api.stop();
-    await webhooks?.[Symbol.asyncDispose]();
-    await rm(folder, { recursive: true, force: true });
-  };
-  try {
-    await objects.install(definitions, webhooks?.manifests);
-    if (rights === 'manifests') await objects.grant('operator', (await manifestsOf(operator)).objects);
-  } catch (error) {
-    await close(); // the server would keep the process of the test alive
-    throw error;
-  }
-
-  // Controllers lead after the first list. Until the watch is open, too, a change made since that list is not in the queue.
-  const isWatching = (): boolean =>
-    specs.flatMap(kindsOf).every((kind) => {
-      const requests = api.trace.requests({
-        user: 'operator',
-        resource: [kind.plural, groupOf(kind)].filter(Boolean).join('.'),
-      });
-      const isListed = requests.some(({ verb, code }) => verb === 'list' && code === 200);
-      return !isListed || requests.some(({ verb }) => verb === 'watch');
-    });
-  const isStarted = (): boolean => complaints.leadingCount >= controllers.length && isWatching();
-  const workload = new Workload({ isStarted, startMs: withinMs }, process.metrics);
-  const stop = new AbortController();
-  const run = runControllers(
-    controllers,
-    { ...process, probes: false, logger: complaints.logger, metrics: workload.registry, webhooks },
-    { kubeconfig: await kubeconfig('operator'), signal: stop.signal },
-    clock,
-  );
-  /** Rejects if the operator fails, so that every wait fails with it. */
-  const failed = run.then(() => new Promise<never>(() => {}));
-  failed.catch(() => {});
+/** Runs `first` in `cluster`, and an instance of `source` after each restart. `current` returns the process that started last. */
+export function runOperator<K extends AnyKind>(
+  cluster: TestCluster,
+  first: Operator<K, never> | Manager,
+  source: OperatorSource<K>,
+  interference?: Interference,
+): { readonly t: OperatorTest; readonly current: () => OperatorProcess } {
+  const { api, clock, objects, withinMs } = cluster;
+  const specs = partsOf(first).controllers.map(({ spec }) => spec);
   const rbac = (): RightsReport => reportRights(specs, api.trace.requests({ user: 'operator' }));
-
-  return {
+  let process = new OperatorProcess(cluster, partsOf(first), interference);
+  let restarting: Promise<void> | undefined;
+  const restart = async (): Promise<void> => {
+    await process.crash();
+    process = new OperatorProcess(cluster, partsOf(instanceOf(source)), interference);
+    restarting = undefined;
+  };
+  const idle = async (): Promise<void> => {
+    await process.idle();
+    await restarting?.then(idle);
+  };
+  const t: OperatorTest = {
     api,
     apply: (manifest) => objects.apply(manifest),
     delete: (kind, name, options) => objects.delete(kind, name, options),
@@ -188,14 +131,15 @@ export async function testOperator<K extends AnyKind>(
     list: (kind, options) => objects.list(kind, options),
     setStatus: (kind, name, status, options) => objects.setStatus(kind, name, status, options),
     until: (kind, name, condition, options = {}) =>
-      Promise.race([failed, objects.until(kind, name, condition, { withinMs, ...options })]),
+      Promise.race([process.failed, objects.until(kind, name, condition, { withinMs, ...options })]),
     untilGone: (kind, name, options = {}) =>
-      Promise.race([failed, objects.untilGone(kind, name, { withinMs, ...options })]),
-    idle: () => Promise.race([failed, workload.idle()]),
+      Promise.race([process.failed, objects.untilGone(kind, name, { withinMs, ...options })]),
+    idle,
     async advance(by) {
-      await Promise.race([failed, workload.idle()]);
+      await idle();
       clock.advance(parseDuration(by, 'advance'));
     },
+    restart: () => (restarting ??= restart()),
     writes: () =>
       api.trace
         .requests({ user: 'operator' })
@@ -211,14 +155,10 @@ export async function testOperator<K extends AnyKind>(
     rbac,
     rights: rbac,
     async [Symbol.asyncDispose]() {
-      stop.abort(new Error('the test is over'));
-      await run.catch(() => {}); // thrown by the wait that it interrupted
-      await close();
+      await restarting?.catch(() => {}); // thrown by t.restart()
+      await process.stop();
+      await cluster[Symbol.asyncDispose]();
     },
   };
-}
-
-/** Both have the call; the types differ in what it may be called on. */
-function manifestsOf<K extends AnyKind>(operator: Operator<K, never> | Manager): Promise<Manifests> {
-  return 'add' in operator ? operator.manifests() : operator.manifests();
+  return { t, current: () => process };
 }

@@ -1,0 +1,102 @@
+/** The client of an operator under test. It reports its traffic, lets a test interfere with it, and sends no write after a crash. */
+import {
+  type Clock,
+  currentReconcile,
+  HttpKubeClient,
+  type KubeClient,
+  type KubeObject,
+  type ObjectKey,
+  type ResourceKind,
+  sleep,
+} from '@k8sop/runtime';
+
+/** How a test interferes with the operator's requests. */
+export interface Interference {
+  /** Called instead of each write, except of Events. `name` is like `patch databases/status default/shop`. */
+  write(name: string, send: () => Promise<unknown>): Promise<unknown>;
+  /** Called for each watch. @returns how long its events are delayed */
+  watch(kind: ResourceKind): number;
+}
+
+export interface Traffic {
+  /** Requests without a response. A watch counts until it is open. */
+  inFlight: number;
+  /** Rises with each request and each batch of watch events. */
+  total: number;
+}
+
+interface ClientPorts {
+  readonly traffic: Traffic;
+  readonly crashed: AbortSignal;
+  readonly clock: Clock;
+  readonly interference: Interference | undefined;
+}
+
+type Verb = 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete';
+type Stream = Awaited<ReturnType<KubeClient['watch']>>;
+
+export function operatorClient({ traffic, crashed, clock, interference }: ClientPorts): typeof HttpKubeClient {
+  class OperatorClient extends HttpKubeClient {}
+  /** Each method has the arguments (kind, object or key, …, options). */
+  const wrap = (
+    method: keyof KubeClient,
+    around: (send: () => Promise<unknown>, args: never) => Promise<unknown>,
+  ): void => {
+    async function value(this: HttpKubeClient, ...args: unknown[]): Promise<unknown> {
+      const send = (): Promise<unknown> => Reflect.apply(HttpKubeClient.prototype[method], this, args);
+      traffic.inFlight += 1;
+      traffic.total += 1;
+      return around(send, args as never).finally(() => (traffic.inFlight -= 1));
+    }
+    Object.defineProperty(OperatorClient.prototype, method, { value });
+  };
+  /** A crashed process runs no `catch` or `finally` block, so the call of a handler never returns. */
+  const unlessCrashed = async (send: () => Promise<unknown>): Promise<unknown> => {
+    const response = crashed.aborted ? undefined : send();
+    await response?.catch(() => {});
+    if (!crashed.aborted) return response;
+    if (currentReconcile() === undefined) throw crashed.reason;
+    return new Promise(() => {});
+  };
+
+  for (const method of ['listPage', 'serves', 'schemaOf'] as const) wrap(method, (send) => send());
+  wrap('get', unlessCrashed);
+  for (const verb of ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const) {
+    wrap(verb, (send, args) => {
+      const name = nameOfWrite(verb, args);
+      return unlessCrashed(
+        name === undefined || interference === undefined ? send : () => interference.write(name, send),
+      );
+    });
+  }
+  wrap('watch', async (send, [kind, { signal }]: [ResourceKind, { readonly signal: AbortSignal }]) => {
+    const stream = (await send()) as Stream;
+    const delayMs = interference?.watch(kind) ?? 0;
+    async function* batches(): AsyncGenerator<unknown> {
+      let isDue = false;
+      for await (const batch of stream) {
+        if (delayMs > 0 && !isDue) {
+          traffic.total += 1;
+          await sleep(clock, delayMs, { signal });
+          isDue = true; // for the batches that have arrived meanwhile
+          setImmediate(() => (isDue = false));
+        }
+        traffic.total += 1;
+        yield batch;
+      }
+    }
+    return { close: () => stream.close(), [Symbol.asyncIterator]: batches };
+  });
+  return OperatorClient;
+}
+
+/** Undefined for an Event, and for a request that stores nothing. */
+function nameOfWrite(verb: Verb, args: [ResourceKind, KubeObject | ObjectKey, ...object[]]): string | undefined {
+  const [kind, target] = args;
+  const { subresource, dryRun } = args.at(-1) as { readonly subresource?: string; readonly dryRun?: boolean };
+  if (dryRun === true || kind.kind === 'Event' || /^auth\w+\.k8s\.io\//.test(kind.apiVersion)) return undefined;
+  const { namespace, name } = 'metadata' in target ? target.metadata : target;
+  const joined = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('/');
+  const action = verb === 'create' || verb === 'delete' ? verb : 'patch';
+  return `${action} ${joined(kind.plural, subresource)} ${joined(namespace, name)}`;
+}

@@ -1,0 +1,117 @@
+/** The cluster of a test: an API server with the operator's CRDs, RBAC permissions and webhooks. It outlives restarts of the operator. */
+import { type ApiServer, type ApiServerOptions, startApiServer } from '@k8sop/apiserver';
+import type { Manifests } from '@k8sop/builders';
+import {
+  type AnyKind,
+  type ClusterAuth,
+  type Duration,
+  HttpKubeClient,
+  type KubeObject,
+  type Manifestable,
+  parseDuration,
+} from '@k8sop/runtime';
+import type { Manager } from '../manager.ts';
+import type { Operator } from '../operator.ts';
+import { partsOf } from '../operator-settings.ts';
+import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '../webhooks/webhook-needs.ts';
+import { Complaints } from './complaints.ts';
+import { MovableClock } from './movable-clock.ts';
+import { kindsOf } from './rbac-report.ts';
+import { TestObjects } from './test-objects.ts';
+
+/** Options of `testOperator`. */
+export interface TestOptions {
+  /**
+   * Further custom resources that the cluster has. Kinds that the operator reconciles, owns or watches are installed automatically if
+   * `customResource` made them.
+   */
+  readonly kinds?: readonly AnyKind[];
+  /** CustomResourceDefinitions of kinds that `customResource` did not make, as `k8sop-manifests import crds.yaml` writes them. */
+  readonly definitions?: readonly Manifestable<KubeObject>[];
+  /**
+   * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails. @default 'all'
+   */
+  readonly rights?: 'all' | 'manifests';
+  /**
+   * Deployments, Jobs and other workloads get pods, which become ready on simulated nodes. `t.api.simulate` lets them fail or take
+   * time. @default false: they stay as the operator writes them
+   */
+  readonly workloads?: boolean;
+  /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners fail a test */
+  readonly within?: Duration;
+}
+
+export interface TestCluster extends AsyncDisposable {
+  readonly api: ApiServer;
+  readonly clock: MovableClock;
+  readonly objects: TestObjects;
+  readonly log: Complaints;
+  /** The operator's credentials. */
+  readonly auth: ClusterAuth;
+  readonly webhooks: RunningWebhooks | undefined;
+  readonly withinMs: number;
+}
+
+export async function startTestCluster<K extends AnyKind>(
+  operator: Operator<K, never> | Manager,
+  { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s' }: TestOptions,
+  clock: MovableClock = new MovableClock(),
+  server: ApiServerOptions = {},
+): Promise<TestCluster> {
+  const { controllers, settings } = partsOf(operator);
+  const specs = controllers.map(({ spec }) => spec);
+  const withinMs = parseDuration(within, 'within');
+  const api = await startApiServer({
+    ...server,
+    auth: rights === 'all' ? 'allow' : 'rbac',
+    tokens: { tester: { name: 'tester', groups: ['system:masters'] }, operator: { name: 'operator' } },
+    workloads,
+    clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
+  });
+  const client = new HttpKubeClient({ auth: authOf(api, 'tester') });
+  const known = [...new Set([...specs.flatMap(kindsOf), ...kinds])];
+  const log = new Complaints(settings.logger);
+  const objects = new TestObjects(client, known, log);
+  const webhooks = hasWebhooks(specs)
+    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, log)
+    : undefined;
+  const close = async (): Promise<void> => {
+    await client[Symbol.asyncDispose]();
+    await api.stop();
+    await webhooks?.[Symbol.asyncDispose]();
+  };
+  try {
+    await objects.install(definitions, webhooks?.manifests);
+    if (rights === 'manifests') await objects.grant('operator', (await manifestsOf(operator)).objects);
+  } catch (error) {
+    await close(); // the server would keep the process of the test alive
+    throw error;
+  }
+  const auth = authOf(api, 'operator');
+  return {
+    api,
+    clock,
+    objects,
+    log,
+    auth,
+    webhooks: webhooks && reattachable(webhooks),
+    withinMs,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+function authOf(api: ApiServer, user: string): ClusterAuth {
+  const credentials = { server: api.url, tls: { ca: api.ca }, headers: { authorization: `Bearer ${api.token(user)}` } };
+  return { credentials: async () => credentials, refresh: async () => false };
+}
+
+/** The webhooks use the client and the caches of the process that started last. */
+function reattachable(webhooks: RunningWebhooks): RunningWebhooks {
+  const latest = {} as OperatorAccess;
+  return { ...webhooks, attach: (access) => webhooks.attach(Object.assign(latest, access)) };
+}
+
+/** Both have the call; the types differ in what it may be called on. */
+function manifestsOf<K extends AnyKind>(operator: Operator<K, never> | Manager): Promise<Manifests> {
+  return 'add' in operator ? operator.manifests() : operator.manifests();
+}
