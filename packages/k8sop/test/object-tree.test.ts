@@ -1,6 +1,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import { describe, expect, it } from 'vitest';
 import { objectTree } from '../src/commands/object-tree.ts';
+import { ReconcileLog, reportPrefix } from '../src/commands/reconcile-log.ts';
 
 function object(type: string, name: string, owner?: string, more: object = {}): KubeObject {
   const [apiVersion = '', kind = ''] = type.split(' ');
@@ -31,6 +32,28 @@ describe('the tree of custom resources', () => {
       '└─ Secret other/copy',
       '',
     ]);
+  });
+
+  it('shows the reconciled objects of a built-in kind, and marks those whose last reconcile failed', () => {
+    const log = new ReconcileLog();
+    const err = { message: 'no\nkey' };
+    const reports = [
+      { key: 'shop/a', outcome: 'failed', err },
+      { key: 'shop/a', outcome: 'reconciled' },
+      { key: 'shop/b', outcome: 'failed', err },
+      { key: 'shop/b', outcome: 'reconciled', controller: 'dns.secrets' },
+      { key: 'shop/released', outcome: 'gone' },
+    ];
+    for (const report of reports)
+      log.read(reportPrefix + JSON.stringify({ controller: 'secrets', effects: {}, ...report }));
+    const secrets = ['a', 'b', 'released', 'other'].map((name) => object('v1 Secret', name));
+    const objects = [
+      ...secrets,
+      object('v1 Service', 'copy', 'a'),
+      object('v1 Service', 'b-named', undefined, { metadata: { namespace: 'shop', name: 'b', uid: 'service' } }),
+    ];
+    const tree = objectTree([], objects, false, ({ kind, metadata }) => log.lastOf(`${kind.toLowerCase()}s`, metadata));
+    expect(tree).toBe('Secret shop/a\n└─ Service copy\nSecret shop/b  reconcile failed: no key\n');
   });
 
   it('shows readiness in green and red on a terminal', () => {

@@ -131,7 +131,12 @@ export class DevCluster implements AsyncDisposable {
   /** Applies a sample, and notes its resource. */
   async applySample(object: KubeObject): Promise<void> {
     await this.apply(object);
-    this.#applied.add(controllerName(this.#kindOf(object)));
+    this.#applied.add(this.resourceOf(object));
+  }
+
+  /** Such as `deployments.apps`. */
+  resourceOf(object: KubeObject): string {
+    return controllerName(this.#kindOf(object));
   }
 
   /** Such as `webapps.example.com`, for each kind of which a sample was applied. */

@@ -10,6 +10,7 @@ import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
 import { calledAt, webhookVariables } from './dev-webhooks.ts';
 import { objectTree } from './object-tree.ts';
+import { ReconcileLog } from './reconcile-log.ts';
 import { Samples } from './samples.ts';
 import { SourceWatch } from './source-watch.ts';
 
@@ -21,7 +22,7 @@ It prints KUBECONFIG=… for your kubectl, and one line per reconcile. Each save
 again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported and skipped.
 Workloads become ready on a simulated node; no container runs.
 
-Press Enter to print the custom resources and their children. Ctrl-C stops everything and removes all files.
+Press Enter to print the reconciled objects and their children. Ctrl-C stops everything and removes all files.
 
 FILE is a module that exports the operator, or that calls .run() on it. Leader election is off. The operator has only the
 RBAC permissions that k8sop manifests would grant.
@@ -55,10 +56,13 @@ RBAC permissions that k8sop manifests would grant.
     sources.add(resolve(file));
     output.out(`KUBECONFIG=${cluster.kubeconfig}\n`);
     const warn = (message: string): void => output.err(`k8sop dev: ${message}\n`);
+    let log = new ReconcileLog();
     const printTree = async (): Promise<void> => {
       const hasColor = process.stdout.isTTY && process.stdout.hasColors();
-      const tree = objectTree(await cluster.customResources(), await cluster.builtInObjects(), hasColor);
-      output.out(tree === '' ? 'the cluster has no custom resources\n' : tree);
+      const tree = objectTree(await cluster.customResources(), await cluster.builtInObjects(), hasColor, (object) =>
+        log.lastOf(cluster.resourceOf(object), object.metadata),
+      );
+      output.out(tree === '' ? 'the cluster has no custom resource, and no object was reconciled\n' : tree);
     };
     let skipped: readonly string[] = [];
     const host = {
@@ -85,6 +89,7 @@ RBAC permissions that k8sop manifests would grant.
 
     if (values.once) {
       await using operator = new OperatorProcess(file, host);
+      log = operator.log;
       const over = new AbortController();
       const limitMs = Number(values.timeout) * 1000;
       const result = await Promise.race([
@@ -92,6 +97,7 @@ RBAC permissions that k8sop manifests would grant.
         stopped.then(() => Promise.reject(new Error('interrupted'))),
         untilSettled({ cluster, operator, probePort: port, limitMs, signal: over.signal }),
       ]).finally(() => over.abort());
+      if (result === 'failed') await printTree();
       assertSucceeded(cluster, result, skipped.length);
       for (const line of cluster.written()) output.out(`${line}\n`);
       if (result === 'idle') output.out('the operator started, and has no sample to reconcile\n');
@@ -102,6 +108,7 @@ RBAC permissions that k8sop manifests would grant.
     using _keys = onEnter(() => printTree().catch((error: unknown) => warn(messageOf(error))), output);
     while (!stop.aborted) {
       await using operator = new OperatorProcess(file, host);
+      log = operator.log;
       const saved = sources.saved();
       const first = await Promise.race([operator.ended.then((reason) => ({ reason })), stopped, saved]);
       if (typeof first !== 'object') continue;
@@ -114,7 +121,7 @@ RBAC permissions that k8sop manifests would grant.
 /** Listens only to a terminal: in a script, stdin belongs to the script. */
 function onEnter(listener: () => Promise<void>, { out }: Output): Disposable | undefined {
   if (!process.stdin.isTTY) return undefined;
-  out('Press Enter to print the custom resources and their children.\n');
+  out('Press Enter to print the reconciled objects and their children.\n');
   const lines = createInterface({ input: process.stdin, terminal: false }).on('line', () => void listener());
   return { [Symbol.dispose]: () => lines.close() };
 }

@@ -1,7 +1,8 @@
-/** Custom resources with their children as a tree, and whether each object is ready. */
+/** Custom resources and other reconciled objects with their children as a tree, and whether each object is ready. */
 import { styleText } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import { Condition } from '@k8sop/runtime';
+import type { ReconcileReport } from './reconcile-trace.ts';
 
 export interface Readiness {
   readonly isReady: boolean;
@@ -36,22 +37,31 @@ export function titleOf({ kind, metadata }: KubeObject, impliedNamespace?: strin
   return `${kind} ${namespace === undefined || namespace === impliedNamespace ? '' : `${namespace}/`}${name}`;
 }
 
-/** One tree for each of `resources` that no other object owns. Children are found among `resources` and `others`. */
-export function objectTree(resources: readonly KubeObject[], others: readonly KubeObject[], hasColor: boolean): string {
+/** One tree for each custom resource, and for each reconciled built-in object, that no other of these owns. */
+export function objectTree(
+  customResources: readonly KubeObject[],
+  builtIn: readonly KubeObject[],
+  hasColor: boolean,
+  lastReconciles: (object: KubeObject) => readonly Pick<ReconcileReport, 'outcome' | 'err'>[] = () => [],
+): string {
+  const resources = [...customResources, ...builtIn.filter((object) => lastReconciles(object).length > 0)];
+  const oneLine = (text = ''): string => text.replaceAll(/[\s\p{Cc}]+/gu, ' ');
   const paint = (color: 'green' | 'red', text: string): string =>
     hasColor ? styleText(color, text, { validateStream: false }) : text;
-  const childrenOf = Map.groupBy([...resources, ...others], ownerOf);
+  const childrenOf = Map.groupBy([...customResources, ...builtIn], ownerOf);
   const shown = new Set<KubeObject>();
 
   const lines = (object: KubeObject, owner: KubeObject | undefined, branch: string, indent: string): string[] => {
     if (shown.has(object)) return []; // owners may form a cycle
     shown.add(object);
     const readiness = readinessOf(object);
-    const reason = readiness?.reason.replaceAll(/[\s\p{Cc}]+/gu, ' ');
+    const reason = oneLine(readiness?.reason);
+    const failure = lastReconciles(object).find(({ outcome }) => outcome === 'failed');
+    const mark = failure === undefined ? '' : `  ${paint('red', `reconcile failed: ${oneLine(failure.err?.message)}`)}`;
     const state = readiness?.isReady === true ? paint('green', 'ready') : paint('red', `not ready: ${reason}`);
     const children = childrenOf.get(object.metadata.uid) ?? [];
     return [
-      `${branch}${titleOf(object, owner?.metadata.namespace)}${readiness === undefined ? '' : `  ${state}`}\n`,
+      `${branch}${titleOf(object, owner?.metadata.namespace)}${readiness === undefined ? '' : `  ${state}`}${mark}\n`,
       ...children.flatMap((child, index) =>
         index === children.length - 1
           ? lines(child, object, `${indent}└─ `, `${indent}   `)

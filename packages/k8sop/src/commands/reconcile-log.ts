@@ -1,4 +1,5 @@
 /** The output of `k8sop dev`: one line per reconcile between the operator's own log lines, with repeated failures collapsed. */
+import type { ObjectMeta } from '@k8sop/builders';
 import { clockOf, entryOf, failureOf, readableLine } from './readable-line.ts';
 import type { ReconcileReport } from './reconcile-trace.ts';
 
@@ -15,6 +16,8 @@ export class ReconcileLog {
   readonly #controllers: Set<string> = new Set();
   /** By controller and key. */
   readonly #streaks: Map<string, Streak> = new Map();
+  /** By key, then controller: the last reconcile of each object. */
+  readonly #last: Map<string, Map<string, ReconcileReport>> = new Map();
   #count = 0;
 
   /** How many reconciles have ended. */
@@ -25,6 +28,14 @@ export class ReconcileLog {
   /** The objects whose last reconcile threw, each with the error's message. */
   get unfinished(): readonly string[] {
     return [...this.#streaks.values()].map(({ report }) => `${report.key}: ${report.err?.message}`);
+  }
+
+  /** The last reconcile of an object by each of its controllers. `resource` is such as `deployments.apps`, with which their names end. */
+  lastOf(resource: string, { namespace, name }: ObjectMeta): readonly ReconcileReport[] {
+    const reports = this.#last.get(namespace === undefined ? `${name}` : `${namespace}/${name}`)?.values() ?? [];
+    return [...reports].filter(
+      ({ controller, outcome }) => outcome !== 'gone' && `.${controller}`.endsWith(`.${resource}`),
+    );
   }
 
   /** The text to print for a line of the operator's stdout; undefined if it adds nothing. */
@@ -47,6 +58,7 @@ export class ReconcileLog {
     const { controller, key, time, tookMs, outcome, err } = report;
     this.#count++;
     this.#controllers.add(controller);
+    this.#last.set(key, (this.#last.get(key) ?? new Map()).set(controller, report));
     const subject = `${clockOf(time)} ${key}${this.#controllers.size > 1 ? ` (${controller})` : ''}`;
     const id = `${controller} ${key}`;
     const before = this.#streaks.get(id);
