@@ -55,13 +55,12 @@ function keptEntries(
   { ownManagers, earlierManagers }: Projection,
 ): ManagedFieldsEntry[] {
   const isOwn = ({ operation, manager }: ManagedFieldsEntry): boolean =>
-    operation === 'Apply' && manager !== undefined && ownManagers.has(manager);
+    manager !== undefined &&
+    ((operation === 'Apply' && ownManagers.has(manager)) || earlierManagers?.has(manager) === true);
   const ownsStatus = entries.some((entry) => isOfStatus(entry) && isOwn(entry));
   const ownsRest = entries.some((entry) => !isOfStatus(entry) && isOwn(entry));
   return entries
-    .filter(
-      (entry) => (isOfStatus(entry) ? ownsStatus : ownsRest) || earlierManagers?.has(entry.manager ?? '') === true,
-    )
+    .filter((entry) => (isOfStatus(entry) ? ownsStatus : ownsRest))
     .map((entry) => ({ ...entry, fieldsV1: shareOwnership(entry.fieldsV1) }));
 }
 

@@ -66,7 +66,7 @@ export type ExternalSource<Target = MappedObject> = (
 export interface EarlierVersions {
   /** Finalizers that they held: removed from living objects, and finished like our own on deleted ones. */
   readonly finalizers?: readonly string[];
-  /** Their field managers, with or without server-side apply. Fields that they set and this version omits are removed. */
+  /** Their field managers, with or without server-side apply. Fields that they set on children and in the status are removed if this version omits them. */
   readonly fieldManagers?: readonly string[];
   /** Their selectors. Objects that left them are released, even if the earlier version did not record its selector. */
   readonly selectors?: readonly string[];
@@ -139,6 +139,11 @@ export interface ControllerSpec {
 export function requiresKind({ kind: own, owns, watches }: ControllerSpec, kind: ResourceKind): boolean {
   const required = [...owns, ...watches].filter(({ optional }) => optional !== true);
   return [{ kind: own }, ...required].some((declared) => isSameKind(declared.kind, kind));
+}
+
+/** Whether `kind` is declared, and only as one that a cluster may lack. */
+export function isOptionalKind(spec: ControllerSpec, kind: ResourceKind): boolean {
+  return [...spec.owns, ...spec.watches].some((one) => isSameKind(one.kind, kind)) && !requiresKind(spec, kind);
 }
 
 /** Whether objects that the controller does not watch may hold its finalizer. */

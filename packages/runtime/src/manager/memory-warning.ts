@@ -5,7 +5,6 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../logger.ts';
 
-/** The heap limit includes the young generation, so V8 aborts at about 90 % of it. */
 const WARN_AT_SHARE = 0.8;
 /** Usage must fall below this share before the next warning. */
 const REARM_AT_SHARE = 0.7;
@@ -35,10 +34,20 @@ export const processLimits: readonly MemoryLimit[] = [
   },
   {
     name: 'heap',
-    limitBytes: () => getHeapStatistics().heap_size_limit,
+    limitBytes: () => Math.min(getHeapStatistics().heap_size_limit, oldSpaceLimitBytes(process)),
     usedBytes: () => getHeapStatistics().used_heap_size,
   },
 ];
+
+/**
+ * The size of the old generation, if a flag sets it; otherwise infinite. V8 aborts when that is full. `heap_size_limit` adds the young
+ * generation, which V8 sizes by the machine's memory and which may be as large.
+ */
+export function oldSpaceLimitBytes({ env, execArgv }: Pick<NodeJS.Process, 'env' | 'execArgv'>): number {
+  const flags = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
+  const mib = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]; // the last flag wins
+  return Number(mib) * MIB || Number.POSITIVE_INFINITY;
+}
 
 /** Returns the check, to be called periodically. `cached` returns the number of cached objects by resource. */
 export function memoryWarning(

@@ -41,6 +41,8 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   readonly ownerUid?: string;
   /** Whether an object that is not marked with `ownerUid` counts as owned nevertheless, as after a restore from backup. */
   readonly isOwn?: (present: T) => boolean;
+  /** Field managers whose fields the apply takes without a conflict, whatever `onConflict` is. @default none */
+  readonly supersedes?: readonly string[] | undefined;
   /** @default 'owner' */
   readonly onConflict?: OnConflict;
   /**

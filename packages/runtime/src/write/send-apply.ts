@@ -86,7 +86,8 @@ async function sendStatus<T extends KubeObject>(
     try {
       return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded };
     } catch (error) {
-      if (!isServerStatus(error, 409) || attempt === STATUS_ATTEMPTS) throw error;
+      const isPinned = desired.metadata.resourceVersion !== undefined;
+      if (!isServerStatus(error, 409) || isPinned || attempt === STATUS_ATTEMPTS) throw error;
     }
   }
 }
@@ -154,8 +155,9 @@ async function resolve<T extends KubeObject>(
 ): Promise<WriteResult<T>> {
   const { desired } = request;
   // `admit` has decided who owns the object, whichever manager wrote the old marks.
-  const isContested = ({ field }: FieldConflict): boolean =>
-    request.admit === undefined || !OWNERSHIP_FIELDS.includes(field);
+  const isContested = ({ field, manager }: FieldConflict): boolean =>
+    request.supersedes?.includes(manager) !== true &&
+    (request.admit === undefined || !OWNERSHIP_FIELDS.includes(field));
   const conflicts = refusal.conflicts.filter(isContested);
   if (conflicts.every(({ manager }) => manager === KEEPER)) return applyOnce(client, request, desired, true);
   if ((await decideConflicts(client, request, { ...refusal, conflicts })) === 'taken')

@@ -1,54 +1,51 @@
 /**
  * Makes the fields that an earlier version of the operator set those of this one, so that an apply that omits them removes them. The
- * server keeps who set a field in `managedFields`; there the entries of the earlier field managers become part of ours.
+ * server records who set a field in `managedFields`; there the entries of the earlier field managers become part of ours.
  */
-import type { KubeClient } from '../../client/kube-client.ts';
+import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { type FieldSet, unionOf } from '../../write/field-set.ts';
-import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
-import type { JsonPatchOperation } from '../../client/kube-client.ts';
-import { patchUntilSettled } from '../finalizers/finalizer.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
+import { type FinalizerPorts, patchUntilSettled } from '../finalizers/finalizer.ts';
+import { accessTo, type Actor } from './object-access.ts';
 
-export interface AdoptionPorts {
-  readonly client: Pick<KubeClient, 'get'>;
-  readonly writer: Pick<ObjectWriter, 'jsonPatch'>;
-}
-
-/** The object with the fields of `earlier` managers as ours; the very same when there are none. */
+/** The object after `actor` has taken over the fields that it may; undefined when it vanished. Sends nothing if there are none. */
 export async function adoptFields<T extends KubeObject>(
-  ports: AdoptionPorts,
+  ports: FinalizerPorts,
   kind: ResourceKind<T>,
   object: T,
-  managers: { readonly earlier: readonly string[]; readonly own: string },
+  actor: Actor,
   options: WriteOptions,
 ): Promise<T | undefined> {
-  const entries = object.metadata.managedFields ?? [];
-  if (!entries.some(({ manager = '' }) => managers.earlier.includes(manager))) return object;
-  // The cache lacks the entries of others, which have to stay.
+  const build = (present: KubeObject): readonly JsonPatchOperation[] | undefined => adoptionPatch(present, actor);
+  if (actor.spec.earlier?.fieldManagers === undefined || build(object) === undefined) return object;
+  // The cache lacks some entries of other managers, which have to stay.
   const live = await ports.client.get(kind, keyOf(object), { signal: options.signal });
   if (live === undefined || live.metadata.uid !== object.metadata.uid) return undefined;
-  const build = (present: KubeObject): readonly JsonPatchOperation[] | undefined => adoptionPatch(present, managers);
   return patchUntilSettled(ports, kind, live, { what: 'managedFields', options, build, onlyLiving: false });
 }
 
-/** Undefined when no earlier manager has an entry. */
-export function adoptionPatch(
-  object: KubeObject,
-  { earlier, own }: { readonly earlier: readonly string[]; readonly own: string },
-): readonly JsonPatchOperation[] | undefined {
-  const { managedFields = [], resourceVersion } = object.metadata;
-  const isEarlier = ({ manager = '' }: ManagedFieldsEntry): boolean => earlier.includes(manager);
+/** Undefined when there is no entry to take over. */
+function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOperation[] | undefined {
+  const { managedFields = [], resourceVersion, creationTimestamp = '' } = object.metadata;
+  const { fieldManager: own, earlier } = actor.spec;
+  const { takeOver, claim } = accessTo(object, actor);
+  const isTaken = ({ manager = '', subresource }: ManagedFieldsEntry): boolean =>
+    earlier?.fieldManagers?.includes(manager) === true &&
+    (takeOver === 'all' || (takeOver === 'status' && subresource === 'status'));
   const isOwn = ({ manager, operation }: ManagedFieldsEntry): boolean => manager === own && operation === 'Apply';
-  if (!managedFields.some(isEarlier)) return undefined;
+  if (!managedFields.some(isTaken)) return undefined;
+  // Until the apply has added the owner, only the time of our entry shows that the object is ours.
+  const time = claim === 'reclaimed' ? { time: creationTimestamp } : {};
   const merged = new Map<string, ManagedFieldsEntry>();
-  for (const entry of [...managedFields.filter(isOwn), ...managedFields.filter(isEarlier)]) {
+  for (const entry of [...managedFields.filter(isOwn), ...managedFields.filter(isTaken)]) {
     const { subresource = '' } = entry;
-    const before = merged.get(subresource) ?? { ...entry, manager: own, operation: 'Apply' };
+    const before = merged.get(subresource) ?? { ...entry, ...time, manager: own, operation: 'Apply' };
     merged.set(subresource, { ...before, fieldsV1: unionOf(before.fieldsV1 as FieldSet, entry.fieldsV1 as FieldSet) });
   }
-  const others = managedFields.filter((entry) => !isEarlier(entry) && !isOwn(entry));
+  const others = managedFields.filter((entry) => !isTaken(entry) && !isOwn(entry));
   return [
     { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
     { op: 'replace', path: '/metadata/managedFields', value: [...merged.values(), ...others] },

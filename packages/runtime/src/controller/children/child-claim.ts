@@ -1,13 +1,4 @@
-/**
- * Whether the reconciled object may write an object as its child. Checked before each write that is sent.
- *
- * | The object before the write                                    | Result                                     |
- * |----------------------------------------------------------------|--------------------------------------------|
- * | does not exist, or is already a child                          | written                                    |
- * | belongs to another owner that exists                           | `OWNER_TAKEN`                              |
- * | names an owner of the same name, or our field manager made it  | reclaimed, as after a restore from backup  |
- * | anything else                                                  | adopted, or `ADOPTION_REJECTED`            |
- */
+/** Enforces `accessTo` before each apply that is sent: finds out which other owners exist, and throws when the apply is not allowed. */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { readListed } from '../../client/live-list.ts';
@@ -15,14 +6,14 @@ import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf } from '../../object/object-key.ts';
-import { controllerRef, isOwnedBy, OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { controllerRef } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { applyEntry, type FieldSet } from '../../write/field-set.ts';
-import { KEEPER } from '../../write/kept-replicas.ts';
+import { applyEntry } from '../../write/field-set.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
-import { canReference, type Holder, holdersOf, isManagedBy, namesOwner } from './child-ownership.ts';
+import { canReference, type Holder, holdersOf } from './child-ownership.ts';
+import { type Access, accessTo, type Actor } from './object-access.ts';
 
 export interface ChildClaimPorts {
   readonly spec: ControllerSpec;
@@ -40,46 +31,51 @@ export class OrphanedChild extends Error {}
 export class ChildClaim {
   readonly #ports: ChildClaimPorts;
   readonly #parent: Parent;
+  readonly #goneOwners = new Set<string>();
 
   constructor(ports: ChildClaimPorts, parent: Parent) {
     this.#ports = ports;
     this.#parent = parent;
   }
 
+  /** This reconcile, as `accessTo` needs it. */
+  actor(claims?: Actor['claims']): Actor {
+    return { spec: this.#ports.spec, owner: this.#parent.owner, claims, goneOwners: this.#goneOwners };
+  }
+
   /**
-   * `present`: the object before the write, undefined when it is to be created.
+   * Admits an apply as a child. `present`: the object before the write, undefined when it is to be created.
    * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`; `OrphanedChild`.
    */
-  async admit(kind: ResourceKind, present: KubeObject | undefined, mayAdopt: boolean): Promise<Takeover | undefined> {
+  async admit(kind: ResourceKind, present: KubeObject | undefined, actor: Actor): Promise<Takeover | undefined> {
     const { owner, existence } = this.#parent;
     if (present === undefined) {
       await existence.assertExists();
       return undefined;
     }
-    const { uid = '', deletionTimestamp } = owner.metadata;
-    const holders = holdersOf(present, this.#ports.spec.kind);
-    for (const holder of holders) {
-      if (holder.uid === uid || !(await this.#exists(holder))) continue;
-      throw new RuntimeError(
-        'OWNER_TAKEN',
-        `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; ` +
-          'give each owner a child of its own, or apply it with { owned: false }',
-      );
-    }
-    if (isOwnedBy(present, uid)) return undefined;
-    const isReleased = holders.length === 0 && isManagedBy(present, this.#ports.spec);
-    if (isReleased && deletionTimestamp !== undefined) throw new OrphanedChild();
-    const isOwn = this.isOwn(present);
-    if (!isOwn && !mayAdopt) throw adoptionRejected(present, owner);
+    const { holder, claim, write } = await this.#access(present, actor);
+    if (holder !== undefined) throw ownerTaken(present, holder, write);
+    if (claim === undefined) throw adoptionRejected(present, owner);
+    if (claim === 'released') throw new OrphanedChild();
+    if (claim === 'owned') return undefined;
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to its successor.
     await existence.confirm();
     await this.#replaceRestoredReference(kind, present);
-    return isOwn ? 'reclaimed' : 'adopted';
+    return claim;
   }
 
-  /** Whether `object` is the owner's own, although it does not carry the owner's UID. */
-  isOwn(object: KubeObject): boolean {
-    return namesOwner(object, this.#parent.owner) || wasMadeBy(object, this.#ports.spec);
+  /** Admits an apply with `{ owned: false }`. @throws RuntimeError `OWNER_TAKEN` */
+  async admitUnowned(present: KubeObject | undefined): Promise<void> {
+    if (present === undefined || accessTo(present, this.actor()).write) return;
+    const { holder, write } = await this.#access(present, this.actor());
+    if (holder !== undefined) throw ownerTaken(present, holder, write);
+  }
+
+  async #access(present: KubeObject, actor: Actor): Promise<Access> {
+    for (const holder of holdersOf(present, actor.spec.kind)) {
+      if (holder.uid !== actor.owner.metadata.uid && !(await this.#exists(holder))) this.#goneOwners.add(holder.uid);
+    }
+    return accessTo(present, actor);
   }
 
   /** An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
@@ -118,20 +114,12 @@ export class ChildClaim {
   }
 }
 
-/**
- * Whether `managedFields` proves that this controller created `object` or made it a child. Our entry alone does not: `{ owned: false }`
- * leaves one on a user's object, too. An entry has only the time of its last change, and a restore renews the creation time.
- */
-function wasMadeBy(object: KubeObject, spec: ControllerSpec): boolean {
-  const own = applyEntry(object, spec);
-  if (own === undefined) return isManagedBy(object, spec);
-  const marks = (own.fieldsV1 as FieldSet | undefined)?.['f:metadata'];
-  if ((marks?.['f:ownerReferences'] ?? marks?.['f:labels']?.[`f:${OWNER_UID_LABEL}`]) !== undefined) return true;
-  const { creationTimestamp = '', managedFields = [] } = object.metadata;
-  const others = managedFields.filter(
-    ({ manager, subresource }) => !subresource && manager !== spec.fieldManager && manager !== KEEPER,
+function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean): RuntimeError {
+  const shared = mayWrite ? 'apply it with { owned: false }' : 'let every owner apply it with { owned: false }';
+  return new RuntimeError(
+    'OWNER_TAKEN',
+    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}`,
   );
-  return others.every(({ time = '' }) => own.time === creationTimestamp && time > creationTimestamp);
 }
 
 function adoptionRejected(present: KubeObject, owner: KubeObject): RuntimeError {

@@ -2,19 +2,22 @@
  * Deletes children and nothing else. The cache says what is a child, and the cache can lag. So each DELETE has the UID and the
  * resourceVersion of the checked object as preconditions: an object that was replaced, orphaned or given to another owner survives.
  */
+import { Namespace } from '@k8sop/builders/kinds';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { DeleteOptions, DeleteResult, KubeClient } from '../../client/kube-client.ts';
-import { isOvertaken } from '../../client/status-error.ts';
+import { isOvertaken, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, objectId } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import { FENCE_ANNOTATION } from '../../write/desired-match.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { ObjectExistence } from '../context/object-existence.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
 import { RequeueError } from '../loop/author-errors.ts';
-import { cachedChildren, isChildOf, isManagedBy } from './child-ownership.ts';
+import { cachedChildren } from './child-ownership.ts';
+import { accessTo } from './object-access.ts';
 
 /** Attempts to delete a child that keeps changing. */
 const MAX_ATTEMPTS = 5;
@@ -26,7 +29,7 @@ export interface DeletionPorts {
 
 export interface ChildDeletionPorts extends DeletionPorts {
   readonly spec: ControllerSpec;
-  readonly informers: Pick<InformerRegistry, 'all' | 'locate'>;
+  readonly informers: Pick<InformerRegistry, 'all' | 'find' | 'locate'>;
 }
 
 /** The reconciled object, and how its reconcile writes. */
@@ -59,6 +62,18 @@ export async function deleteIf(
   return 'absent';
 }
 
+/** Calls `write` for each child, also after the API server has rejected one: a protected child must not keep the others. @throws the first rejection. */
+export async function forEachChild<T>(children: Iterable<T>, write: (child: T) => Promise<void>): Promise<void> {
+  let rejection: Error | undefined;
+  for (const child of children) {
+    await write(child).catch((error: unknown) => {
+      if (!isStatusError(error)) throw error;
+      rejection ??= error;
+    });
+  }
+  if (rejection !== undefined) throw rejection;
+}
+
 /** `ctx.delete` with `{ owned: true }`. For an owned kind it sends nothing unless the cache shows a child. */
 export async function deleteChild(
   ports: ChildDeletionPorts,
@@ -66,55 +81,68 @@ export async function deleteChild(
   { kind, key }: { readonly kind: ResourceKind; readonly key: ObjectKey },
   options: Pick<DeleteOptions, 'uid' | 'resourceVersion' | 'propagationPolicy'>,
 ): Promise<void> {
-  const informer = isOwnedKind(ports.spec, kind) ? ports.informers.locate(kind, key) : undefined;
+  const { spec } = ports;
+  const informer = isOwnedKind(spec, kind) ? ports.informers.locate(kind, key) : undefined;
+  if (informer?.state.phase === 'absent' && informer.size === 0 && isOptionalKind(spec, kind)) return;
   const seen =
     informer?.state.phase === 'synced'
       ? informer.get(key)
       : await ports.client.get(kind, key, { signal: write.signal });
   const isWanted = (object: KubeObject): boolean =>
-    isChildOf(object, owner) && (options.uid === undefined || options.uid === object.metadata.uid);
+    accessTo(object, { spec, owner }).delete && (options.uid === undefined || options.uid === object.metadata.uid);
   if (seen === undefined || seen.metadata.deletionTimestamp !== undefined || !isWanted(seen)) return;
   if (!isOwnedBy(seen, owner.metadata.uid ?? '')) await existence.confirm();
   await deleteIf(ports, { kind, seen }, isWanted, { ...write, ...options });
 }
 
 /**
- * `ctx.prune`. It spares children that this controller never applied: another controller of the same owner made them, or a user
- * copied a child with its owner reference.
- * @returns the deleted children
+ * `ctx.prune`.
  * @throws RequeueError when the owner's spec has changed: an earlier leader may already have created children for the new spec.
  */
 export async function pruneChildren(
   ports: ChildDeletionPorts,
   { owner, existence, write }: Parent,
   kinds: readonly ResourceKind[],
-  isApplied: (child: KubeObject) => boolean,
-): Promise<readonly KubeObject[]> {
+  { isApplied, onPruned }: { isApplied: (child: KubeObject) => boolean; onPruned: (child: KubeObject) => void },
+): Promise<void> {
   const { spec, informers } = ports;
   assertPrunable(spec, kinds);
   const isWanted = (child: KubeObject): boolean =>
     !isApplied(child) &&
     child.metadata.deletionTimestamp === undefined &&
-    isChildOf(child, owner) &&
-    isManagedBy(child, spec);
+    accessTo(child, { spec, owner }).prune &&
+    !isOfOtherShard(ports, child, write);
   const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
   for (const kind of kinds) {
     const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
     for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
   }
-  if (unwanted.size === 0) return [];
+  if (unwanted.size === 0) return;
   if ((await existence.confirm()).metadata.generation !== owner.metadata.generation) {
     const message = `${owner.kind} ${owner.metadata.name} changed during the reconcile; the next reconcile prunes its children`;
     throw new RequeueError(message, { after: '1s' });
   }
-  const deleted: KubeObject[] = [];
-  for (const child of unwanted.values()) {
-    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') deleted.push(child.seen);
-  }
-  return deleted;
+  await forEachChild(unwanted.values(), async (child) => {
+    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') onPruned(child.seen);
+  });
 }
 
-function isOwnedKind({ owns }: ControllerSpec, kind: ResourceKind): boolean {
+/**
+ * Every shard reconciles a cluster-scoped owner, and each may apply children in its own namespaces. Shards have elections of their own,
+ * so the fence annotation shows which of them wrote a child last.
+ */
+function isOfOtherShard({ spec, informers }: ChildDeletionPorts, child: KubeObject, { fence }: WriteOptions): boolean {
+  const { namespace, annotations } = child.metadata;
+  if (spec.namespaceSelector === undefined || namespace === undefined || spec.kind.namespaced) return false;
+  const selected = informers.find(Namespace, { labelSelector: spec.namespaceSelector, metadataOnly: true });
+  const electionOf = (stamp = ''): string | undefined => stamp.split('.', 1)[0];
+  return (
+    selected?.get({ name: namespace }) === undefined &&
+    electionOf(annotations?.[FENCE_ANNOTATION]) !== electionOf(fence?.stamp)
+  );
+}
+
+export function isOwnedKind({ owns }: ControllerSpec, kind: ResourceKind): boolean {
   return owns.some((owned) => isSameKind(owned.kind, kind));
 }
 

@@ -88,9 +88,12 @@ export function isChildOf(object: KubeObject, owner: KubeObject): boolean {
 
 /** Whether the field manager of this controller, or that of an earlier version, has written `object`. */
 export function isManagedBy(object: KubeObject, spec: Pick<ControllerSpec, 'fieldManager' | 'earlier'>): boolean {
-  const earlier = spec.earlier?.fieldManagers ?? [];
-  const entries = object.metadata.managedFields ?? [];
-  return applyEntry(object, spec) !== undefined || entries.some(({ manager = '' }) => earlier.includes(manager));
+  return applyEntry(object, spec) !== undefined || hasEarlierManager(object, spec);
+}
+
+/** Whether a field manager in `.adoptFrom()` has written `object`. */
+export function hasEarlierManager({ metadata }: KubeObject, { earlier }: Pick<ControllerSpec, 'earlier'>): boolean {
+  return (metadata.managedFields ?? []).some(({ manager = '' }) => earlier?.fieldManagers?.includes(manager));
 }
 
 /** The cached children of `owner`. */

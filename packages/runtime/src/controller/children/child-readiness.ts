@@ -40,6 +40,9 @@ const PASSIVE_KINDS: Readonly<Record<string, readonly string[]>> = {
   'rbac.authorization.k8s.io': ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
 };
 
+/** `metav1.Condition` allows no longer one. */
+const maxReasonLength = 1_024;
+
 const blockers: WeakMap<ConditionInput, Blocker> = new WeakMap();
 
 /** `Ready` if all children are, otherwise with the state of the first one that is not. */
@@ -73,6 +76,7 @@ function readinessOf(child: KubeObject): Readiness {
     reason,
     message: `${name} ${message}`,
   });
+  if (child.metadata.deletionTimestamp !== undefined) return state(false, 'Terminating', 'is being deleted');
   const progress = progressOf(child, Object(spec) as JsonObject, Object(status) as JsonObject);
   if (progress !== undefined) return rolloutReadiness(child, name, progress);
   const addressed = (): Readiness =>
@@ -96,9 +100,14 @@ function readinessOf(child: KubeObject): Readiness {
   }
   const own = conditionOf(child, 'Ready');
   if (own === undefined) return { ...state(false, 'Pending', 'has no Ready condition yet'), waitsFor: 'condition' };
+  const { generation = 0 } = child.metadata;
+  const isBehind = (observed: unknown): boolean =>
+    typeof observed === 'number' && observed > 0 && observed < generation;
+  if (own.status === 'True' && [own.observedGeneration, Object(status)['observedGeneration']].some(isBehind))
+    return state(false, 'Pending', `has not reported on its generation ${generation} yet`);
   return {
     ready: own.status === 'True',
-    reason: text(own.reason) || 'Ready',
+    reason: reasonOf(own.reason, 'Ready'),
     message: `${name}: ${text(own.message) || text(own.status)}`,
   };
 }
@@ -136,7 +145,15 @@ function jobReadiness(job: KubeObject, name: string): Readiness {
 }
 
 function failure(name: string, { reason, message }: StoredCondition): Readiness {
-  return { ready: false, reason: text(reason) || 'Failed', message: `${name}: ${text(message)}`, waitsFor: 'pods' };
+  return { ready: false, reason: reasonOf(reason, 'Failed'), message: `${name}: ${text(message)}`, waitsFor: 'pods' };
+}
+
+/** A child's reason in a form that `metav1.Condition` allows: `quota-exceeded` becomes `QuotaExceeded`. */
+function reasonOf(reason: JsonValue | undefined, fallback: string): string {
+  const given = text(reason).slice(0, maxReasonLength);
+  if (/^[A-Za-z]([\w,:]*\w)?$/.test(given)) return given;
+  const words = given.replace(/^[^A-Za-z]+/, '').split(/[^A-Za-z0-9]+/);
+  return words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('') || fallback;
 }
 
 function conditionOf(object: KubeObject, type: string): StoredCondition | undefined {

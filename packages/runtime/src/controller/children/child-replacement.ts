@@ -2,20 +2,20 @@
  * Replaces children that cannot be changed into what is wanted: the template of a Job, the claim templates of a StatefulSet, a selector.
  *
  * Guarantees: the old child is deleted only when the server would accept the new one, and the new one is created only when the old one
- * is gone, with its finalizers and what it owned. The run does not wait for that: it ends, and the deletion of the child runs the owner
- * again. A child that differs again right after it was replaced, while its owner stays the same, is replaced more and more rarely.
+ * is gone, with its finalizers and what it owned. The reconcile does not wait for that: it ends, and the deletion of the child requeues the
+ * owner. A child that differs again right after it was replaced, while its owner stays the same, is replaced more and more rarely.
  */
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isServerStatus } from '../../client/status-error.ts';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, objectId } from '../../object/object-key.ts';
-import { isOwnedBy } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import { deleteIf } from './child-deletion.ts';
+import { accessTo, type Actor } from './object-access.ts';
 import type { OnImmutable } from '../context/context.ts';
 
 /** How long a child is left alone after its first replacement; each further one in a row doubles it. */
@@ -44,8 +44,7 @@ export interface RefusedChange {
   readonly desired: KubeObject;
   /** The child as it is; undefined when that is not known. */
   readonly present: KubeObject | undefined;
-  /** The object of the run. */
-  readonly owner: KubeObject;
+  readonly actor: Actor;
   readonly onImmutable: Exclude<OnImmutable, 'fail'>;
   /** The server's answer to the change. */
   readonly refusal: unknown;
@@ -90,12 +89,13 @@ export class ChildReplacement {
   }
 
   /**
-   * Deletes the child, so that a later run creates it anew.
+   * Deletes the child, so that a later reconcile recreates it.
    * @throws RequeueError once that has begun, or while it has to wait; the refusal where a new child would not help.
    */
   async replace(change: RefusedChange, write: WriteOptions): Promise<never> {
-    const { kind, desired, present, owner, onImmutable, refusal } = change;
-    const isOurs = (object: KubeObject): boolean => isOwnedBy(object, owner.metadata.uid ?? '');
+    const { kind, desired, present, actor, onImmutable, refusal } = change;
+    const { owner } = actor;
+    const isOurs = (object: KubeObject): boolean => accessTo(object, actor).claim === 'owned';
     if (
       !isServerStatus(refusal, 422) ||
       present === undefined ||

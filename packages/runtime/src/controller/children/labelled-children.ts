@@ -27,9 +27,10 @@ import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { patchUntilSettled } from '../finalizers/finalizer.ts';
 import { orphansChildren } from '../finalizers/orphan-deletion.ts';
-import { deleteIf, type Parent } from './child-deletion.ts';
-import { cachedChildren, canReference, isChildOf, isManagedBy } from './child-ownership.ts';
+import { deleteIf, forEachChild, type Parent } from './child-deletion.ts';
+import { cachedChildren, canReference, isManagedBy } from './child-ownership.ts';
 import { ANY, inventoryAnnotation, type ListedChildren, parseInventory } from './inventory.ts';
+import { accessTo } from './object-access.ts';
 
 export interface LabelledChildrenPorts {
   readonly spec: ControllerSpec;
@@ -59,11 +60,11 @@ export async function finalizeLabelledChildren(
   const { owner } = parent;
   const watched: KubeObject[] = [];
   const terminating: KubeObject[] = [];
-  for (const informer of owned) {
+  await forEachChild(owned, async (informer) => {
     const found = await findWatched(ports.client, parent, informer);
     watched.push(...found.children);
     terminating.push(...(await finalize(ports, parent, found)));
-  }
+  });
   const stranded: ListedChildren[] = [];
   for (const listed of parseInventory(owner.metadata.annotations?.[inventoryAnnotation(ports.spec)]).children) {
     const known = new Set(watched.filter((child) => refersToKind(child, listed)).map(keyTextOf));
@@ -101,26 +102,23 @@ async function finalize(
   { kind, children }: Found,
 ): Promise<readonly KubeObject[]> {
   const { owner, existence, write } = parent;
-  const isChild = (object: KubeObject): boolean => isLabelledChild(object, owner);
+  const isChild = (object: KubeObject): boolean =>
+    isLabelledChild(object, owner) && accessTo(object, { spec: ports.spec, owner }).delete;
   if (children.some((child) => !isOwnedBy(child, owner.metadata.uid ?? ''))) await existence.confirm();
   const terminating: KubeObject[] = [];
-  for (const seen of withoutOldCopies(children, owner, ports.spec)) {
+  await forEachChild(withoutOldCopies(children, owner, ports.spec), async (seen) => {
     if (orphansChildren(owner)) {
       const build = (child: KubeObject) => (isChild(child) ? unmarkingPatch(child) : undefined);
       await patchUntilSettled(ports, kind, seen, { what: OWNER_UID_LABEL, options: write, build, onlyLiving: false });
     } else if ((await deleteIf(ports, { kind, seen }, isChild, write)) === 'terminating') {
       terminating.push(seen);
     }
-  }
+  });
   return terminating;
 }
 
 function isLabelledChild(object: KubeObject, owner: KubeObject): boolean {
-  return (
-    !canReference(owner, object.metadata.namespace) &&
-    labelledOwnerUid(object) !== undefined &&
-    isChildOf(object, owner)
-  );
+  return !canReference(owner, object.metadata.namespace) && labelledOwnerUid(object) !== undefined;
 }
 
 /**

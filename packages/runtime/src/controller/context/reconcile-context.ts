@@ -7,6 +7,7 @@ import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
+import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
@@ -14,7 +15,7 @@ import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
-import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import { Action } from '../loop/action.ts';
@@ -22,9 +23,10 @@ import { adoptFields } from '../children/adopted-fields.ts';
 import type { Advice } from '../diagnostics/advice.ts';
 import { ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
 import { type ChildReplacement, isImmutable } from '../children/child-replacement.ts';
-import { deleteChild, type Parent, pruneChildren } from '../children/child-deletion.ts';
+import { deleteChild, isOwnedKind, type Parent, pruneChildren } from '../children/child-deletion.ts';
+import { accessTo, isOwn } from '../children/object-access.ts';
 import { AppliedManifests } from './applied-manifests.ts';
-import { canReference, isChildOf, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import { canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
 import type {
   AnyKind,
   ApplyOptions,
@@ -38,7 +40,7 @@ import type {
   ReadOptions,
 } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { type OrphanDeletions, orphansChildren } from '../finalizers/orphan-deletion.ts';
 import { inventoryAnnotation } from '../children/inventory.ts';
@@ -74,8 +76,12 @@ export interface ContextEnvironment {
   readonly orphans: OrphanDeletions;
 }
 
-type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
-type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead'>;
+interface Target extends Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>> {
+  /** The existing object, if a field manager in `.adoptFrom()` has written it. */
+  readonly inherited: KubeObject | undefined;
+}
+
+type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
 
 /** Delay when the time has passed. Not 0: a handler that names the same time again would never pause. */
 const PASSED_MS = 1_000;
@@ -184,8 +190,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       kind: kind as ResourceKind,
       desired: fieldManagers.length > 0 ? structuredClone(placed) : placed, // its author may change it while we wait
       isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are; they make a new object with each call
+      inherited: fieldManagers.length > 0 ? await this.#inherited(kind, keyOf(placed)) : undefined,
     };
-    if (fieldManagers.length > 0) await this.#adoptFields(kind, keyOf(placed), fieldManagers);
     const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
     const object = await (isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options));
     return copyForAuthor(object) as Stored<T>; // the cache keeps parts of it
@@ -193,33 +199,35 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
     const { spec, replacement } = this.#environment;
-    const { kind } = target;
+    const { kind, inherited } = target;
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
     const marked = withOwner(target.desired, this.#object, spec);
     const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
     const { namespace } = desired.metadata;
     const inventory = canReference(this.#object, namespace) ? undefined : this.#inventoryWriter();
     const key = keyOf(desired);
+    const actor = this.#claim.actor(adoptExisting ? 'any' : 'own');
     let met: KubeObject | undefined;
     let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
       if (onImmutable !== 'fail') replacement.assertNotEnding(present);
       if (present?.metadata.uid !== met?.metadata.uid) takeover = undefined;
       met = present;
-      takeover = (await this.#claim.admit(kind, present, adoptExisting)) ?? takeover;
+      takeover = (await this.#claim.admit(kind, present, actor)) ?? takeover;
       await inventory?.add(kind, key);
     };
-    const isOwn = (present: KubeObject): boolean => this.#claim.isOwn(present);
+    const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
     let object: KubeObject;
     try {
-      object = await this.#send({ ...target, desired }, options, { admit, isOwn, mustRead: !adoptExisting });
+      if (inherited !== undefined) {
+        await admit(inherited);
+        await adoptFields(this.#environment, kind, inherited, actor, this.#write);
+      }
+      object = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead: !adoptExisting });
     } catch (refusal) {
-      if (refusal instanceof OrphanedChild) return this.#applyUnowned(target, options, { isOwn });
+      if (refusal instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
       if (onImmutable !== 'fail') {
-        return replacement.replace(
-          { kind, desired, present: met, owner: this.#object, onImmutable, refusal },
-          this.#write,
-        );
+        return replacement.replace({ kind, desired, present: met, actor, onImmutable, refusal }, this.#write);
       }
       if (isImmutable(refusal)) this.#advice.onImmutableChild(kind);
       throw refusal;
@@ -235,12 +243,19 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
   #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
-    const { kind, desired } = target;
+    const { spec } = this.#environment;
+    const { kind, desired, inherited } = target;
     const { uid = '' } = this.#object.metadata;
     const pinned = this.#isSelf(kind, keyOf(desired))
       ? { ...desired, metadata: { uid, ...desired.metadata } }
       : desired;
-    return this.#send({ ...target, desired: pinned }, options, checks);
+    const takesOver = inherited !== undefined && accessTo(inherited, this.#claim.actor()).takeOver !== 'none';
+    return this.#send({ ...target, desired: pinned }, options, {
+      ...checks,
+      supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
+      // The check may need to read the object, which only `.owns()` is sure to permit.
+      ...(isOwnedKind(spec, kind) ? { admit: (present) => this.#claim.admitUnowned(present) } : {}),
+    });
   }
 
   async #send(
@@ -296,9 +311,17 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
     this.#advice.onWrite();
+    const { namespace, ...rest } = options;
+    try {
+      await this.#delete(kind, this.#key(kind, name, namespace), rest);
+    } catch (error) {
+      const isNotServed = isStatusError(error, 404) && !isObjectMissing(error);
+      if (!isNotServed || !isOptionalKind(this.#environment.spec, kind)) throw error;
+    }
+  }
+
+  async #delete(kind: AnyKind, key: ObjectKey, { owned, ...rest }: Omit<DeleteOptions, 'namespace'>): Promise<void> {
     const { writer, informers } = this.#environment;
-    const { namespace, owned, ...rest } = options;
-    const key = this.#key(kind, name, namespace);
     if (owned === true) {
       if (!orphansChildren(this.#object)) await deleteChild(this.#environment, this.#parent, { kind, key }, rest);
       return;
@@ -318,8 +341,10 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.#advice.onWrite();
     if (this.#unreadable !== undefined) throw this.#unreadable.error;
     if (orphansChildren(this.#object)) return;
-    const deleted = await pruneChildren(this.#environment, this.#parent, kinds, (child) => this.#applied.has(child));
-    for (const child of deleted) this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) });
+    await pruneChildren(this.#environment, this.#parent, kinds, {
+      isApplied: (child) => this.#applied.has(child),
+      onPruned: (child) => this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) }),
+    });
   }
 
   async get<T extends KubeObject>(
@@ -419,13 +444,11 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return live !== undefined && live.metadata.uid === this.#object.metadata.uid;
   }
 
-  /** The fields that an earlier version set become ours, so that this apply can remove them. */
-  async #adoptFields(kind: ResourceKind, key: ObjectKey, earlier: readonly string[]): Promise<void> {
+  async #inherited(kind: ResourceKind, key: ObjectKey): Promise<KubeObject | undefined> {
     const { spec, informers, client } = this.#environment;
     const informer = informers.locate(kind, key);
     const present = informer === undefined ? await client.get(kind, key, { signal: this.signal }) : informer.get(key);
-    if (present === undefined) return;
-    await adoptFields(this.#environment, kind, present, { earlier, own: spec.fieldManager }, this.#write);
+    return present !== undefined && hasEarlierManager(present, spec) ? present : undefined;
   }
 
   #key(kind: ResourceKind, name: string, namespace: string | undefined): ObjectKey {
@@ -452,7 +475,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   /** The plain form of `delete` has deleted `object`. */
   #warnUnlessChild(kind: ResourceKind, object: KubeObject): void {
     const { spec, advice } = this.#environment;
-    if (!spec.owns.some((owned) => isSameKind(owned.kind, kind)) || isChildOf(object, this.#object)) return;
+    if (!isOwnedKind(spec, kind) || accessTo(object, this.#claim.actor()).delete) return;
     if (!advice.begins(`deleted other ${kindId(kind)}`)) return;
     this.log.warn('ctx.delete deleted an object that is not a child of the reconciled object', {
       kind: kind.kind,

@@ -44,7 +44,7 @@ export class FailureReport {
   }
 
   report(reconcile: FailedReconcile, failure: Failure): void {
-    const { metrics, sources, recorder } = this.#ports;
+    const { metrics, sources } = this.#ports;
     const { item, leadership } = reconcile;
     const { type, error } = failure;
     const object = sources.get(parseKey(item.key));
@@ -52,9 +52,16 @@ export class FailureReport {
     if (type === 'terminal') metrics.terminalError();
     if (isPanic(error)) metrics.panic();
     this.#log(reconcile, failure, object?.metadata.deletionTimestamp !== undefined);
+    this.recordEvent(item, failure, leadership);
+  }
+
+  /** Records the event `ReconcileFailed`, if the object shows such a failure. */
+  recordEvent(item: QueueItem, failure: Failure, leadership: Leadership): void {
+    const { sources, recorder } = this.#ports;
+    const object = sources.get(parseKey(item.key));
     const message = this.messageForObject(item, failure);
     if (object === undefined || message === undefined) return;
-    if (isRuntimeError(error, 'APPLY_CONFLICT')) return; // it has an event of its own
+    if (isRuntimeError(failure.error, 'APPLY_CONFLICT')) return; // it has an event of its own
     const event = { type: 'Warning', reason: 'ReconcileFailed', message, fingerprint: fingerprintOf(message) } as const;
     void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
   }
@@ -62,7 +69,8 @@ export class FailureReport {
   /** What the object shows of the failure, in one line because kubectl prints no more; undefined for a failure that it does not show. */
   messageForObject({ attempt }: QueueItem, { type, error }: Failure): string | undefined {
     // A first failure is retried after 200 ms, and is often over before anyone looks.
-    const lasts = type === 'terminal' || type === 'invalid' || (type === 'failed' && attempt > 1);
+    const isBrief = attempt === 1 && !isRuntimeError(error, 'RECONCILE_TIMEOUT');
+    const lasts = type === 'terminal' || type === 'invalid' || (type === 'failed' && !isBrief);
     if (!lasts || this.#isOutage(error)) return undefined;
     const message = messageWithCauses(error);
     const remedy = remedyOf(error, this.#ports.spec);

@@ -30,11 +30,12 @@ export function ownFinalizers(spec: Identity, object: KubeObject, isSelected: bo
     if (mark === own || (mark !== undefined && selectors.includes(mark))) return true;
     if (mark === undefined) return isSelected || selectors.length > 0 || name !== spec.finalizer;
     // Both selections hold the object: ours was another one when it was marked. Otherwise the object has moved here, and is finished there.
-    return isSelected && matches(mark, labels);
+    return isSelected && matchesSelection(mark, labels);
   });
 }
 
-function matches(mark: string, labels: Readonly<Record<string, string>>): boolean {
+/** Whether `labels` match a stored selector. One that is malformed matches nothing. */
+export function matchesSelection(mark: string, labels: Readonly<Record<string, string>>): boolean {
   try {
     return parseLabelSelector(mark.split(FIELDS)[0] ?? '')(labels);
   } catch {

@@ -13,6 +13,7 @@ const INTERRUPTIONS: ReadonlySet<RuntimeErrorCode> = new Set(['LEADERSHIP_LOST',
 export type Success =
   | Action
   | { readonly type: 'returned' } // the handler returned nothing
+  | { readonly type: 'skipped' } // the object is paused or cannot be converted
   | { readonly type: 'gone' }; // the object is deleted or no longer selected
 
 /** The outcome of a reconcile that threw. */
@@ -38,6 +39,7 @@ export function resultOf(outcome: ReconcileOutcome): ReconcileResult {
   switch (outcome.type) {
     case 'returned':
     case 'awaitChange':
+    case 'skipped':
     case 'gone':
       return 'success';
     case 'requeue':

@@ -1,11 +1,10 @@
 /**
- * What a reconcile does for its key: it calls the author's handler, finalizes an object that is being deleted, or removes our finalizer
- * from an object that is not selected any more.
+ * What a reconcile does for its key. `reconcile` chooses among four cases: the object cannot be converted, is being deleted, is no
+ * longer selected, or is selected.
  */
 
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
-import type { WriteOptions } from '../../write/object-writer.ts';
 import type { Action } from './action.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import { mayHoldUnseen } from '../controller-spec.ts';
@@ -18,6 +17,12 @@ import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import type { Sources } from '../sources/sources.ts';
 import { type Pause, pauseReason } from './pause.ts';
 
+/**
+ * What the handler returned, or why nothing is left to do until the object changes. `gone`: it is deleted or not selected. `skipped`: it
+ * exists, but is paused or cannot be converted.
+ */
+type Result = Action | void | 'gone' | 'skipped';
+
 export class Reconciler {
   readonly #environment: ContextEnvironment;
   readonly #sources: Sources;
@@ -29,47 +34,76 @@ export class Reconciler {
     this.#pause = pause;
   }
 
-  /** What the handler returned; `gone` when nothing is left to do until the object changes or appears again. */
-  async reconcile(keyText: string, request: Omit<ReconcileFacts, 'object'>): Promise<Action | void | 'gone'> {
+  async reconcile(keyText: string, request: Omit<ReconcileFacts, 'object'>): Promise<Result> {
     request.leadership.assertHeld();
     const { spec } = this.#environment;
-    const key = parseKey(keyText);
-    if (spec.namespaceSelector !== undefined && !(await this.#sources.entersNamespace(key, request.active.signal)))
-      return 'gone';
-    const cached = this.#sources.get(key);
-    const object = cached ?? (await this.#deselected(key, request.active.signal));
-    if (object === undefined) return 'gone';
+    const found = await this.#find(parseKey(keyText), request.active.signal);
+    if (found === undefined) return 'gone';
+    const { object, isSelected } = found;
     const facts: ReconcileFacts = { ...request, object };
+    const finalizers = ownFinalizers(spec, object, isSelected);
     const unconverted = spec.conversionFailureOf?.(object);
-    if (unconverted !== undefined) return this.#skip(facts, unconverted);
-    const finalizers = ownFinalizers(spec, object, cached !== undefined);
-    if (object.metadata.deletionTimestamp !== undefined) {
-      const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
-      if ('action' in finalized) return finalized.action;
-      return finalized.left === undefined ? 'gone' : logBlockingFinalizers(this.#environment, facts, finalized.left);
-    }
-    const write = writeOptions(spec, facts);
-    if (cached === undefined) {
-      await releaseFinalizers(this.#environment, spec.kind, object, finalizers, write);
-      return 'gone';
-    }
-    const paused = pauseReason(object);
-    if (paused !== undefined) return this.#pause.show(facts, paused).then(() => 'gone');
-    if (spec.finalizer === undefined && finalizers.length > 0)
-      await reportUnfinalizedChildren(this.#environment, facts);
-    const resumed = this.#pause.isShownOn(object) ? await this.#resume(facts) : object;
-    const held = resumed === undefined ? undefined : await this.#hold(resumed, finalizers, write);
-    return held === undefined ? 'gone' : this.#handle({ ...facts, object: held });
+    if (unconverted !== undefined) return this.#reportUnconverted(facts, unconverted);
+    if (object.metadata.deletionTimestamp !== undefined) return this.#finalize(facts, finalizers);
+    return isSelected ? this.#reconcileSelected(facts, finalizers) : this.#release(facts, finalizers);
+  }
+
+  /** The cached object, or one that left the selector while it held our finalizer: no other program would remove that. */
+  async #find(key: ObjectKey, signal: AbortSignal): Promise<{ object: KubeObject; isSelected: boolean } | undefined> {
+    const { spec, client } = this.#environment;
+    if (spec.namespaceSelector !== undefined && !(await this.#sources.entersNamespace(key, signal))) return undefined;
+    const cached = this.#sources.get(key);
+    if (cached !== undefined) return { object: cached, isSelected: true };
+    const live = mayHoldUnseen(spec) ? await client.get(spec.kind, key, { signal }) : undefined;
+    const isHeld = live !== undefined && ownFinalizers(spec, live, false).length > 0;
+    return isHeld ? { object: live, isSelected: false } : undefined;
   }
 
   /** Reports a stand-in, which has no spec to reconcile or finalize. */
-  async #skip({ object, active, leadership }: ReconcileFacts, message: string): Promise<'gone'> {
+  async #reportUnconverted({ object, active, leadership }: ReconcileFacts, message: string): Promise<Result> {
     const { logger, recorder } = this.#environment;
     const { name, namespace } = object.metadata;
     logger.error('object is not reconciled, because its conversion failed', { name, namespace, reason: message });
     const event = { type: 'Warning', reason: 'ConversionFailed', message } as const;
     await recorder.record(object, event, { signal: active.signal, fence: leadership });
+    return 'skipped';
+  }
+
+  async #finalize(facts: ReconcileFacts, finalizers: readonly string[]): Promise<Result> {
+    const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
+    if ('action' in finalized) return finalized.action;
+    return finalized.left === undefined ? 'gone' : logBlockingFinalizers(this.#environment, facts, finalized.left);
+  }
+
+  async #release(facts: ReconcileFacts, finalizers: readonly string[]): Promise<Result> {
+    const { spec } = this.#environment;
+    await releaseFinalizers(this.#environment, spec.kind, facts.object, finalizers, writeOptions(spec, facts));
     return 'gone';
+  }
+
+  /** The finalizer comes first, so that `.onDelete()` also runs for an object that was always paused. */
+  async #reconcileSelected(facts: ReconcileFacts, finalizers: readonly string[]): Promise<Result> {
+    const held = await this.#hold(facts, finalizers);
+    if (held === undefined) return 'gone';
+    const paused = pauseReason(held);
+    if (paused !== undefined) return this.#pause.show({ ...facts, object: held }, paused).then(() => 'skipped');
+    const object = this.#pause.isShownOn(held) ? await this.#resume({ ...facts, object: held }) : held;
+    return object === undefined ? 'skipped' : this.#handle({ ...facts, object });
+  }
+
+  /** The object with our finalizer, and without what an earlier version left; undefined when it vanished. */
+  async #hold(facts: ReconcileFacts, finalizers: readonly string[]): Promise<KubeObject | undefined> {
+    const { spec } = this.#environment;
+    const { kind, finalizer } = spec;
+    const write = writeOptions(spec, facts);
+    if (finalizer === undefined && finalizers.length > 0) await reportUnfinalizedChildren(this.#environment, facts);
+    const adopted = await adoptFields(this.#environment, kind, facts.object, { spec, owner: facts.object }, write);
+    const held =
+      finalizer === undefined || adopted === undefined
+        ? adopted
+        : await ensureFinalizer(this.#environment, kind, adopted, finalizer, write, selectionMark(spec));
+    const outdated = finalizers.filter((name) => name !== finalizer);
+    return held === undefined ? undefined : releaseFinalizers(this.#environment, kind, held, outdated, write);
   }
 
   /** The object without its `Paused` condition; undefined if it was deleted or paused again, which triggers another reconcile. */
@@ -78,22 +112,6 @@ export class Reconciler {
     const object = this.#sources.get(keyOf(facts.object));
     if (object === undefined || object.metadata.uid !== facts.object.metadata.uid) return undefined;
     return object.metadata.deletionTimestamp === undefined && pauseReason(object) === undefined ? object : undefined;
-  }
-
-  /** The object with our finalizer, and with nothing that an earlier version left; undefined when it vanished. */
-  async #hold(object: KubeObject, finalizers: readonly string[], write: WriteOptions): Promise<KubeObject | undefined> {
-    const { kind, finalizer, earlier, fieldManager } = this.#environment.spec;
-    const managers = { earlier: earlier?.fieldManagers ?? [], own: fieldManager };
-    const adopted =
-      managers.earlier.length === 0 ? object : await adoptFields(this.#environment, kind, object, managers, write);
-    if (adopted === undefined) return undefined;
-    const mark = selectionMark(this.#environment.spec);
-    const held =
-      finalizer === undefined
-        ? adopted
-        : await ensureFinalizer(this.#environment, kind, adopted, finalizer, write, mark);
-    const outdated = finalizers.filter((name) => name !== finalizer);
-    return held === undefined ? undefined : releaseFinalizers(this.#environment, kind, held, outdated, write);
   }
 
   /** Runs the author's handler. Its signal aborts when the object is deleted, so that `onDelete` need not wait. */
@@ -105,13 +123,5 @@ export class Reconciler {
     } finally {
       active.handlesObject = false;
     }
-  }
-
-  /** An object that left the selector while it held our finalizer: no other program would remove that. */
-  async #deselected(key: ObjectKey, signal: AbortSignal): Promise<KubeObject | undefined> {
-    const { spec, client } = this.#environment;
-    if (!mayHoldUnseen(spec)) return undefined;
-    const live = await client.get(spec.kind, key, { signal });
-    return live !== undefined && ownFinalizers(spec, live, false).length > 0 ? live : undefined;
   }
 }

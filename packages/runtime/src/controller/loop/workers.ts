@@ -82,7 +82,7 @@ export class Workers {
 
   /** Takes keys until `stop` aborts or the queue closes; resolves when each reconcile has settled or is stuck. */
   async run(leadership: Leadership, stop: AbortSignal): Promise<void> {
-    this.#options.metrics.activeWorkers(this.#active.length); // the series is there from the start, not from the first run
+    this.#options.metrics.activeWorkers(this.#active.length); // the series exists before the first reconcile
     await this.#startWorkers(this.#options.spec.concurrency, leadership, stop);
   }
 
@@ -137,9 +137,14 @@ export class Workers {
     const item = await queue.take({ signal: stop }).catch(() => undefined);
     if (item === undefined) return false;
 
-    const reconcile = this.#begin(item.key, onStuck);
+    let stuckReport: Promise<void> | undefined;
+    const reconcile = this.#begin(item.key, () => {
+      stuckReport = this.#reportStuck(item, reconcile, leadership);
+      onStuck();
+    });
     let outcome = await this.#reconcile(item, reconcile, leadership);
     reconcile.settle();
+    if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
 
@@ -157,6 +162,7 @@ export class Workers {
         next = requeue('resync', jitter(random, RESYNC_MS, JITTER), { priority: BACKGROUND_PRIORITY });
         break;
       case 'gone':
+      case 'skipped':
       case 'terminal':
         next = { type: 'settled' }; // only the next event requeues the key
         break;
@@ -216,7 +222,7 @@ export class Workers {
       );
       const { abortReason } = active;
       if (abortReason?.code === 'RECONCILE_TIMEOUT' || abortReason?.code === 'OBJECT_DELETED') throw abortReason;
-      return action === 'gone' ? { type: 'gone' } : outcomeOfAction(action);
+      return action === 'gone' || action === 'skipped' ? { type: action } : outcomeOfAction(action);
     } catch (error) {
       // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
       return outcomeOfError(active.abortReason ?? asError(error), parseKey(key).namespace);
@@ -254,6 +260,14 @@ export class Workers {
       ...(manager === this.#options.spec.fieldManager ? { remedy: SAME_NAME } : {}),
     };
     this.#options.logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
+  }
+
+  /** A stuck reconcile may never end, so its object shows the timeout now. Never rejects. */
+  async #reportStuck(item: QueueItem, { abortReason }: ActiveReconcile, leadership: Leadership): Promise<void> {
+    if (abortReason?.code !== 'RECONCILE_TIMEOUT') return;
+    const failure = { type: 'failed', error: abortReason } as const;
+    this.#options.failures.recordEvent(item, failure, leadership);
+    await this.#options.degraded?.update(item, failure, leadership);
   }
 
   #markStuck(key: string): void {

@@ -70,7 +70,11 @@ export class Sources {
   readonly #mapFailures: Map<WatchedKind, string> = new Map();
   readonly #brokenIndexes: Set<string> = new Set();
   readonly #cache: CachedObjects;
+  /** The primaries of the first list, by key, until it is complete. */
+  readonly #firstListed: Map<string, KubeObject> = new Map();
   #primaries: Informer<KubeObject> | undefined;
+  /** From then on, a reconcile may have missed an object that an informer lists for the first time. */
+  #hasBegun = false;
 
   constructor(options: SourcesOptions) {
     this.#options = options;
@@ -83,6 +87,7 @@ export class Sources {
     this.#primaries = this.#startPrimary();
     for (const owned of owns) this.#startOwned(owned);
     for (const watched of watches) this.#startWatched(watched);
+    for (const owned of owns) this.#cacheUnselectedChildren(owned);
   }
 
   /** Releases the informers. */
@@ -129,6 +134,8 @@ export class Sources {
    */
   async whenReady({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     await Promise.all([this.#primaries?.waitForSync({ signal }), this.whenSyncedOrBlocked({ signal })]);
+    this.#enqueueFirstListed();
+    this.#hasBegun = true;
   }
 
   /** Resolves once every informer has synced or is known to be denied, absent or broken. */
@@ -138,7 +145,7 @@ export class Sources {
 
   /** Adds every cached primary, behind whatever changes. */
   enqueueAll(): void {
-    for (const object of this.#primaries?.list() ?? []) this.#enqueueInBackground(object, 'initial');
+    this.#enqueueNewestFirst(this.#primaries?.list() ?? []);
   }
 
   /** Adds the objects that hold our finalizer and are not watched, at once and from time to time. */
@@ -179,6 +186,18 @@ export class Sources {
     return this.#primaries?.namespaces?.includes(namespace) === true;
   }
 
+  #enqueueFirstListed(): void {
+    this.#enqueueNewestFirst([...this.#firstListed.values()]);
+    this.#firstListed.clear();
+  }
+
+  /** The objects that changed last are the most likely to have changed while no replica led. */
+  #enqueueNewestFirst(objects: readonly KubeObject[]): void {
+    const versions = objects.map((object) => ({ object, version: Number(object.metadata.resourceVersion) || 0 }));
+    for (const { object } of versions.sort((a, b) => b.version - a.version))
+      this.#enqueueInBackground(object, 'initial');
+  }
+
   #enqueueInBackground(object: KubeObject, reason: TriggerReason): void {
     this.#options.queue.add(keyTextOf(object), { trigger: triggerOf(reason, object), priority: BACKGROUND_PRIORITY });
   }
@@ -200,10 +219,11 @@ export class Sources {
       (change, runOf) => {
         const key = keyTextOf(change.object);
         this.#options.observed(change);
+        if (change.type === 'deleted') this.#firstListed.delete(key);
         if (change.type === 'deleted' || change.object.metadata.deletionTimestamp !== undefined)
           this.#options.ended(key);
         if (isStandby() && change.type === 'deleted') {
-          queue.forget(key); // a standby runs nothing, and each new leader looks for deselected objects anyway
+          queue.forget(key); // a standby reconciles nothing, and each new leader looks for deselected objects anyway
           return;
         }
         if (
@@ -211,13 +231,18 @@ export class Sources {
           !(awaitsFinalizer(change) || wentBack(change) || togglesPause(change) || predicate.test(change))
         )
           return;
-        const priority = change.initial ? BACKGROUND_PRIORITY : 0;
+        if (!informer.hasSynced && change.type !== 'deleted') {
+          this.#firstListed.set(key, change.object);
+          return;
+        }
+        const priority = priorityOf(change);
         // The newest changes are those that a leader who has just gone may not have handled.
         const standby = isStandby() && !change.initial ? 'changed' : undefined;
         queue.add(key, { trigger: triggerOf(primaryReason(change), change.object), priority, standby });
       },
       'own',
     );
+    this.#unsubscribe.push(informer.onState(() => informer.hasSynced && this.#enqueueFirstListed()));
     return informer;
   }
 
@@ -234,14 +259,33 @@ export class Sources {
     this.#subscribe(
       lease,
       (change, runOf) => {
-        if (change.initial || owned.where?.test(change) === false) return; // the first list of primaries runs them all
+        if (this.#isCovered(change) || owned.where?.test(change) === false) return;
         const standby = isStandby() ? 'answered' : undefined; // most likely a write of the leader
         for (const key of this.#ownersOf(change)) {
-          if (key !== runOf) queue.add(key, { trigger: triggerOf('owned', change.object), standby });
+          if (key !== runOf)
+            queue.add(key, { trigger: triggerOf('owned', change.object), priority: priorityOf(change), standby });
         }
       },
       needOf(owned),
     );
+  }
+
+  /** Whether the first pass over all primaries covers a change. Not so what a namespace or an optional kind brings later. */
+  #isCovered({ initial }: Change<KubeObject>): boolean {
+    return initial && !this.#hasBegun;
+  }
+
+  /**
+   * A cluster-scoped owner keeps its children in a namespace that leaves the selector, and `ctx.prune` has to find them. Their changes
+   * trigger nothing, because another shard may write them.
+   */
+  #cacheUnselectedChildren({ kind, labels, optional }: OwnedKind): void {
+    const { spec, informers } = this.#options;
+    if (spec.namespaceSelector === undefined || spec.kind.namespaced || !kind.namespaced) return;
+    const selection = labels === undefined ? {} : { labelSelector: labels };
+    const lease = informers.acquire<KubeObject>({ kind, metadataOnly: true, ...selection });
+    this.#leases.push(lease);
+    if (optional !== true) this.#required.push(lease.informer);
   }
 
   #startWatched(watched: WatchedKind): void {
@@ -256,14 +300,15 @@ export class Sources {
     this.#subscribe(
       lease,
       (change, runOf) => {
-        if (change.initial || watched.where?.test(change) === false) return;
+        if (this.#isCovered(change) || watched.where?.test(change) === false) return;
         try {
           for (const target of mappedObjects(watched, change, this.#cache)) {
             const key = primaryKey(spec.kind, target, `.watches(${kind.kind}): the map function`);
             // On standby no worker would remove a key without an object; when the object appears, its own event adds the key.
             if (key === undefined || (isStandby() && this.get(key) === undefined)) continue;
             const text = formatKey(key);
-            if (text !== runOf) queue.add(text, { trigger: triggerOf('watched', change.object) });
+            if (text !== runOf)
+              queue.add(text, { trigger: triggerOf('watched', change.object), priority: priorityOf(change) });
           }
           this.#mapFailures.delete(watched);
         } catch (error) {
@@ -364,7 +409,7 @@ export class Sources {
   }
 }
 
-/** Whether an object has just been deleted and waits for finalizers; such a change runs it whatever the author's predicate says. */
+/** Whether an object has just been deleted and waits for finalizers; such a change is reconciled whatever the author's predicate returns. */
 function awaitsFinalizer(change: Change<KubeObject>): boolean {
   const { deletionTimestamp, finalizers = [] } = change.object.metadata;
   const ends = change.type === 'deleted' || deletionTimestamp !== undefined;
@@ -376,6 +421,10 @@ function awaitsFinalizer(change: Change<KubeObject>): boolean {
 function wentBack(change: Change<KubeObject>): boolean {
   if (change.type !== 'updated' || change.relisted !== true) return false;
   return isNewerVersion(change.previous.metadata.resourceVersion, change.object.metadata.resourceVersion);
+}
+
+function priorityOf({ initial }: Change<KubeObject>): number {
+  return initial ? BACKGROUND_PRIORITY : 0;
 }
 
 function primaryReason(change: Change<KubeObject>): TriggerReason {
@@ -402,7 +451,7 @@ function* mappedObjects(
 
 /**
  * Undefined for an empty name, which stands for a label or a field that is not there.
- * @throws RuntimeError `OPTION_INVALID` for a key that cannot name a primary; it would silently run nothing.
+ * @throws RuntimeError `OPTION_INVALID` for a key that cannot name a primary; it would silently reconcile nothing.
  */
 function primaryKey(kind: ResourceKind, target: MappedObject, caller: string): ObjectKey | undefined {
   const key = isObject(target) ? keyOf(target) : (Object(target) as Partial<ObjectKey>);

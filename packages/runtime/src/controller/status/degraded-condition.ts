@@ -1,13 +1,14 @@
 /**
- * The `Degraded` condition, which shows a failing reconcile on its object: `True` with the error while reconciles fail, `False` after
- * the next success. An object that has never failed gets no condition and costs no request.
+ * The `Degraded` condition, which shows a failing reconcile on its object: `True` with the error while reconciles fail, `False` once
+ * every controller that failed has succeeded. An object that has never failed gets no condition and costs no request.
  */
+import { isServerStatus } from '../../client/status-error.ts';
 import { isRuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
 import { fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyTextOf, parseKey } from '../../object/object-key.ts';
+import { keyOf, keyTextOf, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ContextEnvironment } from '../context/reconcile-context.ts';
 import { fingerprintOf } from '../diagnostics/failure-message.ts';
@@ -15,6 +16,7 @@ import type { FailureReport } from '../diagnostics/failure-report.ts';
 import { isRefusedForGood, outcomeOfError, type ReconcileOutcome } from '../loop/reconcile-outcome.ts';
 import { asError } from '../loop/thrown-value.ts';
 import type { Sources } from '../sources/sources.ts';
+import { degradedMessage, namesController } from './degraded-message.ts';
 import { lacksStatusFields, StatusWriter } from './status-writer.ts';
 
 const TYPE = 'Degraded';
@@ -24,6 +26,7 @@ const CLEARED: ConditionInput = { type: TYPE, status: 'False', reason: 'Reconcil
 const MAX_MESSAGE_BYTES = 1_024;
 /** The write holds a worker, and the reconcile's own signal may have aborted already. */
 const WRITE_LIMIT_MS = 5_000;
+const maxAttempts = 10;
 
 export interface DegradedConditionPorts
   extends Pick<ContextEnvironment, 'spec' | 'client' | 'writer' | 'clock' | 'logger' | 'advice'> {
@@ -45,41 +48,65 @@ export class DegradedCondition {
   async update(item: QueueItem, outcome: ReconcileOutcome, leadership: Leadership): Promise<ReconcileOutcome> {
     const key = parseKey(item.key);
     const object = this.#ports.sources.get(key);
-    const wanted = object === undefined ? undefined : this.#change(object, item, outcome);
-    if (object === undefined || wanted === undefined) return outcome;
+    const failure = 'error' in outcome ? this.#ports.failures.messageForObject(item, outcome) : undefined;
+    const succeeded = !('error' in outcome) && outcome.type !== 'gone' && outcome.type !== 'skipped';
+    if (object === undefined || (failure === undefined && !succeeded)) return outcome;
     try {
-      await this.#write(object, wanted, leadership);
+      await this.#show(object, failure && fitText(failure, MAX_MESSAGE_BYTES), leadership);
     } catch (error) {
-      if (wanted === CLEARED) return outcomeOfError(asError(error), key.namespace);
+      if (succeeded) return outcomeOfError(asError(error), key.namespace);
       this.#logUnwritten(item.key, error);
     }
     return outcome;
   }
 
-  #change(object: KubeObject, item: QueueItem, outcome: ReconcileOutcome): ConditionInput | undefined {
+  /** Other controllers write the same condition, so each write demands the version from which it was computed. */
+  async #show(cached: KubeObject, failure: string | undefined, fence: Leadership): Promise<void> {
+    const { spec, client } = this.#ports;
+    let object: KubeObject | undefined = cached;
+    let signal: AbortSignal | undefined;
+    for (let attempt = 1; object !== undefined && object.metadata.uid === cached.metadata.uid; attempt++) {
+      const wanted = this.#change(object, failure);
+      if (wanted === undefined) return;
+      signal ??= AbortSignal.timeout(WRITE_LIMIT_MS);
+      // To name the author of another controller's line takes entries of `managedFields` that the cache may lack.
+      const present = degradedOf(object)?.message;
+      const mustRead =
+        attempt === 1 && present !== undefined && !namesController(present) && namesController(wanted.message ?? '');
+      try {
+        if (!mustRead) return await this.#write(object, wanted, { signal, fence });
+      } catch (error) {
+        if (!isServerStatus(error, 409) || attempt === maxAttempts) throw error;
+      }
+      object = await client.get(spec.kind, keyOf(cached), { signal });
+    }
+  }
+
+  #change(object: KubeObject, failure: string | undefined): ConditionInput | undefined {
     const present = degradedOf(object);
-    if (present !== undefined && present.reason !== FAILED) return undefined;
-    if (!('error' in outcome)) return present === undefined || outcome.type === 'gone' ? undefined : CLEARED;
-    const line = this.#ports.failures.messageForObject(item, outcome);
-    if (line === undefined) return undefined;
-    const message = fitText(line, MAX_MESSAGE_BYTES);
-    const isShown =
-      present !== undefined &&
-      present.observedGeneration === object.metadata.generation &&
-      fingerprintOf(present.message) === fingerprintOf(message);
+    if (present === undefined ? failure === undefined : present.reason !== FAILED) return undefined;
+    const message = degradedMessage(present?.message ?? '', failure, { spec: this.#ports.spec, object });
+    if (message === '') return present === undefined ? undefined : CLEARED;
+    const isCurrent = failure === undefined || present?.observedGeneration === object.metadata.generation;
+    const fingerprints = (lines: string): string => lines.split('\n').map(fingerprintOf).join('\n');
+    const isShown = present !== undefined && isCurrent && fingerprints(present.message) === fingerprints(message);
     return isShown ? undefined : { type: TYPE, status: 'True', reason: FAILED, message };
   }
 
-  async #write(object: KubeObject, condition: ConditionInput, fence: Leadership): Promise<void> {
+  async #write(
+    object: KubeObject,
+    condition: ConditionInput,
+    { signal, fence }: { readonly signal: AbortSignal; readonly fence: Leadership },
+  ): Promise<void> {
     const { spec, client, writer, clock } = this.#ports;
     const { kind, name: controller, fieldManager } = spec;
-    const signal = AbortSignal.timeout(WRITE_LIMIT_MS);
     const key = keyTextOf(object);
     const status = new StatusWriter({
       writer,
       clock,
       kind,
       object,
+      demandsVersion: true,
       exists: async () => (await client.get(kind, parseKey(key), { signal }))?.metadata.uid === object.metadata.uid,
       fieldManager,
       write: { controller, runOf: key, fieldManager, signal, fence },

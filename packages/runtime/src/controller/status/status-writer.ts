@@ -23,6 +23,8 @@ export interface StatusWriterOptions<T extends KubeObject> {
   readonly clock: Clock;
   readonly kind: ResourceKind<T>;
   readonly object: T;
+  /** The write fails with 409 unless the object is still at this resourceVersion. @default false */
+  readonly demandsVersion?: boolean;
   /** Whether the server has this very object now. */
   readonly exists: () => Promise<boolean>;
   readonly fieldManager: string;
@@ -61,11 +63,12 @@ export class StatusWriter<T extends KubeObject> {
   constructor(options: StatusWriterOptions<T>) {
     this.#options = options;
     const { kind, object, fieldManager } = options;
-    const { name = '', namespace, uid } = object.metadata;
+    const { name = '', namespace, uid, resourceVersion = '' } = object.metadata;
     const metadata = {
       name,
       ...(namespace === undefined ? {} : { namespace }),
       ...(uid === undefined ? {} : { uid }), // not of another object that took the name meanwhile
+      ...(options.demandsVersion === true ? { resourceVersion } : {}),
     };
     this.#conditions = statusOf(object).conditions ?? [];
     this.#earlier = withStatus(

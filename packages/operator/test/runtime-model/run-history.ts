@@ -1,0 +1,286 @@
+/** Runs one history against the embedded API server in virtual time, and shrinks a history that violates an invariant. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { ConfigMap, Namespace } from '@k8sop/builders';
+import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import {
+  type AnyKind,
+  HttpKubeClient,
+  type KubeObject,
+  type Logger,
+  type ObjectKey,
+  type Random,
+  seededRandom,
+  silentLogger,
+} from '@k8sop/runtime';
+import { ManualClock } from '@k8sop/runtime/testing';
+import type { History, SiteKey, Step } from './history.ts';
+import { Invariants, type Violation } from './invariants.ts';
+import { authOf, OperatorProcess } from './operator-process.ts';
+import { Database, Journal, Monitor, placesOf, Route, siteKinds, siteOperators } from './site-operator.ts';
+
+/** A request on loopback that opens a connection reaches the server within this many turns of the event loop. */
+const quietTurns = 6;
+/** Enough for a reconcile to time out, count as stuck, and show that. */
+const restSeconds = [1, 1, 2, 5, 5, 5];
+const user = { fieldManager: 'kubectl', signal: new AbortController().signal };
+const goOperator = { ...user, fieldManager: 'manager' };
+
+/** The violations of the first step that has any. */
+export async function runHistory(history: History, logger: Logger = silentLogger): Promise<readonly Violation[]> {
+  await using run = new Run(history, logger);
+  await run.start();
+  for (const step of history.steps) {
+    await run.perform(step);
+    if (run.violations.length > 0) return run.violations;
+  }
+  await run.finish();
+  return run.violations;
+}
+
+/** `history` without the steps that the violation does not need. */
+export async function shrink(history: History, { invariant }: Violation): Promise<History> {
+  let smallest = history;
+  for (const step of history.steps.toReversed()) {
+    const smaller = { ...smallest, steps: smallest.steps.filter((other) => other !== step) };
+    if ((await runHistory(smaller)).some((violation) => violation.invariant === invariant)) smallest = smaller;
+  }
+  return smallest;
+}
+
+class Run implements AsyncDisposable {
+  readonly #history: History;
+  readonly #logger: Logger;
+  readonly #clock = new ManualClock();
+  readonly #journal = new Journal();
+  readonly #random: Random;
+  readonly #invariants: Invariants;
+  readonly #faults: { remove(): void }[] = [];
+  #api!: ApiServer;
+  #client!: HttpKubeClient;
+  #process!: OperatorProcess;
+  #activity = 0;
+
+  constructor(history: History, logger: Logger) {
+    this.#history = history;
+    this.#logger = logger;
+    this.#random = seededRandom(history.seed);
+    this.#invariants = new Invariants(history.setup, history.release, this.#journal);
+  }
+
+  get violations(): readonly Violation[] {
+    return this.#invariants.violations;
+  }
+
+  async start(): Promise<void> {
+    const { seed, setup } = this.#history;
+    const clock = this.#clock;
+    this.#api = await startApiServer({
+      tls: false,
+      random: seed,
+      controllers: ['garbage-collector'],
+      tokens: { user: { name: 'user' }, operator: { name: 'operator' } },
+      clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
+      onChange: ({ before, after }) => this.#committed(before as KubeObject, after as KubeObject),
+    });
+    this.#client = new HttpKubeClient({ auth: authOf(this.#api, 'user') });
+    const extra = { database: [Database], routes: [Route], monitor: [], self: [] }[setup.extra];
+    for (const kind of [siteKinds[setup.scope], ...extra]) await this.#install(kind);
+    for (const name of ['one', 'two']) {
+      const served = name === 'one' || seed % 2 === 0 ? 'yes' : 'no';
+      await this.#client.create(Namespace, new Namespace(name).label('served', served).toJSON(), user);
+    }
+    await this.#settle();
+    this.#launch();
+    await this.#settle();
+  }
+
+  async perform(step: Step): Promise<void> {
+    this.#logger.info('step', { step });
+    await this.#act(step);
+    if (step.wait === 'second') await this.#wait(1);
+    if (step.wait === 'rest') await this.#rest();
+  }
+
+  /** A first resync may retry a page that was rejected. The second has nothing left to write. */
+  async finish(): Promise<void> {
+    const { writes, violations } = this.#invariants;
+    await this.#rest();
+    for (const _ of ['first', 'second']) {
+      writes.length = 0;
+      for (const resync of this.#journal.resyncs) resync();
+      await this.#wait(5);
+    }
+    if (writes.length > 0) violations.push({ invariant: 'no-writes', detail: `at rest it writes ${writes.join()}` });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#stop();
+    await this.#client[Symbol.asyncDispose]();
+    await this.#api.stop();
+  }
+
+  async #act(step: Step): Promise<void> {
+    switch (step.type) {
+      case 'selectNamespace': {
+        const metadata = { labels: { served: step.selected ? 'yes' : 'no' } };
+        return void (await this.#client.mergePatch(Namespace, { name: 'two' }, { metadata }, user));
+      }
+      case 'deny': {
+        const match = { verb: step.verb, path: this.#random.next() < 0.5 ? '/api/v1/' : '/apis/example.com/' };
+        return void this.#faults.push(this.#api.inject(match, { status: 403, times: step.times }));
+      }
+      case 'lag':
+        return this.#process.lag(step.kind);
+      case 'crash':
+        return void (this.#process.requestsLeft = step.afterRequests);
+      case 'release':
+        await this.#stop();
+        this.#invariants.release = step.release;
+        return this.#launch();
+      default:
+        // A denial or a deletion may come first.
+        return this.#actOnSite(step).catch((error: { code?: number }) => {
+          if (![403, 404, 409].includes(error.code ?? 0)) throw error;
+        });
+    }
+  }
+
+  async #actOnSite(step: Extract<Step, { site: SiteKey }>): Promise<void> {
+    const Site = siteKinds[this.#history.setup.scope];
+    const key: ObjectKey = Site.namespaced ? step.site : { name: step.site.name };
+    const site = this.#invariants.find('Site', key.namespace, key.name);
+    const patch = async (change: object): Promise<void> =>
+      void (await this.#client.mergePatch(Site, key, change, user));
+    const pageKey = (name: string) => ({
+      name,
+      namespace: placesOf(name, key.namespace, [step.site.namespace])[0] ?? '',
+    });
+    switch (step.type) {
+      case 'edit': {
+        if (site !== undefined) return patch({ spec: step.spec });
+        const object = { ...typeOf(Site), metadata: { ...key, labels: { shard: 'a' } }, spec: step.spec };
+        return void (await this.#client.create(Site, object, step.by === 'user' ? user : goOperator));
+      }
+      case 'relabel':
+        return patch({ metadata: { labels: { shard: step.shard } } });
+      case 'pause':
+        return patch({ metadata: { annotations: { 'k8sop.dev/paused': step.paused ? 'repair' : null } } });
+      case 'delete':
+        return void (await this.#client.delete(Site, key, { ...user, propagationPolicy: step.propagationPolicy }));
+      case 'namesake':
+        return this.#createNamesake(pageKey(step.page), step.creator, site);
+      case 'deletePage':
+        return void (await this.#client.delete(ConfigMap, pageKey(step.page), user));
+      case 'protectPage': {
+        const { namespace, name } = pageKey(step.page);
+        this.#invariants.protectedPages.add(`${namespace}/${name}`);
+        return void this.#api.inject({ verb: 'delete', resource: 'configmaps', namespace, name }, { status: 403 });
+      }
+      case 'extra':
+        return this.#changeExtra({ namespace: key.namespace ?? 'one', name: key.name }, step.on);
+    }
+  }
+
+  async #createNamesake(
+    key: SiteKey,
+    creator: Extract<Step, { type: 'namesake' }>['creator'],
+    site: KubeObject | undefined,
+  ): Promise<void> {
+    const isInScope = site !== undefined && (site.metadata.namespace ?? key.namespace) === key.namespace;
+    if (creator === 'earlier' && !isInScope) return;
+    const owner = { other: this.#invariants.find('Namespace', undefined, 'one'), earlier: site }[creator as string];
+    const { name = '', uid = '' } = owner?.metadata ?? {};
+    const metadata = owner ? { ...key, ownerReferences: [{ ...typeOf(owner), name, uid, controller: true }] } : key;
+    const map = { ...typeOf(ConfigMap), metadata, ...(creator === 'empty' ? {} : { data: { theirs: 'only copy' } }) };
+    const by = ['user', 'empty', 'annotated'].includes(creator) ? user : goOperator;
+    // Timestamps have whole seconds, so they cannot order the creation and a write within the same second.
+    await this.#settle();
+    const { object } = await this.#client.create(ConfigMap, map, by);
+    this.#invariants.creators.set(object.metadata.uid, creator);
+    this.#clock.advance(1_000);
+    if (creator === 'annotated')
+      await this.#client.mergePatch(ConfigMap, key, { metadata: { annotations: { theirs: 'yes' } } }, goOperator);
+  }
+
+  async #changeExtra(key: SiteKey, on: boolean): Promise<void> {
+    const { extra } = this.#history.setup;
+    const route = { name: key.name, namespace: 'two' };
+    if (extra === 'monitor') await this.#install(Monitor);
+    else if (extra === 'routes' && !on) await this.#client.delete(Route, route, user);
+    else if (extra === 'routes')
+      await this.#client.create(Route, { ...typeOf(Route), metadata: route, spec: {} } as KubeObject, user);
+    else if (extra === 'database') {
+      const observedGeneration = this.#invariants.find('Database', key.namespace, key.name)?.metadata.generation;
+      const ready = on ? { status: 'True', reason: 'Running' } : { status: 'False', reason: 'quota-exceeded' };
+      const status = { conditions: [{ type: 'Ready', observedGeneration, ...ready }] };
+      await this.#client.mergePatch(Database, key, { status }, { ...user, subresource: 'status' });
+    }
+  }
+
+  async #install(kind: typeof Route): Promise<void> {
+    await this.#client.create(CustomResourceDefinition as AnyKind, kind.crd().toJSON(), user);
+  }
+
+  /** The server traces a request right after its commits. A commit without a request is that of the garbage collector. */
+  #committed(before: KubeObject | undefined, after: KubeObject | undefined): void {
+    this.#activity++;
+    this.#api?.trace.clear();
+    queueMicrotask(() => {
+      this.#invariants.observe(before, after, this.#api?.trace.requests()[0]?.user === 'operator');
+    });
+  }
+
+  #launch(): void {
+    const operators = siteOperators(this.#history.setup, this.#invariants.release, this.#journal);
+    const ports = { api: this.#api, clock: this.#clock, random: this.#random, logger: this.#logger };
+    this.#process = new OperatorProcess(operators, { ...ports, onRequest: () => this.#activity++ });
+  }
+
+  async #stop(): Promise<void> {
+    this.#process.crash();
+    this.#wakeHanging();
+    const stopped = this.#process.stopped.then(() => true);
+    while (!(await Promise.race([stopped, nextTurn(false)]))) this.#clock.advance(0);
+  }
+
+  #wakeHanging(): void {
+    for (const resume of this.#journal.hanging.splice(0)) resume();
+  }
+
+  /** Ends all passing faults, waits until the operator has nothing left to do, and checks the invariants. */
+  async #rest(): Promise<void> {
+    await this.#wait(1);
+    this.#process.requestsLeft = Number.POSITIVE_INFINITY;
+    this.#process.catchUp();
+    for (const fault of this.#faults.splice(0)) fault.remove();
+    await this.#settle();
+    this.#wakeHanging();
+    for (const seconds of restSeconds) await this.#wait(seconds);
+    this.#invariants.checkAtRest();
+  }
+
+  async #wait(seconds: number): Promise<void> {
+    await this.#settle();
+    this.#clock.advance(seconds * 1_000);
+    await this.#settle();
+  }
+
+  /** Waits until nothing happens without time passing. A crashed operator is restarted. */
+  async #settle(): Promise<void> {
+    for (let quiet = 0; quiet < quietTurns; ) {
+      const before = this.#activity;
+      this.#clock.advance(0);
+      await nextTurn();
+      if (this.#process?.hasCrashed) await this.#stop().then(() => this.#launch());
+      quiet = this.#activity === before ? quiet + 1 : 0;
+    }
+  }
+}
+
+function typeOf({
+  apiVersion,
+  kind,
+}: Pick<KubeObject, 'apiVersion' | 'kind'>): Pick<KubeObject, 'apiVersion' | 'kind'> {
+  return { apiVersion, kind };
+}
