@@ -42,7 +42,7 @@ const shorter: Plugin = {
       mangle: true,
       keep_classnames: true,
       keep_fnames: true,
-      format: { ascii_only: true }, // other text takes longer to read
+      format: { ascii_only: true }, // non-ASCII source takes longer to parse
       sourceMap: { content: map as SourceMapOptions['content'] },
     });
     return { code: shortCode, map: shortMap };

@@ -97,7 +97,10 @@ function compileCost(): { tscMs: number; tscPlainMs: number; tscRatio: number } 
   }
 }
 
-/** Peers, installed for the length of the bench; a peer that cannot be had is left out. `--no-peers` skips them. */
+/**
+ * Peers, installed for the duration of the benchmark; a peer that cannot be installed is left out. `--no-peers` skips
+ * them.
+ */
 function peers(): Record<string, ImportCost & { readonly installedMb: number }> {
   const found: Record<string, ImportCost & { readonly installedMb: number }> = {};
   if (process.argv.includes('--no-peers')) return found;

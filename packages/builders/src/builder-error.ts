@@ -39,7 +39,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** Takes a problem. Checks report all they find; none throws. */
+/** Receives a problem. Checks report all they find; none throws. */
 export type Report = (code: ProblemCode, path: string, message: string) => void;
 
 /**

@@ -149,11 +149,11 @@ export abstract class Fluent<T extends object, M extends string = never> {
     try {
       attempt('toJSON()', () => this.check(read, report));
     } catch (error) {
-      if (unreadable.length === 0) throw error; // what is missing is told, and the rest cannot be checked without it
+      if (unreadable.length === 0) throw error; // the missing fields are reported, and the rest cannot be checked without them
     }
     if (problems.length === 0 && unreadable.length === 0) return object;
-    const told = new Set(problems.map(({ path }) => dotted(path)));
-    problems.push(...unreadable.filter(({ path }) => !told.has(dotted(path))));
+    const reported = new Set(problems.map(({ path }) => dotted(path)));
+    problems.push(...unreadable.filter(({ path }) => !reported.has(dotted(path))));
     throw new BuilderError(this.subject(object), problems);
   }
 
@@ -170,13 +170,13 @@ export abstract class Fluent<T extends object, M extends string = never> {
   /** The type in the Kubernetes API, in the grammar of `schema/definitions.ts`: `@core.Container`, or `a` for custom resources. */
   protected abstract get apiType(): string;
 
-  /** Fills in what follows from the typed calls. */
+  /** Fills in the values derived from the typed calls. */
   protected derive(_draft: T): void {}
 
   /** Reports everything that Kubernetes would reject. */
   protected check(_object: T, _report: Report): void {}
 
-  /** How error messages call this object. */
+  /** The object's name in error messages. */
   protected abstract subject(object: T): string;
 
   /** A copy in which `fields` replace those of the same name; undefined ones are ignored. */
@@ -200,7 +200,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
     return this.change({ fields: structuredClone(object), lifted: true });
   }
 
-  /** Throws for values of a wrong type in typed calls. What was derived from them would only be wrong in more places. */
+  /** Throws for values of a wrong type in typed calls. Values derived from them would only repeat the error. */
   private checkFields(): void {
     const { fields, lifted, problems } = this.state;
     if (lifted) return;
@@ -233,7 +233,7 @@ function mustBeFunction(value: unknown, call: string): void {
     throw refusal(call, `${show(value)} is not a function; pass one that takes the builder`);
 }
 
-/** @throws TypeError for cycles, functions and integers without bounds, which JSON doesn't have. */
+/** @throws TypeError for cycles, functions and bigints, which JSON doesn't have. */
 function plainCopy<T>(value: T): T {
   JSON.stringify(value);
   return structuredClone(value);
@@ -247,7 +247,7 @@ function isTypeProblem({ code }: Problem): boolean {
   return code === 'TYPE';
 }
 
-/** The error for an object whose name, too, may be anything: a number without bounds has no text. */
+/** The error for an object whose name may be invalid too, such as a bigint, which cannot be serialised. */
 function unreadableError(subject: () => string, problems: readonly Problem[]): BuilderError {
   try {
     return new BuilderError(subject(), problems);

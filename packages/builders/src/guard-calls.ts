@@ -54,11 +54,11 @@ function guard(method: Method, name: string, needed: number): Method {
   const guarded: Method = function guarded(this: unknown, ...args) {
     const wrong = args.indexOf(null);
     if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or omit the call`);
-    if (args.length > 0 && args.length < needed && args.every(isThere)) {
+    if (args.length > 0 && args.length < needed && args.every(isDefined)) {
       throw refusal(`.${name}()`, `argument ${args.length + 1} is missing; pass a value, or omit the call`);
     }
-    const isSaid = needed === 1 ? args.length === 0 || args.some(isThere) : args.slice(0, needed).every(isThere);
-    if (!isSaid) return this;
+    const isSet = needed === 1 ? args.length === 0 || args.some(isDefined) : args.slice(0, needed).every(isDefined);
+    if (!isSet) return this;
     try {
       return method.apply(this, args);
     } catch (error) {
@@ -76,7 +76,9 @@ function guard(method: Method, name: string, needed: number): Method {
 
 const advice = 'pass the types that the method declares; from(object) turns a plain object into a builder';
 
-/** Runs the body of a static method: what it trips over is an argument that the declaration of `call` doesn't allow. */
+/**
+ * Runs the body of a static method: any error is blamed on an argument that the declaration of `call` doesn't allow.
+ */
 export function attempt<T>(call: string, build: () => T): T {
   try {
     return build();
@@ -87,7 +89,7 @@ export function attempt<T>(call: string, build: () => T): T {
   }
 }
 
-/** The items of a list, as a new one. Text is refused, never cut into letters. */
+/** The items of a list, as a new list. A string is rejected, never split into characters. */
 export function listOf<T>(values: readonly T[]): T[] {
   if (typeof values === 'string') throw new ArgumentError('a list', `a string is not a list; write ['a', 'b']`);
   return [...values];
@@ -99,7 +101,7 @@ export function optionsOf<T extends object | undefined>(options: T, call = 'opti
   throw new ArgumentError(call, `${show(options)} is not an object; write { field: value }`);
 }
 
-function isThere(value: unknown): boolean {
+function isDefined(value: unknown): boolean {
   return value !== undefined;
 }
 
@@ -118,7 +120,7 @@ export function refusal(call: string, message: string): BuilderError {
   return new BuilderError(call, [{ code: 'TYPE', path: '', message }]);
 }
 
-/** The kind of value; content only where it can be no secret. */
+/** The type of a value; its content only if that cannot be a secret. */
 export function show(value: unknown): string {
   if (value === undefined || value === null || typeof value === 'number' || typeof value === 'boolean')
     return String(value);

@@ -1,7 +1,7 @@
-/** In which order objects are installed: what others refer to comes first. */
+/** The installation order: objects that others refer to come first. */
 import type { KubeObject } from './kinds/kind.ts';
 
-const ORDER: readonly (readonly string[])[] = [
+const order: readonly (readonly string[])[] = [
   ['Namespace'],
   ['CustomResourceDefinition'],
   ['PriorityClass', 'StorageClass', 'IngressClass', 'RuntimeClass', 'LimitRange', 'ResourceQuota'],
@@ -15,12 +15,12 @@ const ORDER: readonly (readonly string[])[] = [
 ];
 
 const rankByKind: ReadonlyMap<string, number> = new Map(
-  ORDER.flatMap((kinds, rank) => kinds.map((kind) => [kind, rank] as const)),
+  order.flatMap((kinds, rank) => kinds.map((kind) => [kind, rank] as const)),
 );
 
 /** Place of the object's kind, from 0; kinds that are not listed, such as custom resources, come last. */
 export function installRank({ kind }: KubeObject): number {
-  return rankByKind.get(kind) ?? ORDER.length;
+  return rankByKind.get(kind) ?? order.length;
 }
 
 /** The objects in installation order; objects of equal rank keep theirs. */

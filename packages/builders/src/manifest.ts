@@ -146,7 +146,7 @@ export abstract class NamespacedManifest<T extends KubeObject, M extends string 
   }
 }
 
-/** The name itself, or the name of the object a builder makes. */
+/** The name itself, or the name of the object of a builder. */
 export function nameOf<N extends Named | undefined>(named: N): string | Extract<N, undefined>;
 export function nameOf(named: Named | undefined): string | undefined {
   if (named === undefined) return undefined;
@@ -157,7 +157,10 @@ export function nameOf(named: Named | undefined): string | undefined {
   throw new ArgumentError('a name', `${show(named)} is not a name; pass a string, or the builder of the object`);
 }
 
-/** Undefined instead of an empty map: API servers store none, and take each apply of one to a custom resource for a change. */
+/**
+ * Returns undefined instead of an empty map. API servers do not store empty maps, so each apply of one to a custom
+ * resource counts as a change.
+ */
 function added(
   present: Readonly<Record<string, string>> | undefined,
   more: StringEntries | undefined,

@@ -29,13 +29,13 @@ describe('manifests', () => {
     [{ apiVersion: 'v1', kind: 'List', items: [widget, 'x'] }, '[1][1]'],
     [{ toJSON: () => ({ a: 1 }) }, '[1]'],
     [new Date(0), '[1]'],
-  ])('plain JavaScript that passes %j gets the place told', (item, path) => {
+  ])('reports the path of %j passed from plain JavaScript', (item, path) => {
     expect(() => manifests(web, item as never)).toThrow(
       expect.objectContaining({ code: 'BUILDER_INVALID', problems: [expect.objectContaining({ code: 'TYPE', path })] }),
     );
   });
 
-  it('takes a list of one kind, whose items may leave out what the list says', () => {
+  it('accepts a typed list whose items omit apiVersion and kind', () => {
     const items = [{ metadata: { name: 'a' } }, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'b' } }];
     const list = { apiVersion: 'v1', kind: 'ConfigMapList', metadata: {}, items };
     expect(manifests(list as never).objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).toEqual([
@@ -44,7 +44,7 @@ describe('manifests', () => {
     ]);
   });
 
-  it('installs quotas and limits before the workloads that they hold for', () => {
+  it('installs quotas and limits before the workloads that they apply to', () => {
     const quota: KubeObject = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q' } };
     const limits: KubeObject = { apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'l' } };
     expect(manifests(web, quota, limits).objects.map(({ kind }) => kind)).toEqual([
@@ -73,7 +73,7 @@ describe('manifests', () => {
     ]);
   });
 
-  it('takes bundles and lists apart', () => {
+  it('flattens bundles and lists', () => {
     const list = { apiVersion: 'v1', kind: 'List', metadata: {}, items: [widget] };
     expect(manifests(manifests(web), list).objects.map(({ kind }) => kind)).toEqual(['Deployment', 'Widget']);
   });
@@ -90,7 +90,7 @@ describe('manifests', () => {
     );
   });
 
-  it('refuses an object that occurs twice, and lists the problems of all members in one error', () => {
+  it('rejects an object that occurs twice, and lists the problems of all members in one error', () => {
     const broken = new Deployment('Web!').container(new Container('app', 'nginx:1').port(0));
     expect(() => manifests(service, broken, service, new Service('web').port(81))).toThrow(
       expect.objectContaining({

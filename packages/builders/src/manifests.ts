@@ -138,7 +138,7 @@ function isObjectList(value: unknown): value is ObjectList {
   return typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items) && metadata?.name === undefined;
 }
 
-/** TypeScript checks it; plain JavaScript and what `toJSON` of others yields are looked at here. */
+/** A run-time check, for plain JavaScript and for the result of a foreign `toJSON`. */
 function isKubeObject(value: unknown): value is KubeObject {
   const { apiVersion, kind, metadata } = (value ?? {}) as Partial<KubeObject>;
   return (

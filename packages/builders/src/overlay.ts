@@ -1,10 +1,10 @@
-/** Fields over fields. An optional value that is handed on says nothing when it is undefined. */
+/** Overlays fields on an object. An undefined value leaves the field unchanged. */
 import { setField } from './own-field.ts';
 
 /** Any of the fields of `T`, each of which may be undefined. */
 export type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
-/** `base` with the fields of `change` that are there. */
+/** `base` with the fields of `change` that are defined. */
 export function overlay<T extends object>(base: T, change: Optional<T>): T {
   const copy = { ...base };
   for (const name of Object.keys(change)) {

@@ -1,4 +1,4 @@
-/** Programs whose objects some API server from 1.26 on takes: builders leave them to it. */
+/** Objects that some API server from 1.26 on accepts. The builders must not reject them. */
 import {
   ClusterRoleBinding,
   Container,
@@ -54,7 +54,7 @@ it.each<[string, { toJSON(): unknown }]>([
   ],
   ['a name beside an address', new Service('s').port(80).set('spec.externalName', 'a.example')],
   [
-    'a budget that says nothing',
+    'a PodDisruptionBudget with an empty spec',
     PodDisruptionBudget.from({ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'b' } }),
   ],
   [
@@ -77,14 +77,14 @@ it.each<[string, { toJSON(): unknown }]>([
   ['a Service that begins with a digit, from 1.36 on', new Service('1st').port(80)],
   ['two families of a headless service', new Service('s').port(80).headless().ipFamilies(['IPv4', 'IPv6'])],
   ['a StatefulSet with a dot, before 1.27', new StatefulSet('a.b', 'db').container(app)],
-  ['a StatefulSet whose pods may never come', new StatefulSet('s'.repeat(60), 'db').container(app)],
+  ['a StatefulSet whose pods may be rejected', new StatefulSet('s'.repeat(60), 'db').container(app)],
   ['a field of the other webhooks, which is dropped', new ValidatingWebhookConfiguration('w').webhook(hook)],
   ['a resize policy where resizing is off', new Job('j').container(app.resizePolicy('cpu', 'RestartContainer'))],
   ['an autoscaler with a later source', scaler.set('spec.metrics', [{ type: 'Queue', queue: {} } as never])],
   ['a device where these are off', new Deployment('w').container(app.resources(new Resources().claim('gpu')))],
   ['a limit for each index where these are off', new Job('j').container(app).set('spec.backoffLimitPerIndex', 1)],
   ['one field of a custom resource that others own, too', App.builder('a').merge({ spec: { replicas: 3 } })],
-  ['a value that was stored before its limit came', App.builder('a').spec({ image: 'a', replicas: 9 })],
+  ['a value that was stored before its limit was added', App.builder('a').spec({ image: 'a', replicas: 9 })],
 ])('%s', (_what, builder) => {
   expect(() => builder.toJSON()).not.toThrow();
 });

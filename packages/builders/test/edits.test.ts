@@ -79,7 +79,7 @@ describe('escape hatches', () => {
     ]);
   });
 
-  it('merge knows the keyed lists of a value as well as of the object that holds it', () => {
+  it('merge uses merge keys for a nested builder as it does for the whole object', () => {
     const container = app.merge({ ports: [{ containerPort: 9090 }] });
     expect(container.toJSON().ports).toEqual([{ containerPort: 8080, name: 'http' }, { containerPort: 9090 }]);
     const resources = new Resources().claim('gpu').merge({ claims: [{ name: 'nic' }] });
@@ -115,7 +115,7 @@ describe('escape hatches', () => {
       expect(JSON.stringify(pod(patch))).not.toContain('$');
     });
 
-    it('keep only what $retainKeys names, and take values out of plain lists', () => {
+    it('keeps only the fields in $retainKeys, and deletes values from primitive lists', () => {
       const rolling = web.rollingUpdate({ maxSurge: 1 }).set('metadata.finalizers', ['a.io/x', 'a.io/y']);
       const merged = rolling.merge({
         metadata: { '$deleteFromPrimitiveList/finalizers': ['a.io/x'] },
@@ -125,7 +125,7 @@ describe('escape hatches', () => {
       expect(merged.toJSON().metadata.finalizers).toEqual(['a.io/y']);
     });
 
-    it('take what the object lacks as it is, so that items of a new list may share a key', () => {
+    it('copies a list that the object lacks as is, so its items may share a key', () => {
       const ports = [
         { containerPort: 53, protocol: 'UDP' },
         { containerPort: 53, protocol: 'TCP' },
@@ -141,7 +141,7 @@ describe('escape hatches', () => {
     it.each([
       [{ containers: [{ name: 'app', $patch: 'drop' }] }, 'Unknown patch type: "drop"'],
       [{ containers: [{ image: 'secret' }] }, 'a list item lacks its merge key'],
-    ])('refuse %j', (patch, message) => {
+    ])('rejects %j', (patch, message) => {
       expect(() => pod(patch)).toThrow(message);
     });
   });
@@ -158,7 +158,7 @@ describe('escape hatches', () => {
     expect(config.toJSON().metadata.annotations).toEqual({ 'example.com/x': '2' });
   });
 
-  it('containers have them, too', () => {
+  it('work on containers too', () => {
     expect(app.edit((draft) => void (draft.image = 'nginx:2')).toJSON().image).toBe('nginx:2');
   });
 });
@@ -198,14 +198,14 @@ describe('immutability', () => {
     expect(selector.toJSON()).toEqual({ matchLabels: { app: 'web' } });
   });
 
-  it('when and pipe keep a chain going', () => {
+  it('when and pipe are chainable', () => {
     const scale = (deployment: typeof web): typeof web => deployment.replicas(4);
     expect(web.when(true, scale).toJSON().spec?.replicas).toBe(4);
     expect(web.when(false, scale).toJSON().spec).not.toHaveProperty('replicas');
     expect(web.pipe(scale).toJSON().spec?.replicas).toBe(4);
   });
 
-  it('unasked empties are left out, asked ones stay', () => {
+  it('omits empty values unless they were set explicitly', () => {
     const plain = new Container('a', 'a:1').command(['x']).command([]).args([]).resources(new Resources());
     expect(plain.toJSON()).toEqual({ name: 'a', image: 'a:1' });
     expect(new ConfigMap('c').labels({}).annotations({}).toJSON().metadata).toEqual({ name: 'c' });
@@ -219,7 +219,7 @@ describe('immutability', () => {
 });
 
 describe('lifting', () => {
-  it('from keeps unknown fields and empties and derives nothing', () => {
+  it('from keeps unknown fields and empty values and derives nothing', () => {
     const object = {
       apiVersion: 'apps/v1' as const,
       kind: 'Deployment' as const,
@@ -275,7 +275,7 @@ describe('wiring', () => {
     expect(NetworkPolicy.selecting(shop).denyAllIngress().toJSON().spec?.podSelector).toEqual(selector);
   });
 
-  it('builders stand for their names', () => {
+  it('accepts a builder in place of its name', () => {
     const account = new ServiceAccount('web').namespace('shop');
     const claim = new PersistentVolumeClaim('data', '1Gi');
     const secret = new Secret('db').data('password', 'x');
@@ -299,7 +299,7 @@ describe('wiring', () => {
   });
 });
 
-describe('what edits may not do', () => {
+describe('unsafe and invalid edits', () => {
   const web = new Deployment('web').container(new Container('app', 'nginx:1'));
   const loose = web as unknown as Record<string, (...args: unknown[]) => { toJSON(): unknown }>;
 
@@ -320,11 +320,11 @@ describe('what edits may not do', () => {
     [{ op: 'remove' }, 'path must be a JSON pointer'],
     [{ op: 'move', path: '/a' }, 'there is nothing at undefined'],
     [null, 'must be an object with op and path'],
-  ])('patch([%j]) says that %s', (operation, message) => {
+  ])('patch([%j]) reports that %s', (operation, message) => {
     expect(() => loose['patch']?.([operation]).toJSON()).toThrow(message);
   });
 
-  it('an error thrown by an edit is that error', () => {
+  it('rethrows an error from an edit unchanged', () => {
     const mine = new Error('mine');
     const broken = web.edit(() => {
       throw mine;
@@ -332,7 +332,7 @@ describe('what edits may not do', () => {
     expect(() => broken.toJSON()).toThrow(mine);
   });
 
-  it('values that JSON lacks are refused by the call, and dates are their text', () => {
+  it('rejects non-JSON values in the call, and serializes dates', () => {
     const cycle: Record<string, unknown> = {};
     cycle['self'] = cycle;
     expect(() => loose['set']?.('spec.x', cycle)).toThrow(/\.set\(\).*circular/s);

@@ -1,4 +1,4 @@
-/** From YAML to code. The printed modules lie in `gen/`, where the type checker sees them. */
+/** From YAML to code. The printed modules are in `gen/`, where the type checker sees them. */
 import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -79,7 +79,7 @@ const differing = {
 };
 
 describe('k8sop-manifests import', () => {
-  it('prints code that makes the same objects', async () => {
+  it('prints code that builds the same objects', async () => {
     const golden = Object.values(goldenPrograms).map((program) => program.toJSON() as KubeObject);
     const { code, out } = await run('import', toYamlDocuments(golden));
     expect(code).toBe(0);
@@ -105,13 +105,13 @@ describe('k8sop-manifests import', () => {
     expect(await objectsOf(out)).toEqual([{ ...custom, spec }]);
   });
 
-  it('keeps a field that the API does not have, and names it', async () => {
+  it('keeps an unknown field and reports it', async () => {
     const { out, err } = await run('import', JSON.stringify(typo));
     expect(out).toContain('prots: [{ port: 80 }]');
     expect(err).toContain('Service "typo" spec.prots: there is no field "prots"; did you mean "ports"?');
   });
 
-  it('reads the last of two equal keys, as kubectl does, and names them', async () => {
+  it('reads the last of two equal keys, as kubectl does, and reports them', async () => {
     const data = 'data:\n  a: "1"\n  b: "2"\n  a: "3"\n';
     const { code, out, err } = await run('import', `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n${data}`);
     expect([code, out]).toEqual([0, expect.stringContaining("new ConfigMap('a').data('a', '3').data('b', '2');")]);
@@ -138,7 +138,7 @@ describe('k8sop-manifests import', () => {
     expect(await objectsOf((await run('import', content)).out)).toEqual([map('a'), map('b')]);
   });
 
-  it('names a value that the API cannot read', async () => {
+  it('reports a value that the API server cannot decode', async () => {
     const service = { ...typo, spec: { ports: [{ port: '80' }] } };
     const { code, err } = await run('import', JSON.stringify(service));
     expect([code, err]).toEqual([
@@ -151,13 +151,13 @@ describe('k8sop-manifests import', () => {
     ['extensions/v1beta1 Ingress', 'networking.k8s.io/v1 Ingress'],
     ['autoscaling/v2beta2 HorizontalPodAutoscaler', 'autoscaling/v2 HorizontalPodAutoscaler'],
     ['v1 configmap', 'v1 ConfigMap'],
-  ])('says where %s went: %s', async (name, near) => {
+  ])('for %s, suggests %s', async (name, near) => {
     const [apiVersion, kind] = name.split(' ');
     const { code, err } = await run('import', JSON.stringify({ apiVersion, kind, metadata: { name: 'a' } }));
     expect([code, err]).toEqual([0, `k8sop-manifests: ${kind} "a": there is no ${name}; did you mean ${near}?\n`]);
   });
 
-  it('takes kinds that others define in groups of Kubernetes', async () => {
+  it('accepts third-party kinds in *.k8s.io groups', async () => {
     const gateway = { ...custom, apiVersion: 'gateway.networking.k8s.io/v1', kind: 'Gateway' };
     expect(await run('import', JSON.stringify(gateway))).toMatchObject({ code: 0, err: '' });
   });
@@ -165,17 +165,17 @@ describe('k8sop-manifests import', () => {
   it.each([
     { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'a' } },
     { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' }, spec: { ports: 3 } },
-  ])('keeps an incomplete or mistyped $kind, for the builder to name what is wrong', async (object) => {
+  ])('keeps an incomplete or mistyped $kind, for the builder to report the problem', async (object) => {
     const { code, out } = await run('import', JSON.stringify(object));
     expect([code, out]).toEqual([0, expect.stringContaining(`${object.kind}.from({`) as string]);
   });
 
-  it('lets no file write code', async () => {
+  it('does not let the input inject code', async () => {
     const object = { ...custom, kind: 'Thing = 1; throw new Error(); //' };
     expect(await objectsOf((await run('import', JSON.stringify(object))).out)).toEqual([object]);
   });
 
-  it('says what the API takes in the types of the builders', async () => {
+  it('converts values that the API accepts to the types of the builders', async () => {
     const container = { name: 'a', image: 'a:1', resources: { requests: { cpu: 1, memory: 2.5 } }, ports: null };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec: { containers: [container] } };
     const ports = [
@@ -189,7 +189,7 @@ describe('k8sop-manifests import', () => {
     expect(out).toContain(".port(81, undefined, { name: 'more' })");
   });
 
-  it('prints short code for what charts make', async () => {
+  it('prints short code for Helm chart output', async () => {
     const [selector, chart] = [{ 'app.kubernetes.io/name': 'web' }, { 'helm.sh/chart': 'web-1.2.3' }];
     const metadata = { name: 'web', labels: { ...chart, ...selector } };
     const container = {
@@ -227,13 +227,13 @@ export const webStatefulSet = new StatefulSet('web', 'web')
 `);
   });
 
-  it('leaves out the namespace of a kind that has none, as servers do', async () => {
+  it('omits the namespace of a cluster-scoped kind, as the API server does', async () => {
     const metadata = { name: 'a', namespace: 'shop' };
     const role = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata, rules: [] };
     expect((await run('import', JSON.stringify(role))).out).toContain("new ClusterRole('a')");
   });
 
-  it('prints text for the text of a Secret, whichever way the file has it', async () => {
+  it('prints Secret values as plain text, from data or stringData', async () => {
     const [data, stringData] = [{ a: 'b25l' }, { b: 'two' }];
     const { out } = await run(
       'import',
@@ -242,7 +242,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     expect(out).toContain("new Secret('a').data('a', 'one').data('b', 'two');");
   });
 
-  it('leaves out what a server added', async () => {
+  it('omits server-set metadata and status', async () => {
     const metadata = { name: 'a', uid: 'u', resourceVersion: '1', creationTimestamp: null, managedFields: [] };
     const { out } = await run('import', JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata, status: {} }));
     expect(out).toContain("\nexport const aNamespace = new Namespace('a');\n");
@@ -251,7 +251,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
   it.each([
     ['10.96.1.2', '.port(80).clusterIp();'],
     ['None', '.port(80).headless();'],
-  ])('leaves out the address that a server gave to a Service: %s', async (clusterIP, calls) => {
+  ])('omits the allocated cluster IP of a Service: %s', async (clusterIP, calls) => {
     const spec = {
       type: 'ClusterIP',
       clusterIP,
@@ -264,7 +264,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     expect(out).toContain(`new Service('a')${calls}`);
   });
 
-  it('leaves out what a server fills in', async () => {
+  it('omits server defaults', async () => {
     const probe = { tcpSocket: { port: 80 }, failureThreshold: 3, periodSeconds: 5, successThreshold: 1 };
     const container = {
       name: 'a',
@@ -290,7 +290,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
 `);
   });
 
-  it('leaves out the selector and labels that a server gave to a Job', async () => {
+  it('omits the generated selector and labels of a Job', async () => {
     const labels = { 'batch.kubernetes.io/controller-uid': 'u', 'job-name': 'a', app: 'a' };
     const template = {
       metadata: { labels },
@@ -302,7 +302,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     expect(out).toContain("new Job('a').container(new Container('a', 'a:1'));");
   });
 
-  it('leaves out the volume that was found for a claim', async () => {
+  it('omits the bound volume of a PVC', async () => {
     const annotations = { 'pv.kubernetes.io/bind-completed': 'yes', 'pv.kubernetes.io/bound-by-controller': 'yes' };
     const resources = { requests: { storage: '1Gi' } };
     const spec = { accessModes: ['ReadWriteOnce'], resources, volumeMode: 'Filesystem', volumeName: 'pvc-1' };
@@ -354,11 +354,11 @@ export const webStatefulSet = new StatefulSet('web', 'web')
       'Excessive alias count',
     ],
     [Buffer.from('a: gr\xfcn', 'latin1'), 'input.yaml is not UTF-8 text; save it as UTF-8'],
-  ])('refuses %j', async (content, message) => {
+  ])('rejects %j', async (content, message) => {
     expect(await run('import', content)).toMatchObject({ code: 1, err: expect.stringContaining(message) as string });
   });
 
-  it('explains itself', async () => {
+  it('prints usage for --help', async () => {
     let out = '';
     const code = await runManifests(['import', '--help'], { out: (text) => void (out += text), err: () => undefined });
     expect([code, out]).toEqual([0, expect.stringContaining('usage: k8sop-manifests import FILE.yaml')]);
@@ -428,13 +428,13 @@ describe('k8sop-manifests types', () => {
   it.each([
     [{ names: undefined }, 'CustomResourceDefinition "certificates.a.example" spec.names: a value is required'],
     [{ versions: [{ name: 'v1', served: true, storage: true }] }, '"certificates.a.example" has no schema for v1'],
-  ])('refuses an incomplete definition: %j', async (part, message) => {
+  ])('rejects an incomplete CRD: %j', async (part, message) => {
     const whole = definition('a.example', []) as { readonly spec: object };
     const { code, err } = await run('types', JSON.stringify({ ...whole, spec: { ...whole.spec, ...part } }));
     expect([code, err]).toEqual([1, expect.stringContaining(message)]);
   });
 
-  it('says when there is no definition', async () => {
+  it('reports an input without a CRD', async () => {
     const { code, err } = await run('types', JSON.stringify(lease));
     expect([code, err]).toEqual([1, expect.stringContaining('the input contains no CustomResourceDefinition')]);
   });

@@ -12,7 +12,7 @@ const classes = Object.values(builders).filter(
 );
 
 describe('kinds', () => {
-  it('hold every kind the API stores, none of them twice', () => {
+  it('include every stored kind once', () => {
     const names = kinds.builtInKinds.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`);
     expect(names).toHaveLength(88);
     expect(new Set(names).size).toBe(88);
@@ -26,7 +26,7 @@ describe('kinds', () => {
     expect(kinds.Event.apiVersion).toBe('v1');
   });
 
-  it('know scope and plural, irregular ones included', () => {
+  it('have scope and plural, irregular ones included', () => {
     expect(kinds.kindOf('networking.k8s.io/v1', 'NetworkPolicy')).toMatchObject({
       plural: 'networkpolicies',
       namespaced: true,

@@ -26,13 +26,13 @@ import { goldenPrograms } from './golden-programs.ts';
 
 type Bag = Record<string, unknown>;
 
-/** Without what kubectl adds and the API fills in: creation time, status, empty values. */
-function essence(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(essence);
+/** Removes the fields that kubectl and the API server add: creation time, status, empty values. */
+function normalize(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(normalize);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value as Bag).filter(([key]) => !['creationTimestamp', 'status'].includes(key));
   return Object.fromEntries(
-    entries.map(([key, field]) => [key, essence(field)] as const).filter(([, field]) => !isEmpty(field)),
+    entries.map(([key, field]) => [key, normalize(field)] as const).filter(([, field]) => !isEmpty(field)),
   );
 }
 
@@ -105,13 +105,13 @@ describe('kubectl', () => {
   };
 
   it.each(commands)('create %s writes what the builder writes', async (command, program) => {
-    const theirs = essence(await run(`create ${command} --dry-run=client`));
-    expect(essence(withRelatedLabels(program.toJSON(), theirs))).toEqual(theirs);
+    const theirs = normalize(await run(`create ${command} --dry-run=client`));
+    expect(normalize(withRelatedLabels(program.toJSON(), theirs))).toEqual(theirs);
   });
 
   it.each(unlabelled)('create %s writes what the builder writes, but for labels', async (command, program) => {
-    const theirs = essence(await run(`create ${command} --dry-run=client`));
-    expect(essence(withoutLabels(program.toJSON()))).toEqual(theirs);
+    const theirs = normalize(await run(`create ${command} --dry-run=client`));
+    expect(normalize(withoutLabels(program.toJSON()))).toEqual(theirs);
   });
 
   it.each(Object.entries(goldenPrograms))(
@@ -120,10 +120,10 @@ describe('kubectl', () => {
     async (_name, program) => {
       const ours = program.toJSON();
       const theirs = await run('label --local -f - decoded=yes', JSON.stringify(ours));
-      const { metadata, ...rest } = essence(theirs) as KubeObject;
+      const { metadata, ...rest } = normalize(theirs) as KubeObject;
       const labels = { ...(ours as KubeObject).metadata.labels, decoded: 'yes' };
       expect(metadata.labels).toEqual(labels);
-      expect(rest).toEqual(withoutMetadata(essence(ours)));
+      expect(rest).toEqual(withoutMetadata(normalize(ours)));
     },
   );
 

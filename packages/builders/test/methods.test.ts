@@ -98,7 +98,7 @@ const programs: readonly (readonly [call: string, program: { toJSON(): object },
     { matchLabels: { a: '1', b: '2' }, matchExpressions: [{ key: 'c', operator: 'Exists' }] },
   ],
   [
-    'a plain selector where one is taken',
+    'a plain selector as an argument',
     {
       toJSON: () =>
         new PodDisruptionBudget('a').selector({ matchExpressions: [{ key: 'c', operator: 'Exists' }] }).unchecked(),
@@ -228,7 +228,7 @@ describe('methods', () => {
     expect(program.toJSON()).toMatchObject({ spec });
   });
 
-  it('Secret: every way of writing ends in data, as base64', () => {
+  it('Secret: every method writes to data, as base64', () => {
     const login = Secret.dockerConfig('registry', { auths: {} });
     expect(login.toJSON()).toMatchObject({
       type: 'kubernetes.io/dockerconfigjson',
@@ -308,11 +308,11 @@ it('pods restart when the content of their configuration changes, and only then'
   expect(annotations(config, new Secret('web').data('a', 'b'))).not.toEqual(annotations(config));
 });
 
-it('a service is found by its name as a label, whatever it selects', () => {
+it('a Service gets the app label from its name, whatever it selects', () => {
   expect(service.selector({ tier: 'front' }).toJSON().metadata.labels).toEqual({ app: 'web' });
 });
 
-it('labels of the workload alone are not on its pods', () => {
+it('workloadLabels() does not label the pods', () => {
   const { metadata, spec } = web.labels({ team: 'a' }).workloadLabels({ chart: 'web-1.2' }).toJSON();
   expect(metadata.labels).toEqual({ app: 'web', team: 'a', chart: 'web-1.2' });
   expect(spec?.template.metadata?.labels).toEqual({ app: 'web', team: 'a' });

@@ -48,7 +48,7 @@ describe('the packed package', () => {
     const manifest = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as object;
     expect(manifest).not.toHaveProperty('dependencies');
     const entries = globSync('**/*', { cwd: installed }).map((path) => statSync(join(installed, path)));
-    const files = entries.filter((entry) => entry.isFile()); // what a directory takes is up to the disk
+    const files = entries.filter((entry) => entry.isFile()); // the size of a directory depends on the file system
     expect(files.reduce((sum, file) => sum + file.size, 0)).toBeLessThan(1_500_000);
   });
 

@@ -1,4 +1,7 @@
-/** What JavaScript lets through: every method of every builder answers nonsense with a BuilderError, or holds it until output. */
+/**
+ * Calls that only plain JavaScript allows: every builder method rejects invalid arguments with a BuilderError,
+ * immediately or at output.
+ */
 import * as builders from '@k8sop/builders';
 import * as crd from '@k8sop/builders/crd';
 import { describe, expect, it } from 'vitest';
@@ -98,7 +101,7 @@ const garbage: readonly unknown[] = [
   1n,
 ];
 
-/** What comes of a call and of the output after it: the error, or nothing. */
+/** Returns the error of a call or of the following output, if any. */
 function outcome(run: () => unknown): unknown {
   try {
     const result = run() as { toJSON?: () => unknown } | undefined;
@@ -122,7 +125,7 @@ const statics = Object.entries(builders)
       .map((name) => [label, name, value as object] as const),
   );
 
-/** Nonsense as first, second and third argument, after sound ones. */
+/** Invalid values as first, second and third argument, after valid ones. */
 const argumentLists = garbage.flatMap((wrong) => [
   [wrong],
   ['x', wrong],
@@ -131,7 +134,7 @@ const argumentLists = garbage.flatMap((wrong) => [
   ['x', 80, wrong],
 ]);
 
-describe('nonsense as arguments', () => {
+describe('invalid arguments', () => {
   it.each([...methods, ...statics])('%s.%s', (_label, name, holder) => {
     const failures = argumentLists
       .map((args) => outcome(() => (holder as Loose)[name]?.(...args)))
@@ -141,7 +144,7 @@ describe('nonsense as arguments', () => {
 });
 
 describe('null', () => {
-  it.each(methods)('%s.%s refuses it by name', (_label, name, holder) => {
+  it.each(methods)('%s.%s rejects it and names the call', (_label, name, holder) => {
     const error = outcome(() => (holder as Loose)[name]?.(null));
     expect(error).toBeInstanceOf(builders.BuilderError);
     expect(String(error)).toMatch(/null/);
@@ -157,37 +160,37 @@ describe('null', () => {
   });
 });
 
-/** What a builder, selector or map holds, whether it would pass the checks or not. */
+/** The content of a builder, selector or map, whether it would pass the checks or not. */
 function contentOf(value: unknown): unknown {
   const { unchecked, toJSON } = value as { unchecked?: () => unknown; toJSON?: () => unknown };
   return (unchecked ?? toJSON)?.call(value);
 }
 
-/** What a call leaves, or 'refused'. Errors of other packages pass through. */
+/** The content after a call, or 'rejected'. Errors of other packages pass through. */
 function contentAfter(call: () => unknown): unknown {
   try {
     return contentOf(call()) ?? {};
   } catch (error) {
-    if (builders.isBuilderError(error)) return 'refused';
+    if (builders.isBuilderError(error)) return 'rejected';
     throw error;
   }
 }
 
-/** Calls that speak for themselves; their argument only refines them. */
-const speaking = new Set(['restricted', 'rollingUpdate', 'pipe']);
+/** Calls that have an effect without an argument. */
+const effectiveWithoutArgument = new Set(['restricted', 'rollingUpdate', 'pipe']);
 
-describe('an optional value that is handed on says nothing', () => {
-  const quiet = methods.filter(([, name]) => !speaking.has(name));
+describe('undefined makes a call a no-op', () => {
+  const noOps = methods.filter(([, name]) => !effectiveWithoutArgument.has(name));
 
-  it.each(quiet)('%s.%s(undefined)', (_label, name, holder) => {
+  it.each(noOps)('%s.%s(undefined)', (_label, name, holder) => {
     expect(contentOf((holder as Loose)[name]?.(undefined))).toEqual(contentOf(holder));
   });
 
-  it.each(quiet)('%s.%s with undefined as a later argument', (_label, name, holder) => {
+  it.each(noOps)('%s.%s with undefined as a later argument', (_label, name, holder) => {
     for (const first of ['x', 80, { a: 'x' }]) {
       const call = (...args: unknown[]): unknown => contentAfter(() => (holder as Loose)[name]?.(...args));
       const partial = call(first, undefined);
-      expect([contentOf(holder), call(first), 'refused']).toContainEqual(partial);
+      expect([contentOf(holder), call(first), 'rejected']).toContainEqual(partial);
       expect(JSON.stringify(partial)).not.toContain('"undefined"');
     }
   });
@@ -205,8 +208,8 @@ describe('an optional value that is handed on says nothing', () => {
   });
 });
 
-describe('text where a list belongs', () => {
-  it.each(methods)('%s.%s does not cut it into letters', (_label, name, holder) => {
+describe('a string where a list belongs', () => {
+  it.each(methods)('%s.%s does not split it into characters', (_label, name, holder) => {
     for (const args of [['qwerty'], ['qwerty', 'qwerty'], ['qwerty', 'In', 'qwerty']]) {
       const content = contentAfter(() => (holder as Loose)[name]?.(...args));
       expect(JSON.stringify(content)).not.toMatch(/"q","w"|"0":"q"/);
@@ -217,7 +220,7 @@ describe('text where a list belongs', () => {
     ['.command()', () => (app as unknown as Loose)['command']?.('sh')],
     ['.resources()', () => (new builders.PolicyRule() as unknown as Loose)['resources']?.('pods')],
     ['Probe.exec()', () => (Probe as unknown as Loose)['exec']?.('cat /ok')],
-  ])('is refused by %s, which names itself', (call, run) => {
+  ])('is rejected by %s, which names itself', (call, run) => {
     expect(run).toThrow(`${call}: 1 problem\n  (object)  TYPE  a string is not a list`);
   });
 });
@@ -275,19 +278,19 @@ describe('values of a wrong type', () => {
   const web = new builders.Deployment('web').container(app) as unknown as Loose & { toJSON(): unknown };
   it.each<[string, () => unknown, string, string]>([
     [
-      'text for a number',
+      'a string for a number',
       () => web['replicas']?.('3'),
       'spec.replicas',
       'a string is not allowed here; expected a number, such as 3',
     ],
     [
-      'a number for text',
+      'a number for a string',
       () => (app as unknown as Loose)['workingDir']?.(5),
       'workingDir',
       '5 is not a string; write it in quotes',
     ],
     [
-      'text for a flag',
+      'a string for a flag',
       () => web['paused']?.('yes'),
       'spec.paused',
       'a string is not allowed here; expected true or false',

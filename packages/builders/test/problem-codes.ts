@@ -1,4 +1,4 @@
-/** Reads what is wrong with a builder. */
+/** Returns the problems of a builder. */
 import { isBuilderError, type Problem } from '@k8sop/builders';
 
 /** The problems `toJSON()` throws, or none. Other errors pass through. */

@@ -1,4 +1,4 @@
-/** Every problem code: a program that has it, and its corrected twin. */
+/** Every problem code: a program that has it, and its corrected version. */
 import {
   ClusterRole,
   ClusterRoleBinding,
@@ -181,14 +181,14 @@ const rows: readonly Row[] = [
   },
   {
     code: 'PORT',
-    why: 'a number as text, such as an environment variable',
+    why: 'a number as a string, such as an environment variable',
     path: 'spec.ports[0].targetPort',
     wrong: () => new Service('web').port(80, '8080'),
     right: () => new Service('web').port(80, 8080),
   },
   {
     code: 'PORT',
-    why: 'a number as text in an ingress',
+    why: 'a number as a string in an ingress',
     path: 'spec.rules[0].http.paths[0].backend.service.port.name',
     wrong: () => new Ingress('i').rule(new IngressRule().path('/', 'web', '80')),
     right: () => new Ingress('i').rule(new IngressRule().path('/', 'web', 80)),
@@ -223,7 +223,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'QUANTITY',
-    why: 'text that is none',
+    why: 'a string that is not a quantity',
     path: 'spec.template.spec.containers[0].resources.requests.cpu',
     wrong: () => web(app.resources(new Resources().cpuRequest('100mi' as string))),
     right: () => web(app.resources(new Resources().cpuRequest('100m'))),
@@ -286,7 +286,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'SERVICE_TYPE',
-    why: 'local traffic of a service without outside',
+    why: 'externalTrafficPolicy Local on a ClusterIP Service',
     path: 'spec.externalTrafficPolicy',
     wrong: () => new Service('web').port(80).externalTrafficLocal(),
     right: () => new Service('web').port(80).externalTrafficLocal().loadBalancer(),
@@ -313,7 +313,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'RANGE',
-    why: 'fewest above most',
+    why: 'minReplicas above maxReplicas',
     path: 'spec.minReplicas',
     wrong: () => HorizontalPodAutoscaler.for(web(app)).minReplicas(4).maxReplicas(3),
     right: () => HorizontalPodAutoscaler.for(web(app)).minReplicas(3).maxReplicas(3),
@@ -344,7 +344,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'VALUE',
-    why: 'a protocol in small letters',
+    why: 'a protocol in lower case',
     path: 'spec.ports[0].protocol',
     wrong: () => new Service('web').port(80, 80, { protocol: 'tcp' as 'TCP' }),
     right: () => new Service('web').port(80, 80, { protocol: 'TCP' }),
@@ -386,7 +386,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'CONFLICT',
-    why: 'an administrator without escalation, in the one spelling that the API refuses',
+    why: 'an administrator without escalation, in the one spelling that the API rejects',
     path: 'spec.template.spec.containers[0].securityContext.allowPrivilegeEscalation',
     wrong: () => web(app.securityContext(unprivileged.addCapabilities('CAP_SYS_ADMIN'))),
     right: () => web(app.securityContext(unprivileged.addCapabilities('SYS_ADMIN'))),
@@ -442,14 +442,14 @@ const rows: readonly Row[] = [
   },
   {
     code: 'CONFLICT',
-    why: 'a probe of a container that runs to its end',
+    why: 'a probe on an init container',
     path: 'spec.template.spec.initContainers[0].startupProbe',
     wrong: () => web(app).initContainer(init.startupProbe(Probe.tcp(80))),
     right: () => web(app).sidecar(init.startupProbe(Probe.tcp(80))),
   },
   {
     code: 'PROBE',
-    why: 'a grace period of a probe that ends nothing',
+    why: 'a grace period of a probe that restarts nothing',
     path: 'spec.template.spec.containers[0].readinessProbe.terminationGracePeriodSeconds',
     wrong: () => web(app.readinessProbe(Probe.tcp(80).terminationGracePeriod(5))),
     right: () => web(app.livenessProbe(Probe.tcp(80).terminationGracePeriod(5))),
@@ -507,14 +507,14 @@ const rows: readonly Row[] = [
   },
   {
     code: 'MISSING_CALL',
-    why: 'how many pods an indexed job on a schedule has',
+    why: 'completions of an indexed CronJob',
     path: 'spec.jobTemplate.spec.completions',
     wrong: () => new CronJob('c', '@daily').container(app).indexed(),
     right: () => new CronJob('c', '@daily').container(app).indexed().completions(2),
   },
   {
     code: 'MISSING_CALL',
-    why: 'how many pods an indexed job has, where it says how many run at once',
+    why: 'completions of an indexed Job with parallelism',
     path: 'spec.completions',
     wrong: () => new Job('j').container(app).indexed().parallelism(2),
     right: () => new Job('j').container(app).indexed(),
@@ -535,7 +535,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'SERVICE_TYPE',
-    why: 'who reaches a service from outside',
+    why: 'source ranges of a load balancer',
     path: 'spec.loadBalancerSourceRanges',
     wrong: () => new Service('s').port(80).loadBalancerSourceRanges(['10.0.0.0/8']),
     right: () => new Service('s').port(80).loadBalancerSourceRanges([]),
@@ -577,7 +577,7 @@ const rows: readonly Row[] = [
   },
   {
     code: 'NAME',
-    why: 'a provisioner with a blank',
+    why: 'a provisioner with a space',
     path: 'provisioner',
     wrong: () => new StorageClass('s').provisioner('a b'),
     right: () => new StorageClass('s').provisioner('Example.com/a_b'),
@@ -613,7 +613,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-/** Every code that no other file is about; the compiler says when one is missing here. */
+/** Every code that no other file covers; the compiler reports a missing one. */
 const codes: Readonly<Record<Exclude<ProblemCode, `CRD_${string}`>, 'row' | 'elsewhere'>> = {
   TYPE: 'row',
   MISSING_CALL: 'row',
@@ -655,7 +655,7 @@ describe('problems', () => {
     expect(codesOf(right())).toEqual([]);
   });
 
-  it('DURATION and PATCH are thrown by what cannot be recorded or replayed', () => {
+  it('DURATION and PATCH are thrown by calls that cannot be recorded or replayed', () => {
     expect(() => web(app).minReady('1.5s')).toThrow(/whole number of seconds/);
     expect(() =>
       web(app)
@@ -664,7 +664,7 @@ describe('problems', () => {
     ).toThrow(/nothing to remove/);
   });
 
-  it('appear all at once, ordered by path, in one error that shows each on a line', () => {
+  it('are reported together, ordered by path, in one error that shows each on a line', () => {
     const error = new BuilderError('CronJob "nightly"', [
       { code: 'CRON', path: 'spec.schedule', message: '"61 * * * *": minute must be 0-59' },
       { code: 'MISSING_CALL', path: 'spec.jobTemplate.spec.template.spec.containers', message: 'call .container()' },

@@ -1,4 +1,4 @@
-/** Laws that hold for any input. fast-check prints the failing case and its seed. */
+/** Properties that hold for any input. fast-check prints the failing case and its seed. */
 import { type JsonPatchOperation, Container, Deployment, quantity, Secret, Selector, toYaml } from '@k8sop/builders';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import fc from 'fast-check';
@@ -47,7 +47,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   ),
 );
 
-/** What `toJSON()` must say about the selector, decided without the code under test. */
+/** What `toJSON()` must report about the selector, decided without the code under test. */
 function podsMatch({ spec }: V1Deployment): string[] {
   const pod = spec?.template.metadata?.labels ?? {};
   const { matchLabels = {}, matchExpressions = [] } = spec?.selector ?? {};
@@ -68,7 +68,7 @@ describe('builders', () => {
     );
   });
 
-  it('give pods that satisfy the selector, or say SELECTOR_CONFLICT', () => {
+  it('give pods that satisfy the selector, or report SELECTOR_CONFLICT', () => {
     fc.assert(
       fc.property(fc.array(step), (steps) => {
         const deployment = steps.reduce((d, apply) => apply(d), new Deployment('web').container(app));
@@ -98,7 +98,7 @@ describe('builders', () => {
     );
   });
 
-  it('lift any object and give it back', () => {
+  it('round-trip any object through from()', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (rest) => {
         const object = JSON.parse(

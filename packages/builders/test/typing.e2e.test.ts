@@ -31,14 +31,14 @@ describe('types', () => {
 
   // One version of each compiler: the native one, and the one in JavaScript.
   it.concurrent.each(['typescript-7', 'typescript-5.9'] as const)(
-    'hold under %s',
+    'check under %s',
     { timeout: 240_000 },
     async (compiler) => {
       expect(await check(compiler)).toEqual({ code: 0, output: '' });
     },
   );
 
-  it('hold for a consumer on typescript 5.4, the oldest supported', { timeout: 240_000 }, async () => {
+  it('check for a consumer on typescript 5.4, the oldest supported', { timeout: 240_000 }, async () => {
     const consumer = join(project, 'consumer.tsconfig.json');
     expect(await check('typescript-5.4', consumer)).toEqual({ code: 0, output: '' });
   });
@@ -46,7 +46,7 @@ describe('types', () => {
   it.each([
     ["apply(new CronJob('c').schedule('@daily'));", `Type '".container()"' is not assignable to type 'never'`],
     ["new Resources().cpuRequest('100mi');", '"not a Kubernetes quantity: 100mi"'],
-  ])('say what is missing or wrong: %s', { timeout: 240_000 }, async (line, message) => {
+  ])('report what is missing or wrong: %s', { timeout: 240_000 }, async (line, message) => {
     const head = "import { CronJob, type KubeObject, type Manifestable, Resources } from '@k8sop/builders';";
     const apply = 'declare function apply<T extends KubeObject>(object: Manifestable<T>): T;';
     writeFileSync(scratch, [head, apply, line, 'export { apply, CronJob, Resources };', ''].join('\n'));

@@ -1,4 +1,4 @@
-/** What bindings of admission policies share: the policy, where it holds, and its parameters. */
+/** The common fields of admission policy bindings: the policy, the resources that it applies to, and its parameters. */
 import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
 import { checkName, subdomain } from '../check/names.ts';
@@ -8,7 +8,7 @@ import type { KubeObject } from '../kinds/kind.ts';
 import { ClusterManifest, nameOf, type Named } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 
-/** A binding of either sort. */
+/** A validating or mutating binding. */
 export interface PolicyBindingObject extends KubeObject {
   spec?: { matchResources?: V1MatchResources; paramRef?: V1ParamRef; policyName?: string };
 }

@@ -1,4 +1,4 @@
-/** What admission policies share: which requests they are about, conditions, variables and parameters. */
+/** The common fields of admission policies: match constraints, conditions, variables and parameters. */
 import type { Report } from '../builder-error.ts';
 import type {
   V1MatchCondition,
@@ -19,7 +19,7 @@ import {
   checkAdmissionRule,
 } from './admission-rule.ts';
 
-/** A policy of either sort. */
+/** A validating or mutating policy. */
 export interface AdmissionPolicyObject extends KubeObject {
   spec?: {
     failurePolicy?: string;

@@ -1,4 +1,4 @@
-/** Which requests webhooks and admission policies are about. */
+/** The rules that select requests for webhooks and admission policies. */
 import type { Report } from '../builder-error.ts';
 import type { V1RuleWithOperations } from '../gen/admissionregistration.k8s.io/v1.ts';
 import { listOf, optionsOf } from '../guard-calls.ts';
@@ -33,7 +33,7 @@ export function admissionRule(
 
 const lists = ['operations', 'apiGroups', 'apiVersions', 'resources'] as const;
 
-/** Reports lists of a rule that are empty, or that hold more beside `*`. */
+/** Reports lists of a rule that are empty, or that combine `*` with other values. */
 export function checkAdmissionRule(rule: V1RuleWithOperations, path: string, report: Report): void {
   for (const list of lists) {
     const values = rule[list] ?? [];

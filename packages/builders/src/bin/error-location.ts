@@ -1,9 +1,9 @@
-/** Where in a user's own module an error comes from. */
+/** Finds the location of an error in a user's own module. */
 import { spawnSync } from 'node:child_process';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Such as `src/stack.ts:12`, relative to the working directory; undefined where nothing tells. */
+/** Such as `src/stack.ts:12`, relative to the working directory; undefined if it is unknown. */
 export function locationOf(error: unknown, file: string): string | undefined {
   if (!(error instanceof Error)) return undefined;
   return placeOf(
@@ -16,7 +16,7 @@ interface Place {
   readonly line: string;
 }
 
-/** Syntax errors begin with the place: `file:///app/stack.ts:12`. */
+/** Syntax errors begin with the location: `file:///app/stack.ts:12`. */
 function sourceLine(text = ''): Place | undefined {
   const [, path, line] = /^((?:file:\/\/|\/|[A-Za-z]:[\\/]).*):(\d+)$/m.exec(text.split('\n', 1)[0] ?? '') ?? [];
   return path === undefined || line === undefined ? undefined : { path, line };
@@ -31,7 +31,7 @@ function frame(stack = ''): Place | undefined {
   return undefined;
 }
 
-/** Node tells the place of a JavaScript syntax error only to those who ask for it. */
+/** Node reports the location of a JavaScript syntax error only with `--check`. */
 function checked(file: string): Place | undefined {
   return sourceLine(spawnSync(process.execPath, ['--check', file], { encoding: 'utf8' }).stderr);
 }

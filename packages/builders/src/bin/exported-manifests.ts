@@ -1,8 +1,8 @@
 /**
- * What a module exports for `k8sop-manifests`: manifests wherever they are, in objects, arrays, maps, sets and promises. A custom
- * resource stands for its definition. An operator stands for all that deploys it where there is nothing else to print. Helpers,
- * settings, types and tokens of other kinds are left alone; what was meant as a manifest and cannot be printed is a problem, never
- * dropped.
+ * Collects the manifests that a module exports for `k8sop-manifests`, also inside objects, arrays, maps, sets and
+ * promises. A custom resource yields its CRD. An operator yields its deployment manifests if there is nothing else to
+ * print. Helpers, settings, types and tokens of other kinds are ignored. A value that is meant as a manifest but cannot
+ * be printed is reported as a problem, never dropped.
  */
 import { isBuilderError, type Problem } from '../builder-error.ts';
 import type { ManifestsInput } from '../manifests.ts';
@@ -10,9 +10,9 @@ import { isOperator, type LoadedModule, loadModule, reasonOf } from './load-modu
 import type { RunnableOperator } from './run-interception.ts';
 
 /** How long an exported promise may take. */
-const SETTLE_LIMIT_MS = 30_000;
+const settleLimitMs = 30_000;
 
-/** What a module holds. */
+/** The exports of a module that matter here. */
 export interface ModuleManifests {
   readonly manifests: readonly ManifestsInput[];
   /** Exported functions without parameters: they may return manifests, and are not called. */
@@ -29,13 +29,13 @@ export async function exportedManifests(file: string, problems: Problem[]): Prom
     seen: new Set(),
     found: [],
     operators: new Set(started),
-    refuse: (path, message) => void problems.push({ code: 'TYPE', path: `${file} export ${path}`, message }),
+    reject: (path, message) => void problems.push({ code: 'TYPE', path: `${file} export ${path}`, message }),
   };
   for (const [name, value] of Object.entries(module)) await collect(value, name, search);
   if (search.found.length === 0) {
     for (const operator of search.operators) search.found.push(await operator.manifests());
   }
-  const functions = Object.entries(module).flatMap(([name, value]) => (isMaker(value) ? [name] : []));
+  const functions = Object.entries(module).flatMap(([name, value]) => (isFactory(value) ? [name] : []));
   if (search.found.length > 0 || problems.length > before) return { manifests: search.found, functions };
   throw new Error(
     `${file} exports no builder, bundle, manifest or custom resource${hint(Object.keys(module), functions)}`,
@@ -58,17 +58,17 @@ async function load(file: string, problems: Problem[]): Promise<LoadedModule | u
 }
 
 interface Search {
-  /** Objects that were looked at: an export may be part of another, and refer to itself. */
+  /** Objects already visited: an export may be part of another, and refer to itself. */
   readonly seen: Set<object>;
   readonly found: ManifestsInput[];
   readonly operators: Set<RunnableOperator>;
-  readonly refuse: (path: string, message: string) => void;
+  readonly reject: (path: string, message: string) => void;
 }
 
 async function collect(exported: unknown, path: string, search: Search): Promise<void> {
   const given = isPromise(exported) ? await settled(exported, path, search) : exported;
   if (isOperator(given)) search.operators.add(given);
-  const value = definitionOf(given);
+  const value = crdOf(given);
   if (typeof value !== 'object' || value === null || search.seen.has(value)) return;
   search.seen.add(value);
   if (isManifest(value)) {
@@ -76,25 +76,25 @@ async function collect(exported: unknown, path: string, search: Search): Promise
     return;
   }
   if (isTyped(value) && !('plural' in value)) {
-    search.refuse(path, 'has apiVersion and kind but no metadata');
+    search.reject(path, 'has apiVersion and kind but no metadata');
     return;
   }
   const members = membersOf(value);
   if (members === undefined) {
-    if (Object.values(value).some(isManifest)) search.refuse(path, refusalOf(value));
+    if (Object.values(value).some(isManifest)) search.reject(path, wrapperProblem(value));
     return;
   }
   // A list of manifests holds nothing else: one wrong item is a mistake, not a setting.
   const isList = isSequence(value) && members.some(([, member]) => isManifest(member) || isResource(member));
   for (const [name, member] of members) {
     if (isList && (typeof member !== 'object' || member === null)) {
-      search.refuse(`${path}${name}`, 'is not a builder, bundle or manifest');
+      search.reject(`${path}${name}`, 'is not a builder, bundle or manifest');
     }
     await collect(member, `${path}${name}`, search);
   }
 }
 
-/** What a plain container holds, with how to say where; undefined for everything else. */
+/** The members of a plain container, with their path segments; undefined for any other value. */
 function membersOf(value: object): readonly (readonly [name: string, value: unknown])[] | undefined {
   if (isSequence(value)) return [...value].map((member, index) => [`[${index}]`, member]);
   if (value instanceof Map) return [...value].map(([key, member]) => [`.${String(key)}`, member]);
@@ -109,7 +109,7 @@ function isSequence(value: object): value is readonly unknown[] | Set<unknown> {
   return Array.isArray(value) || value instanceof Set;
 }
 
-function refusalOf(value: object): string {
+function wrapperProblem(value: object): string {
   return `is a ${value.constructor.name} that holds manifests; export them in a plain object, or give it a toJSON()`;
 }
 
@@ -117,24 +117,24 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
 }
 
-async function settled(promise: PromiseLike<unknown>, path: string, { refuse }: Search): Promise<unknown> {
+async function settled(promise: PromiseLike<unknown>, path: string, { reject }: Search): Promise<unknown> {
   const late = Promise.withResolvers<undefined>();
   const timer = setTimeout(() => {
-    refuse(path, `is a promise that did not settle within ${SETTLE_LIMIT_MS / 1000} s`);
+    reject(path, `is a promise that did not settle within ${settleLimitMs / 1000} s`);
     late.resolve(undefined);
-  }, SETTLE_LIMIT_MS);
+  }, settleLimitMs);
   try {
     return await Promise.race([promise, late.promise]);
   } catch (error) {
-    refuse(path, `is a promise that failed: ${reasonOf(error)}`);
+    reject(path, `is a promise that failed: ${reasonOf(error)}`);
     return undefined;
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** What installs a custom resource; any other value as it is. */
-function definitionOf(value: unknown): unknown {
+/** The CRD of a custom resource; any other value unchanged. */
+function crdOf(value: unknown): unknown {
   return isResource(value) ? value.crd() : value;
 }
 
@@ -154,6 +154,6 @@ function isTyped(value: object): value is { readonly apiVersion: unknown; readon
 }
 
 /** A function that could be `() => manifests(…)`; classes and functions with parameters could not. */
-function isMaker(value: unknown): boolean {
+function isFactory(value: unknown): boolean {
   return typeof value === 'function' && value.length === 0 && !/^class\b/.test(Function.prototype.toString.call(value));
 }

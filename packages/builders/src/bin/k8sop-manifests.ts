@@ -3,7 +3,7 @@
 import { Console } from 'node:console';
 import { runManifests } from './run-manifests.ts';
 
-// What the modules print is not a manifest: it goes to stderr.
+// Console output of the modules is not a manifest, so it goes to stderr.
 Object.assign(console, new Console(process.stderr, process.stderr));
 
 const code = await runManifests(process.argv.slice(2), {

@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { BuilderError, isBuilderError } from '../builder-error.ts';
 import { locationOf } from './error-location.ts';
 import { interceptRuns, type RunnableOperator } from './run-interception.ts';
-import { listenForStrayEnds } from './stray-ends.ts';
+import { listenForStrayFailures } from './stray-failures.ts';
 
 export interface LoadedModule {
   /** Empty if the module awaits `.run()`, because its import then never completes. */
@@ -32,7 +32,7 @@ export async function loadModule(file: string): Promise<LoadedModule> {
     started.push(operator);
     running.resolve({});
   });
-  using stray = listenForStrayEnds();
+  using stray = listenForStrayFailures();
   try {
     const options = path.endsWith('.json') ? { with: { type: 'json' } } : {};
     const imported = import(pathToFileURL(path).href, options) as Promise<Record<string, unknown>>;
@@ -68,7 +68,7 @@ export async function loadOperator(file: string): Promise<RunnableOperator> {
   const exported = Object.entries(exports).filter(([, value]) => isOperator(value));
   const candidates = started.length > 0 ? started : exported.map(([, value]) => value as RunnableOperator);
   const managers = candidates.filter((candidate) => 'add' in candidate);
-  const operators = new Set(managers.length === 1 ? managers : candidates); // a manager runs the operators that stand beside it
+  const operators = new Set(managers.length === 1 ? managers : candidates); // a manager runs the operators that are exported with it
   const [operator] = operators;
   if (operator === undefined) {
     const names = Object.keys(exports).join(', ') || 'nothing';
@@ -81,7 +81,7 @@ export async function loadOperator(file: string): Promise<RunnableOperator> {
   return operator;
 }
 
-/** What was thrown, as half a sentence. */
+/** The thrown value, as a message fragment. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return `throws ${String(error)}`;
   const isTypeScript = 'code' in error && error.code === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX';

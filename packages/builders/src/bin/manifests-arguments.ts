@@ -1,10 +1,10 @@
-/** What `k8sop-manifests` takes: its options, and what is wrong with them. */
+/** The options of `k8sop-manifests`, and their validation. */
 import { parseArgs } from 'node:util';
-import { DEFAULT_SEVERITIES, type LintRule, type LintSeverity } from '../lint/lint-rule.ts';
+import { defaultSeverities, type LintRule, type LintSeverity } from '../lint/lint-rule.ts';
 import { closest } from '../schema/closest.ts';
 
 /** The text of `--help`. */
-export const USAGE = `usage: k8sop-manifests FILE… [options]
+export const usage = `usage: k8sop-manifests FILE… [options]
        k8sop-manifests import FILE.yaml…   print TypeScript that builds the same objects
        k8sop-manifests types CRDS.yaml…    print types and tokens for other projects' custom resources
                                            ('-' instead of a file reads standard input)
@@ -34,7 +34,7 @@ export interface Arguments {
   readonly help: boolean;
 }
 
-/** The arguments, or a sentence that says what is wrong. */
+/** The arguments, or an error message. */
 export function parseArguments(args: readonly string[]): Arguments | string {
   try {
     const { values, positionals } = parseArgs({
@@ -69,7 +69,7 @@ function parseRules(settings: readonly string[]): Arguments['rules'] | string {
   for (const setting of settings) {
     const [name = '', level] = setting.split('=');
     if (!isRule(name)) {
-      const near = closest(name, Object.keys(DEFAULT_SEVERITIES));
+      const near = closest(name, Object.keys(defaultSeverities));
       return `--rule ${setting}: there is no rule ${name}${near === undefined ? '' : `; did you mean ${near}?`}`;
     }
     if (level !== 'off' && level !== 'warn' && level !== 'error') {
@@ -81,5 +81,5 @@ function parseRules(settings: readonly string[]): Arguments['rules'] | string {
 }
 
 function isRule(name: string): name is LintRule {
-  return Object.hasOwn(DEFAULT_SEVERITIES, name);
+  return Object.hasOwn(defaultSeverities, name);
 }

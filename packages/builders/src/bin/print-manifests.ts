@@ -1,4 +1,4 @@
-/** Prints a bundle, or writes one file per object and names those that are left over. */
+/** Prints a bundle, or writes one file per object and names stale files. */
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Manifests } from '../manifests.ts';
@@ -36,7 +36,7 @@ export async function printManifests(
   output.err(`${command}: ${directory} also holds objects that are not exported; remove ${stale.join(', ')}\n`);
 }
 
-/** Files of an earlier run whose objects are gone; `kubectl apply -f DIR` would bring those back. */
+/** Files of an earlier run whose objects are gone; `kubectl apply -f DIR` would recreate those objects. */
 async function staleFiles(directory: string, written: readonly string[]): Promise<string[]> {
   const current = new Set(written.map((path) => basename(path)));
   const names = await readdir(directory);

@@ -1,6 +1,6 @@
 /** `k8sop-manifests import` and `k8sop-manifests types`: from YAML to TypeScript. */
 import { importModule } from '../code/import-module.ts';
-import { doubtsAbout } from '../code/doubts.ts';
+import { importWarnings } from '../code/import-warnings.ts';
 import { DocumentError } from '../code/document-error.ts';
 import { typesModule } from '../code/types-module.ts';
 import type { KubeObject } from '../kinds/kind.ts';
@@ -8,7 +8,7 @@ import { packageName } from './package-name.ts';
 import { readDocuments } from './read-documents.ts';
 import type { ManifestsOutput } from './print-manifests.ts';
 
-const PRINTERS: Readonly<Record<'import' | 'types', (objects: readonly KubeObject[], packageName: string) => string>> =
+const printers: Readonly<Record<'import' | 'types', (objects: readonly KubeObject[], packageName: string) => string>> =
   {
     import: importModule,
     types: typesModule,
@@ -16,7 +16,7 @@ const PRINTERS: Readonly<Record<'import' | 'types', (objects: readonly KubeObjec
 
 /** Prints one module for all files. Exit codes as for the whole command. */
 export async function runCode(
-  command: keyof typeof PRINTERS,
+  command: keyof typeof printers,
   files: readonly string[],
   output: ManifestsOutput,
 ): Promise<0 | 1 | 2> {
@@ -35,9 +35,9 @@ export async function runCode(
     const objects: KubeObject[] = [];
     const warn = (message: string): void => output.err(`k8sop-manifests: ${message}\n`);
     for (const file of files) objects.push(...(await readDocuments(file, warn)));
-    output.out(PRINTERS[command](objects, packageName()));
+    output.out(printers[command](objects, packageName()));
     if (command === 'import') {
-      objects.flatMap(doubtsAbout).forEach(warn);
+      objects.flatMap(importWarnings).forEach(warn);
     }
     if (objects.some(({ kind }) => kind === 'Secret')) {
       warn('the output contains the data of Secrets; keep it out of version control');

@@ -136,7 +136,7 @@ describe('k8sop-manifests', () => {
     ]);
   });
 
-  it('names functions that may make manifests, because it calls none', async () => {
+  it('names exported functions that may return manifests, because it calls none', async () => {
     const { code, err } = await run(file('maker-too.ts'));
     expect([code, err]).toEqual([0, expect.stringContaining('functions are not called (make); export what they')]);
   });
@@ -151,14 +151,14 @@ describe('k8sop-manifests', () => {
     expect(err.match(/\.yaml/g)).toHaveLength(6);
   });
 
-  it('prints definitions apart from the objects that need them', async () => {
+  it('prints CRDs separately from the objects that need them', async () => {
     const kindsOf = async (only: string): Promise<unknown> =>
       (await run(file('custom.ts'), '--only', only)).out.match(/^kind: .*/gm);
     expect(await kindsOf('definitions')).toEqual(['kind: CustomResourceDefinition']);
     expect(await kindsOf('objects')).toEqual(['kind: ConfigMap']);
   });
 
-  it('keeps what modules print apart from the manifests, and ends although a module keeps a timer', () => {
+  it('sends the console output of modules to stderr, and exits even if a module keeps a timer', () => {
     const { status, stdout, stderr } = start('lively.ts');
     expect([status, stdout.split('\n')[0]]).toEqual([0, 'apiVersion: v1']);
     expect(stderr).toContain('loading');
@@ -168,7 +168,7 @@ describe('k8sop-manifests', () => {
     ['syntax.mjs', 'syntax.mjs:2: Unexpected end of input'],
     ['throws.ts', 'throws.ts:1: no DATABASE_URL'],
     ['called.ts', 'called.ts:4 [0]  TYPE  must be a builder'],
-  ])('says in which line %s is wrong', (name, message) => {
+  ])('reports the line of the error in %s', (name, message) => {
     expect(start(name)).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining(message) as string });
   });
 
@@ -180,7 +180,7 @@ describe('k8sop-manifests', () => {
     expect(err).toMatch(/Deployment "two" spec\.template\.spec\.containers\[0\]\.ports\[0\].* {2}PORT/);
   });
 
-  it('refuses one name with two contents', async () => {
+  it('rejects two different objects with one name', async () => {
     const { code, err } = await run(file('stack.ts'), file('twice.ts'));
     expect(code).toBe(1);
     expect(err).toContain('ConfigMap/cfg  DUPLICATE');
@@ -211,7 +211,7 @@ describe('k8sop-manifests', () => {
     expect(err).toContain('usage: k8sop-manifests FILE…');
   });
 
-  it('says when a file exports nothing or is not there', async () => {
+  it('fails when a file exports nothing or does not exist', async () => {
     expect(await run(file('empty.ts'))).toMatchObject({
       code: 1,
       err: expect.stringContaining('exports no builder') as string,
@@ -233,13 +233,13 @@ describe('k8sop-manifests', () => {
     ['half.ts', 'half.ts export half  TYPE  has apiVersion and kind but no metadata'],
     ['mixed.ts', 'mixed.ts export mixed[1]  TYPE  is not a builder, bundle or manifest'],
     ['strange.ts', 'TYPE  must be a builder, a bundle, or an object with apiVersion, kind and metadata'],
-  ])('refuses %s, naming it: %s', async (name, message) => {
+  ])('rejects %s, naming it: %s', async (name, message) => {
     const { code, out, err } = await run(file(name));
     expect([code, out]).toEqual([1, '']);
     expect(err).toContain(message);
   });
 
-  it.each(['default.ts', 'plain.json', 'list.ts'])('takes the manifest of %s', async (name) => {
+  it.each(['default.ts', 'plain.json', 'list.ts'])('accepts the manifest of %s', async (name) => {
     const { code, out } = await run(file(name));
     expect(code).toBe(0);
     expect(out).toContain('name: cfg');
@@ -249,24 +249,24 @@ describe('k8sop-manifests', () => {
     { name: 'resource.ts', kinds: ['CustomResourceDefinition'] },
     { name: 'custom.ts', kinds: ['CustomResourceDefinition', 'ConfigMap'] },
     { name: 'operator.ts', kinds: ['CustomResourceDefinition'] },
-  ])('prints the definition of an exported custom resource once: $name', async ({ name, kinds }) => {
+  ])('prints the CRD of an exported custom resource once: $name', async ({ name, kinds }) => {
     const { code, out, err } = await run(file(name));
     expect([code, err]).toEqual([0, '']);
     expect(out.match(/^kind: .*/gm)).toEqual(kinds.map((kind) => `kind: ${kind}`));
   });
 
-  it('prints what deploys an operator that is all there is, exported or started', async () => {
+  it('prints the deployment manifests of a lone operator, exported or started', async () => {
     expect(await run(file('alone.ts'))).toMatchObject({ code: 0, out: expect.stringContaining('name: deployed') });
     expect(await run(file('starts.ts'))).toMatchObject({ code: 0, out: expect.stringContaining('name: started') });
   });
 
-  it('says why it cannot write', async () => {
+  it('reports why it cannot write', async () => {
     const { code, err } = await run(file('stack.ts'), '--out', file('stack.ts'));
     expect(code).toBe(1);
     expect(err).toContain('stack.ts');
   });
 
-  it('explains itself', async () => {
+  it('prints its usage for --help', async () => {
     expect(await run('--help')).toMatchObject({ code: 0, out: expect.stringContaining('--out DIR') as string });
   });
 });

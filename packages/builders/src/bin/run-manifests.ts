@@ -14,7 +14,7 @@ import {
   type Problem,
 } from '../index.ts';
 import { exportedManifests } from './exported-manifests.ts';
-import { type Arguments, parseArguments, USAGE } from './manifests-arguments.ts';
+import { type Arguments, parseArguments, usage } from './manifests-arguments.ts';
 import { type ManifestsOutput, printManifests } from './print-manifests.ts';
 
 /** Runs the command with `args` and returns its exit code. */
@@ -25,11 +25,11 @@ export async function runManifests(args: readonly string[], output: ManifestsOut
   }
   const parsed = parseArguments(args);
   if (typeof parsed === 'string') {
-    output.err(`k8sop-manifests: ${parsed}\n\n${USAGE}`);
+    output.err(`k8sop-manifests: ${parsed}\n\n${usage}`);
     return 2;
   }
   if (parsed.help) {
-    output.out(USAGE);
+    output.out(usage);
     return 0;
   }
   try {

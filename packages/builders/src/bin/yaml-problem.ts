@@ -1,4 +1,4 @@
-/** What is wrong with a YAML document, in words that say what to change. */
+/** Describes an error in a YAML document, with the fix. */
 import type * as Yaml from 'yaml';
 
 export interface YamlProblem {
@@ -10,7 +10,7 @@ export interface YamlProblem {
 const noBreakSpace =
   'this line has a no-break space, as text copied from a web page often does; replace it with a normal space';
 
-/** What explains a problem better than the parser does, where its line matches. */
+/** Better explanations than the parser's, for lines that match a pattern. */
 const causes = [
   [/\{\{/, 'this is a template; import the rendered manifests, such as the output of helm template'],
   [/\u00a0/, noBreakSpace],
@@ -27,7 +27,7 @@ export function yamlProblem(yaml: typeof Yaml, document: Yaml.Document, text: st
   return cause === undefined ? problem : { ...problem, message: cause[1] };
 }
 
-/** Takes the keys that a map has twice out of the errors of the document: kubectl reads the last, and so does `toJS()`. */
+/** Removes duplicate keys from the errors of the document: kubectl reads the last, and so does `toJS()`. */
 export function takeRepeatedKeys(document: Yaml.Document, text: string): YamlProblem[] {
   const repeated = document.errors.filter(isRepeatedKey);
   document.errors = document.errors.filter((error) => !isRepeatedKey(error));
@@ -44,7 +44,7 @@ function syntaxProblem({ code, message, pos: [offset] }: Yaml.YAMLParseError, te
   return { offset, message: `${key} is a duplicate key; kubectl uses the last value` };
 }
 
-/** What the parser takes although kubectl refuses it. */
+/** Finds a node that the parser accepts but kubectl rejects. */
 function strangeNode({ isCollection, isNode, visit }: typeof Yaml, document: Yaml.Document): YamlProblem | undefined {
   let found: YamlProblem | undefined;
   const stop = (node: Yaml.Node, message: string): symbol => {

@@ -4,7 +4,7 @@ import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules, V2MetricSpec } f
 import { checkWhole } from './numbers.ts';
 import { checkOneOf } from './one-of.ts';
 
-/** Reports what the API refuses in the spec of an autoscaler. */
+/** Reports what the API rejects in the spec of an autoscaler. */
 export function checkAutoscaler(spec: Partial<V2HorizontalPodAutoscalerSpec> | undefined, report: Report): void {
   const { scaleTargetRef, minReplicas, maxReplicas, metrics = [] } = spec ?? {};
   if (scaleTargetRef === undefined) report('MISSING_CALL', 'spec.scaleTargetRef', 'call .target()');
@@ -22,7 +22,7 @@ export function checkAutoscaler(spec: Partial<V2HorizontalPodAutoscalerSpec> | u
   }
 }
 
-/** Which fields of a target a source can have: exactly one of them. */
+/** The target fields of each metric source; exactly one must be set. */
 const targetFields: Readonly<Record<string, readonly string[]>> = {
   resource: ['averageUtilization', 'averageValue'],
   containerResource: ['averageUtilization', 'averageValue'],

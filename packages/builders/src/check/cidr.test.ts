@@ -26,7 +26,7 @@ describe('address ranges', () => {
     'fd00::/129',
     'x/8',
     '',
-  ])('refuses %j', (cidr) => {
+  ])('rejects %j', (cidr) => {
     expect(paths(cidr)).toEqual(['ipBlock.cidr']);
   });
 
@@ -36,7 +36,7 @@ describe('address ranges', () => {
     { cidr: '10.0.0.0/8', except: '11.0.0.0/16', wrong: ['ipBlock.except[0]'] },
     { cidr: '10.0.0.0/8', except: '10.0.0.0/8', wrong: ['ipBlock.except[0]'] },
     { cidr: '0.0.0.0/0', except: 'fd00::/8', wrong: ['ipBlock.except[0]'] },
-  ])('an exception $except must be a strict part of $cidr', ({ cidr, except, wrong }) => {
+  ])('an exception $except must be a strict subset of $cidr', ({ cidr, except, wrong }) => {
     expect(paths(cidr, [except])).toEqual(wrong);
   });
 });

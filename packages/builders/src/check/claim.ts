@@ -5,7 +5,7 @@ import { checkSelector } from './label-syntax.ts';
 import { checkName, subdomain } from './names.ts';
 import { checkQuantity } from './resources.ts';
 
-/** Reports what the API refuses in a claim. */
+/** Reports what the API rejects in a claim. */
 export function checkClaim(spec: V1PersistentVolumeClaimSpec | undefined, path: string, report: Report): void {
   const storage = spec?.resources?.requests?.storage;
   if (storage === undefined) report('MISSING_CALL', `${path}.resources.requests.storage`, 'call .storage()');
@@ -15,7 +15,7 @@ export function checkClaim(spec: V1PersistentVolumeClaimSpec | undefined, path: 
   checkSelector(spec?.selector, `${path}.selector`, report);
 }
 
-/** Reports a size of nothing. */
+/** Reports a size of zero. */
 export function checkStorage(size: string, path: string, report: Report): void {
   if (checkQuantity(size, path, report)?.amount === 0n) report('QUANTITY', path, `${size} must be above zero`);
 }

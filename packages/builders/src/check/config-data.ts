@@ -7,7 +7,7 @@ const maxDataBytes = 1_048_576;
 
 const keyPattern = /^[-._a-zA-Z0-9]+$/;
 
-/** The two maps of an object: one holds text, one base64. */
+/** The two maps of an object: one holds strings, one base64. */
 export interface ConfigContent {
   readonly text: Readonly<Record<string, string>> | undefined;
   readonly textField: 'data' | 'stringData';

@@ -2,10 +2,10 @@
 import type { Report } from '../builder-error.ts';
 import type { V1Container, V1PodSpec } from '../gen/core/v1.ts';
 
-/** Of containers that go on running. */
-const ongoing = ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const;
+/** Fields that only long-running containers may have. */
+const longRunningFields = ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const;
 
-/** Reports what the API refuses in a container of `list` because of its pod. */
+/** Reports what the API rejects in a container of `list` because of its pod. */
 export function checkContainerInPod(
   container: V1Container,
   list: 'initContainers' | 'containers',
@@ -13,9 +13,9 @@ export function checkContainerInPod(
   path: string,
   report: Report,
 ): void {
-  const ends = list === 'initContainers' && container.restartPolicy !== 'Always';
-  for (const field of ongoing) {
-    if (!ends || container[field] === undefined) continue;
+  const runsToCompletion = list === 'initContainers' && container.restartPolicy !== 'Always';
+  for (const field of longRunningFields) {
+    if (!runsToCompletion || container[field] === undefined) continue;
     report(
       'CONFLICT',
       `${path}.${field}`,

@@ -13,7 +13,7 @@ import { checkSecurityContext } from './security-context.ts';
 
 const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'] as const;
 
-/** Reports what the API refuses in any container; mounts are checked with the pod's volumes. */
+/** Reports what the API rejects in any container; mounts are checked with the pod's volumes. */
 export function checkContainer(container: V1Container, path: string, report: Report): void {
   checkName(container.name, dnsLabel, join(path, 'name'), report);
   if (!container.image?.trim()) report('MISSING_CALL', join(path, 'image'), 'call .image()');
@@ -39,7 +39,7 @@ export function checkContainer(container: V1Container, path: string, report: Rep
   }
 }
 
-/** One port may have several names; without names, or twice with one, it is there once too often. */
+/** A port may appear under several names, but not twice without a name or twice with the same name. */
 function portKey({ containerPort, protocol = 'TCP', name }: V1ContainerPort): string {
   return `${containerPort}/${protocol}${name === undefined ? '' : ` ${name}`}`;
 }
@@ -55,7 +55,7 @@ function checkPorts({ ports }: V1Container, path: string, report: Report): void 
   checkDuplicates(ports, portKey, 'port', at, report);
 }
 
-/** A host port can be taken once. */
+/** A host port can be used once. */
 function checkHostPorts({ ports }: V1Container, path: string, report: Report): void {
   const keyOf = ({ hostPort, hostIP = '', protocol = 'TCP' }: V1ContainerPort): string | undefined =>
     hostPort ? `${hostIP}:${hostPort}/${protocol}` : undefined;

@@ -22,11 +22,11 @@ describe('cron schedules', () => {
     ['', 'five fields are needed, found 0'],
     ['0 0 * * * *', 'five fields are needed, found 6'],
     ['TZ=UTC 0 0 * * *', 'a time zone does not belong here; call .timeZone()'],
-  ])('refuses %j: %s', (schedule, problem) => {
+  ])('rejects %j: %s', (schedule, problem) => {
     expect(scheduleProblem(schedule)).toBe(problem);
   });
 
-  it('names the macros there are', () => {
+  it('lists the supported macros', () => {
     expect(scheduleProblem('@reboot')).toMatch(/@yearly.*@hourly/);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Whether an object is one that the API can read: types of fields, known values, required fields. TypeScript holds typed
- * calls to the same at compile time; plain JavaScript, casts and objects read from a file are held to it here.
+ * Checks that the API can decode an object: field types, enum values and required fields. TypeScript checks the same
+ * for typed calls at compile time; this file covers plain JavaScript, casts and objects read from a file.
  *
  * Not here: rules between fields and the syntax of names, which each kind checks itself.
  */
@@ -19,10 +19,10 @@ export interface DefinitionOptions {
   readonly complete: boolean;
 }
 
-/** One reading of an object. */
-interface Reading extends DefinitionOptions {
+/** The state of one traversal of an object. */
+interface Traversal extends DefinitionOptions {
   readonly report: Report;
-  /** From the object to the value that is looked at: names, indexes, and keys of maps in brackets. */
+  /** The path from the object to the current value: names, indexes, and keys of maps in brackets. */
   readonly steps: (string | number)[];
 }
 
@@ -34,7 +34,7 @@ export function checkDefinition(
   report: Report,
   path: readonly string[] = [],
 ): void {
-  visitObject(object, type, readingOf(options, report, [...path]));
+  visitObject(object, type, traversalOf(options, report, [...path]));
 }
 
 /** The same for a value of any type, such as `[s`; `path` is that of the value. */
@@ -45,11 +45,11 @@ export function checkValue(
   report: Report,
   path: string,
 ): void {
-  visit(value, type, plainField, readingOf(options, report, [path]));
+  visit(value, type, plainField, traversalOf(options, report, [path]));
 }
 
-/** A spread would give readings different hidden classes, which slows down every step. */
-function readingOf({ nulls, complete }: DefinitionOptions, report: Report, steps: string[]): Reading {
+/** A spread would give traversals different hidden classes, which slows down every step. */
+function traversalOf({ nulls, complete }: DefinitionOptions, report: Report, steps: string[]): Traversal {
   return { nulls, complete, report, steps };
 }
 
@@ -73,24 +73,24 @@ export function readingProblems(object: object, type: string, options: Definitio
   return problems;
 }
 
-function visitObject(object: object, type: string, reading: Reading): void {
+function visitObject(object: object, type: string, traversal: Traversal): void {
   const definition = definitionOf(type);
   if (definition === undefined) return;
   for (const name of Object.keys(object)) {
     const member = (object as Record<string, unknown>)[name];
-    if (isAbsent(member, reading)) continue;
+    if (isAbsent(member, traversal)) continue;
     const field = definition.fields.get(name);
-    reading.steps.push(name);
-    if (field === undefined) visitUnknown(member, reading);
-    else visit(member, isSchema(type, name, member) ? type : field.type, field, reading);
-    reading.steps.pop();
+    traversal.steps.push(name);
+    if (field === undefined) visitUnknown(member, traversal);
+    else visit(member, isSchema(type, name, member) ? type : field.type, field, traversal);
+    traversal.steps.pop();
   }
-  if (!reading.complete) return;
+  if (!traversal.complete) return;
   for (const name of definition.required) {
     const type = definition.fields.get(name)?.type;
     if (type === 'b' || (type === 's' && name === 'value')) continue; // false; empty, of a header or a kernel parameter
     const member = (object as Record<string, unknown>)[name];
-    if (member === undefined || member === null) tell(reading, 'REQUIRED', 'a value is required', name);
+    if (member === undefined || member === null) reportAt(traversal, 'REQUIRED', 'a value is required', name);
   }
 }
 
@@ -106,23 +106,23 @@ function isAbsent(value: unknown, { nulls }: DefinitionOptions): boolean {
   return value === undefined || (value === null && nulls);
 }
 
-function visit(value: unknown, type: string, field: FieldDefinition, reading: Reading): void {
-  if (type === 's' && typeof value === 'string' && field.values === undefined) return; // as most are
+function visit(value: unknown, type: string, field: FieldDefinition, traversal: Traversal): void {
+  if (type === 's' && typeof value === 'string' && field.values === undefined) return; // the common case
   const form = forms[type[0] as string];
-  if (form !== undefined && !form.holds(value)) tell(reading, 'TYPE', typeProblem(value, type, form));
-  else if (type.startsWith('@')) visitObject(value as object, type, reading);
-  else if (type.startsWith('[')) visitItems(value as unknown[], type.slice(1), field, reading);
-  else if (type.startsWith('{')) visitEntries(value as object, type.slice(1), field, reading);
-  else visitScalar(value, type, field, reading);
+  if (form !== undefined && !form.holds(value)) reportAt(traversal, 'TYPE', typeProblem(value, type, form));
+  else if (type.startsWith('@')) visitObject(value as object, type, traversal);
+  else if (type.startsWith('[')) visitItems(value as unknown[], type.slice(1), field, traversal);
+  else if (type.startsWith('{')) visitEntries(value as object, type.slice(1), field, traversal);
+  else visitScalar(value, type, field, traversal);
 }
 
-function visitItems(items: readonly unknown[], type: string, field: FieldDefinition, reading: Reading): void {
-  for (let index = 0; index < items.length; index++) visitMember(items[index], index, type, field, reading);
+function visitItems(items: readonly unknown[], type: string, field: FieldDefinition, traversal: Traversal): void {
+  for (let index = 0; index < items.length; index++) visitMember(items[index], index, type, field, traversal);
 }
 
-function visitEntries(map: object, type: string, field: FieldDefinition, reading: Reading): void {
+function visitEntries(map: object, type: string, field: FieldDefinition, traversal: Traversal): void {
   for (const key of Object.keys(map)) {
-    visitMember((map as Record<string, unknown>)[key], `[${key}]`, type, field, reading);
+    visitMember((map as Record<string, unknown>)[key], `[${key}]`, type, field, traversal);
   }
 }
 
@@ -131,16 +131,16 @@ function visitMember(
   step: string | number,
   type: string,
   field: FieldDefinition,
-  reading: Reading,
+  traversal: Traversal,
 ): void {
-  if (isAbsent(value, reading)) return;
-  reading.steps.push(step);
-  visit(value, type, field, reading);
-  reading.steps.pop();
+  if (isAbsent(value, traversal)) return;
+  traversal.steps.push(step);
+  visit(value, type, field, traversal);
+  traversal.steps.pop();
 }
 
-/** Reports a problem of the value that is looked at, or of its field `name`. Only this spells the path out. */
-function tell({ steps, report }: Reading, code: ProblemCode, message: string, name?: string): void {
+/** Reports a problem of the current value, or of its field `name`. Only this function builds the path string. */
+function reportAt({ steps, report }: Traversal, code: ProblemCode, message: string, name?: string): void {
   let path = '';
   for (const step of name === undefined ? steps : [...steps, name]) {
     if (typeof step === 'number') path += `[${step}]`;
@@ -161,65 +161,71 @@ interface Form {
   readonly example: string;
 }
 
-const isText = (value: unknown): boolean => typeof value === 'string';
+const isString = (value: unknown): boolean => typeof value === 'string';
 const isNumber = (value: unknown): boolean => Number.isFinite(value);
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
 const number: Form = { holds: isNumber, example: 'a number, such as 3' };
-const time: Form = { holds: isText, example: "a time, such as '2030-01-31T12:00:00Z'" };
+const time: Form = { holds: isString, example: "a time, such as '2030-01-31T12:00:00Z'" };
 
 /** By the first letter of a type in the grammar of `definitions.ts`. */
 const forms: Readonly<Record<string, Form>> = {
-  s: { holds: isText, example: "a string, such as 'web'" },
-  y: { holds: isText, example: 'a base64 string' },
+  s: { holds: isString, example: "a string, such as 'web'" },
+  y: { holds: isString, example: 'a base64 string' },
   t: time,
   u: time,
   i: number,
   l: number,
   d: number,
   b: { holds: (value) => typeof value === 'boolean', example: 'true or false' },
-  q: { holds: (value) => isText(value) || isNumber(value), example: "a quantity, such as '100m'" },
-  x: { holds: (value) => isText(value) || isNumber(value), example: "a number or a string, such as 3 or '25%'" },
+  q: { holds: (value) => isString(value) || isNumber(value), example: "a quantity, such as '100m'" },
+  x: { holds: (value) => isString(value) || isNumber(value), example: "a number or a string, such as 3 or '25%'" },
   '[': { holds: Array.isArray, example: "a list, such as ['a', 'b']" },
   '{': { holds: isObject, example: "a map, such as { app: 'web' }" },
   '@': { holds: isObject, example: 'an object' },
   r: { holds: isObject, example: 'an object' },
 };
 
-/** Most quantities, told without computing their value. */
+/** Most quantities, recognised without computing their value. */
 const plainQuantity = /^\d{1,99}([numkMGTPE]|[KMGTPE]i)?$/;
 
-/** Values that are new to us are for the API server to judge, which may know more of them; another spelling is wrong in any. */
-function visitScalar(value: unknown, type: string, { values, required }: FieldDefinition, reading: Reading): void {
+/**
+ * Unknown enum values are left to the API server, which may support more; a known value in another case is always
+ * wrong.
+ */
+function visitScalar(value: unknown, type: string, { values, required }: FieldDefinition, traversal: Traversal): void {
   if (typeof value === 'number' && 'ilx'.includes(type)) {
     const limit = type === 'l' ? Number.MAX_SAFE_INTEGER : 2 ** 31 - 1;
     if (!Number.isInteger(value) || value > limit || value < -limit - 1)
-      tell(reading, 'RANGE', `${value} must be a whole number`);
+      reportAt(traversal, 'RANGE', `${value} must be a whole number`);
   }
   if (type === 'q' && !plainQuantity.test(String(value)) && parseQuantity(String(value)) === undefined) {
-    tell(
-      reading,
+    reportAt(
+      traversal,
       'QUANTITY',
       `"${String(value)}" is not a quantity; write a number with an optional suffix such as 100m`,
     );
   }
-  if (type === 'y' && base64Size(value as string) < 0) tell(reading, 'TYPE', 'the value is not base64');
+  if (type === 'y' && base64Size(value as string) < 0) reportAt(traversal, 'TYPE', 'the value is not base64');
   if ('tu'.includes(type) && Number.isNaN(Date.parse(value as string))) {
-    tell(reading, 'TYPE', `the value is not a time; write one such as 2030-01-31T12:00:00Z`);
+    reportAt(traversal, 'TYPE', `the value is not a time; write one such as 2030-01-31T12:00:00Z`);
   }
   if (values === undefined || values.includes(value as string) || (value === '' && !required)) return;
   if (value !== '' && !values.some((known) => known.toLowerCase() === String(value).toLowerCase())) return;
-  tell(reading, 'VALUE', `"${String(value)}" is not one of ${values.filter(Boolean).join(', ')}`);
+  reportAt(traversal, 'VALUE', `"${String(value)}" is not one of ${values.filter(Boolean).join(', ')}`);
 }
 
 /** Fields that the API does not know stay as they are, as long as JSON has their values. */
-function visitUnknown(value: unknown, reading: Reading): void {
-  const isJson = isNumber(value) || isText(value) || typeof value === 'boolean' || typeof value === 'object';
+function visitUnknown(value: unknown, traversal: Traversal): void {
+  const isJson = isNumber(value) || isString(value) || typeof value === 'boolean' || typeof value === 'object';
   if (!isJson || value === null) {
-    tell(reading, 'TYPE', `${show(value)} is not allowed here; expected a JSON value`);
+    reportAt(traversal, 'TYPE', `${show(value)} is not allowed here; expected a JSON value`);
   }
 }
 
-/** A value of `type` as the API reads it: `null`, and zero where it says nothing, are absent fields. Free JSON stays as it is. */
+/**
+ * A value of `type` as the API reads it: `null`, and zero values that it omits, are absent fields. Free JSON stays as
+ * it is.
+ */
 export function asRead<V>(value: V, type: string): V {
   if (type === 'a') return value;
   if (Array.isArray(value)) {
@@ -230,13 +236,13 @@ export function asRead<V>(value: V, type: string): V {
   const inner = type.startsWith('{') ? type.slice(1) : 'a';
   const typeOf = (name: string, member: unknown): string =>
     isSchema(type, name, member) ? type : (fields?.get(name)?.type ?? inner);
-  const isSaid = ([name, member]: [string, unknown]): boolean => {
-    if (member === null) return type === schemaType && name === 'default'; // has no effect, which the linter tells
+  const isPresent = ([name, member]: [string, unknown]): boolean => {
+    if (member === null) return type === schemaType && name === 'default'; // has no effect, which the linter reports
     return Boolean(member) || fields?.get(name)?.omitsZero !== true;
   };
   return Object.fromEntries(
     Object.entries(value as object)
-      .filter(isSaid)
+      .filter(isPresent)
       .map(([name, member]) => [name, asRead(member, typeOf(name, member))]),
   ) as V;
 }

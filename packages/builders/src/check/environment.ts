@@ -24,7 +24,7 @@ const podFields = [
   'status.podIPs',
 ];
 
-/** Fields of a pod that a file of the downward API can show. */
+/** Fields of a pod that a file of the downward API can expose. */
 export const fileFields: readonly string[] = [
   'metadata.annotations',
   'metadata.labels',
@@ -33,7 +33,7 @@ export const fileFields: readonly string[] = [
   'metadata.uid',
 ];
 
-/** Reports what the API refuses in the variables of a container. */
+/** Reports what the API rejects in the variables of a container. */
 export function checkEnvironment({ env, envFrom = [] }: V1Container, path: string, report: Report): void {
   const at = join(path, 'env');
   checkDuplicates(env, (variable) => variable.name, 'variable', at, report);

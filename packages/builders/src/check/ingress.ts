@@ -6,7 +6,7 @@ import { join } from './join.ts';
 import { checkName, dnsLabel, subdomain } from './names.ts';
 import { checkPort, checkPortNumber } from './ports.ts';
 
-/** Reports what the API refuses in the spec of an ingress. */
+/** Reports what the API rejects in the spec of an ingress. */
 export function checkIngress(spec: V1IngressSpec, report: Report): void {
   const { rules = [], tls = [], defaultBackend, ingressClassName } = spec;
   if (rules.length === 0 && defaultBackend === undefined) {
@@ -17,7 +17,7 @@ export function checkIngress(spec: V1IngressSpec, report: Report): void {
   for (const [index, rule] of rules.entries()) {
     const path = `spec.rules[${index}]`;
     if (rule.http || defaultBackend === undefined) checkIngressRule(rule, path, report);
-    else checkRuleHost(rule, path, report); // the default backend answers
+    else checkRuleHost(rule, path, report); // the default backend serves it
   }
   for (const [index, { hosts = [], secretName }] of tls.entries()) {
     if (secretName !== undefined) checkName(secretName, subdomain, `spec.tls[${index}].secretName`, report);
@@ -25,7 +25,7 @@ export function checkIngress(spec: V1IngressSpec, report: Report): void {
   }
 }
 
-/** Reports what the API refuses in one rule. */
+/** Reports what the API rejects in one rule. */
 export function checkIngressRule(rule: V1IngressRule, path: string, report: Report): void {
   checkRuleHost(rule, path, report);
   const paths = rule.http?.paths ?? [];

@@ -15,7 +15,7 @@ const counts = [
   'ttlSecondsAfterFinished',
 ] as const;
 
-/** Reports what the API refuses in a job; the pod template is checked apart. */
+/** Reports what the API rejects in a job; the pod template is checked separately. */
 export function checkJob(spec: Partial<V1JobSpec>, path: string, report: Report): void {
   for (const field of counts) checkWhole(spec[field], `${path}.${field}`, report);
   const restarts = spec.template?.spec?.restartPolicy;

@@ -40,7 +40,7 @@ export function checkLabels(labels: Readonly<Record<string, string>> | undefined
   }
 }
 
-/** Reports illegal keys, values that are not text, and annotations that are too large together. */
+/** Reports illegal keys, values that are not strings, and annotations that are too large together. */
 export function checkAnnotations(
   annotations: Readonly<Record<string, string>> | undefined,
   path: string,

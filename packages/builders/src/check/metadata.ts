@@ -5,7 +5,10 @@ import type { ObjectMeta } from '../kinds/kind.ts';
 import { checkAnnotations, checkLabels, keyProblem } from './label-syntax.ts';
 import { checkName, dnsLabel, type NameRule, subdomain } from './names.ts';
 
-/** Reports what the API refuses in any metadata; the name by its kind's own rule. Finalizers of built-in kinds have a domain. */
+/**
+ * Reports what the API rejects in any metadata; the name by its kind's own rule. Finalizers of built-in kinds have a
+ * domain.
+ */
 export function checkMetadata(
   metadata: ObjectMeta | undefined,
   report: Report,

@@ -11,42 +11,43 @@ export interface NameRule {
   readonly pattern: RegExp;
   readonly maxLength: number;
   /** Completes "must be …". */
-  readonly says: string;
+  readonly description: string;
 }
 
 /** DNS-1123 subdomain: most objects. */
 export const subdomain: NameRule = {
   pattern: namePatterns.dnsSubdomain,
   maxLength: 253,
-  says: "lower-case letters, digits, '-' and '.', with a letter or digit at both ends of each part",
+  description: "lower-case letters, digits, '-' and '.', with a letter or digit at both ends of each part",
 };
 
 /** DNS-1123 label: namespaces, containers, volumes; services, too, though API servers before 1.36 want a letter first. */
 export const dnsLabel: NameRule = {
   pattern: namePatterns.dnsLabel,
   maxLength: 63,
-  says: "lower-case letters, digits and '-', with a letter or digit at both ends",
+  description: "lower-case letters, digits and '-', with a letter or digit at both ends",
 };
 
 /** Path segment: RBAC objects, whose names may hold colons and capitals. */
 export const pathSegment: NameRule = {
   pattern: /^(?!\.{1,2}$)[^/%]+$/,
   maxLength: 253,
-  says: "anything but '/', '%', '.' and '..'",
+  description: "anything but '/', '%', '.' and '..'",
 };
 
 /** Domain and path: controllers of ingresses and jobs. */
 export const domainPath: NameRule = {
   pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/,
   maxLength: 250,
-  says: 'a domain and a path, such as example.com/ingress',
+  description: 'a domain and a path, such as example.com/ingress',
 };
 
 /** Names of container and service ports. */
 export const portName: NameRule = {
   pattern: /^(?=.*[a-z])(?!.*--)[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
   maxLength: 15,
-  says: "lower-case letters, digits and single '-', with at least one letter, and a letter or digit at both ends",
+  description:
+    "lower-case letters, digits and single '-', with at least one letter, and a letter or digit at both ends",
 };
 
 /** The rule with a lower limit, such as 52 for cron jobs, whose jobs add a suffix. */
@@ -66,5 +67,5 @@ export function checkName(
   if (name.length > rule.maxLength) {
     return report(code, path, `"${name}" has ${name.length} characters; at most ${rule.maxLength} are allowed here`);
   }
-  if (!rule.pattern.test(name)) report(code, path, `"${name}" must be ${rule.says}`);
+  if (!rule.pattern.test(name)) report(code, path, `"${name}" must be ${rule.description}`);
 }

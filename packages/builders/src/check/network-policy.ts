@@ -13,7 +13,7 @@ interface EitherRule {
   readonly ports?: readonly V1NetworkPolicyPort[];
 }
 
-/** Reports what the API refuses in the spec of a policy. */
+/** Reports what the API rejects in the spec of a policy. */
 export function checkNetworkPolicy(spec: V1NetworkPolicySpec, report: Report): void {
   checkSelector(spec.podSelector, 'spec.podSelector', report);
   for (const direction of ['ingress', 'egress'] as const) {
@@ -23,7 +23,7 @@ export function checkNetworkPolicy(spec: V1NetworkPolicySpec, report: Report): v
   }
 }
 
-/** Reports what the API refuses in one rule. */
+/** Reports what the API rejects in one rule. */
 export function checkPolicyRule(rule: EitherRule, path: string, report: Report): void {
   for (const direction of ['from', 'to'] as const) {
     for (const [index, peer] of (rule[direction] ?? []).entries()) {

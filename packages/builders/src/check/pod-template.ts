@@ -19,7 +19,7 @@ export interface PodTemplatePlace {
   readonly claims: readonly string[];
 }
 
-/** Reports what the API refuses in the pods of any kind. */
+/** Reports what the API rejects in the pods of any kind. */
 export function checkPodTemplate(
   template: V1PodTemplateSpec,
   { path, claims }: PodTemplatePlace,

@@ -13,7 +13,7 @@ const minimums = {
   terminationGracePeriodSeconds: 1,
 } as const;
 
-/** Reports what the API refuses in a probe of any role. */
+/** Reports what the API rejects in a probe of any role. */
 export function checkProbe(probe: V1Probe, path: string, report: Report): void {
   const actions = [probe.httpGet, probe.tcpSocket, probe.exec, probe.grpc].filter((action) => action !== undefined);
   if (actions.length !== 1) {
@@ -36,7 +36,7 @@ export function checkProbe(probe: V1Probe, path: string, report: Report): void {
   if (probe.grpc) checkPort(probe.grpc.port, join(path, 'grpc.port'), report);
 }
 
-/** Liveness and startup probes restart on failure: a success threshold above 1 makes no sense and is refused. */
+/** Liveness and startup probes restart on failure: a success threshold above 1 makes no sense and is rejected. */
 export function checkSingleSuccess(probe: V1Probe | undefined, path: string, report: Report): void {
   const { successThreshold = 1 } = probe ?? {};
   if (successThreshold !== 1) {
@@ -44,7 +44,7 @@ export function checkSingleSuccess(probe: V1Probe | undefined, path: string, rep
   }
 }
 
-/** Probes of port names that the container does not declare: servers take them, and they never succeed. */
+/** Probes of port names that the container does not declare: the API server accepts them, but they never succeed. */
 export function undeclaredPorts(container: V1Container): readonly { readonly path: string; readonly name: string }[] {
   return (['livenessProbe', 'readinessProbe', 'startupProbe'] as const).flatMap((role) =>
     (['httpGet', 'tcpSocket'] as const).flatMap((action) => {

@@ -32,7 +32,7 @@ interface Binding {
   readonly subjects?: readonly RbacV1Subject[];
 }
 
-/** Reports a binding without role, and subjects that the API refuses. */
+/** Reports a binding without role, and subjects that the API rejects. */
 export function checkBinding({ kind: bindingKind, roleRef, subjects }: Binding, report: Report): void {
   const isNamespaced = bindingKind === 'RoleBinding';
   const call = isNamespaced ? '.role() or .clusterRole()' : '.clusterRole()';

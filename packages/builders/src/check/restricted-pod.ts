@@ -1,5 +1,6 @@
 /**
- * The *restricted* Pod Security Standard, which `.restricted()` promises and the lint rule `pod-security-restricted` checks.
+ * The *restricted* Pod Security Standard, which `.restricted()` guarantees and the lint rule `pod-security-restricted`
+ * checks.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
  */
@@ -11,11 +12,11 @@ import type {
   V1SecurityContext,
 } from '../gen/core/v1.ts';
 
-const VOLUME_TYPES = new Set(
+const volumeTypes = new Set(
   'configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret'.split(' '),
 );
 
-const SAFE_SYSCTLS = new Set([
+const safeSysctls = new Set([
   'kernel.shm_rmid_forced',
   'net.ipv4.ip_local_port_range',
   'net.ipv4.ip_unprivileged_port_start',
@@ -30,69 +31,68 @@ const SAFE_SYSCTLS = new Set([
   'net.ipv4.tcp_wmem',
 ]);
 
-const SELINUX_TYPES = new Set(['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
+const selinuxTypes = new Set(['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
 
-/** Takes the path of what is not allowed, and what to do. */
-type Refuse = (path: string, message: string) => void;
+/** Receives the path of a forbidden field, and the fix. */
+type Deny = (path: string, message: string) => void;
 
-/** Tells what an admission check at level *restricted* would refuse; `path` is that of `spec`. */
-export function checkRestrictedPod(spec: Partial<V1PodSpec>, path: string, refuse: Refuse): void {
-  checkPod(spec, path, refuse);
+/** Reports what Pod Security admission at level *restricted* would deny; `path` is that of `spec`. */
+export function checkRestrictedPod(spec: Partial<V1PodSpec>, path: string, deny: Deny): void {
+  checkPod(spec, path, deny);
   for (const list of ['initContainers', 'containers', 'ephemeralContainers'] as const) {
     for (const [index, container] of (spec[list] ?? []).entries()) {
-      checkContainer(container, `${path}.${list}[${index}]`, spec.securityContext ?? {}, refuse);
+      checkContainer(container, `${path}.${list}[${index}]`, spec.securityContext ?? {}, deny);
     }
   }
 }
 
-function checkPod(spec: Partial<V1PodSpec>, path: string, refuse: Refuse): void {
+function checkPod(spec: Partial<V1PodSpec>, path: string, deny: Deny): void {
   for (const field of ['hostNetwork', 'hostPID', 'hostIPC'] as const) {
-    if (spec[field] === true) refuse(`${path}.${field}`, 'shares a namespace of the host; remove it');
+    if (spec[field] === true) deny(`${path}.${field}`, 'shares a namespace of the host; remove it');
   }
   spec.volumes?.forEach(({ name, ...sources }, index) => {
     for (const type of Object.keys(sources)) {
-      if (!VOLUME_TYPES.has(type)) refuse(`${path}.volumes[${index}]`, `volume ${name} of type ${type} is not allowed`);
+      if (!volumeTypes.has(type)) deny(`${path}.volumes[${index}]`, `volume ${name} of type ${type} is not allowed`);
     }
   });
   spec.securityContext?.sysctls?.forEach(({ name }, index) => {
-    if (!SAFE_SYSCTLS.has(name)) refuse(`${path}.securityContext.sysctls[${index}]`, `${name} is not a safe sysctl`);
+    if (!safeSysctls.has(name)) deny(`${path}.securityContext.sysctls[${index}]`, `${name} is not a safe sysctl`);
   });
-  checkIdentity(spec.securityContext ?? {}, `${path}.securityContext`, refuse);
+  checkIdentity(spec.securityContext ?? {}, `${path}.securityContext`, deny);
 }
 
-/** What neither a pod nor a container may say. */
-function checkIdentity(context: V1PodSecurityContext & V1SecurityContext, path: string, refuse: Refuse): void {
-  if (context.runAsNonRoot === false) refuse(`${path}.runAsNonRoot`, 'must be true');
-  if (context.runAsUser === 0) refuse(`${path}.runAsUser`, 'user 0 is root');
+/** The settings that neither a pod nor a container may have. */
+function checkIdentity(context: V1PodSecurityContext & V1SecurityContext, path: string, deny: Deny): void {
+  if (context.runAsNonRoot === false) deny(`${path}.runAsNonRoot`, 'must be true');
+  if (context.runAsUser === 0) deny(`${path}.runAsUser`, 'user 0 is root');
   if (context.seccompProfile?.type === 'Unconfined') {
-    refuse(`${path}.seccompProfile.type`, 'must be RuntimeDefault or Localhost');
+    deny(`${path}.seccompProfile.type`, 'must be RuntimeDefault or Localhost');
   }
   if (context.appArmorProfile?.type === 'Unconfined') {
-    refuse(`${path}.appArmorProfile.type`, 'must be RuntimeDefault or Localhost');
+    deny(`${path}.appArmorProfile.type`, 'must be RuntimeDefault or Localhost');
   }
   const { type, user, role } = context.seLinuxOptions ?? {};
-  if (type && !SELINUX_TYPES.has(type)) {
-    refuse(`${path}.seLinuxOptions.type`, `must be one of ${[...SELINUX_TYPES].join(', ')}`);
+  if (type && !selinuxTypes.has(type)) {
+    deny(`${path}.seLinuxOptions.type`, `must be one of ${[...selinuxTypes].join(', ')}`);
   }
-  if (user || role) refuse(`${path}.seLinuxOptions`, 'may have neither user nor role');
+  if (user || role) deny(`${path}.seLinuxOptions`, 'may have neither user nor role');
 }
 
-function checkContainer(container: V1Container, path: string, pod: V1PodSecurityContext, refuse: Refuse): void {
+function checkContainer(container: V1Container, path: string, pod: V1PodSecurityContext, deny: Deny): void {
   const context = container.securityContext ?? {};
   const here = `${path}.securityContext`;
-  if (context.privileged === true) refuse(`${here}.privileged`, 'must not be true');
-  if (context.allowPrivilegeEscalation !== false) refuse(`${here}.allowPrivilegeEscalation`, 'must be false');
-  checkIdentity(context, here, refuse);
-  if ((context.runAsNonRoot ?? pod.runAsNonRoot) === undefined) refuse(`${here}.runAsNonRoot`, 'must be true');
+  if (context.privileged === true) deny(`${here}.privileged`, 'must not be true');
+  if (context.allowPrivilegeEscalation !== false) deny(`${here}.allowPrivilegeEscalation`, 'must be false');
+  checkIdentity(context, here, deny);
+  if ((context.runAsNonRoot ?? pod.runAsNonRoot) === undefined) deny(`${here}.runAsNonRoot`, 'must be true');
   if ((context.seccompProfile ?? pod.seccompProfile)?.type === undefined) {
-    refuse(`${here}.seccompProfile`, 'must be RuntimeDefault or Localhost');
+    deny(`${here}.seccompProfile`, 'must be RuntimeDefault or Localhost');
   }
-  checkCapabilities(context.capabilities ?? {}, `${here}.capabilities`, refuse);
-  if (context.procMount !== undefined && context.procMount !== 'Default')
-    refuse(`${here}.procMount`, 'must be Default');
+  checkCapabilities(context.capabilities ?? {}, `${here}.capabilities`, deny);
+  if (context.procMount !== undefined && context.procMount !== 'Default') deny(`${here}.procMount`, 'must be Default');
   container.ports?.forEach(({ hostPort }, index) => {
     if (hostPort !== undefined && hostPort !== 0)
-      refuse(`${path}.ports[${index}].hostPort`, 'host ports are not allowed');
+      deny(`${path}.ports[${index}].hostPort`, 'host ports are not allowed');
   });
   const { livenessProbe, readinessProbe, startupProbe, lifecycle } = container;
   const handlers: Readonly<Record<string, V1LifecycleHandler | undefined>> = {
@@ -104,7 +104,7 @@ function checkContainer(container: V1Container, path: string, pod: V1PodSecurity
   };
   for (const [name, handler] of Object.entries(handlers)) {
     for (const action of ['httpGet', 'tcpSocket'] as const) {
-      if (handler?.[action]?.host) refuse(`${path}.${name}.${action}.host`, 'must not set host; remove it');
+      if (handler?.[action]?.host) deny(`${path}.${name}.${action}.host`, 'must not set host; remove it');
     }
   }
 }
@@ -112,11 +112,11 @@ function checkContainer(container: V1Container, path: string, pod: V1PodSecurity
 function checkCapabilities(
   { add = [], drop = [] }: { readonly add?: readonly string[]; readonly drop?: readonly string[] },
   path: string,
-  refuse: Refuse,
+  deny: Deny,
 ): void {
-  if (!drop.includes('ALL')) refuse(`${path}.drop`, 'must contain ALL');
+  if (!drop.includes('ALL')) deny(`${path}.drop`, 'must contain ALL');
   for (const capability of add) {
     if (capability !== 'NET_BIND_SERVICE')
-      refuse(`${path}.add`, `${capability} is not allowed; only NET_BIND_SERVICE is`);
+      deny(`${path}.add`, `${capability} is not allowed; only NET_BIND_SERVICE is`);
   }
 }

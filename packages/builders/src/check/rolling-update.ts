@@ -1,4 +1,4 @@
-/** How many pods an update may take away or add at once: a number, or a percentage. */
+/** How many pods an update may remove or add at the same time: a number, or a percentage. */
 import type { Report } from '../builder-error.ts';
 
 /** Reports `RANGE` unless `count` is undefined, a whole number, or a percentage up to `highest`. */

@@ -14,7 +14,7 @@ import { checkSelector, keyProblem, valueProblem } from './label-syntax.ts';
 import { checkName, dnsLabel } from './names.ts';
 import { checkWhole } from './numbers.ts';
 
-/** Reports what the API refuses in the scheduling of a pod. */
+/** Reports what the API rejects in the scheduling of a pod. */
 export function checkScheduling(spec: Partial<V1PodSpec>, path: string, report: Report): void {
   const { affinity, tolerations = [], topologySpreadConstraints: spreads = [], schedulingGates, nodeName } = spec;
   if (affinity) checkAffinity(affinity, `${path}.affinity`, report);

@@ -8,18 +8,18 @@ import { checkWhole } from './numbers.ts';
 const identities = ['runAsUser', 'runAsGroup'] as const;
 const sysctl = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 
-/** Reports what the API refuses in the settings of a container. */
+/** Reports what the API rejects in the settings of a container. */
 export function checkSecurityContext(context: V1SecurityContext, path: string, report: Report): void {
   checkShared(context, path, report);
   if (context.allowPrivilegeEscalation !== false) return;
-  // The API looks for this spelling alone: with SYS_ADMIN, which runtimes also take, such containers do run.
+  // The API looks for this spelling alone: with SYS_ADMIN, which runtimes also accept, such containers do run.
   const isAdmin = context.capabilities?.add?.includes('CAP_SYS_ADMIN') === true;
   const what = context.privileged === true ? 'a privileged container' : isAdmin ? 'CAP_SYS_ADMIN' : undefined;
   if (what === undefined) return;
   report('CONFLICT', join(path, 'allowPrivilegeEscalation'), `${what} cannot have allowPrivilegeEscalation: false`);
 }
 
-/** Reports what the API refuses in the settings of a pod. */
+/** Reports what the API rejects in the settings of a pod. */
 export function checkPodSecurityContext(context: V1PodSecurityContext, path: string, report: Report): void {
   checkShared(context, path, report);
   checkWhole(context.fsGroup, join(path, 'fsGroup'), report);

@@ -7,7 +7,7 @@ import { checkLabels, keyProblem } from './label-syntax.ts';
 import { checkName, dnsLabel, subdomain } from './names.ts';
 import { checkPort, checkPortNumber } from './ports.ts';
 
-/** Reports what the API refuses in the spec of a service. */
+/** Reports what the API rejects in the spec of a service. */
 export function checkService(spec: V1ServiceSpec, report: Report): void {
   const { type = 'ClusterIP', ports = [] } = spec;
   const portless = type === 'ExternalName' || spec.clusterIP === 'None';
@@ -41,18 +41,18 @@ function checkServicePort(port: V1ServicePort, type: string, path: string, count
 
 function checkType(spec: V1ServiceSpec, type: string, report: Report): void {
   const external = type === 'NodePort' || type === 'LoadBalancer';
-  const refuse = (field: keyof V1ServiceSpec, advice: string): void =>
+  const reject = (field: keyof V1ServiceSpec, advice: string): void =>
     report('SERVICE_TYPE', `spec.${field}`, `not possible for type ${type}; ${advice}`);
   if (spec.externalTrafficPolicy !== undefined && !external) {
-    refuse('externalTrafficPolicy', 'call .nodePort() or .loadBalancer()');
+    reject('externalTrafficPolicy', 'call .nodePort() or .loadBalancer()');
   }
   if (spec.clusterIP === 'None' && type !== 'ClusterIP')
-    refuse('clusterIP', 'a headless service is a ClusterIP service');
+    reject('clusterIP', 'a headless service is a ClusterIP service');
   if (type === 'ExternalName') checkName(spec.externalName?.replace(/\.$/, ''), subdomain, 'spec.externalName', report);
   for (const field of ['loadBalancerClass', 'loadBalancerSourceRanges', 'allocateLoadBalancerNodePorts'] as const) {
     const value = spec[field];
     const isEmpty = value === undefined || (Array.isArray(value) && value.length === 0);
-    if (!isEmpty && type !== 'LoadBalancer') refuse(field, 'call .loadBalancer()');
+    if (!isEmpty && type !== 'LoadBalancer') reject(field, 'call .loadBalancer()');
   }
   const timeout = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
   if (timeout !== undefined && spec.sessionAffinity === 'ClientIP' && (timeout < 1 || timeout > 86_400)) {

@@ -15,13 +15,13 @@ import { checkWhole } from './numbers.ts';
 import { checkOneOf } from './one-of.ts';
 import { checkQuantity } from './resources.ts';
 
-/** What shows keys or facts as files. */
+/** A volume source that projects keys or downward API fields as files. */
 interface FileSource {
   readonly items?: readonly (V1KeyToPath | V1DownwardAPIVolumeFile)[];
   readonly defaultMode?: number;
 }
 
-/** Reports what the API refuses in a volume. */
+/** Reports what the API rejects in a volume. */
 export function checkVolume(volume: V1Volume, path: string, report: Report): void {
   checkName(volume.name, dnsLabel, `${path}.name`, report);
   const sources = [...(definitionOf('@core.Volume')?.fields.keys() ?? [])].filter((field) => field !== 'name');
@@ -45,7 +45,7 @@ export function checkVolume(volume: V1Volume, path: string, report: Report): voi
 /** Sources that pods and persistent volumes share. */
 type SharedSources = Pick<V1PersistentVolumeSpec, 'hostPath' | 'local' | 'nfs'> & { csi?: { driver: string } };
 
-/** Reports what the API refuses in them. */
+/** Reports what the API rejects in them. */
 export function checkSharedSources(sources: SharedSources, path: string, report: Report): void {
   const { nfs, hostPath, local, csi } = sources;
   if (nfs && !nfs.path?.startsWith('/')) report('NAME', `${path}.nfs.path`, `"${nfs.path}" must begin with '/'`);
@@ -74,7 +74,7 @@ function checkFiles({ items = [], defaultMode }: FileSource, path: string, repor
     const at = `${path}.items[${index}]`;
     checkMode(item.mode, `${at}.mode`, report);
     checkFilePath(item.path, `${at}.path`, report);
-    if (!('key' in item)) checkFact(item, at, report);
+    if (!('key' in item)) checkDownwardApiFile(item, at, report);
   }
 }
 
@@ -84,7 +84,7 @@ function checkFilePath(file: string | undefined, path: string, report: Report): 
   }
 }
 
-function checkFact(item: V1DownwardAPIVolumeFile, path: string, report: Report): void {
+function checkDownwardApiFile(item: V1DownwardAPIVolumeFile, path: string, report: Report): void {
   checkOneOf(item, ['fieldRef', 'resourceFieldRef'], path, report);
   const { fieldRef, resourceFieldRef } = item;
   if (fieldRef) checkFieldRef(fieldRef, fileFields, `${path}.fieldRef`, report);

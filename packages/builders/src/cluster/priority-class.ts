@@ -1,4 +1,4 @@
-/** PriorityClass: which pods go first, and which make room. */
+/** PriorityClass: which pods are scheduled first, and which are preempted. */
 import type { Report } from '../builder-error.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1PriorityClass } from '../gen/scheduling.k8s.io/v1.ts';

@@ -40,7 +40,7 @@ function ruleArguments({ operations, apiGroups, resources, apiVersions, scope }:
   return [operations, apiGroups?.[0], resources, filled(options)];
 }
 
-/** A policy of either sort. */
+/** A validating or mutating policy. */
 interface Policy extends KubeObject {
   readonly spec: V1ValidatingAdmissionPolicySpec & V1MutatingAdmissionPolicySpec;
 }

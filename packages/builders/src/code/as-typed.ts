@@ -1,4 +1,4 @@
-/** Files say some values in ways that the API takes and the types of the builders do not. */
+/** Normalises values that the API accepts in files but the types of the builders do not. */
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
 import type { V1Secret } from '../gen/core/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
@@ -7,8 +7,8 @@ import { type Definition, typeOfKind } from '../schema/definitions.ts';
 import { anyDefinitionOf } from '../schema/further-definitions.ts';
 
 /**
- * The same object for a server: quantities are text, Secrets have `data` alone, claim templates name their kind, and a field without a
- * value is left out, as is the namespace of what has none.
+ * An equivalent object: quantities are strings, Secrets have `data` alone, claim templates name their kind, and a field
+ * without a value is left out, as is the namespace of a cluster-scoped object.
  */
 export function asTyped(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
@@ -22,7 +22,7 @@ export function asTyped(object: KubeObject): KubeObject {
 
 const claimIdentity = { apiVersion: 'v1', kind: 'PersistentVolumeClaim' };
 
-/** A server writes it where a file leaves it out. */
+/** The API server sets it if a file omits it. */
 function withKindOfClaims(object: KubeObject & Pick<V1StatefulSet, 'spec'>): KubeObject {
   const claims = object.spec?.volumeClaimTemplates;
   if (!Array.isArray(claims)) return object;
@@ -30,7 +30,7 @@ function withKindOfClaims(object: KubeObject & Pick<V1StatefulSet, 'spec'>): Kub
   return Object.assign({ ...object }, { spec: { ...object.spec, volumeClaimTemplates } });
 }
 
-/** A server stores text of `stringData` in `data`. */
+/** The API server stores `stringData` in `data`. */
 function withoutStringData(secret: KubeObject & Pick<V1Secret, 'data' | 'stringData'>): KubeObject {
   const { stringData = {}, ...rest } = secret;
   const entries = Object.entries(stringData);
@@ -45,14 +45,14 @@ function typed(value: unknown, type: string): unknown {
   if (Array.isArray(value)) return type.startsWith('[') ? value.map((item) => typed(item, type.slice(1))) : value;
   const fields = anyDefinitionOf(type)?.fields;
   if (fields === undefined && !type.startsWith('{')) return value;
-  const entries = Object.entries(value).filter(([name, field]) => !saysNothing(field, name, fields));
+  const entries = Object.entries(value).filter(([name, field]) => !isUnset(field, name, fields));
   return Object.fromEntries(
     entries.map(([name, field]) => [name, typed(field, fields?.get(name)?.type ?? type.slice(1))]),
   );
 }
 
-/** Calls refuse empty names and times of zero, which charts write for values that were not set. */
-function saysNothing(field: unknown, name: string, fields: Definition['fields'] | undefined): boolean {
+/** Builder calls reject empty names and zero durations, which charts write for values that were not set. */
+function isUnset(field: unknown, name: string, fields: Definition['fields'] | undefined): boolean {
   if (field === null) return fields !== undefined;
   return (field === '' || field === 0) && name !== 'value' && fields?.get(name)?.omitsZero === true;
 }

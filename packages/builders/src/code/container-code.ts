@@ -21,7 +21,7 @@ export function containerCode(container: V1Container): Expression {
     .call('args', container.args)
     .call('workingDir', container.workingDir);
   const named = (container.ports ?? []).reduce(withPort, start);
-  const variables = container.env?.every(hasCall) === true ? container.env : []; // else an edit says them all
+  const variables = container.env?.every(hasCall) === true ? container.env : []; // otherwise an edit sets them all
   const filledIn = (container.envFrom ?? []).reduce(withEnvironment, variables.reduce(withVariable, named));
   const code = (container.volumeMounts ?? [])
     .reduce(withMount, filledIn)
@@ -130,12 +130,12 @@ function securityCode(context: V1SecurityContext): Expression {
   return exact(code, context);
 }
 
-/** A security profile as builders take it. */
+/** A security profile as builders accept it. */
 export function profile(value: V1SeccompProfile | undefined): Argument {
   return value?.type === 'Localhost' ? { localhost: value.localhostProfile } : value?.type;
 }
 
-/** Seconds as text: `30s`, `5m`, `1h`. */
+/** Seconds as a duration string: `30s`, `5m`, `1h`. */
 export function duration(seconds: number | undefined): string | undefined {
   if (seconds === undefined) return undefined;
   if (seconds >= 3600 && seconds % 3600 === 0) return `${seconds / 3600}h`;

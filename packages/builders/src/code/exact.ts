@@ -1,4 +1,4 @@
-/** Makes an expression yield exactly the original: what no typed call says follows as an edit. */
+/** Makes an expression yield exactly the original: fields that no typed call sets are added as edits. */
 import { writeAt } from '../edit/field-path.ts';
 import { canonical } from '../render/canonical.ts';
 import type { Argument, Expression } from './expression.ts';
@@ -20,7 +20,7 @@ export function exact(expression: Expression, original: object): Expression {
     const edited = changed.reduce(applied, gone.length === 0 ? expression : expression.call('merge', without(gone)));
     return isSame(objectOf(edited), original) ? edited : literal;
   } catch {
-    return literal; // what the typed calls refuse is kept as it is; running the code names the problem
+    return literal; // an object that the typed calls reject is kept unchanged; running the code reports the problem
   }
 }
 
@@ -34,7 +34,7 @@ function isSame(a: object, b: object): boolean {
 
 interface Edit {
   readonly path: readonly string[];
-  /** Absent: the field goes away. */
+  /** Absent: the field is removed. */
   readonly value?: Argument;
 }
 
@@ -59,7 +59,7 @@ function isRemoval({ value }: Edit): boolean {
   return value === undefined;
 }
 
-/** A patch that merges: `null` stands where a field goes away. */
+/** A merge patch with `null` for each removed field. */
 function without(gone: readonly Edit[]): object {
   const patch: { [key: string]: unknown } = {};
   for (const { path } of gone) writeAt(patch, path, null);

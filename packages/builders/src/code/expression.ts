@@ -1,5 +1,5 @@
 /**
- * A builder call as data: it can be printed as code, and run to see which object it makes.
+ * A builder call as data: it can be printed as code, and run to see which object it builds.
  *
  * Running it is what makes imports exact: code is only printed once its object has been compared with the original.
  */
@@ -31,7 +31,7 @@ export class Expression {
     this.calls = calls;
   }
 
-  /** Adds a call, unless its first argument is absent: then the original does not say it. */
+  /** Adds a call, unless its first argument is absent: then the original does not set it. */
   call(method: string, first: Argument, ...rest: readonly Argument[]): Expression {
     return first === undefined ? this : this.add(method, [first, ...rest]);
   }
@@ -41,7 +41,7 @@ export class Expression {
     return args.length === 0 ? this : this.add(method, args);
   }
 
-  /** Adds a call without arguments if the original says so. */
+  /** Adds a call without arguments if `condition` holds. */
   callIf(condition: boolean, method: string): Expression {
     return condition ? this.add(method, []) : this;
   }
@@ -55,7 +55,7 @@ export class Expression {
     return new Expression(this.target, this.args, [...this.calls, { method, args: given(args) }]);
   }
 
-  /** What the code makes. @throws what the builders throw */
+  /** Evaluates the expression. @throws the errors of the builders */
   run(): unknown {
     const [name = '', maker] = this.target.split('.');
     const target = builders[name];

@@ -1,6 +1,6 @@
 /** Names for the constants and types of printed code. */
 
-/** The first of `texts` that is free as a name, else the last one with a number; taken from then on. */
+/** The first of `texts` that is free as a name, else the last one with a number. The result is added to `taken`. */
 export function freeIdentifier(texts: readonly string[], taken: Set<string>): string {
   const candidates = texts.map(identifier);
   const last = candidates.at(-1) ?? '';
@@ -10,7 +10,9 @@ export function freeIdentifier(texts: readonly string[], taken: Set<string>): st
   return free;
 }
 
-/** Without what a name cannot hold: kinds and groups come from files, which must not write code. */
+/**
+ * Removes characters that an identifier cannot contain: kinds and groups come from files, which must not inject code.
+ */
 function identifier(text: string): string {
   const [first = '', ...words] = text.split(/[^\w$]+/);
   const name = `${first}${words.map(capital).join('')}`;

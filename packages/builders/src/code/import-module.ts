@@ -1,4 +1,4 @@
-/** A module that makes the objects of a manifest: what `k8sop-manifests import` prints. */
+/** A module that builds the objects of a manifest: what `k8sop-manifests import` prints. */
 import type { KubeObject } from '../kinds/kind.ts';
 import { unknownFields } from '../schema/index.ts';
 import { asTyped } from './as-typed.ts';

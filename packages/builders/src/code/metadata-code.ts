@@ -1,10 +1,10 @@
-/** What the code of all objects begins with: identity, metadata, and selectors. */
+/** The first calls of every object's code: identity, metadata, and selectors. */
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { filled } from './container-code.ts';
 import { type Argument, Expression } from './expression.ts';
 
-/** An object of `T` that surely has what the API requires of it. */
+/** An object of `T` that has all required fields. */
 export type Complete<T> = KubeObject & {
   readonly spec: NonNullable<T extends { spec?: infer Spec } ? Spec : never>;
 };
@@ -17,7 +17,7 @@ export function objectCode(target: string, { metadata }: KubeObject, args: reado
     .call('labels', metadata.labels);
 }
 
-/** A selector as builders take it; undefined if it is the `{ app: name }` that they fill in. */
+/** A selector as builders accept it; undefined if it is the `{ app: name }` that they fill in. */
 export function selectorCode({ matchLabels = {}, matchExpressions = [] }: V1LabelSelector, name?: string): Argument {
   const isDefault = name !== undefined && Object.keys(matchLabels).length === 1 && matchLabels['app'] === name;
   if (matchExpressions.length === 0) return isDefault ? undefined : matchLabels;

@@ -50,7 +50,7 @@ const converters: Readonly<Record<string, Converter>> = {
   'admissionregistration.k8s.io/v1 MutatingAdmissionPolicyBinding': policyBindingCode,
 };
 
-/** Code that makes the object: builder calls, `from` for other kinds with a builder, the plain object for the rest. */
+/** Code that builds the object: builder calls, `from` for other kinds with a builder, the plain object for the rest. */
 export function codeOf(object: KubeObject): Argument {
   const { apiVersion, kind, metadata } = object;
   const converter = converters[`${apiVersion} ${kind}`];
@@ -58,7 +58,7 @@ export function codeOf(object: KubeObject): Argument {
     try {
       return exact(converter(object as never), object);
     } catch {
-      // an object that lacks what the API requires is kept as it is; running the code names the problem
+      // an object without its required fields is kept unchanged; running the code reports the problem
     }
   }
   const builder = builders[kind] as Kind<KubeObject> | undefined;
@@ -177,7 +177,7 @@ function configMapCode(object: KubeObject & V1ConfigMap): Expression {
     .call('immutable', object.immutable);
 }
 
-/** Content that is text is written as text, so that a reader sees what it is. */
+/** UTF-8 content is printed as a plain string, so that it is readable. */
 function secretCode(object: KubeObject & V1Secret): Expression {
   const entries = Object.entries(object.data ?? {}).map(([key, value]) => [key, decoded(value)] as const);
   const code = objectCode('Secret', object).call('type', object.type).call('immutable', object.immutable);
@@ -237,7 +237,7 @@ function withMetric(code: Expression, metric: V2MetricSpec): Expression {
 function budgetCode(object: Complete<V1PodDisruptionBudget>): Expression {
   const { selector, minAvailable, maxUnavailable } = object.spec;
   const isWhole = selector !== undefined && (minAvailable ?? maxUnavailable) !== undefined;
-  if (!isWhole) return new Expression('PodDisruptionBudget.from', [canonical(object)]); // calls ask for both
+  if (!isWhole) return new Expression('PodDisruptionBudget.from', [canonical(object)]); // the builder calls require both
   return objectCode('PodDisruptionBudget', object)
     .call('selector', selector && selectorCode(selector))
     .call('minAvailable', minAvailable)
@@ -259,7 +259,7 @@ function ruleCode(rule: V1PolicyRule): Expression {
 }
 
 /** Calls by kind of the subject. */
-const SUBJECTS: Readonly<Record<string, string>> = { ServiceAccount: 'serviceAccount', Group: 'group' };
+const subjectMethods: Readonly<Record<string, string>> = { ServiceAccount: 'serviceAccount', Group: 'group' };
 
 function bindingCode(object: KubeObject & V1RoleBinding): Expression {
   const { kind, name } = object.roleRef;
@@ -268,9 +268,9 @@ function bindingCode(object: KubeObject & V1RoleBinding): Expression {
   const hasCall = (subject: RbacV1Subject): boolean =>
     subject.kind !== 'ServiceAccount' || subject.namespace !== undefined || namespace === undefined;
   const start = objectCode(object.kind, object).call(kind === 'Role' ? 'role' : 'clusterRole', name);
-  const subjects = object.subjects?.every(hasCall) === true ? object.subjects : []; // else an edit says them all
+  const subjects = object.subjects?.every(hasCall) === true ? object.subjects : []; // otherwise an edit sets them all
   return subjects.reduce((code, subject) => {
-    const method = SUBJECTS[subject.kind] ?? 'user';
+    const method = subjectMethods[subject.kind] ?? 'user';
     return code.call(method, subject.name, subject.namespace === namespace ? undefined : subject.namespace);
   }, start);
 }

@@ -1,4 +1,4 @@
-/** What all kinds with pods have: containers, volumes, pod settings, labels. */
+/** The calls common to all kinds with pods: containers, volumes, pod settings, labels. */
 import type {
   V1PodSecurityContext,
   V1PodSpec,
@@ -70,7 +70,7 @@ function without(
   return Object.fromEntries(Object.entries(labels).filter(([key, value]) => taken[key] !== value));
 }
 
-/** Selectors beyond labels stay what they are: the comparison with the original adds them. */
+/** Selectors with expressions are left out: the comparison with the original adds them. */
 function spreadArguments(constraint: V1TopologySpreadConstraint): readonly Argument[] {
   const { topologyKey, labelSelector, maxSkew, whenUnsatisfiable, ...rest } = constraint;
   const options = {
@@ -99,7 +99,7 @@ function securityCode(context: V1PodSecurityContext): Expression {
   return exact(code, context);
 }
 
-/** Volumes of kinds without a maker, or with settings that it does not take, stay plain objects. */
+/** Volumes of kinds without a factory, or with settings that it does not accept, stay plain objects. */
 function volumeCode(volume: V1Volume): Expression {
   const { name, emptyDir, secret, configMap, persistentVolumeClaim: claim, hostPath, nfs } = volume;
   const make = (maker: string, ...args: readonly Argument[]): Expression => {

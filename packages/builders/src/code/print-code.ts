@@ -1,7 +1,7 @@
 /** Expressions and plain data as TypeScript, laid out as a formatter would. */
 import { type Argument, type Call, Expression } from './expression.ts';
 
-const WIDTH = 100;
+const width = 100;
 
 /** Code for an argument that starts in column `column`, at `indent` spaces. */
 export function printCode(value: Argument, indent = 0, column: number = indent): string {
@@ -15,7 +15,7 @@ export function printCode(value: Argument, indent = 0, column: number = indent):
   return `${open}\n${lines.join('')}${' '.repeat(indent)}${close}`;
 }
 
-/** Code without lines of its own: each level of a deep object asks for it once. Long chains answer with a line feed. */
+/** The code on one line; computed once for each level of a deep object. A long chain returns a line feed. */
 function onOneLine(value: Argument): string {
   if (value instanceof Expression) {
     if (value.calls.length > 3) return '\n';
@@ -72,10 +72,10 @@ function printArguments(args: readonly Argument[], indent: number, column: numbe
 }
 
 function fits(code: string, column: number): boolean {
-  return !code.includes('\n') && column + code.length <= WIDTH;
+  return !code.includes('\n') && column + code.length <= width;
 }
 
-/** Text of several lines keeps its lines. */
+/** A multi-line string keeps its line breaks. */
 function printText(text: string): string {
   if (text.includes('\n') && !text.includes('\r')) return `\`${text.replace(/[\\`]|\$\{/g, '\\$&')}\``;
   const json = JSON.stringify(text);

@@ -1,4 +1,7 @@
-/** What printed code may use. Named one by one, so that bundlers can still drop what an application does not use. */
+/**
+ * The builders that printed code may use. They are named one by one, so that bundlers can still drop what an
+ * application does not use.
+ */
 export {
   ClusterRole,
   ClusterRoleBinding,

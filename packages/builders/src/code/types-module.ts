@@ -1,4 +1,4 @@
-/** Types and tokens for the kinds that definitions describe: what `k8sop-manifests types` prints. */
+/** Types and tokens for the kinds that CRDs define, which `k8sop-manifests types` prints. */
 import { asRead, checkDefinition } from '../check/definition.ts';
 import { checkScope } from '../crd/check-crd.ts';
 import type { CrdVersion, CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
@@ -9,7 +9,7 @@ import { DocumentError } from './document-error.ts';
 import { capital, freeIdentifier } from './identifier.ts';
 import { printCode, printKey } from './print-code.ts';
 
-/** TypeScript with an interface and a token for each served version; objects that define nothing are skipped. */
+/** TypeScript with an interface and a token for each served version; objects that are not CRDs are skipped. */
 export function typesModule(objects: readonly KubeObject[], packageName: string): string {
   const written = objects.filter(isDefinition);
   if (written.length === 0) {
@@ -136,7 +136,7 @@ function braced(before: string, schema: StructuralSchema, indent: number): strin
   return `{\n${before}${printFields(schema, indent + 2)}${rest}${pad}}`;
 }
 
-/** The first paragraph; text of others cannot end the comment. */
+/** The first paragraph; a description cannot close the comment early. */
 function printComment(description: string, indent: number): string {
   const text = (description.split(/\n\s*\n/, 1)[0] ?? '').replace(/\s+/g, ' ').trim().replaceAll('*/', '*\\/');
   const pad = ' '.repeat(indent);

@@ -1,4 +1,4 @@
-/** What a server writes where a manifest says nothing, and `kubectl get -o yaml` prints beside what was meant. */
+/** The API server's defaults, which `kubectl get -o yaml` prints together with the fields of the manifest. */
 import type { V1PodSpec } from '../gen/core/v1.ts';
 import { anyDefinitionOf } from '../schema/further-definitions.ts';
 import { sameJson } from '../syntax/same-json.ts';
@@ -95,7 +95,7 @@ export function withoutDefaults<V>(value: V, type: string): V {
   ) as V;
 }
 
-/** The old name of a field, which holds the same. */
+/** The deprecated alias of a field, which has the same value. */
 function copies(value: object, type: string): object {
   return type === '@core.PodSpec' ? { serviceAccount: (value as V1PodSpec).serviceAccountName } : {};
 }

@@ -1,4 +1,7 @@
-/** What a server adds to an object that `kubectl get -o yaml` prints belongs to that one object, not to its manifest. */
+/**
+ * Removes server-set fields from the output of `kubectl get -o yaml`: they belong to the live object, not to its
+ * manifest.
+ */
 import type { V1Job } from '../gen/batch/v1.ts';
 import type { V1PersistentVolumeClaimSpec, V1PersistentVolumeSpec, V1ServiceSpec } from '../gen/core/v1.ts';
 import type { KubeObject, ObjectMeta } from '../kinds/kind.ts';
@@ -7,8 +10,8 @@ import { withoutDefaults } from './without-defaults.ts';
 
 const boundByController = 'pv.kubernetes.io/bound-by-controller';
 
-/** Annotations in which kubectl and controllers remember something. */
-const notes = [
+/** Annotations in which kubectl and controllers record state. */
+const stateAnnotations = [
   'kubectl.kubernetes.io/last-applied-configuration',
   'deployment.kubernetes.io/revision',
   'pv.kubernetes.io/bind-completed',
@@ -30,7 +33,7 @@ export function withoutServerFields(object: KubeObject): KubeObject {
     annotations,
     ...metadata
   } = object.metadata;
-  const own = withoutNotes(annotations ?? {});
+  const own = withoutStateAnnotations(annotations ?? {});
   const manifest = { ...rest, metadata: { ...metadata, ...(Object.keys(own).length > 0 && { annotations: own }) } };
   if (uid === undefined) return manifest;
   const type = typeOfKind(object.apiVersion, object.kind);
@@ -40,9 +43,9 @@ export function withoutServerFields(object: KubeObject): KubeObject {
   return type === '@batch.Job' ? withoutOwnSelector(plain) : plain;
 }
 
-function withoutNotes(annotations: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  if (!notes.some((name) => name in annotations)) return annotations;
-  return Object.fromEntries(Object.entries(annotations).filter(([name]) => !notes.includes(name)));
+function withoutStateAnnotations(annotations: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  if (!stateAnnotations.some((name) => name in annotations)) return annotations;
+  return Object.fromEntries(Object.entries(annotations).filter(([name]) => !stateAnnotations.includes(name)));
 }
 
 /** Another cluster has other addresses; `None` is a choice, not an address. */
@@ -53,7 +56,7 @@ function withoutAddress(service: KubeObject & { readonly spec?: V1ServiceSpec })
   return Object.assign({ ...service }, { spec: { ...headless, ...spec, ...families } });
 }
 
-/** Selector and labels hold the id of the one Job. */
+/** Selector and labels contain the UID of the live Job. */
 function withoutOwnSelector(job: KubeObject & Pick<V1Job, 'spec'>): KubeObject {
   if (job.spec === undefined || job.spec.manualSelector === true) return job;
   const { selector: _selector, template, ...spec } = job.spec;
@@ -67,7 +70,7 @@ function withoutOwnLabels({ labels = {}, ...metadata }: ObjectMeta): ObjectMeta 
   return others.length === 0 ? metadata : { ...metadata, labels: Object.fromEntries(others) };
 }
 
-/** The volume that was found for a claim, or the claim that took a volume. */
+/** Removes the binding between a claim and its volume. */
 function withoutVolume(
   object: KubeObject & { readonly spec?: V1PersistentVolumeClaimSpec & V1PersistentVolumeSpec },
 ): KubeObject {

@@ -1,4 +1,4 @@
-/** ConfigMap: configuration as text or bytes, by key. */
+/** ConfigMap: configuration as strings or bytes, by key. */
 import type { Report } from '../builder-error.ts';
 import { checkConfigData } from '../check/config-data.ts';
 import type { V1ConfigMap } from '../gen/core/v1.ts';

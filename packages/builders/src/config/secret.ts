@@ -20,7 +20,7 @@ export type SecretType =
   | 'bootstrap.kubernetes.io/token'
   | (string & {});
 
-/** Keys a type cannot do without. */
+/** The required keys of each type. */
 const requiredKeys: Readonly<Record<string, readonly string[]>> = {
   'kubernetes.io/dockercfg': ['.dockercfg'],
   'kubernetes.io/dockerconfigjson': ['.dockerconfigjson'],

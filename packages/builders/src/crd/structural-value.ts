@@ -4,7 +4,7 @@
  * Used to check defaults and in tests. CEL rules and formats need the server's own engines and are not evaluated here.
  */
 import { join } from '../check/join.ts';
-import { noField } from '../schema/fields-beside.ts';
+import { noField } from '../schema/extra-fields.ts';
 import { sameJson } from '../syntax/same-json.ts';
 import { goPattern } from './go-pattern.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';

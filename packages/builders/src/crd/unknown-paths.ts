@@ -1,6 +1,6 @@
 /** Columns and scale paths that lead nowhere: the API server takes them, and then shows an empty column, none at all, or fails to scale. */
 import type { Problem } from '../builder-error.ts';
-import { noField } from '../schema/fields-beside.ts';
+import { noField } from '../schema/extra-fields.ts';
 import type { CustomResourceDefinition } from './custom-resource-definition.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 

@@ -28,7 +28,7 @@ export type FieldAt<T, P extends string> = P extends `${infer Head}.${infer Rest
 
 type Bag = Record<string, unknown>;
 
-/** The value at `path`, or undefined where the way ends. */
+/** The value at `path`, or undefined if the path does not exist. */
 export function readAt(source: object, path: readonly string[]): unknown {
   let value: unknown = source;
   for (const key of path) {

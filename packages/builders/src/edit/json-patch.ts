@@ -1,5 +1,5 @@
 /**
- * JSON Patch (RFC 6902) on a plain object, in place. A patch may add fields this package has never heard of.
+ * JSON Patch (RFC 6902) on a plain object, in place. A patch may add fields this package does not know.
  *
  * @see https://www.rfc-editor.org/rfc/rfc6902
  */

@@ -1,4 +1,4 @@
-/** What a strategic merge must know of the type of a value. The schemas of `@k8sop/apiserver` say it, and more. */
+/** The type information that a strategic merge needs. The schemas of `@k8sop/apiserver` provide it, and more. */
 import { definitionOf, type FieldDefinition } from '../schema/definitions.ts';
 
 export type JsonValue = null | boolean | number | string | JsonValue[] | { [key: string]: JsonValue };
@@ -15,7 +15,7 @@ export interface MergeNode {
   /** The one key of a list where patches differ from apply. */
   readonly patchMergeKey: string | undefined;
   readonly patchStrategy: 'merge' | 'replace' | 'retainKeys' | undefined;
-  /** What an absent value counts as. */
+  /** The default of an absent value. */
   readonly default: JsonValue | undefined;
 }
 

@@ -15,7 +15,7 @@ export interface MergeDirectives {
   readonly [deletion: `$deleteFromPrimitiveList/${string}`]: readonly unknown[];
 }
 
-/** Deep partial; `null` deletes a field, directives such as `$patch` steer. */
+/** Deep partial; `null` deletes a field, directives such as `$patch` control the merge. */
 export type MergePatch<T> = T extends string // a member of an open enumeration, `string & {}`, is an object, too
   ? T
   : T extends readonly (infer Item)[]

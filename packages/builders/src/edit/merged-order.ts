@@ -1,11 +1,11 @@
 /**
- * The order of a list after a strategic merge: items that the patch names stand in the patch's order, all others keep
- * theirs, and where the stored list doesn't tell which of the two comes first, the patch's item does.
+ * The order of a list after a strategic merge: items that the patch names are in the patch's order, all others keep
+ * theirs, and where the stored list doesn't determine which of the two comes first, the patch's item does.
  */
 import { sameJson } from '../syntax/same-json.ts';
 import type { JsonValue } from './merge-node.ts';
 
-/** @param identity What tells the items of the list apart: their merge keys, or the plain value itself. */
+/** @param identity Identifies an item of the list: their merge keys, or the plain value itself. */
 export function orderLikePatch(
   merged: readonly JsonValue[],
   patchOrder: readonly JsonValue[],

@@ -1,10 +1,11 @@
 /**
- * Strategic merge patch of built-in kinds: a merge patch that merges lists by their keys, steered by directives inside
- * the patch (`$patch`, `$retainKeys`, `$setElementOrder/LIST`, `$deleteFromPrimitiveList/LIST`). Never changes its inputs.
- * Builders merge with it, and so does the embedded API server.
+ * Strategic merge patch of built-in kinds: a merge patch that merges lists by their keys, controlled by directives
+ * inside the patch (`$patch`, `$retainKeys`, `$setElementOrder/LIST`, `$deleteFromPrimitiveList/LIST`). Never changes
+ * its inputs. Builders merge with it, and so does the embedded API server.
  *
  * Not here: which lists have which keys (`merge-node.ts`); how merged lists find their order (`merged-order.ts`).
- * @see https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md
+ * @see
+ * https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md
  */
 import { ownField, setField } from '../own-field.ts';
 import { sameJson } from '../syntax/same-json.ts';
@@ -21,9 +22,9 @@ export type StrategicMergeResult =
   | { readonly ok: false; readonly problem: StrategicMergeProblem; readonly message: string };
 
 /**
- * `server` merges as a cluster does, with its surprises: new items of a list go first when the patch sets no order, a map
- * that the patch deletes stays as an empty one, and directives in what the object lacks remove that part of the patch.
- * `builder` puts new items last and heeds every directive.
+ * `server` merges as a cluster does, with its quirks: new items of a list go first when the patch sets no order, a map
+ * that the patch deletes stays as an empty one, and directives under fields that the object lacks remove that part of
+ * the patch. `builder` puts new items last and applies every directive.
  */
 export type MergeManner = 'server' | 'builder';
 
@@ -94,7 +95,7 @@ function orderUntouched(result: JsonObject, patch: JsonObject, node: MergeNode |
   return result;
 }
 
-/** Where there is nothing of the patch's kind to merge with, its value is taken as it is. */
+/** Where there is nothing of the patch's kind to merge with, its value is used unchanged. */
 function mergeValue(
   target: JsonValue | undefined,
   patch: JsonValue | undefined,
@@ -117,7 +118,7 @@ function mergeValue(
   return orderLikePatch(added, order, [], identity);
 }
 
-/** What a patch adds, without nulls and directives. `undefined` when nothing is left. */
+/** The value that a patch adds, without nulls and directives. `undefined` when nothing is left. */
 function newValue(value: JsonValue, manner: MergeManner): JsonValue | undefined {
   if (Array.isArray(value)) return newItems(value, manner);
   if (!isJsonObject(value)) return value;
@@ -134,7 +135,7 @@ function newValue(value: JsonValue, manner: MergeManner): JsonValue | undefined 
   return added;
 }
 
-/** An item that only says `$patch: replace` is about its list, and no item. */
+/** An item that contains only `$patch: replace` is a directive for its list, not an item. */
 function newItems(list: readonly JsonValue[], manner: MergeManner): JsonValue[] {
   const items = list.filter((item) => !isJsonObject(item) || item[patchDirective] !== 'replace');
   return items.map((item) => newValue(item, manner)).filter((item) => item !== undefined);
@@ -179,8 +180,8 @@ function mergeItem(
     throw new BadPatch('key', `map: ${goMap(item)} does not contain declared merge key: ${first}`);
   }
   if (isDeletion(item)) {
-    const stated = keys.filter((key) => item[key] !== undefined);
-    return list.filter((other) => !isJsonObject(other) || !stated.every((key) => sameJson(other[key], item[key])));
+    const setKeys = keys.filter((key) => item[key] !== undefined);
+    return list.filter((other) => !isJsonObject(other) || !setKeys.every((key) => sameJson(other[key], item[key])));
   }
   const identity = identityIn(node);
   const at = list.findIndex((other) => isJsonObject(other) && sameJson(identity(other), identity(item)));
@@ -189,7 +190,7 @@ function mergeItem(
   return list.with(at, mergeMap(found, item, node.items, manner) ?? {});
 }
 
-/** The directive counts wherever it stands; the schema only tells clients when to send it. */
+/** The directive applies wherever it appears; the schema only tells clients when to send it. */
 function retained(target: JsonObject, patch: JsonObject): JsonObject {
   const keys = patch[retainDirective];
   if (keys === undefined) return { ...target };
@@ -219,7 +220,7 @@ function orderOf(patch: JsonObject, name: string): readonly JsonValue[] | undefi
   return order;
 }
 
-/** What is patched must be part of the order, in the same order. */
+/** The patched items must appear in `$setElementOrder`, in the same order. */
 function checkOrder(
   patch: readonly JsonValue[],
   order: readonly JsonValue[] | undefined,
@@ -266,7 +267,7 @@ function keysOf(node: MergeNode | undefined): readonly string[] {
   return node?.patchMergeKey === undefined ? (node?.listMapKeys ?? []) : [node.patchMergeKey];
 }
 
-/** What tells the items of a list apart: the values of their merge keys, or the plain value itself. */
+/** Identifies an item of a list: the values of their merge keys, or the plain value itself. */
 function identityIn(node: MergeNode | undefined): (item: JsonValue) => JsonValue {
   const keys = keysOf(node);
   const presets = keys.map((key) => node?.items?.properties?.get(key)?.default ?? null);

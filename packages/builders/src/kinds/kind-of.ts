@@ -1,4 +1,4 @@
-/** Looks a built-in kind up by what an object says about itself. */
+/** Looks a built-in kind up by apiVersion and kind. */
 import { builtInKinds } from '../gen/kind-tokens.ts';
 import type { Kind, KubeObject } from './kind.ts';
 

@@ -1,5 +1,5 @@
 /**
- * What names a kind, and what every object of any kind has. Types only.
+ * The identity of a kind, and the fields of every object. Types only.
  *
  * A builder class, a token of `./kinds` and a custom resource are all a `Kind<T>`: `get(Deployment, 'web')`.
  */

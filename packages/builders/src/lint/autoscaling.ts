@@ -28,14 +28,14 @@ export function lintAutoscaling(object: KubeObject, inventory: Inventory, report
   report('replicas-with-autoscaler', 'spec.scaleTargetRef', message);
 }
 
-/** What an autoscaler without metrics measures. */
-const DEFAULT_METRICS: V2MetricSpec[] = [
+/** The default metrics of an autoscaler. */
+const defaultMetrics: V2MetricSpec[] = [
   { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 80 } } },
 ];
 
-/** A share of the request needs a request. A LimitRange may add one, which is why this is a warning. */
+/** A utilization target needs a resource request. A LimitRange may add one, which is why this is a warning. */
 function lintRequests(
-  { metrics = DEFAULT_METRICS }: NonNullable<V2HorizontalPodAutoscaler['spec']>,
+  { metrics = defaultMetrics }: NonNullable<V2HorizontalPodAutoscaler['spec']>,
   pod: PodSource,
   report: ReportFinding,
 ): void {
@@ -53,6 +53,6 @@ function lintRequests(
     if (lacking.length === 0) return;
     const names = lacking.map(({ name }) => name).join(', ');
     const message = `scales on a percentage of the ${metric.name} request, which ${names} of ${pod.owner.kind} ${pod.owner.metadata.name ?? ''} does not have`;
-    report('autoscaler-needs-request', metrics === DEFAULT_METRICS ? 'spec' : `spec.metrics[${index}]`, message);
+    report('autoscaler-needs-request', metrics === defaultMetrics ? 'spec' : `spec.metrics[${index}]`, message);
   });
 }

@@ -119,7 +119,7 @@ subjects: [{ kind: ServiceAccount, name: web, namespace: default }]
 
 const objects = parseAllDocuments(bundle).map((document) => document.toJS() as KubeObject);
 
-describe('reports what is wrong, and never throws, whatever a field holds:', () => {
+describe('reports problems, and never throws, for any value in any field:', () => {
   it.each(objects.map((object, index) => [object.kind, index] as const))('%s', (_, index) => {
     const thrown: string[] = [];
     for (const path of pathsIn(objects[index])) {
@@ -138,7 +138,7 @@ describe('reports what is wrong, and never throws, whatever a field holds:', () 
   });
 });
 
-/** Paths to all values, but for what identifies the object. */
+/** Paths to all values, except the object's identity. */
 function pathsIn(value: unknown, path: readonly string[] = []): (readonly string[])[] {
   if (path.length === 1 && ['apiVersion', 'kind', 'metadata'].includes(path[0] ?? '')) return [];
   const inner = Object.entries(Object(value) as object).flatMap(([key, child]) =>

@@ -2,7 +2,7 @@
 import type { V1HorizontalPodAutoscaler } from '../gen/autoscaling/v1.ts';
 import type { V1PodDisruptionBudget } from '../gen/policy/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { isCustom } from './cluster-made.ts';
+import { isCustom } from './cluster-created.ts';
 import type { Inventory, PodSource } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
@@ -53,7 +53,7 @@ function required(minAvailable: number | string, pods: number): number {
   return typeof minAvailable === 'number' ? minAvailable : Math.ceil((Number.parseInt(minAvailable, 10) * pods) / 100);
 }
 
-/** The fewest replicas that the workload can have; undefined for workloads whose number others decide. */
+/** The fewest replicas that the workload can have; undefined for workloads without a replica count. */
 function leastReplicas(owner: KubeObject, inventory: Inventory): number | undefined {
   if (owner.kind !== 'Deployment' && owner.kind !== 'StatefulSet') return undefined;
   const scaler = inventory.objects.find((object): object is KubeObject & V1HorizontalPodAutoscaler => {

@@ -1,4 +1,4 @@
-/** Labels that Kubernetes' controllers put on the pods of a workload; a selector may ask for them. */
+/** Labels that Kubernetes' controllers put on the pods of a workload; a selector may match them. */
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 
@@ -10,10 +10,10 @@ const nameWithOrdinal: Accepts = (value, name) =>
 const ownName: Accepts = (value, name) => value === name;
 const nameWithSuffix: Accepts = (value, name) => value.startsWith(`${name}-`);
 
-const OF_JOB = { 'batch.kubernetes.io/controller-uid': anyValue, 'controller-uid': anyValue };
+const ofJob = { 'batch.kubernetes.io/controller-uid': anyValue, 'controller-uid': anyValue };
 
-/** By kind of the workload: the label, and which values it takes for a workload of that name. */
-const GENERATED: Readonly<Record<string, Readonly<Record<string, Accepts>>>> = {
+/** By kind of the workload: the label, and which values it can have for a workload of that name. */
+const generatedLabelsByKind: Readonly<Record<string, Readonly<Record<string, Accepts>>>> = {
   StatefulSet: {
     'statefulset.kubernetes.io/pod-name': nameWithOrdinal,
     'apps.kubernetes.io/pod-index': anyValue,
@@ -22,17 +22,17 @@ const GENERATED: Readonly<Record<string, Readonly<Record<string, Accepts>>>> = {
   DaemonSet: { 'controller-revision-hash': anyValue, 'pod-template-generation': anyValue },
   Deployment: { 'pod-template-hash': anyValue },
   Job: {
-    ...OF_JOB,
+    ...ofJob,
     'batch.kubernetes.io/job-name': ownName,
     'job-name': ownName,
     'batch.kubernetes.io/job-completion-index': anyValue,
   },
-  CronJob: { ...OF_JOB, 'batch.kubernetes.io/job-name': nameWithSuffix, 'job-name': nameWithSuffix },
+  CronJob: { ...ofJob, 'batch.kubernetes.io/job-name': nameWithSuffix, 'job-name': nameWithSuffix },
 };
 
 /** What is left of `selector` for the labels of the owner's template; undefined if a generated label can't have that value. */
 export function withoutGeneratedLabels(selector: V1LabelSelector, owner: KubeObject): V1LabelSelector | undefined {
-  const generated = GENERATED[owner.kind];
+  const generated = generatedLabelsByKind[owner.kind];
   if (generated === undefined) return selector;
   const name = owner.metadata.name ?? '';
   const own = Object.entries(selector.matchLabels ?? {}).filter(([key]) => Object.hasOwn(generated, key));

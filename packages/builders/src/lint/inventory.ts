@@ -1,10 +1,10 @@
-/** What a bundle holds, by kind, namespace and name, and the pods its workloads would create. */
+/** The objects of a bundle, by kind, namespace and name, and the pods its workloads would create. */
 import { asRead, readingProblems } from '../check/definition.ts';
 import type { V1PodSpec, V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { matchesSelector } from '../syntax/label-selector.ts';
-import { isBuiltIn, isCustom, isMadeBy, mentions } from './cluster-made.ts';
+import { isBuiltIn, isCustom, isCreatedBy, mentions } from './cluster-created.ts';
 import { withoutGeneratedLabels } from './generated-labels.ts';
 
 /** Pods of one workload. */
@@ -25,7 +25,7 @@ export class Inventory {
 
   /**
    * `external` holds names such as `Secret/db` or `Secret/shop/db` that exist outside of the bundle; `*` at the end
-   * stands for any ending.
+   * stands for any suffix.
    */
   constructor(objects: readonly KubeObject[], external: readonly string[]) {
     this.objects = objects;
@@ -45,13 +45,15 @@ export class Inventory {
     return this.byName.get(keyOf(kind, namespace, name)) as T | undefined;
   }
 
-  /** Whether the name may be used: the bundle holds it, a cluster makes it, or it is declared external. */
+  /** Whether the name may be used: the bundle holds it, a cluster creates it, or it is declared external. */
   has(kind: string, namespace: string | undefined, name: string): boolean {
     return (
       this.find(kind, namespace, name) !== undefined ||
       isBuiltIn(kind, namespace, name) ||
       this.isExternal(kind, namespace, name) ||
-      this.objects.some((object) => isSamePlace(object.metadata.namespace, namespace) && isMadeBy(object, kind, name))
+      this.objects.some(
+        (object) => isSamePlace(object.metadata.namespace, namespace) && isCreatedBy(object, kind, name),
+      )
     );
   }
 
@@ -90,7 +92,7 @@ function keyOf(kind: string, namespace: string | undefined, name: string | undef
   return JSON.stringify([kind, placeOf(namespace), name ?? '']);
 }
 
-/** What names no namespace goes to `default`, unless it is applied elsewhere as a whole. */
+/** An object without a namespace goes to `default`, unless it is applied elsewhere as a whole. */
 function placeOf(namespace: string | undefined): string {
   return namespace === 'default' ? '' : (namespace ?? '');
 }

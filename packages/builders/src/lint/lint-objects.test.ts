@@ -30,7 +30,7 @@ import {
   StatefulSet,
   Volume,
 } from '../index.ts';
-import { DEFAULT_SEVERITIES, type LintRule } from './lint-rule.ts';
+import { defaultSeverities, type LintRule } from './lint-rule.ts';
 
 const app = new Container('app', 'nginx:1').namedPort('http', 80);
 const web = new Deployment('web').container(app);
@@ -84,8 +84,8 @@ const template = 'spec.template.spec';
 const replicas = { type: 'integer', minimum: 0 };
 const things = definition({ type: 'object', properties: { spec: { type: 'object', properties: { replicas } } } });
 
-/** Rule, bundle that breaks it, where, and the bundle with the mistake mended. */
-const cases: [rule: LintRule, broken: ManifestsInput[], where: string, mended: ManifestsInput[]][] = [
+/** Rule, a bundle that violates it, the location of the finding, and the fixed bundle. */
+const cases: [rule: LintRule, broken: ManifestsInput[], where: string, fixed: ManifestsInput[]][] = [
   [
     'invalid-object',
     [web.set('spec.selector', { matchLabels: { app: 'other' } }).unchecked()],
@@ -309,7 +309,7 @@ const cases: [rule: LintRule, broken: ManifestsInput[], where: string, mended: M
   ],
   [
     'custom-resource-invalid',
-    [things, custom('example.com/v1', 'Thing', 'a', { replicas: null })], // which server-side apply refuses
+    [things, custom('example.com/v1', 'Thing', 'a', { replicas: null })], // which server-side apply rejects
     'Thing/a spec.replicas',
     [things, custom('example.com/v1', 'Thing', 'a', {})],
   ],
@@ -405,16 +405,16 @@ const cases: [rule: LintRule, broken: ManifestsInput[], where: string, mended: M
   ],
 ];
 
-describe('every rule fails and passes', () => {
-  it.each(cases)('%s (case %#)', (rule, broken, where, mended) => {
+describe('every rule reports a violation and accepts its fix', () => {
+  it.each(cases)('%s (case %#)', (rule, broken, where, fixed) => {
     const only: LintOptions = { rules: { [rule]: 'error' } };
     expect(lint(broken, only)).toContain(`${rule} ${where}`);
-    expect(lint(mended, only).filter((finding) => finding.startsWith(`${rule} `))).toEqual([]);
+    expect(lint(fixed, only).filter((finding) => finding.startsWith(`${rule} `))).toEqual([]);
   });
 
   it('has a case for every rule', () => {
     const covered = new Set([...cases.map(([rule]) => rule), 'pod-security-restricted']);
-    expect([...covered].sort()).toEqual(Object.keys(DEFAULT_SEVERITIES).sort());
+    expect([...covered].sort()).toEqual(Object.keys(defaultSeverities).sort());
   });
 });
 
@@ -422,7 +422,7 @@ describe('pod-security-restricted', () => {
   const rules = { 'pod-security-restricted': 'error' } as const;
   const safe = web.restricted();
 
-  it('passes what .restricted() yields', () => {
+  it('accepts the output of .restricted()', () => {
     expect(lint([safe], { rules })).toEqual([]);
     expect(lint([deployment(app.securityContext(SecurityContext.restricted()))], { rules })).toEqual([]);
   });
@@ -463,13 +463,13 @@ describe('pod-security-restricted', () => {
       ),
       'containers[0].securityContext.capabilities.add',
     ],
-  ])('refuses case %#: %s', (builder, where) => {
+  ])('rejects case %#: %s', (builder, where) => {
     expect(lint([builder.unchecked()], { rules: { ...rules, 'invalid-object': 'off' } })).toEqual([
       `pod-security-restricted Deployment/web ${template}.${where}`,
     ]);
   });
 
-  it('names everything an unprotected container lacks', () => {
+  it('lists every setting that an unhardened container lacks', () => {
     expect(lint([web], { rules }).map((finding) => finding.split('securityContext.')[1])).toEqual([
       'allowPrivilegeEscalation',
       'runAsNonRoot',
@@ -479,7 +479,7 @@ describe('pod-security-restricted', () => {
   });
 });
 
-describe('what a cluster has or makes is not missing', () => {
+describe('objects that exist in every cluster or that a controller creates', () => {
   const ingressTls = new Ingress('web').defaultBackend('web', 80).tls(['a.example'], 'web-tls');
   const certificate = custom('cert-manager.io/v1', 'Certificate', 'a', { secretName: 'web-tls' });
   const store = database.volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'));
@@ -497,7 +497,10 @@ describe('what a cluster has or makes is not missing', () => {
     ['the claim of a set', [store, headless('db'), web.volume(Volume.pvc('backup', 'data-db-0'))]],
     ['the Secret of a Certificate', [ingressTls, service, web, certificate]],
     ['the Secret of an Ingress with an issuer', [ingressTls.annotation('cert-manager.io/issuer', 'ca'), service, web]],
-    ['what a database operator makes', [clusterApp, custom('postgresql.cnpg.io/v1', 'Cluster', 'shop', {})]],
+    [
+      'the objects that a database operator creates',
+      [clusterApp, custom('postgresql.cnpg.io/v1', 'Cluster', 'shop', {})],
+    ],
     [
       'the pods of a database operator',
       [
@@ -522,7 +525,7 @@ describe('what a cluster has or makes is not missing', () => {
       ],
     ],
     [
-      'what stands in the default namespace, named or not',
+      'objects in the default namespace, explicit or not',
       [
         deployment(app.envFromConfigMap('A', 'cfg', 'key')).namespace('default'),
         config,
@@ -559,7 +562,7 @@ describe('what a cluster has or makes is not missing', () => {
       [ingressTls, service, web, new Namespace('shop'), { ...certificate, metadata: { name: 'a', namespace: 'shop' } }],
       'missing-secret',
     ],
-  ])('%s is', (_, bundle, rule) => {
+  ])('reports %s', (_, bundle, rule) => {
     expect(lint(bundle).map((finding) => finding.split(' ')[0])).toEqual([rule]);
   });
 
@@ -578,7 +581,7 @@ describe('what a cluster has or makes is not missing', () => {
   }
 });
 
-it('takes a definition that says of one version alone that it is stored', () => {
+it('accepts a CRD in which only one version sets `storage`', () => {
   const { storage: _storage, ...old } = { ...version({ type: 'object' }), name: 'v0' } as { storage?: boolean };
   const versions = [version({ type: 'object' }), old];
   expect(lint([{ ...crd, spec: { ...crd.spec, versions } } as KubeObject])).toEqual([]);

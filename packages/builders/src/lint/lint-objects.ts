@@ -1,4 +1,4 @@
-/** Rules between objects: what every single object cannot know about the others. */
+/** Lint rules across objects, which the validation of a single object cannot check. */
 import type { Problem } from '../builder-error.ts';
 import { asRead, readingProblems } from '../check/definition.ts';
 import { listOf } from '../guard-calls.ts';
@@ -6,11 +6,11 @@ import type { KubeObject } from '../kinds/kind.ts';
 import { objectName } from '../object-name.ts';
 import { definitionOf, typeOfKind } from '../schema/definitions.ts';
 import { lintAutoscaling } from './autoscaling.ts';
-import { lintCustomResource, lintDefinition, lintFields } from './definitions.ts';
-import { isCustom } from './cluster-made.ts';
+import { lintCustomResource, lintCrd, lintFields } from './crds.ts';
+import { isCustom } from './cluster-created.ts';
 import { lintDisruption } from './disruption.ts';
 import { Inventory } from './inventory.ts';
-import { DEFAULT_SEVERITIES, type LintRule, type LintSeverity, type ReportFinding } from './lint-rule.ts';
+import { defaultSeverities, type LintRule, type LintSeverity, type ReportFinding } from './lint-rule.ts';
 import { lintSize } from './object-size.ts';
 import { lintPodSecurity } from './pod-security.ts';
 import { lintPodReferences } from './pod-references.ts';
@@ -43,7 +43,7 @@ export interface LintOptions {
 
 /** All findings, in the order of the objects. */
 export function lintObjects(objects: readonly KubeObject[], options: LintOptions = {}): Finding[] {
-  const severities = { ...DEFAULT_SEVERITIES, ...options.rules };
+  const severities = { ...defaultSeverities, ...options.rules };
   const readings = objects.map(read);
   const whole = readings.filter(({ problems }) => problems.length === 0);
   const broken = readings.filter(({ problems }) => problems.length > 0);
@@ -80,7 +80,7 @@ const checks: Readonly<Record<string, Check>> = {
   containers: lintPods,
   'environment variables': lintVariables,
   'pod security': lintPodSecurity,
-  CRD: lintDefinition,
+  CRD: lintCrd,
   fields: lintFields,
   schema: lintCustomResource,
   size: lintSize,
@@ -119,7 +119,7 @@ function isUnserved({ apiVersion, kind }: KubeObject): boolean {
   return isBuiltIn && definitionOf(typeOfKind(apiVersion, kind)) === undefined;
 }
 
-/** The object as the API reads it, and why it cannot; custom resources keep what they hold. */
+/** The object as the API server decodes it, and its decoding problems. Custom resources are returned unchanged. */
 function read(object: KubeObject): { readonly object: KubeObject; readonly problems: readonly Problem[] } {
   const type = typeOfKind(object.apiVersion, object.kind);
   const problems = readingProblems(object, type, { nulls: true, complete: true });

@@ -1,4 +1,4 @@
-/** The lint rules: their names, default severities, and what one finds. */
+/** The lint rules: their names, their default severities, and the callback that reports a finding. */
 
 /** How serious a finding is; `off` silences the rule. */
 export type LintSeverity = 'off' | 'warn' | 'error';
@@ -42,7 +42,7 @@ export type LintRule =
   | 'pod-security-restricted';
 
 /** Default severity per rule. */
-export const DEFAULT_SEVERITIES: Readonly<Record<LintRule, LintSeverity>> = {
+export const defaultSeverities: Readonly<Record<LintRule, LintSeverity>> = {
   'missing-service': 'error',
   'missing-config-map': 'error',
   'missing-secret': 'error',
@@ -80,5 +80,5 @@ export const DEFAULT_SEVERITIES: Readonly<Record<LintRule, LintSeverity>> = {
   'pod-security-restricted': 'off',
 };
 
-/** Takes what a rule found in the object at hand. */
+/** Reports a finding in the current object. */
 export type ReportFinding = (rule: LintRule, path: string, message: string) => void;

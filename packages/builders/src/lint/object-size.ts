@@ -1,17 +1,17 @@
-/** `object-size`: objects that `kubectl apply` refuses, because it keeps a copy of each in an annotation. */
+/** `object-size`: objects that `kubectl apply` rejects, because it stores a copy of each in an annotation. */
 import type { KubeObject } from '../kinds/kind.ts';
 import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 import { builderProblems } from './single-object.ts';
 
-/** Most bytes of all annotations of an object together. */
-const MAX_ANNOTATION_BYTES = 262_144;
+/** The maximum total size of an object's annotations, in bytes. */
+const maxAnnotationBytes = 262_144;
 
-/** Checks what the copy would take. */
+/** Checks the size of the `last-applied-configuration` annotation. */
 export function lintSize(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
   const bytes = new TextEncoder().encode(JSON.stringify(object)).length;
-  if (bytes <= MAX_ANNOTATION_BYTES) return;
+  if (bytes <= maxAnnotationBytes) return;
   if (builderProblems(object).some(({ code }) => code === 'SIZE')) return; // `invalid-object`: no flag helps
-  const message = `${bytes} bytes; above ${MAX_ANNOTATION_BYTES} \`kubectl apply\` needs --server-side`;
+  const message = `${bytes} bytes; above ${maxAnnotationBytes} \`kubectl apply\` needs --server-side`;
   report('object-size', '', message);
 }

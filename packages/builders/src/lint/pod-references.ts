@@ -1,11 +1,11 @@
-/** Names in pods: configuration, secrets, claims, service accounts. */
+/** References from pods to ConfigMaps, Secrets, PVCs and ServiceAccounts. */
 import type { V1Container, V1PodSpec, V1Volume } from '../gen/core/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import type { Inventory, PodSource } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 import { missing } from './references-message.ts';
 
-/** Checks the names in the pods that `object` creates. */
+/** Checks the references in the pods that `object` creates. */
 export function lintPodReferences(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   for (const pod of inventory.pods) {
     if (pod.owner !== object) continue;
@@ -37,7 +37,7 @@ function sourceChecker({ owner }: PodSource, inventory: Inventory, report: Repor
   const { namespace } = owner.metadata;
   return ({ kind, name, keys = [], optional }, path) => {
     if (name === undefined || optional === true) return;
-    const rule = RULES[kind];
+    const rule = rules[kind];
     if (!inventory.has(kind, namespace, name)) report(rule, path, missing(kind, name));
     const present = keysOf(inventory.find(kind, namespace, name));
     if (present === undefined) return;
@@ -47,7 +47,7 @@ function sourceChecker({ owner }: PodSource, inventory: Inventory, report: Repor
   };
 }
 
-const RULES = {
+const rules = {
   ConfigMap: 'missing-config-map',
   Secret: 'missing-secret',
   PersistentVolumeClaim: 'missing-claim',

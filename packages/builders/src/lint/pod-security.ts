@@ -4,7 +4,7 @@ import type { KubeObject } from '../kinds/kind.ts';
 import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
-/** Reports what an admission check at level *restricted* would refuse. */
+/** Reports what Pod Security admission at level *restricted* would reject. */
 export function lintPodSecurity(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   for (const { owner, spec, path } of inventory.pods) {
     if (owner !== object) continue;

@@ -1,4 +1,4 @@
-/** Rules about single containers and names: image tags, and what teams may require. */
+/** Rules about single containers and names: image tags, and the optional `require-…` rules. */
 import { undeclaredPorts } from '../check/probe.ts';
 import type { V1Container } from '../gen/core/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
@@ -7,16 +7,16 @@ import type { ReportFinding } from './lint-rule.ts';
 import { allContainers } from './pod-references.ts';
 
 /** Longest name of a StatefulSet whose revision label still fits. */
-const MAX_STATEFUL_SET_NAME = 52;
+const maxStatefulSetName = 52;
 
-/** Workloads whose pods are meant to run on. */
-const LASTING = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);
+/** Workloads with long-running pods. */
+const longRunningKinds = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);
 
 /** Checks the containers of `object`. */
 export function lintPods(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   const name = object.metadata.name ?? '';
-  if (object.kind === 'StatefulSet' && name.length > MAX_STATEFUL_SET_NAME) {
-    const message = `${name.length} characters; above ${MAX_STATEFUL_SET_NAME} the revision label of its pods overflows`;
+  if (object.kind === 'StatefulSet' && name.length > maxStatefulSetName) {
+    const message = `${name.length} characters; above ${maxStatefulSetName} the revision label of its pods overflows`;
     report('stateful-set-name', 'metadata.name', message);
   }
   for (const pod of inventory.pods) {
@@ -26,7 +26,7 @@ export function lintPods(object: KubeObject, inventory: Inventory, report: Repor
       lintRequirements(container, path, pod, report);
       lintProbePorts(container, path, report);
     }
-    if (LASTING.has(object.kind)) lintProbes(pod, report);
+    if (longRunningKinds.has(object.kind)) lintProbes(pod, report);
   }
 }
 

@@ -1,4 +1,4 @@
-/** The `missing-…` rules: names that lead to no object of the bundle. */
+/** The `missing-…` rules: references to objects that are not in the bundle. */
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
 import type { V1Service, V1ServiceAccount } from '../gen/core/v1.ts';
 import type { V1Ingress, V1IngressBackend } from '../gen/networking.k8s.io/v1.ts';
@@ -58,7 +58,7 @@ function lintIngress({ metadata, spec }: V1Ingress, inventory: Inventory, report
       check(backend, `spec.rules[${ruleIndex}].http.paths[${pathIndex}].backend`);
     });
   });
-  if (hasIssuer(metadata.annotations)) return; // its certificates are made from the Ingress
+  if (hasIssuer(metadata.annotations)) return; // its certificates are issued from the Ingress
   spec?.tls?.forEach(({ secretName }, index) => {
     if (secretName === undefined || inventory.has('Secret', metadata.namespace, secretName)) return;
     report('missing-secret', `spec.tls[${index}].secretName`, missing('Secret', secretName));
@@ -69,7 +69,7 @@ function hasIssuer(annotations: Readonly<Record<string, string>> = {}): boolean 
   return Object.keys(annotations).some((key) => key.startsWith('cert-manager.io/') || key === 'kubernetes.io/tls-acme');
 }
 
-/** With it, the load balancer of AWS takes the name of the service for that of an annotation. */
+/** With this port name, the AWS load balancer controller reads the service name as the name of an annotation. */
 const awsAction = 'use-annotation';
 
 function lintBackend(

@@ -2,19 +2,19 @@
 import type { V1Ingress } from '../gen/networking.k8s.io/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { objectName } from '../object-name.ts';
-import { isCustom } from './cluster-made.ts';
+import { isCustom } from './cluster-created.ts';
 import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
 interface Route {
   readonly owner: KubeObject;
   readonly path: string;
-  /** Equal for routes that answer the same requests. */
+  /** Equal for routes that match the same requests. */
   readonly key: string;
   readonly url: string;
 }
 
-/** Reports each route that an earlier rule, of this or another Ingress, has taken already. */
+/** Reports each route that an earlier rule, of this or another Ingress, already defines. */
 export function lintRoutes(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   if (object.kind !== 'Ingress') return;
   const all = inventory.objects.flatMap(routesOf);

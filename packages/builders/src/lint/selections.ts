@@ -1,4 +1,4 @@
-/** Selectors that match no pod, and service ports that lead nowhere. */
+/** Selectors that match no pod, and service ports without a target. */
 import type { V1Service, V1ServicePort } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { V1NetworkPolicy } from '../gen/networking.k8s.io/v1.ts';
@@ -24,7 +24,7 @@ function lintService(service: V1Service, inventory: Inventory, report: ReportFin
     return;
   }
   service.spec?.ports?.forEach((port, index) => {
-    if (pods.some((pod) => leadsSomewhere(port, pod))) return;
+    if (pods.some((pod) => hasTarget(port, pod))) return;
     const target = port.targetPort ?? port.port;
     const names = pods.map(({ owner }) => `${owner.kind} ${owner.metadata.name ?? ''}`).join(', ');
     const message = `target ${target}/${port.protocol ?? 'TCP'} is not a container port of ${names}`;
@@ -33,7 +33,7 @@ function lintService(service: V1Service, inventory: Inventory, report: ReportFin
 }
 
 /** Containers need not declare the numbers that they listen on; a named port must exist. */
-function leadsSomewhere(port: V1ServicePort, { spec }: PodSource): boolean {
+function hasTarget(port: V1ServicePort, { spec }: PodSource): boolean {
   const target = port.targetPort ?? port.port;
   if (typeof target === 'number') return true;
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');

@@ -1,4 +1,4 @@
-/** `invalid-object`: what the builder of a kind checks in `toJSON()`, for objects that no builder made. */
+/** `invalid-object`: what the builder of a kind checks in `toJSON()`, for objects that no builder created. */
 import { MutatingAdmissionPolicy } from '../admission/mutating-admission-policy.ts';
 import { MutatingAdmissionPolicyBinding } from '../admission/mutating-admission-policy-binding.ts';
 import { MutatingWebhookConfiguration } from '../admission/mutating-webhook-configuration.ts';

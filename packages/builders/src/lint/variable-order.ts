@@ -1,4 +1,4 @@
-/** `variable-order`: `$(NAME)` in a variable that stands before NAME is passed on as written. */
+/** `variable-order`: `$(NAME)` in a variable that precedes NAME is not expanded. */
 import type { KubeObject } from '../kinds/kind.ts';
 import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';

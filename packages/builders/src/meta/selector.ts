@@ -65,7 +65,7 @@ export class Selector {
   }
 }
 
-/** A plain selector from whatever is taken as one. */
+/** Converts a selector argument to a plain selector. */
 export function selectorOf<S extends SelectorLike | undefined>(selector: S): V1LabelSelector | Extract<S, undefined>;
 export function selectorOf(selector: SelectorLike | undefined): V1LabelSelector | undefined {
   if (selector === undefined) return undefined;
@@ -75,15 +75,15 @@ export function selectorOf(selector: SelectorLike | undefined): V1LabelSelector 
   return Object.keys(labels).length === 0 ? {} : { matchLabels: labels };
 }
 
-/** API servers store no empty list or map; some take each apply of one for a change. */
+/** API servers do not store empty lists or maps, and some count each apply of one as a change. */
 function withoutEmpty(selector: V1LabelSelector): V1LabelSelector {
-  const said = Object.entries(selector).filter(
+  const present = Object.entries(selector).filter(
     ([, part]) => typeof part !== 'object' || Object.keys(part ?? {}).length > 0,
   );
-  return canonical(Object.fromEntries(said) as V1LabelSelector);
+  return canonical(Object.fromEntries(present) as V1LabelSelector);
 }
 
-/** Labels are texts, also one that is called `matchLabels`. */
+/** Label values are strings, even for a label called `matchLabels`. */
 function isPlainSelector(selector: V1LabelSelector | StringEntries): selector is V1LabelSelector {
   const { matchLabels, matchExpressions } = Object(selector) as V1LabelSelector;
   return typeof matchLabels === 'object' || typeof matchExpressions === 'object';

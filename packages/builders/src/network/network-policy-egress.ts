@@ -1,4 +1,4 @@
-/** What the pods of a NetworkPolicy may reach. */
+/** An egress rule of a NetworkPolicy. */
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { SelectorLike } from '../meta/selector.ts';
 import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';

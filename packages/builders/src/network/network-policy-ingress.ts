@@ -1,4 +1,4 @@
-/** What may reach the pods of a NetworkPolicy. */
+/** An ingress rule of a NetworkPolicy. */
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { SelectorLike } from '../meta/selector.ts';
 import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';

@@ -1,4 +1,4 @@
-/** What rules of both directions share: ports, and peers that are named `from` or `to`. */
+/** The base of ingress and egress rules: ports, and the peers in `from` or `to`. */
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkPolicyRule } from '../check/network-policy.ts';

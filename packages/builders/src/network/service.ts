@@ -186,7 +186,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     return this.withSpec({ ports: index < 0 ? [...ports, port] : ports.with(index, { ...ports[index], ...port }) });
   }
 
-  /** Switches the type: what the previous one wrote goes away. */
+  /** Switches the type and removes the fields of the previous one. */
   private ofType(fields: Partial<V1ServiceSpec>): this {
     const { type: _type, clusterIP: _clusterIP, externalName: _externalName, ...spec } = this.specFields;
     const onNodes = fields.type === 'NodePort' || fields.type === 'LoadBalancer';

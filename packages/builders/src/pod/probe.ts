@@ -1,4 +1,4 @@
-/** Probes: how the kubelet learns whether a container lives, is ready, or has started. */
+/** Liveness, readiness and startup probes. */
 import type { Report } from '../builder-error.ts';
 import { checkProbe } from '../check/probe.ts';
 import { Fluent } from '../fluent.ts';

@@ -1,5 +1,5 @@
 /**
- * `restricted()`: what the *restricted* Pod Security Standard asks for, filled into a pod without overwriting anything.
+ * `restricted()`: fills in the settings that the *restricted* Pod Security Standard requires, and overwrites nothing.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
  */

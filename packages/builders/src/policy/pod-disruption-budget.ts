@@ -75,7 +75,7 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
     super.check(object, report);
     const { selector, minAvailable, maxUnavailable } = object.spec ?? {};
     checkSelector(selector, 'spec.selector', report);
-    const { lifted } = this.state; // servers take budgets that say nothing
+    const { lifted } = this.state; // the API server accepts an empty spec
     if (selector === undefined && !lifted) report('MISSING_CALL', 'spec.selector', 'call .selector()');
     if (minAvailable === undefined && maxUnavailable === undefined && !lifted) {
       report('MISSING_CALL', 'spec', 'call .minAvailable() or .maxUnavailable()');

@@ -1,4 +1,4 @@
-/** ClusterRoleBinding: who may do what a cluster role allows, everywhere. */
+/** ClusterRoleBinding: grants the permissions of a ClusterRole cluster-wide. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';

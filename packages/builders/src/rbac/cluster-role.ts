@@ -1,4 +1,4 @@
-/** ClusterRole: what is allowed in all namespaces, on cluster-scoped objects and on URLs. */
+/** ClusterRole: permissions in all namespaces, on cluster-scoped objects and on non-resource URLs. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';

@@ -1,4 +1,4 @@
-/** RoleBinding: who may do what a role allows, in one namespace. */
+/** RoleBinding: grants the permissions of a role in one namespace. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';

@@ -1,4 +1,4 @@
-/** Role: what is allowed in one namespace. */
+/** Role: permissions in one namespace. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';

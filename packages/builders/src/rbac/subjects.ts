@@ -1,4 +1,4 @@
-/** Who a binding is about: service accounts, users and groups. */
+/** The subjects of a binding: service accounts, users and groups. */
 import type { RbacV1Subject, V1RoleRef } from '../gen/rbac.authorization.k8s.io/v1.ts';
 import type { ObjectMeta } from '../kinds/kind.ts';
 import { nameOf, type Named } from '../manifest.ts';

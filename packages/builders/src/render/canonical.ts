@@ -6,7 +6,7 @@
  */
 import { setField } from '../own-field.ts';
 
-/** A fresh copy of `value` in canonical order. A date is its text. */
+/** A fresh copy of `value` in canonical order. A date becomes its ISO string. */
 export function canonical<T>(value: T): T {
   if (Array.isArray(value)) return value.filter((item) => item !== undefined).map(canonical) as T;
   if (typeof value !== 'object' || value === null) return value;

@@ -29,8 +29,8 @@ export function isManifestFile(name: string): boolean {
 }
 
 /**
- * The file name, with a number where an earlier object has it: generated names repeat, an Event exists in two groups, and some
- * disks treat capitals as small letters.
+ * The file name, with a number where an earlier object has it: generated names repeat, an Event exists in two groups,
+ * and some file systems ignore case.
  */
 function freeName(object: KubeObject, taken: Set<string>): string {
   const name = fileName(object);

@@ -7,10 +7,10 @@
 
 const plain = /^[A-Za-z/](?:[A-Za-z0-9_./-]|:(?=[A-Za-z0-9]))*$/;
 
-/** Words that YAML 1.1 or 1.2 reads as booleans, null or numbers; some parsers take a bare exponent for a number. */
+/** Words that YAML 1.1 or 1.2 reads as booleans, null or numbers; some parsers read a bare exponent as a number. */
 const reserved = /^(?:y|n|yes|no|on|off|true|false|null|e[-+]?[0-9][0-9_.]*)$/i;
 
-/** YAML takes keys of up to 1024 characters on the line of their value; longer ones are written as `? key`. */
+/** YAML allows keys of up to 1024 characters on the line of their value; longer ones are written as `? key`. */
 const maxImplicitKey = 1000;
 
 /** One YAML document of `value`, ending in a newline. `value` must be plain JSON. */
@@ -76,7 +76,7 @@ function scalar(text: string): string {
   return plain.test(text) && !reserved.test(text) ? text : quoted(text);
 }
 
-/** A JSON string with every character escaped that YAML does not take as printable. */
+/** A JSON string with every character escaped that YAML does not consider printable. */
 function quoted(text: string): string {
   return JSON.stringify(text).replace(/[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g, escaped);
 }
@@ -85,7 +85,7 @@ function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** True if every character may stand in a literal block, and the text is not mere whitespace. */
+/** True if every character may appear in a literal block, and the text is not mere whitespace. */
 function isLiteral(text: string): boolean {
   return (
     !/[^\n\t\u0020-\u007e\u00a0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\ufffd]/u.test(stripAstral(text)) &&

@@ -27,7 +27,7 @@ export interface FieldDefinition {
   readonly values: readonly string[] | undefined;
   /** True where `0`, `false` and `''` mean an absent field. */
   readonly omitsZero: boolean;
-  /** What an absent value counts as; only keys of lists have one. */
+  /** The default value; only list map keys have one. */
   readonly default: string | undefined;
 }
 

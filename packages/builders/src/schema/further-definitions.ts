@@ -1,4 +1,7 @@
-/** The types of all kinds, alpha and beta ones too. Apart from `definitions.ts`, so that an import of the builders reads less. */
+/**
+ * The types of all kinds, alpha and beta ones too. Separate from `definitions.ts`, so that an import of the builders
+ * loads less.
+ */
 import { furtherDefinitionsText } from '../gen/definitions.ts';
 import { definitionOf, definitionsIn, type FindDefinition } from './definitions.ts';
 

@@ -1,7 +1,7 @@
 /** Unknown fields of built-in kinds, each with the known field that is spelled most alike. */
 import type { Problem } from '../builder-error.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { fieldsBeside } from './fields-beside.ts';
+import { extraFields } from './extra-fields.ts';
 import { anyDefinitionOf } from './further-definitions.ts';
 
 /**
@@ -9,5 +9,5 @@ import { anyDefinitionOf } from './further-definitions.ts';
  * Empty for kinds that this release of Kubernetes does not know, such as custom resources.
  */
 export function unknownFields(object: KubeObject): readonly Problem[] {
-  return fieldsBeside(object, anyDefinitionOf);
+  return extraFields(object, anyDefinitionOf);
 }

@@ -1,4 +1,4 @@
-/** StorageClass: how claimed volumes are made. */
+/** StorageClass: how volumes are provisioned. */
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';

@@ -24,7 +24,7 @@ describe('sameJson', () => {
     expect(sameJson(a, b)).toBe(same);
   });
 
-  it('agrees with the standard library, and knows copies', () => {
+  it('agrees with the standard library, and treats copies as equal', () => {
     const json = fc.jsonValue({ maxDepth: 3 });
     fc.assert(
       fc.property(json, json, (a, b) => {

@@ -1,9 +1,9 @@
-/** Base64 of text and bytes, without Node's Buffer. */
+/** Base64 of strings and bytes, without Node's Buffer. */
 import { ArgumentError, show } from '../guard-calls.ts';
 
 /**
- * Standard base64 with padding; text is encoded as UTF-8.
- * @throws BuilderError with code `TYPE` for what is neither text nor bytes.
+ * Standard base64 with padding; a string is encoded as UTF-8.
+ * @throws BuilderError with code `TYPE` for any other type.
  */
 export function base64(content: string | Uint8Array): string {
   if (typeof content !== 'string' && !ArrayBuffer.isView(content)) {
@@ -17,14 +17,14 @@ export function base64(content: string | Uint8Array): string {
   return btoa(binary);
 }
 
-/** Bytes that base64 text stands for, or -1 if it is not base64. Lines may be wrapped, as `base64` prints them. */
+/** The decoded size of `text` in bytes, or -1 if it is not base64. Lines may be wrapped, as `base64` prints them. */
 export function base64Size(text: string): number {
   const digits = text.includes('\n') ? text.replaceAll(/[\r\n]/g, '') : text;
   if (digits.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(digits)) return -1;
   return (digits.length / 4) * 3 - (digits.endsWith('==') ? 2 : digits.endsWith('=') ? 1 : 0);
 }
 
-/** The text that bytes stand for, or undefined if they are not UTF-8. */
+/** Decodes bytes as UTF-8; returns undefined if they are invalid. */
 export function utf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

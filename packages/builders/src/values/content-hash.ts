@@ -1,4 +1,7 @@
-/** A short hash that tells one content from the next. It does not protect the content: a reader can test guesses of a short secret. */
+/**
+ * A short hash to detect a change of content. It does not protect the content: a reader can test guesses of a short
+ * secret.
+ */
 
 const prime = 16_777_619;
 

@@ -14,7 +14,7 @@ describe('durations', () => {
     expect(seconds(duration)).toBe(expected);
   });
 
-  it.each([1.5, '0.5s', '10', '10ms', 'soon', Number.NaN])('refuses %s', (duration) => {
+  it.each([1.5, '0.5s', '10', '10ms', 'soon', Number.NaN])('rejects %s', (duration) => {
     expect(() => seconds(duration as Duration)).toThrow(/whole number of seconds/);
   });
 });
@@ -30,7 +30,7 @@ describe('file modes', () => {
     expect(fileMode(mode)).toBe(expected);
   });
 
-  it.each([512, -1, 1.5, '644', '0888', '01000'])('refuses %s', (mode) => {
+  it.each([512, -1, 1.5, '644', '0888', '01000'])('rejects %s', (mode) => {
     expect(() => fileMode(mode as FileMode)).toThrow(/is not a file mode/);
   });
 });

@@ -1,4 +1,4 @@
-/** Durations: whole seconds as in the API, or text with a unit. */
+/** Durations: whole seconds as in the API, or a string with a unit. */
 import { BuilderError } from '../builder-error.ts';
 
 /** Seconds as a number, or a string such as `'10s'`, `'5m'`, `'1h'`. Whole seconds only. */
@@ -8,7 +8,7 @@ const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };
 
 /**
  * Seconds of a duration.
- * @throws BuilderError with code `DURATION` for text without a unit and for fractions of a second.
+ * @throws BuilderError with code `DURATION` for a string without a unit and for fractions of a second.
  */
 export function seconds<D extends Duration | undefined>(duration: D): number | Extract<D, undefined>;
 export function seconds(duration: Duration | undefined): number | undefined {

@@ -1,4 +1,4 @@
-/** File modes: the API takes decimal numbers, people think in octal. */
+/** File modes, in decimal as in the API or in octal. */
 import { BuilderError } from '../builder-error.ts';
 
 /** A decimal number as in the API (`420`), or an octal string (`'0644'`). */

@@ -14,8 +14,8 @@ export function decodeFileText(bytes: Uint8Array): string {
 }
 
 /**
- * Like {@link decodeFileText}, with LF for each CR that stands alone. kubectl reads such a CR as a line end; the package `yaml`
- * does not.
+ * Like {@link decodeFileText}, with LF for each lone CR. kubectl reads such a CR as a line end; the package `yaml` does
+ * not.
  */
 export function decodeYamlText(bytes: Uint8Array): string {
   return decodeFileText(bytes).replaceAll(/\r(?!\n)/g, '\n');

@@ -3,7 +3,7 @@
  * YAML 1.1 without its times and dates: `0644` is 420 and `yes` is true.
  */
 
-/** A kind of scalar, as `yaml` takes it. */
+/** A scalar type, in the form that `yaml` expects. */
 export interface ScalarRule {
   readonly tag: string;
   readonly default?: true;
@@ -37,7 +37,7 @@ export const kubectlYaml: { schema: 'failsafe'; customTags: ('null' | ScalarRule
   merge: true,
 };
 
-/** Undefined for text that only begins like a number, such as `1:30` or `2001-01-01`. */
+/** Undefined for a string that only begins like a number, such as `1:30` or `2001-01-01`. */
 function numberOf(text: string): number | undefined {
   const [, sign, digits = ''] = /^([-+]?)(.*)$/.exec(text.replaceAll('_', '')) ?? [];
   const isDecimal = /^(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/.test(digits);

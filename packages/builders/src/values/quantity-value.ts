@@ -33,7 +33,7 @@ const finestExponent = -9;
 /** The largest value with a binary suffix; larger ones are stored as this. */
 const maxBinary = 2n ** 63n - 1n;
 
-/** Longer texts are refused: they name no amount of anything, and arithmetic on them is slow. */
+/** Longer strings are rejected: they are no realistic amount, and arithmetic on them is slow. */
 const maxCharacters = 1000;
 
 /** The API server's error message for a string that is not a quantity. */
@@ -58,7 +58,10 @@ export function parseQuantity(text: string): QuantityValue | undefined {
   return bounded(roundUp({ amount, exponent, form: 'binary-si' }));
 }
 
-/** The canonical text: no fraction, the largest suffix that leaves an integer; decimal where a binary suffix would lose something. */
+/**
+ * The canonical string: no fraction, the largest suffix that leaves an integer; decimal where a binary suffix would
+ * lose something.
+ */
 export function formatQuantity(quantity: QuantityValue): string {
   const { amount, exponent, form } = quantity;
   if (amount === 0n) return '0';
@@ -71,7 +74,7 @@ export function formatQuantity(quantity: QuantityValue): string {
     : formatDecimal({ ...quantity, form: 'decimal-si' });
 }
 
-/** The text as a server stores it, or undefined if it is not a quantity. */
+/** The string as the API server stores it, or undefined if it is not a quantity. */
 export function canonicalQuantity(text: string): string | undefined {
   const quantity = parseQuantity(text);
   return quantity === undefined ? undefined : formatQuantity(quantity);
@@ -85,7 +88,7 @@ export function compareQuantities(a: QuantityValue, b: QuantityValue): -1 | 0 | 
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** Whether both are quantities of equal value; numbers count as their decimal text. */
+/** Whether both are quantities of equal value; numbers count as their decimal string. */
 export function sameQuantity(a: unknown, b: unknown): boolean {
   const [left, right] = [quantityOf(a), quantityOf(b)];
   return left !== undefined && right !== undefined && compareQuantities(left, right) === 0;

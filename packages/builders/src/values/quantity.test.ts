@@ -9,7 +9,7 @@ describe('quantities', () => {
     },
   );
 
-  it.each(['', '.', '100mi', '1 Gi', '1KB', '1K', 'Gi', '0x10', '1e', '--1', '1e99999'])('refuses %j', (text) => {
+  it.each(['', '.', '100mi', '1 Gi', '1KB', '1K', 'Gi', '0x10', '1e', '--1', '1e99999'])('rejects %j', (text) => {
     expect(quantity.isValid(text)).toBe(false);
     expect(() => quantity.parse(text)).toThrow(/is not a quantity/);
   });
@@ -35,7 +35,7 @@ describe('quantities', () => {
     expect(quantity.add(a, b)).toBe(sum);
   });
 
-  it('shows a parsed value as its shortest text', () => {
+  it('formats a parsed value in its shortest form', () => {
     expect(String(quantity.parse('1000m'))).toBe('1');
     expect(String(quantity.parse('2048Mi'))).toBe('2Gi');
     expect(quantity.format('1536Mi', 'decimal')).toBe('1610612736');

@@ -73,7 +73,7 @@ export const quantity: {
     write(mustParse(value), base === undefined ? isBinary(value) : base === 'binary'),
 });
 
-/** The text of a quantity as it goes into a manifest; numbers become their shortest decimal form. */
+/** The string of a quantity as it goes into a manifest; numbers become their shortest decimal form. */
 export function quantityText<Q extends string | number | undefined>(value: Q): string | Extract<Q, undefined>;
 export function quantityText(value: string | number | undefined): string | undefined {
   return value === undefined ? undefined : String(value);

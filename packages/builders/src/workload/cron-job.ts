@@ -80,7 +80,7 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     return ['spec', 'jobTemplate', 'spec'];
   }
 
-  /** Names of jobs are that of the cron job and a suffix of 11 characters. */
+  /** Job names are the CronJob's name plus a suffix of 11 characters. */
   protected override get nameRule(): NameRule {
     return limited(subdomain, 52);
   }

@@ -1,4 +1,4 @@
-/** Deployment: interchangeable pods, replaced step by step. */
+/** Deployment: interchangeable pods, replaced in a rollout. */
 import type { Report } from '../builder-error.ts';
 import { checkWhole } from '../check/numbers.ts';
 import { checkPodCount, isZero } from '../check/rolling-update.ts';

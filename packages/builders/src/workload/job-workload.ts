@@ -1,4 +1,4 @@
-/** What Job and CronJob share: pods that run to completion, and how often they may fail. */
+/** The base of Job and CronJob: pods that run to completion, and how often they may fail. */
 import type { Report } from '../builder-error.ts';
 import { checkJob } from '../check/job.ts';
 import { objectAt, readAt, withAt } from '../edit/field-path.ts';

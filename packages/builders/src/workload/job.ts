@@ -42,7 +42,7 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
     return this.withSpec({ suspend: on });
   }
 
-  /** A pod label holds the name of the job, so that it has the length of a label. */
+  /** The Job's name becomes a pod label value, so it is limited to that length. */
   protected override get nameRule(): NameRule {
     return limited(subdomain, 63);
   }

@@ -1,5 +1,6 @@
 /**
- * What every pod-bearing builder has: containers, volumes and pod settings, wherever the kind keeps its pod template.
+ * The base of builders with a pod template: containers, volumes and pod settings, wherever the kind keeps its pod
+ * template.
  *
  * Not here: the kinds themselves, labels of kinds with a selector (`selector-workload.ts`), hardening
  * (`../pod/restricted.ts`).
@@ -218,7 +219,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return ['spec', 'template'];
   }
 
-  /** The same as text, with the pod's spec. */
+  /** The dotted path of the pod spec. */
   protected get podPath(): string {
     return [...this.templatePath, 'spec'].join('.');
   }
@@ -235,7 +236,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
     return this.withTemplate({ spec: overlay(this.pod, change) });
   }
 
-  /** Adds containers; each class gives this the type that says they are no longer missing. */
+  /** Adds containers; each subclass types the result so that `.container()` is no longer missing. */
   protected withContainers(containers: readonly Container<never>[]): this {
     return this.withPod({
       containers: [...(this.pod.containers ?? []), ...containers.map((container) => container.unchecked())],
@@ -284,7 +285,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
   }
 }
 
-/** In objects from files this is for the author of the file, whom `--lint` tells. */
+/** Skipped for imported objects, where `--lint` reports it. */
 function checkProbePorts({ spec }: V1PodTemplateSpec, at: string, report: Report): void {
   for (const list of ['initContainers', 'containers'] as const) {
     for (const [index, container] of (spec?.[list] ?? []).entries()) {

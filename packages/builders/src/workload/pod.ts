@@ -1,4 +1,4 @@
-/** Pod: one instance, without anything that replaces it. */
+/** Pod: a bare pod, which no controller replaces. */
 import type { V1Pod } from '../gen/core/v1.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';

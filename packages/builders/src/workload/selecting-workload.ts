@@ -1,4 +1,4 @@
-/** What helpers that follow a workload take: `Service.for`, `HorizontalPodAutoscaler.for`, `NetworkPolicy.selecting`. */
+/** The workload argument of `Service.for`, `HorizontalPodAutoscaler.for`, `NetworkPolicy.selecting`. */
 import type { V1PodTemplateSpec } from '../gen/core/v1.ts';
 import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';

@@ -1,6 +1,6 @@
 /**
- * Random TypeBox schemas: each yields problems with paths, or a definition that the structural checks accept and that
- * admits exactly the values that TypeBox admits, once pruned and defaulted.
+ * Random TypeBox schemas: each yields problems with paths, or a CRD that the structural checks accept and that admits
+ * exactly the values that TypeBox admits, once pruned and defaulted.
  */
 import fc from 'fast-check';
 import type { TSchema } from 'typebox';
@@ -19,12 +19,12 @@ function define(spec: TSchema): CustomResourceDefinition {
   return Thing.crd().toJSON() as CustomResourceDefinition;
 }
 
-/** What `customResource` refuses, and what the structural checks then still find. */
-function outcome(spec: TSchema): { refused: readonly Problem[]; accepted: boolean; found: readonly Problem[] } {
+/** The problems for which `customResource` rejects a schema, and those that the structural checks then still find. */
+function outcome(spec: TSchema): { rejected: readonly Problem[]; accepted: boolean; found: readonly Problem[] } {
   try {
-    return { refused: [], accepted: true, found: checkCrd(define(spec)) };
+    return { rejected: [], accepted: true, found: checkCrd(define(spec)) };
   } catch (error) {
-    if (error instanceof BuilderError) return { refused: error.problems, accepted: false, found: [] };
+    if (error instanceof BuilderError) return { rejected: error.problems, accepted: false, found: [] };
     throw error;
   }
 }
@@ -38,15 +38,15 @@ function isTraceable({ path, message }: Problem): boolean {
 }
 
 describe('random schemas', () => {
-  it('are refused with a path and a reason, or accepted by the structural checks', () => {
+  it('are rejected with a path and a reason, or accepted by the structural checks', () => {
     let acceptedCount = 0;
     fc.assert(
       fc.property(anySchema, (spec) => {
-        const { refused, accepted, found } = outcome(spec);
+        const { rejected, accepted, found } = outcome(spec);
         acceptedCount += Number(accepted);
         expect(found).toEqual([]);
-        expect(refused.length > 0).toBe(!accepted);
-        expect(refused.filter((problem) => !isTraceable(problem))).toEqual([]);
+        expect(rejected.length > 0).toBe(!accepted);
+        expect(rejected.filter((problem) => !isTraceable(problem))).toEqual([]);
       }),
       { numRuns: 400 },
     );

@@ -32,7 +32,7 @@ const scalar: fc.Arbitrary<TSchema> = fc.oneof<fc.Arbitrary<TSchema>[]>(
   fc.constant(Type.Union([Type.String({ maxLength: 1 }), Type.String({ pattern: '^x' })])),
 );
 
-/** What no structural schema can express. */
+/** Types that no structural schema can express. */
 const illegal = fc.constantFrom<TSchema>(
   Type.BigInt(),
   Type.Never(),
@@ -47,7 +47,7 @@ const illegal = fc.constantFrom<TSchema>(
 /** Schemas that are convertible. */
 export const legalSchema: fc.Arbitrary<TSchema> = composite(scalar, 3);
 
-/** Schemas of which many hold something that is not. */
+/** Schemas of which many contain something that is not convertible. */
 export const anySchema: fc.Arbitrary<TSchema> = composite(
   fc.oneof({ arbitrary: scalar, weight: 4 }, { arbitrary: illegal, weight: 1 }),
   3,

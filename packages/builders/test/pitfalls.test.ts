@@ -1,4 +1,4 @@
-/** Twelve surprises that fluent builders of manifests have in store, one test each for their absence. */
+/** Twelve common pitfalls of fluent manifest builders, with one test each that these builders avoid them. */
 import {
   ClusterRole,
   ClusterRoleBinding,
@@ -21,7 +21,7 @@ import { codesOf } from './problem-codes.ts';
 
 const app = new Container('app', 'nginx:1.27');
 
-describe('no surprise', () => {
+describe('common pitfalls', () => {
   it('1: labels never break the selector; a contradiction is a problem', () => {
     const labelled = new Deployment('web').labels({ tier: 'front' }).container(app).toJSON();
     expect(labelled.spec?.selector).toEqual({ matchLabels: { app: 'web' } });
@@ -43,7 +43,7 @@ describe('no surprise', () => {
     ]);
   });
 
-  it('4: the last service type wins and clears; what cannot be is a problem', () => {
+  it('4: the last service type wins and clears; an impossible combination is a problem', () => {
     expect(new Service('web').port(80).headless().loadBalancer().toJSON().spec).not.toHaveProperty('clusterIP');
     expect(codesOf(new Service('web').port(80).clusterIp().externalTrafficLocal())).toEqual(['SERVICE_TYPE']);
   });
@@ -85,7 +85,7 @@ describe('no surprise', () => {
     expect(Volume.emptyDir('e').toJSON()).toEqual({ name: 'e', emptyDir: {} });
   });
 
-  it('10: cluster-scoped kinds say so, for code that sets owner references', () => {
+  it('10: cluster-scoped kinds are marked, for code that sets owner references', () => {
     expect([ClusterRole.namespaced, ClusterRoleBinding.namespaced, Role.namespaced]).toEqual([false, false, true]);
   });
 

@@ -1,4 +1,7 @@
-/** `crd-invalid`, `crd-advice`, `custom-resource-invalid`, `unknown-field`: objects and their definitions, wherever they come from. */
+/**
+ * `crd-invalid`, `crd-advice`, `custom-resource-invalid`, `unknown-field`: objects and their CRDs, wherever they come
+ * from.
+ */
 import { checkCrd } from '../crd/check-crd.ts';
 import { crdWarnings } from '../crd/crd-warnings.ts';
 import type { CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
@@ -6,12 +9,12 @@ import type { StructuralSchema } from '../crd/structural-schema.ts';
 import { defaultValue, findUnknownFields, pruneValue, valueProblem } from '../crd/structural-value.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { definitionOf } from '../schema/definitions.ts';
-import { fieldsBeside } from '../schema/fields-beside.ts';
+import { extraFields } from '../schema/extra-fields.ts';
 import type { Inventory } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
-/** Checks a definition; other kinds pass. */
-export function lintDefinition(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
+/** Checks a CRD; other kinds pass. */
+export function lintCrd(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
   if (!isCrd(object)) return;
   for (const { path, message } of checkCrd(object)) report('crd-invalid', path, message);
   for (const { path, message } of crdWarnings(object)) report('crd-advice', path, message);
@@ -19,10 +22,10 @@ export function lintDefinition(object: KubeObject, _inventory: Inventory, report
 
 /** Reports fields that a built-in kind does not have; a newer server may know them. */
 export function lintFields(object: KubeObject, _inventory: Inventory, report: ReportFinding): void {
-  for (const { path, message } of fieldsBeside(object, definitionOf)) report('unknown-field', path, message);
+  for (const { path, message } of extraFields(object, definitionOf)) report('unknown-field', path, message);
 }
 
-/** Holds an object to the definition that is in the bundle, but for rules and formats. */
+/** Validates an object against its CRD in the bundle, except for CEL rules and formats. */
 export function lintCustomResource(object: KubeObject, { objects }: Inventory, report: ReportFinding): void {
   const [group, version] = object.apiVersion.split('/');
   for (const each of objects) {
@@ -30,7 +33,7 @@ export function lintCustomResource(object: KubeObject, { objects }: Inventory, r
     const { spec } = each;
     if (spec.group !== group || spec.names.kind !== object.kind) continue;
     const { schema, subresources } = spec.versions.find(({ name }) => name === version) ?? {};
-    const root = schema?.openAPIV3Schema as StructuralSchema | undefined; // `crd-invalid` tells that it lacks
+    const root = schema?.openAPIV3Schema as StructuralSchema | undefined; // `crd-invalid` reports the missing schema
     if (root === undefined) continue;
     const { apiVersion: _apiVersion, kind: _kind, metadata: _metadata, ...fields } = object;
     findUnknownFields(fields, root, (path, message) => report('unknown-field', path, message));

@@ -1,13 +1,16 @@
-/** How a module can fail beside its own import: a promise that it forgot, an await without end, an exit of the process. */
-export interface StrayEnds extends Disposable {
+/**
+ * Failures of a module outside its import's own promise: an unhandled rejection, a top-level await that never settles,
+ * or a call of `process.exit()`.
+ */
+export interface StrayFailures extends Disposable {
   /** Rejects with the first of them; never resolves. */
   readonly failed: Promise<never>;
 }
 
 /** Listens until it is disposed. */
-export function listenForStrayEnds(): StrayEnds {
+export function listenForStrayFailures(): StrayFailures {
   const { promise: failed, reject } = Promise.withResolvers<never>();
-  failed.catch(() => {}); // it may come when the import has ended
+  failed.catch(() => {}); // it may come when the import has finished
   const fail = (error: unknown): void => reject(error);
   const stall = (): void => reject(new Error('has a top-level await that never settles'));
   const exit = Object.getOwnPropertyDescriptor(process, 'exit') ?? {};

@@ -1,11 +1,11 @@
-/** Fields that an object has beside those of its definition. */
+/** Finds the fields of an object that its type definition does not have. */
 import type { Problem } from '../builder-error.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { closest } from './closest.ts';
 import { type FindDefinition, typeOfKind } from './definitions.ts';
 
 /** Ordered by path; none for kinds that `find` does not know. */
-export function fieldsBeside(object: KubeObject, find: FindDefinition): readonly Problem[] {
+export function extraFields(object: KubeObject, find: FindDefinition): readonly Problem[] {
   const problems: Problem[] = [];
   visit(object, typeOfKind(object.apiVersion, object.kind), '', problems, find);
   return problems.toSorted((a, b) => (a.path < b.path ? -1 : 1));

@@ -1,4 +1,4 @@
-/** What is likely a mistake in a file, and is kept as it is. */
+/** Warnings about likely mistakes in an imported file, which are kept unchanged. */
 import { readingProblems } from '../check/definition.ts';
 import { builtInKinds } from '../gen/kind-tokens.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
@@ -7,8 +7,8 @@ import { closest } from '../schema/closest.ts';
 import { typeOfKind } from '../schema/definitions.ts';
 import { unknownFields } from '../schema/index.ts';
 
-/** A sentence for each kind and field that the API does not have, and each value that it could not read. */
-export function doubtsAbout(object: KubeObject): readonly string[] {
+/** A warning for each kind and field that the API does not have, and each value that it could not read. */
+export function importWarnings(object: KubeObject): readonly string[] {
   const { apiVersion, kind, metadata } = object;
   const name = `${kind} "${metadata.name ?? metadata.generateName}"`;
   const near = nearKind(apiVersion, kind);
@@ -18,7 +18,9 @@ export function doubtsAbout(object: KubeObject): readonly string[] {
   return [`${name}: there is no ${apiVersion} ${kind}; did you mean ${near.apiVersion} ${near.kind}?`, ...fields];
 }
 
-/** Where a kind went that older releases had, or how it is spelled; undefined for those that exist, and custom resources. */
+/**
+ * The current group or correct spelling of a built-in kind; undefined for kinds that exist, and for custom resources.
+ */
 function nearKind(apiVersion: string, kind: string): Kind<KubeObject> | undefined {
   if (kindOf(apiVersion, kind) !== undefined) return undefined;
   const group = groupOf(apiVersion);
