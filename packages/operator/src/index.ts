@@ -85,6 +85,15 @@ export type {
   Finding,
   Validator,
 } from './webhooks/admission-handlers.ts';
+export type {
+  Draft,
+  MutateOptions,
+  Mutator,
+  Operation,
+  RequestValidator,
+  WebhookOptions,
+  WebhookRequest,
+} from './webhooks/admission-rule.ts';
 export { type PinoLogger, pinoLogger } from './pino-logger.ts';
 
 export { LeaseElection } from './leader-election/lease/lease-election.ts';

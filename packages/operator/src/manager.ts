@@ -18,10 +18,12 @@ import type { Election } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
 import {
   completeSpec,
+  type DeployedSpec,
   keepParts,
   type ManagerSettings,
   type MetricsRegistry,
   type ProbeOptions,
+  processCallsOf,
   type RunOptions,
   settingsOf,
 } from './operator-settings.ts';
@@ -45,11 +47,12 @@ export class Manager {
   }
 
   /**
-   * Adds a controller. Its own `probes`, `logger` and election are settings of a process and are not used here.
+   * Adds a controller. Its process settings, such as its election, probes and logger, are ignored with a warning: set them on the manager.
    * @throws RuntimeError `OPTION_INVALID` when a controller of that name is there already.
    */
   add<K extends AnyKind>(operator: Operator<K, never>, { everywhere = false }: AddOptions = {}): Manager {
-    const spec = completeSpec(settingsOf(operator));
+    const settings = settingsOf(operator);
+    const spec: DeployedSpec = { ...completeSpec(settings), ignoredCalls: processCallsOf(settings) };
     if (this.#controllers.some((present) => present.spec.name === spec.name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
@@ -98,7 +101,11 @@ export class Manager {
   /** As {@link Operator.manifests}, for all operators of this manager in one process; its name is the default name. */
   async manifests(options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./deploy/operator-manifests.ts');
-    const specs = this.#controllers.map(({ spec }) => spec);
+    const specs = this.#controllers.map(({ spec }): DeployedSpec => spec);
+    for (const { name, ignoredCalls = [] } of specs) {
+      if (ignoredCalls.length === 0) continue;
+      options.onWarning?.(`the Manager ignores ${ignoredCalls.join(', ')} of ${name}; configure the Manager instead`);
+    }
     return operatorManifests(specs, this.#settings, { name: this.#settings.name, ...options });
   }
 

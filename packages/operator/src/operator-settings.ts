@@ -18,8 +18,8 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import type { Election } from './leader-election/election.ts';
-import type { AdmissionHandlers } from './webhooks/admission-handlers.ts';
 import { conversionFailureOf } from './webhooks/conversion/conversion-marks.ts';
+import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
 
 export const DEFAULT_PROBE_PORT = 8081;
 
@@ -88,6 +88,8 @@ export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
   /** What `.named()` was given. */
   readonly label?: string;
   readonly uses?: readonly Use[];
+  /** For a warning: the calls of an operator that have no effect, because a `Manager` runs it. */
+  readonly ignoredCalls?: readonly string[];
 }
 
 /** By what the cluster knows a controller; what is absent derives from the name, or from the kind. */
@@ -147,7 +149,9 @@ export function partsOf(runnable: object): ProcessParts {
 /** @throws RuntimeError `OPTION_INVALID` for a JavaScript caller who left out `.reconcile()`. */
 export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec {
   const { reconcile, kind } = spec;
-  if (reconcile === undefined) {
+  const needsController =
+    [spec.owns, spec.sources ?? [], spec.indexes].flat().length > 0 || identity.finalizer !== undefined;
+  if (reconcile === undefined && (spec.rules === undefined || needsController)) {
     throw new RuntimeError('OPTION_INVALID', `operator of ${kind.kind}: .reconcile() is missing`);
   }
   if (spec.namespaceSelector !== undefined && spec.namespaces.length > 0) {
@@ -165,12 +169,27 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
     readsLive: (spec.uses ?? []).map((used) => used.kind),
     extraRequests: spec.uses ?? [],
     ...('conversions' in kind ? { conversionFailureOf } : {}),
-    reconcile,
+    ...(reconcile === undefined ? { reconcile: async () => {}, webhooksOnly: true } : { reconcile }),
     name,
     fieldManager,
     ...(identity.name === undefined ? {} : { label: identity.name }),
     ...(finalizer === undefined ? {} : { finalizer }),
   };
+}
+
+const processCalls: Readonly<Record<keyof ProcessSettings | 'deployAs', string>> = {
+  election: '.withLeaderElection()',
+  probes: '.probes()',
+  logger: '.logger()',
+  metrics: '.metrics()',
+  drainTimeoutMs: '.drainTimeout()',
+  writeTimeoutMs: '.writeTimeout()',
+  deployAs: '.deployAs()',
+};
+
+/** The calls of an operator that configure its process. */
+export function processCallsOf({ process, identity }: OperatorSettings): readonly string[] {
+  return Object.entries(processCalls).flatMap(([name, call]) => (name in process || name in identity ? [call] : []));
 }
 
 function assertCached({ kind: own, owns, watches }: OperatorSettings['spec'], { name, kind = own }: IndexedKind): void {

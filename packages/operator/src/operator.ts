@@ -3,7 +3,7 @@
  * `run()`.
  *
  * The type parameter `M` names the calls that are missing, so `new Operator(WebApp).run()` does not compile and says
- * that `.reconcile()` is missing.
+ * that `.reconcile()` is missing. With `.mutate()` or `.validate(kind, …)`, an operator may consist of webhooks alone.
  */
 
 import {
@@ -53,7 +53,15 @@ import {
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
 import type { Defaulter, Validator } from './webhooks/admission-handlers.ts';
-import { assertAdmissible } from './webhooks/webhook-needs.ts';
+import {
+  type AdmissionRule,
+  admissionRule,
+  type MutateOptions,
+  type Mutator,
+  type Operation,
+  type RequestValidator,
+  type WebhookOptions,
+} from './webhooks/admission-rule.ts';
 
 /** A kind of children, with options for its watch. */
 export type Owned = OwnedKind;
@@ -112,10 +120,35 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Checks an object when it is created or its spec changes, also through `/scale`. `fn` returns field errors, which reject the
    * request, or warnings. The operator serves it as a validating webhook. Each call adds a validator.
    */
-  validate(fn: Validator<K>): this {
-    const { kind, validators = [] } = this.#settings.spec;
-    assertAdmissible(kind, fn, '.validate()');
-    return this.#with({ validators: [...validators, fn as unknown as Validator<ResourceKind>] });
+  validate(fn: Validator<K>): this;
+  /**
+   * Checks the requests for objects of any kind that `options` select. `fn` returns errors, which deny the request, or warnings. Each call
+   * adds a validating webhook.
+   */
+  validate<T extends AnyKind, On extends Operation>(
+    kind: T,
+    options: WebhookOptions<On>,
+    fn: RequestValidator<T, On>,
+  ): Operator<K, Exclude<M, '.reconcile()'>>;
+  validate(first: unknown, options?: WebhookOptions, fn?: unknown): unknown {
+    // A builder class is a function, too.
+    if (options !== undefined || (first as Partial<AnyKind> | undefined)?.plural !== undefined) {
+      return this.#withRule(admissionRule('validate', first as AnyKind, options as WebhookOptions, fn));
+    }
+    const { validators = [] } = this.#settings.spec;
+    return this.#with({ validators: [...validators, handlerOf(first, '.validate()') as Validator<ResourceKind>] });
+  }
+
+  /**
+   * Changes the objects of any kind that `options` select, before they are stored. `fn` edits a draft in place, and the API server
+   * receives only the changes. Each call adds a mutating webhook; they run in order.
+   */
+  mutate<T extends AnyKind, On extends 'CREATE' | 'UPDATE'>(
+    kind: T,
+    options: MutateOptions<On>,
+    fn: Mutator<T, On>,
+  ): Operator<K, Exclude<M, '.reconcile()'>> {
+    return this.#withRule(admissionRule('mutate', kind, options, fn));
   }
 
   /**
@@ -123,9 +156,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * its spec changes. The operator serves it as a mutating webhook. Each call adds a function; they run in order.
    */
   defaults(fn: Defaulter<K>): this {
-    const { kind, defaulters = [] } = this.#settings.spec;
-    assertAdmissible(kind, fn, '.defaults()');
-    return this.#with({ defaulters: [...defaulters, fn as unknown as Defaulter<ResourceKind>] });
+    const { defaulters = [] } = this.#settings.spec;
+    return this.#with({ defaulters: [...defaulters, handlerOf(fn, '.defaults()') as Defaulter<ResourceKind>] });
   }
 
   /**
@@ -389,6 +421,11 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return this.#changed({ spec: { ...spec, ...change } });
   }
 
+  #withRule(rule: AdmissionRule): Operator<K, Exclude<M, '.reconcile()'>> {
+    const { rules = [] } = this.#settings.spec;
+    return this.#with({ rules: [...rules, rule] }) as unknown as Operator<K, Exclude<M, '.reconcile()'>>;
+  }
+
   #withIdentity(change: Identity): this {
     return this.#changed({ identity: { ...this.#settings.identity, ...change } });
   }
@@ -401,6 +438,11 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     const settings = { ...this.#settings, ...change };
     return new Operator<K, M>(settings.spec.kind as K, settings) as this;
   }
+}
+
+function handlerOf(fn: unknown, call: string): unknown {
+  if (typeof fn === 'function') return fn;
+  throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
 }
 
 function countOf(count: number, field: string): number {

@@ -25,10 +25,16 @@ import { asElection, type OpenElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment, readWebhookEnvironment } from './env.ts';
 import { ModelCheck } from './model-check.ts';
 import { StoredObjectCheck } from './stored-object-check.ts';
-import { DEFAULT_PROBE_PORT, type ManagerSettings, type ProbeOptions, type RunOptions } from './operator-settings.ts';
+import {
+  DEFAULT_PROBE_PORT,
+  type DeployedSpec,
+  type ManagerSettings,
+  type ProbeOptions,
+  type RunOptions,
+} from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
-import { hasWebhooks, type RunningWebhooks } from './webhooks/webhook-needs.ts';
+import { cachedWithoutController, hasWebhooks, reconciles, type RunningWebhooks } from './webhooks/webhook-needs.ts';
 
 exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
@@ -59,6 +65,13 @@ export async function runControllers(
     throw new RuntimeError('OPTION_INVALID', `manager ${settings.name} has nothing to run; call .add(operator)`);
   }
   const logger = unfailingLogger(settings.logger ?? openDefaultLogger(environment.logLevel));
+  for (const { name: controller, ignoredCalls: calls = [] } of controllers.map(({ spec }): DeployedSpec => spec)) {
+    if (calls.length === 0) continue;
+    logger.warn("a Manager ignores an operator's process settings; configure the Manager instead", {
+      controller,
+      calls,
+    });
+  }
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(signal?.reason);
   using _signals = stopOnSignals({
@@ -152,13 +165,17 @@ async function runElected(
   models.start(signal);
   const manager = new RuntimeManager(
     {
-      controllers,
+      controllers: controllers.filter(({ spec }) => reconciles(spec)),
       instance: environment.instance,
       election: settings.election && asElection(settings.election).name,
       liveChecks,
       readyChecks: serving === undefined ? [models.check, ...readyChecks] : readyChecks,
       serving,
-      onStarted: () => settings.webhooks?.attach({ client: ports.client, informers }),
+      onStarted: () => {
+        for (const cached of controllers.flatMap(({ spec }) => cachedWithoutController(spec)))
+          informers.acquire(cached);
+        settings.webhooks?.attach({ client: ports.client, informers });
+      },
       pages,
       ...(drainTimeoutMs === undefined ? {} : { drainTimeoutMs }),
       ...(probes === undefined ? {} : { probes }),

@@ -1,9 +1,10 @@
-/** Webhooks under `testOperator`. */
+/** The webhooks of an operator's own kind. */
 import { ConfigMap } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
-import { Operator } from '@k8sop/operator';
+import { customResource, Operator, type Validator } from '@k8sop/operator';
 import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
+import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import { partsOf } from '../src/operator-settings.ts';
 import { reviewHandler } from '../src/webhooks/reviews.ts';
@@ -85,8 +86,40 @@ describe('testOperator', () => {
   });
 });
 
-it('rejects admission for a kind that the operator does not define', () => {
-  expect(() => new Operator(ConfigMap).validate(() => undefined)).toThrow(/only the operator's own kinds/);
+describe('.defaults()', () => {
+  const port = Type.Object({ port: Type.Integer(), name: Type.Optional(Type.String()) });
+  const spec = Type.Object({ ports: Type.Optional(Type.Array(port)), zone: Type.Optional(Type.String()) });
+  const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec });
+  const site = new Operator(Site).reconcile(async () => {});
+  const keepsZone: Validator<typeof Site> = ({ object, previous }) =>
+    object.spec.zone !== previous?.spec.zone && { message: 'is immutable' };
+  const review = async (operator: object, verb: string, spec: string, oldSpec?: string) => {
+    const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}) };
+    const object = (text: string) => `{"apiVersion":"example.com/v1","kind":"Site","metadata":{},"spec":${text}}`;
+    const body = `{"request":{"uid":"1","object":${object(spec)},"oldObject":${oldSpec ? object(oldSpec) : null}}}`;
+    const reply = await reviewHandler(specsOf(operator), ports)(`/${verb}/sites.example.com`, body);
+    const { response } = JSON.parse(reply.body) as { response: { allowed: boolean; patch?: string } };
+    return { ...response, patch: JSON.parse(atob(response.patch ?? btoa('[]'))) as unknown };
+  };
+
+  it('fills in list items, and patches nothing else, so that a large integer is not rounded', async () => {
+    const operator = site.defaults(({ object }) => ({
+      spec: { ports: object.spec.ports?.map((item) => ({ ...item, name: 'http' })) },
+    }));
+    const { patch } = await review(operator, 'default', '{"ports":[{"port":1,"name":"a"},{"port":9007199254740993}]}');
+    expect(patch).toEqual([{ op: 'add', path: '/spec/ports/1/name', value: 'http' }]);
+  });
+
+  it('does not merge a default list into the list of the object', async () => {
+    const operator = site.defaults(() => ({ spec: { ports: [{ port: 80, name: 'http' }, { port: 443 }] } }));
+    expect((await review(operator, 'default', '{"ports":[{"port":5432}]}')).patch).toEqual([]);
+  });
+
+  it('also applies to previous, so that an object older than the default passes a check for immutability', async () => {
+    const operator = site.defaults(() => ({ spec: { zone: 'a' } })).validate(keepsZone);
+    expect((await review(operator, 'validate', '{"zone":"a"}', '{}')).allowed).toBe(true);
+    expect((await review(operator, 'validate', '{"zone":"b"}', '{}')).allowed).toBe(false);
+  });
 });
 
 it('times out a handler that hangs, and aborts its signal', async () => {

@@ -53,6 +53,7 @@ it('keep Raft as the election, and limit admission to the namespaces of the oper
     .manifests();
   expect(JSON.stringify(find(bundle, 'StatefulSet', 'db'))).toContain('K8SOP_WEBHOOK_NAME');
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject({
+    metadata: { annotations: { 'admissions.enforcer/disabled': 'true' } }, // or AKS edits the selector
     webhooks: [{ namespaceSelector: { matchExpressions: [{ values: ['a'] }] } }],
   });
 });

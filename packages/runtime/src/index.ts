@@ -75,6 +75,7 @@ export {
   type ExternalSource,
   type MappedObject,
   type OwnedKind,
+  namespacesOf,
   type WatchedKind,
 } from './controller/controller-spec.ts';
 export { defaultFinalizer } from './controller/finalizers/finalizer.ts';

@@ -25,7 +25,7 @@ export interface DeployOptions {
   /** An existing namespace for the pods. @default a new one with the operator's name, which the manifests create */
   readonly namespace?: string;
   /**
-   * Number of pods. More than one needs leader election.
+   * Number of pods. More than one needs leader election, unless the operator consists of webhooks alone.
    * @default 3 with `RaftConfig`, 2 with `LeaseElection` or webhooks, otherwise 1
    */
   readonly replicas?: number;
@@ -109,12 +109,13 @@ export function resolveDeployment(
   spec: Pick<DeployedSpec, 'kind' | 'label'>,
   election: ElectionNeeds | undefined,
   { probes = {}, drainTimeoutMs }: ProcessSettings,
+  reconciles: boolean,
 ): Deployment {
   const name = options.name ?? election?.name ?? defaultName(spec);
   const raft = election?.by === 'raft' ? election : undefined;
   const namespace = options.namespace ?? election?.namespace ?? name;
   const {
-    replicas = { raft: 3, lease: 2, none: 1 }[election?.by ?? 'none'],
+    replicas = { raft: 3, lease: 2, none: reconciles ? 1 : 2 }[election?.by ?? 'none'],
     certificates = raft?.certificates ?? 'secret',
     openshift = false,
     hostNetwork = false,
@@ -138,7 +139,7 @@ export function resolveDeployment(
   }
   if (!Number.isInteger(replicas) || replicas < 1)
     throw invalid(`replicas ${replicas} must be an integer of at least 1`);
-  if (replicas > 1 && election === undefined) {
+  if (replicas > 1 && election === undefined && reconciles) {
     throw invalid(`replicas ${replicas} need leader election, or all of them reconcile; call .withLeaderElection(…)`);
   }
   if (!['secret', 'managed', 'cert-manager'].includes(certificates)) {

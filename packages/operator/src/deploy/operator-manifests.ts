@@ -16,7 +16,7 @@ import {
 import { RuntimeError } from '@k8sop/runtime';
 import { type ElectionNeeds, needsOf } from '../leader-election/election.ts';
 import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
-import { definedKinds, hasWebhooks } from '../webhooks/webhook-needs.ts';
+import { definedKinds, hasWebhooks, reconciles } from '../webhooks/webhook-needs.ts';
 import { type Deployment, type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
@@ -33,12 +33,12 @@ export function operatorManifests(
   if (first === undefined) {
     throw new RuntimeError('OPTION_INVALID', `manager ${options.name} has nothing to deploy; call .add(operator)`);
   }
-  // Webhooks need two replicas, and those need an election. The running operator derives the same Lease.
+  // Webhooks need two replicas, and those need an election if they reconcile. The running operator derives the same Lease.
   const election: ElectionNeeds | undefined =
-    settings.election === undefined && hasWebhooks(specs)
+    settings.election === undefined && hasWebhooks(specs) && specs.some(reconciles)
       ? { by: 'lease', name: options.name ?? defaultName(first), namespace: undefined }
       : needsOf(settings.election);
-  const deployment = resolveDeployment(options, first, election, settings);
+  const deployment = resolveDeployment(options, first, election, settings, specs.some(reconciles));
   const { name, namespace } = deployment;
   if (settings.election === undefined && election !== undefined) options.onWarning?.(impliedLease(name, namespace));
   const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';

@@ -2,6 +2,7 @@
 import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
 import type { AnyKind } from '@k8sop/runtime';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
+import { isDefinedKind, reconciles } from '../webhooks/webhook-needs.ts';
 
 /** Verbs on one resource, in some namespaces or in all. */
 export interface Right {
@@ -55,6 +56,14 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
     names,
     namespaces: within(of),
   });
+  const ofNamespaces = spec.namespaceSelector === undefined ? [] : [right(Namespace, ['list', 'watch'])];
+  const ofWatches = watches.map((watched) => right(watched.kind, ['list', 'watch']));
+  // A request to /scale holds only the replicas, so its validation reads the object.
+  const ofScale = spec.validators !== undefined && isDefinedKind(kind) ? [right(kind, ['get'])] : [];
+  if (!reconciles(spec)) {
+    const cached = [...(isDefinedKind(kind) ? [right(kind, ['list', 'watch'])] : []), ...ofWatches];
+    return cached.length === 0 ? [] : [...cached, ...ofScale, ...ofNamespaces];
+  }
   const hasStatus = 'statusSubresource' in kind && kind.statusSubresource === true;
   return [
     right(kind, ['list', 'watch']),
@@ -62,8 +71,7 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
     ...(within(kind) === undefined || earlier?.namespaces === undefined
       ? []
       : [{ ...right(kind, ['get', 'list', 'patch']), namespaces: earlier.namespaces }]),
-    // A request to /scale holds only the replicas, so its validation reads the object.
-    ...(spec.validators === undefined ? [] : [right(kind, ['get'])]),
+    ...ofScale,
     ...(hasStatus ? [right(kind, ['get']), right(kind, ['patch'], 'status')] : []),
     // Some clusters let only those own an object who may finalize the owner.
     ...(owns.length === 0 ? [] : [right(kind, ['update'], 'finalizers')]),
@@ -74,8 +82,8 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
         (owned) => owned.deletable === true || (finalizer !== undefined && kind.namespaced && !owned.kind.namespaced),
       )
       .map((owned) => right(owned.kind, ['delete'])),
-    ...(spec.namespaceSelector === undefined ? [] : [right(Namespace, ['list', 'watch'])]),
-    ...watches.map((watched) => right(watched.kind, ['list', 'watch'])),
+    ...ofNamespaces,
+    ...ofWatches,
     ...uses.map(({ kind: used, verbs, subresource, names }) => right(used, verbs, subresource, names)),
     {
       group: 'events.k8s.io',

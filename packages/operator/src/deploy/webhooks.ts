@@ -22,6 +22,7 @@ import { caBundlePolicy } from './ca-bundle-policy.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
 import { groupOf } from './rbac.ts';
+import { assertCanStart } from './startup-rules.ts';
 import { servingWebhooks, webhookPortOf } from './webhook-pods.ts';
 
 /** Returns `bundle` itself for an operator without webhooks. @throws RuntimeError `OPTION_INVALID` */
@@ -37,13 +38,14 @@ export function withWebhooks(
     const problem = 'webhooks need a readiness probe, or requests reach pods that cannot serve them yet';
     throw new RuntimeError('OPTION_INVALID', `manifests: ${problem}; remove .probes(false) or its loopback host`);
   }
+  assertCanStart(specs, { namespace, hasVolumes: bundle.objects.some(({ kind }) => kind === 'StatefulSet') });
   const isExternal = certificates === 'cert-manager';
   const service = webhookServiceName(name);
   const injected = (object: KubeObject): KubeObject => {
     const from = { 'cert-manager.io/inject-ca-from': `${namespace}/${webhookSecretName(name)}` };
     return { ...object, metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...from } } };
   };
-  const configurations = webhookConfigurations(specs, name, (path) => ({
+  const configurations = webhookConfigurations(specs, deployment, (path) => ({
     service: { namespace, name: service, path },
   }));
   const isReplaced = ({ kind, metadata }: KubeObject): boolean =>

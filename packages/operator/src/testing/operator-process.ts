@@ -4,6 +4,7 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { type LeadershipGate, openGate, PrometheusMetrics } from '@k8sop/runtime';
 import type { MetricsRegistry, ProcessParts } from '../operator-settings.ts';
 import { runControllers } from '../run-controllers.ts';
+import { reconciles } from '../webhooks/webhook-needs.ts';
 import { MovableClock } from './movable-clock.ts';
 import { type Interference, operatorClient, type Traffic } from './operator-client.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -35,7 +36,8 @@ export class OperatorProcess {
   constructor(cluster: TestCluster, { controllers, settings }: ProcessParts, interference?: Interference) {
     const { log, auth, webhooks } = cluster;
     const leadingBefore = log.leadingCount;
-    this.#isLeading = () => log.leadingCount >= leadingBefore + controllers.length;
+    this.#isLeading = () =>
+      log.leadingCount >= leadingBefore + controllers.filter(({ spec }) => reconciles(spec)).length;
     this.#startLimit = AbortSignal.timeout(cluster.withinMs);
     this.#clock = new MovableClock(cluster.clock);
     this.#registry = new PrometheusMetrics(settings.metrics).registry;

@@ -13,6 +13,7 @@ import {
 import type { Manager } from '../manager.ts';
 import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
+import { ruleWebhooks } from '../webhooks/rule-webhooks.ts';
 import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '../webhooks/webhook-needs.ts';
 import { Complaints } from './complaints.ts';
 import { MovableClock } from './movable-clock.ts';
@@ -61,6 +62,9 @@ export async function startTestCluster<K extends AnyKind>(
   const { controllers, settings } = partsOf(operator);
   const specs = controllers.map(({ spec }) => spec);
   const withinMs = parseDuration(within, 'within');
+  // Rules exclude the operator's namespace, which only its manifests know.
+  const deployed = specs.flatMap(ruleWebhooks).length === 0 ? [] : (await manifestsOf(operator)).objects;
+  const namespace = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata.namespace;
   const api = await startApiServer({
     ...server,
     auth: rights === 'all' ? 'allow' : 'rbac',
@@ -73,7 +77,11 @@ export async function startTestCluster<K extends AnyKind>(
   const log = new Complaints(settings.logger);
   const objects = new TestObjects(client, known, log);
   const webhooks = hasWebhooks(specs)
-    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, log)
+    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, {
+        logger: log.logger,
+        namespace,
+        checksIdempotence: true,
+      })
     : undefined;
   const close = async (): Promise<void> => {
     await client[Symbol.asyncDispose]();

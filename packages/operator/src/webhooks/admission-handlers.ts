@@ -14,12 +14,12 @@ import type {
 export interface AdmissionRequest<K extends AnyKind> {
   /** The object as it would be stored. A new object may have no `uid` and, with `generateName`, no `name`. */
   readonly object: ReadonlyObject<K>;
-  /** The object before the change; undefined on create, and if the stored object cannot be converted. */
+  /** The object before the change, with the same defaults; undefined on create, and if the stored object cannot be converted. */
   readonly previous: ReadonlyObject<K> | undefined;
   /** The user who sent the request. */
   readonly user: { readonly username: string; readonly groups: readonly string[] };
   readonly cache: AdmissionCache;
-  /** Aborts when the request times out, after 8 seconds. */
+  /** Aborts when the request times out, by default after 8 seconds. */
   readonly signal: AbortSignal;
 }
 
@@ -37,10 +37,10 @@ export interface AdmissionCache {
   ): Promise<readonly (T | ObjectOf<U>)[]>;
 }
 
-/** A field error, which rejects the request, or a warning, which kubectl prints. */
-export type Finding = { readonly field: string; readonly message: string } | { readonly warning: string };
+/** An error, which rejects the request, or a warning, which kubectl prints. */
+export type Finding = { readonly field?: string; readonly message: string } | { readonly warning: string };
 
-type Findings = Finding | undefined | false | readonly (Finding | undefined | false)[];
+export type Findings = Finding | undefined | false | readonly (Finding | undefined | false)[];
 
 /** Returns nothing to accept the object. Must have no side effects: dry runs call it, too. */
 export type Validator<K extends AnyKind> = (request: AdmissionRequest<K>) => Findings | Promise<Findings>;
@@ -51,7 +51,10 @@ type DeepPartial<T> = T extends readonly unknown[]
     ? { readonly [P in keyof T]?: DeepPartial<T[P]> | undefined }
     : T;
 
-/** Values for fields that the object lacks. A field that is set keeps its value, and a list is never merged. */
+/**
+ * Values for fields that the object lacks. A field that is set keeps its value, and a list its items. To fill in the items, repeat them:
+ * `ports.map((port) => ({ protocol: 'TCP', ...port }))`.
+ */
 export interface Defaults<K extends AnyKind> {
   readonly metadata?: Pick<KubeObject['metadata'], 'labels' | 'annotations'>;
   readonly spec?: ObjectOf<K> extends { readonly spec?: infer Spec } ? DeepPartial<Spec> : never;
@@ -61,9 +64,3 @@ export interface Defaults<K extends AnyKind> {
 export type Defaulter<K extends AnyKind> = (
   request: AdmissionRequest<K>,
 ) => Defaults<K> | undefined | Promise<Defaults<K> | undefined>;
-
-/** The admission handlers of one controller, in the order of the calls. */
-export interface AdmissionHandlers {
-  readonly validators?: readonly Validator<ResourceKind>[];
-  readonly defaulters?: readonly Defaulter<ResourceKind>[];
-}

@@ -1,11 +1,16 @@
 /** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
+import type { ResourceKind } from '@k8sop/runtime';
+import type { AdmissionRequest } from './admission-handlers.ts';
 import type { VersionedObject } from './conversion/converter.ts';
 import { isJsonObject, memberOf, parseJson } from './conversion/json-object.ts';
+import type { PatchOperation } from './json-patch.ts';
 import type { ReviewOutcomes } from './review-outcomes.ts';
 import { notJson, type Route } from './webhook-route.ts';
 
 /** `request` of an AdmissionReview, as far as it is read. */
 export interface ReviewRequest {
+  readonly operation?: string;
+  /** Of a DELETE, the old object. */
   readonly object: VersionedObject;
   readonly oldObject?: VersionedObject | null;
   readonly resource?: { readonly group?: string; readonly version?: string };
@@ -30,8 +35,27 @@ export function denied(code: 422 | 500, message: string): Verdict {
   return { allowed: false, status: { code, reason: code === 422 ? 'Invalid' : 'InternalError', message } };
 }
 
-/** Without `decide`, the route allows everything. */
-export function admissionRoute(path: string, decide: Decide | undefined, outcomes: ReviewOutcomes): Route {
+export function patched(patch: readonly PatchOperation[]): Verdict {
+  if (patch.length === 0) return allowed;
+  return { ...allowed, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
+}
+
+/** The API server drops a warning that has a control character. */
+export function oneLine(warning: string): string {
+  return warning.replaceAll(/\p{Cc}+/gu, ' ').trim();
+}
+
+export function userOf({ userInfo }: ReviewRequest): AdmissionRequest<ResourceKind>['user'] {
+  return { username: userInfo?.username ?? '', groups: userInfo?.groups ?? [] };
+}
+
+/** Without `decide`, the route allows everything. `failurePolicy` also applies if `decide` throws. */
+export function admissionRoute(
+  path: string,
+  decide: Decide | undefined,
+  outcomes: ReviewOutcomes,
+  failurePolicy: 'Fail' | 'Ignore' = 'Fail',
+): Route {
   const admit = async (request: ReviewRequest): Promise<Verdict> => {
     if (decide === undefined) return allowed;
     try {
@@ -39,18 +63,21 @@ export function admissionRoute(path: string, decide: Decide | undefined, outcome
       outcomes.decided(path, verdict.allowed ? 'allowed' : 'denied');
       return verdict;
     } catch (error) {
-      return denied(500, `the webhook failed: ${outcomes.failed(path, error)}`);
+      const message = outcomes.failed(path, error);
+      if (failurePolicy === 'Fail') return denied(500, `the webhook failed: ${message}`);
+      return { ...allowed, warnings: [oneLine(`the webhook ${path} failed and was ignored: ${message}`)] };
     }
   };
   return async (body) => {
     const review = parseJson(body);
     if (review === undefined) return notJson;
     const request = memberOf(review, 'request');
-    const [uid, object, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
+    const [uid, next, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
+    const object = memberOf(request, 'operation') === 'DELETE' ? old : next;
     if (typeof uid !== 'string' || !isObject(object) || (old !== undefined && !isObject(old))) {
       return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
     }
-    const response = { uid, ...(await admit(request as ReviewRequest)) };
+    const response = { uid, ...(await admit({ ...(request as ReviewRequest), object })) };
     return {
       code: 200,
       body: JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response }),

@@ -1,14 +1,16 @@
-/** Decides AdmissionReview requests: converts the objects to the operator's version and calls the author's handlers. */
+/** Decides the requests for the operator's own kind: converts the objects to the operator's version and calls the author's handlers. */
 import { valueProblem } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { type KubeClient, type ResourceKind, RuntimeError } from '@k8sop/runtime';
-import type { AdmissionCache, AdmissionRequest, Finding } from './admission-handlers.ts';
-import { allowed, denied, type ReviewRequest, type Verdict } from './admission-review.ts';
+import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
+import type { AdmissionCache, AdmissionRequest } from './admission-handlers.ts';
+import { allowed, denied, patched, type ReviewRequest, userOf, type Verdict } from './admission-review.ts';
 import { guardConversion, inOwnVersion } from './conversion/conversion-guard.ts';
 import { conversionFailureOf, incompleteAnnotation } from './conversion/conversion-marks.ts';
 import type { Converter, VersionedObject } from './conversion/converter.ts';
 import { memberOf } from './conversion/json-object.ts';
-import { withDefaults } from './conversion/remainder.ts';
+import { filled, withDefaulters } from './defaulting.ts';
+import { verdictOf } from './findings.ts';
+import { jsonPatch } from './json-patch.ts';
 import type { WebhookSpec } from './webhook-needs.ts';
 
 export interface AdmissionContext {
@@ -28,56 +30,63 @@ export async function guardScale(review: ReviewRequest, context: ScaleContext): 
 }
 
 export async function validate(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
-  const request = requestOf(review.subResource === 'scale' ? await scaled(review, context) : review, context);
-  const failure = conversionFailureOf(request.object);
+  const isScale = review.subResource === 'scale';
+  const whole = isScale ? await scaled(review, context) : review;
+  const sent = inOwnVersion(whole.object, context.converter);
+  const failure = conversionFailureOf(sent);
   if (failure !== undefined) return denied(422, failure);
-  const results = await Promise.all((context.spec.validators ?? []).map(async (validator) => validator(request)));
-  const findings = results.flat().filter(Boolean).map(checkFinding);
-  const warnings = findings.flatMap((finding) => ('warning' in finding ? [finding.warning] : []));
-  const errors = findings.filter((finding) => 'field' in finding);
-  if (errors.length === 0) return warnings.length === 0 ? allowed : { ...allowed, warnings };
-  const { kind, metadata } = request.object;
-  const causes = errors.map(({ field, message }) => ({ reason: 'FieldValueInvalid', field, message }));
-  const details = { group: context.converter.crd.spec.group, kind, name: metadata.name, causes };
-  const message = errors.map((error) => `${error.field}: ${error.message}`).join('; ');
-  return { allowed: false, warnings, status: { code: 422, reason: 'Invalid', message, details } };
+  // No defaulting webhook runs for a write to /scale.
+  const object = isScale ? await defaulted(sent, review, context) : sent;
+  const request = requestOf(object, await previousOf(whole, context), review, context);
+  return verdictOf(await Promise.all((context.spec.validators ?? []).map(async (fn) => fn(request))), object);
 }
 
 export async function applyDefaults(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
   const { converter } = context;
-  const request = requestOf(review, context);
-  if (conversionFailureOf(request.object) !== undefined) return allowed; // validation reports it
-  let object: VersionedObject = request.object;
+  const sent = inOwnVersion(review.object, converter);
+  if (conversionFailureOf(sent) !== undefined) return allowed; // validation reports it
+  const request = requestOf(sent, await previousOf(review, context), review, context);
+  let object: VersionedObject;
   try {
-    for (const defaulter of context.spec.defaulters ?? []) {
-      const { spec, metadata: { labels, annotations } = {} } = (await defaulter({ ...request, object })) ?? {};
-      object = withDefaults(object, { spec, metadata: { labels, annotations } }) as VersionedObject;
-    }
+    object = await withDefaulters(request, context.spec.defaulters ?? []);
   } catch (error) {
     const { spec } = review.object;
     const { schema } = converter.version(review.object.apiVersion);
     if (valueProblem(spec === undefined ? {} : { spec }, schema) === undefined) throw error;
     return allowed; // schema validation comes next, and has the better message
   }
-  if (sameJson(object, request.object)) return allowed;
-  const { spec, metadata } = converter.convert(object, review.object.apiVersion);
-  const patch = [
-    { op: 'add', path: '/spec', value: spec },
-    { op: 'add', path: '/metadata/labels', value: metadata.labels },
-    { op: 'add', path: '/metadata/annotations', value: metadata.annotations },
-  ].filter(({ value }) => value !== undefined);
-  return { ...allowed, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
+  if (sameJson(object, sent)) return allowed;
+  const writable = ({ spec, metadata: { labels, annotations } }: VersionedObject): object => ({
+    spec,
+    metadata: { labels, annotations },
+  });
+  return patched(jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion))));
+}
+
+/** A stored object may be older than a default. Without it, a check for immutable fields would deny each update of that object. */
+async function previousOf(review: ReviewRequest, context: AdmissionContext): Promise<KubeObject | undefined> {
+  const stored = review.oldObject ? inOwnVersion(review.oldObject, context.converter) : undefined;
+  if (stored === undefined || conversionFailureOf(stored) !== undefined) return undefined;
+  return defaulted(stored, review, context);
+}
+
+/** The functions may throw on an object of an older schema, which must stay correctable. */
+function defaulted(stored: KubeObject, review: ReviewRequest, context: AdmissionContext): Promise<KubeObject> {
+  return withDefaulters(requestOf(stored, undefined, review, context), context.spec.defaulters ?? []).catch(
+    () => stored,
+  );
 }
 
 function requestOf(
+  object: KubeObject,
+  previous: KubeObject | undefined,
   review: ReviewRequest,
-  { converter, cache, signalOf }: AdmissionContext,
+  { cache, signalOf }: AdmissionContext,
 ): AdmissionRequest<ResourceKind> {
-  const previous = review.oldObject ? inOwnVersion(review.oldObject, converter) : undefined;
   return {
-    object: inOwnVersion(review.object, converter),
-    previous: previous === undefined || conversionFailureOf(previous) !== undefined ? undefined : previous,
-    user: { username: review.userInfo?.username ?? '', groups: review.userInfo?.groups ?? [] },
+    object,
+    previous,
+    user: userOf(review),
     cache,
     get signal() {
       return signalOf();
@@ -103,14 +112,5 @@ async function scaled(review: ReviewRequest, context: ScaleContext): Promise<Rev
     .split('.')
     .slice(1)
     .reduceRight<unknown>((value, field) => ({ [field]: value }), replicas);
-  return { ...review, oldObject, object: withDefaults(change, oldObject) as VersionedObject };
-}
-
-function checkFinding(finding: unknown): Finding {
-  const [field, message, warning] = ['field', 'message', 'warning'].map((name) => memberOf(finding, name));
-  if (typeof field === 'string' && typeof message === 'string') return { field, message };
-  // The API server drops a warning that has a control character.
-  if (typeof warning === 'string') return { warning: warning.replaceAll(/\p{Cc}+/gu, ' ').trim() };
-  const fix = 'return { field, message }, { warning }, a list of them, or nothing';
-  throw new RuntimeError('WEBHOOK_FAILED', `.validate() returned ${JSON.stringify(finding)}; ${fix}`);
+  return { ...review, oldObject, object: filled(change, oldObject) as VersionedObject };
 }

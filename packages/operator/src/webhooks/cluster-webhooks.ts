@@ -7,7 +7,7 @@ import { reviewHandler } from './reviews.ts';
 import { bundleTargets } from './webhook-configurations.ts';
 import { WebhookListener } from './webhook-listener.ts';
 import { webhookHost, webhookPort, webhookSecretName, webhookServiceName } from './webhook-names.ts';
-import type { OperatorAccess, RunningWebhooks, WebhookSpec } from './webhook-needs.ts';
+import { type OperatorAccess, reconciles, type RunningWebhooks, type WebhookSpec } from './webhook-needs.ts';
 
 /** How long a stopping pod keeps serving: its endpoint must be removed everywhere first. */
 const lingerMs = 5_000;
@@ -52,7 +52,7 @@ export async function serveWebhooksInCluster(
   };
   return {
     attach: operator.resolve,
-    election: new LeaseElection(name).namespace(namespace),
+    ...(specs.some(reconciles) ? { election: new LeaseElection(name).namespace(namespace) } : {}),
     serving: {
       check: {
         name: 'webhooks',

@@ -7,10 +7,12 @@ import { guardConversion } from './conversion/conversion-guard.ts';
 import { conversionRoute } from './conversion/conversion-review.ts';
 import { Converter } from './conversion/converter.ts';
 import { ReviewOutcomes } from './review-outcomes.ts';
+import { ruleDecision } from './rule-admission.ts';
+import { ruleWebhooks } from './rule-webhooks.ts';
 import {
   convertedKinds,
   type DefinedKind,
-  hasAdmission,
+  hasOwnAdmission,
   type OperatorAccess,
   type WebhookSpec,
 } from './webhook-needs.ts';
@@ -23,6 +25,8 @@ export interface ReviewPorts {
   readonly operator: Promise<OperatorAccess>;
   /** Less than the 10 s that the API server waits, so that the client gets our message. @default 8000 */
   readonly timeoutMs?: number;
+  /** Denies a request if a second invocation of its mutator would change the object again. @default false */
+  readonly checksIdempotence?: boolean;
 }
 
 /** Never rejects. */
@@ -35,8 +39,8 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
   const outcomes = new ReviewOutcomes(ports);
   const converters = convertedKinds(specs).map((kind) => new Converter(kind));
   const routes = new Map([[conversionPath, conversionRoute(converters, outcomes)]]);
-  for (const [path, decide] of decisions(specs, converters, ports)) {
-    routes.set(path, admissionRoute(path, decide, outcomes));
+  for (const [path, decide, failurePolicy] of decisions(specs, converters, ports)) {
+    routes.set(path, admissionRoute(path, decide, outcomes, failurePolicy));
   }
   // A handler that the next release adds, or that an earlier one had: this release has no objection.
   const ofOtherRelease = admissionRoute(unknownWebhook, undefined, outcomes);
@@ -60,8 +64,8 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
 function* decisions(
   specs: readonly WebhookSpec[],
   converters: readonly Converter[],
-  { operator, timeoutMs = 8_000 }: ReviewPorts,
-): Generator<readonly [path: string, Decide]> {
+  { operator, timeoutMs = 8_000, checksIdempotence = false }: ReviewPorts,
+): Generator<readonly [path: string, Decide, failurePolicy?: 'Fail' | 'Ignore']> {
   const client = async (): Promise<KubeClient> => (await operator).client;
   yield [guardPath, guardConversion];
   for (const converter of converters) {
@@ -70,7 +74,7 @@ function* decisions(
       (request) => withTimeout(timeoutMs, (signalOf) => guardScale(request, { converter, client, signalOf })),
     ];
   }
-  for (const spec of specs.filter(hasAdmission)) {
+  for (const spec of specs.filter(hasOwnAdmission)) {
     const converter = new Converter(spec.kind as DefinedKind);
     const limited =
       (decide: typeof validate): Decide =>
@@ -80,6 +84,16 @@ function* decisions(
         );
     yield [validationPath + spec.name, limited(validate)];
     yield [defaultingPath + spec.name, limited(applyDefaults)];
+  }
+  for (const spec of specs) {
+    for (const rule of ruleWebhooks(spec)) {
+      const decide = ruleDecision(rule);
+      const limited: Decide = (request) =>
+        withTimeout(rule.timeoutSeconds * 800, (signalOf) =>
+          decide(request, { cache: cacheOf(spec, operator, signalOf), signalOf, checksIdempotence }),
+        );
+      yield [rule.path, limited, rule.failurePolicy];
+    }
   }
 }
 

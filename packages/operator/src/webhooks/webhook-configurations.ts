@@ -11,7 +11,8 @@ import {
 } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
 import { losesData, specChanged } from './conversion/conversion-guard.ts';
-import { convertedKinds, type DefinedKind, type WebhookSpec } from './webhook-needs.ts';
+import { type Installation, matchOf, ruleWebhooks } from './rule-webhooks.ts';
+import { convertedKinds, type DefinedKind, hasOwnAdmission, type WebhookSpec } from './webhook-needs.ts';
 import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
 
 export interface ClientConfig {
@@ -20,22 +21,33 @@ export interface ClientConfig {
   readonly caBundle?: string;
 }
 
-/** `name` names the admission configurations. A configuration without webhooks is left out. */
+/** Otherwise AKS adds terms to every `namespaceSelector`. The selector is atomic, so the next server-side apply would conflict. */
+const keepsSelectors = { 'admissions.enforcer/disabled': 'true' };
+
+/** The name of `own` names the admission configurations. A configuration without webhooks is left out. */
 export function webhookConfigurations(
   specs: readonly WebhookSpec[],
-  name: string,
+  own: Installation,
   clientConfig: (path: string) => ClientConfig,
 ): readonly KubeObject[] {
-  const webhook = (hook: string, path: string, condition: string, rest: object): object => ({
-    name: hook,
+  const endpoint = (name: string, path: string): object => ({
+    name,
     clientConfig: clientConfig(path),
     admissionReviewVersions: ['v1'],
     sideEffects: 'None',
+  });
+  const webhook = (name: string, path: string, condition: string, rest: object): object => ({
+    ...endpoint(name, path),
     failurePolicy: 'Fail',
     timeoutSeconds: 10,
     matchConditions: [{ name: 'k8sop', expression: condition }],
     ...rest,
   });
+  const ofRules = (type: 'mutate' | 'validate'): readonly object[] =>
+    specs
+      .flatMap(ruleWebhooks)
+      .filter((rule) => rule.type === type)
+      .map((rule) => ({ ...endpoint(rule.name, rule.path), ...matchOf(rule, own) }));
   /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
   const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
     const crd = crdOf(spec.kind as DefinedKind);
@@ -58,11 +70,15 @@ export function webhookConfigurations(
     const path = scaleGuardPath + crd.metadata.name;
     return [guard, webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules })];
   };
-  const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] =>
-    webhooks.length === 0
+  const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] => {
+    const hasSelector = webhooks.some((hook) => 'namespaceSelector' in hook);
+    const metadata = { name: own.name, ...(hasSelector ? { annotations: keepsSelectors } : {}) };
+    return webhooks.length === 0
       ? []
-      : [{ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name }, webhooks } as KubeObject];
+      : [{ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata, webhooks } as KubeObject];
+  };
 
+  const admitted = specs.filter(hasOwnAdmission);
   const crds = convertedKinds(specs).map(crdOf);
   const conversion = {
     strategy: 'Webhook',
@@ -70,14 +86,15 @@ export function webhookConfigurations(
   };
   return [
     ...crds.map((crd) => ({ ...crd, spec: { ...crd.spec, conversion } }) as KubeObject),
-    ...configuration(
-      'MutatingWebhookConfiguration',
-      specs.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
-    ),
+    ...configuration('MutatingWebhookConfiguration', [
+      ...admitted.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
+      ...ofRules('mutate'),
+    ]),
     ...configuration('ValidatingWebhookConfiguration', [
-      ...specs
+      ...admitted
         .filter(({ validators }) => validators)
         .map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
+      ...ofRules('validate'),
       ...crds.flatMap(guards),
     ]),
   ];

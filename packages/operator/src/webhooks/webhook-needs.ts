@@ -4,17 +4,31 @@ import {
   type AnyKind,
   type ControllerSpec,
   type InformerRegistry,
+  type InformerSpec,
   type KubeClient,
+  type KubeObject,
   type ManagerOptions,
-  RuntimeError,
+  namespacesOf,
+  type ResourceKind,
+  type WatchedKind,
 } from '@k8sop/runtime';
 import type { Election } from '../leader-election/election.ts';
-import type { AdmissionHandlers } from './admission-handlers.ts';
+import type { Defaulter, Validator } from './admission-handlers.ts';
+import type { AdmissionRule } from './admission-rule.ts';
 
 /** A kind that `customResource()` made. */
 export interface DefinedKind extends AnyKind {
   readonly conversions?: Readonly<Record<string, VersionConversion>>;
   crd(): { toJSON(): unknown };
+}
+
+/** The admission handlers of one controller, in the order of the calls. */
+export interface AdmissionHandlers {
+  readonly validators?: readonly Validator<ResourceKind>[];
+  readonly defaulters?: readonly Defaulter<ResourceKind>[];
+  readonly rules?: readonly AdmissionRule[];
+  /** The operator has no reconcile function, so no controller runs for it. */
+  readonly webhooksOnly?: boolean;
 }
 
 export type WebhookSpec = ControllerSpec & AdmissionHandlers;
@@ -29,12 +43,12 @@ export interface OperatorAccess {
 export interface RunningWebhooks extends AsyncDisposable {
   /** Gives handlers the operator's client and caches. Handlers that read neither do not wait for this. */
   attach(operator: OperatorAccess): void;
-  /** For an operator that has no election: webhooks need two replicas. */
+  /** For an operator that reconciles and has no election: webhooks need two replicas. */
   readonly election?: Election;
   readonly serving?: ManagerOptions['serving'];
 }
 
-function isDefinedKind(kind: AnyKind): kind is DefinedKind {
+export function isDefinedKind(kind: AnyKind): kind is DefinedKind {
   return typeof (kind as Partial<DefinedKind>).crd === 'function';
 }
 
@@ -49,18 +63,31 @@ export function convertedKinds(specs: readonly ControllerSpec[]): readonly Defin
   return definedKinds(specs).filter(({ conversions }) => conversions !== undefined);
 }
 
-export function hasAdmission({ validators, defaulters }: AdmissionHandlers): boolean {
-  return validators !== undefined || defaulters !== undefined;
+/** Whether the controller has `.validate(fn)` or `.defaults(fn)` for a kind whose CRD it installs. */
+export function hasOwnAdmission({ kind, validators, defaulters }: WebhookSpec): boolean {
+  return isDefinedKind(kind) && (validators ?? defaulters) !== undefined;
 }
 
 export function hasWebhooks(specs: readonly WebhookSpec[]): boolean {
-  return specs.some(hasAdmission) || convertedKinds(specs).length > 0;
+  const hasHandlers = ({ validators, defaulters, rules }: WebhookSpec): boolean =>
+    (validators ?? defaulters ?? rules) !== undefined;
+  return specs.some(hasHandlers) || convertedKinds(specs).length > 0;
 }
 
-/** @throws RuntimeError `OPTION_INVALID` unless `call` may add `handler` to an operator of `kind`. */
-export function assertAdmissible(kind: AnyKind, handler: unknown, call: string): void {
-  if (typeof handler !== 'function') throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
-  if (isDefinedKind(kind)) return;
-  const message = `${call}: ${kind.kind} was not made by customResource(); admission covers only the operator's own kinds`;
-  throw new RuntimeError('OPTION_INVALID', message);
+/** Whether a controller runs for `spec`. */
+export function reconciles(spec: WebhookSpec): boolean {
+  return spec.webhooksOnly !== true;
+}
+
+/** What an operator without a reconcile function caches for its handlers: the kinds that it watches, and its own if it installs the CRD. */
+export function cachedWithoutController(spec: WebhookSpec): readonly InformerSpec<KubeObject>[] {
+  if (reconciles(spec)) return [];
+  const { kind: own, watches } = spec;
+  return [...(isDefinedKind(own) ? [{ kind: own }] : []), ...watches].map(
+    ({ kind, metadataOnly }: Partial<WatchedKind> & Pick<WatchedKind, 'kind'>) => ({
+      kind,
+      ...namespacesOf(spec, kind),
+      ...(metadataOnly === undefined ? {} : { metadataOnly }),
+    }),
+  );
 }

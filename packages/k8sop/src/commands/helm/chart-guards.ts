@@ -10,7 +10,7 @@ export function chartGuards(objects: readonly KubeObject[], workload: KubeObject
   const election = objects.find((object) => isElectionRole(object, workload));
   const hasWebhooks = objects.some(({ kind, metadata }) => kind === 'Service' && metadata.name === `${name}-webhooks`);
   return [
-    election === undefined ? singleReplica : '',
+    election === undefined && !hasWebhooks ? singleReplica : '', // webhooks imply an election, unless nothing reconciles
     fixedPorts,
     hasWebhooks ? webhookGuards : '',
     sameElection(workload, election),

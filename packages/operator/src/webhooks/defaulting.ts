@@ -1,0 +1,37 @@
+/** Calls the functions of `.defaults()`, and sets the values that an object lacks. */
+import type { KubeObject, ResourceKind } from '@k8sop/runtime';
+import type { AdmissionRequest, Defaulter } from './admission-handlers.ts';
+import { copyOf, isJsonObject, memberOf, objectFrom } from './conversion/json-object.ts';
+import { contains } from './json-patch.ts';
+
+/** `request.object` with the defaults. Each function sees the defaults of those before it. */
+export async function withDefaulters(
+  request: AdmissionRequest<ResourceKind>,
+  defaulters: readonly Defaulter<ResourceKind>[],
+): Promise<KubeObject> {
+  let { object } = request;
+  for (const defaulter of defaulters) {
+    const { spec, metadata: { labels, annotations } = {} } = (await defaulter(withObject(request, object))) ?? {};
+    object = filled(object, copyOf({ spec, metadata: { labels, annotations } })) as KubeObject;
+  }
+  return object;
+}
+
+/** Does not read `signal`, which is made on first use. */
+export function withObject<R extends AdmissionRequest<ResourceKind>>(request: R, object: KubeObject): R {
+  return Object.defineProperties(
+    {},
+    { ...Object.getOwnPropertyDescriptors(request), object: { value: object, enumerable: true } },
+  ) as R;
+}
+
+/** A list keeps its items. An item gets the fields of the default at its index, if that default repeats the item. */
+export function filled(value: unknown, defaults: unknown): unknown {
+  if (Array.isArray(value) && Array.isArray(defaults)) {
+    return value.map((item, index) => (contains(defaults[index], item) ? filled(item, defaults[index]) : item));
+  }
+  if (!isJsonObject(value) || !isJsonObject(defaults)) return value === undefined ? defaults : value;
+  return objectFrom([...Object.keys(value), ...Object.keys(defaults)], (name) =>
+    filled(memberOf(value, name), memberOf(defaults, name)),
+  );
+}
