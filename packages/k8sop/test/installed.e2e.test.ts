@@ -181,6 +181,11 @@ describe('the installed package k8sop', () => {
       expect(await check(folder())).toEqual(sound);
     });
 
+    it('prints manifests that wait for no Secret', async () => {
+      const { stdout, stderr } = await run(folder(), 'npm', 'run', '--silent', 'manifests', '--', '--image', 'x:1');
+      expect({ stdout, stderr }).toEqual({ stdout: expect.stringContaining('K8SOP_RAFT_TLS_SECRET'), stderr: '' });
+    });
+
     it('installs the package as this project does, and brings the packed file along', async () => {
       const { dependencies } = JSON.parse(await readFile(join(folder(), 'package.json'), 'utf8')) as Manifest;
       expect(dependencies).toEqual({ k8sop: expect.stringMatching(/^file:k8sop-.*\.tgz$/) });
@@ -350,6 +355,7 @@ describe('the installed package k8sop', () => {
       const manifests = await mustRun(folder(), 'npm', 'run', '--silent', 'manifests');
       expect(manifests).toContain('name: shops.example.com');
       expect(manifests).toContain('image: my-operator:latest');
+      expect(manifests).toContain('name: my-operator-lease');
       expect(manifests).not.toMatch(/(webapp|shop)-operator/);
     });
 

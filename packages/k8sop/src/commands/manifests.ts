@@ -74,8 +74,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     if (version !== undefined && (helm === undefined || !isChartVersion(version))) {
       throw new UsageError(`--chart-version ${version} needs --helm, and must be a version such as 1.2.0`);
     }
-    const onWarning = (message: string): void =>
-      output.err(`k8sop manifests: warning: ${message.replaceAll(releaseNamespace, 'NAMESPACE')}\n`);
+    const onWarning = (message: string): void => output.err(`k8sop manifests: warning: ${message}\n`);
     for (const directory of [out, helm]) await assertNoFile(directory);
     const chosen = helm === undefined ? namespace : releaseNamespace;
     const options: DeployOptions = {
@@ -83,7 +82,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
       env: pairsOf(values.env, '--env', 'LOG_FORMAT=json'),
       openshift: values.openshift,
       hostNetwork: values['host-network'],
-      onWarning,
+      ...(helm === undefined ? { onWarning } : {}), // a chart checks the installed election itself
       ...(values['cert-manager'] ? { certificates: 'cert-manager' } : {}),
       ...(webhookPort === undefined ? {} : { webhookPort: Number(webhookPort) }),
       ...(labels === undefined
