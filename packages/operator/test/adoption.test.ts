@@ -84,6 +84,16 @@ describe('an object of a user', { timeout: 60_000 }, () => {
   });
 });
 
+it('an apply with owned: false overwrites a field of a manager in .adoptFrom(), and removes none', async () => {
+  const operator = sites(
+    async (ctx) => void (await ctx.apply(new ConfigMap('a').data('url', 'new'), { owned: false })),
+  );
+  await using t = await testOperator(operator.adoptFrom({ fieldManagers: ['test'] }), options);
+  await t.apply(new ConfigMap('a').data('url', 'old').data('password', 'only copy'));
+  await after(t, site());
+  expect((await t.get(ConfigMap, 'a'))?.data).toEqual({ url: 'new', password: 'only copy' });
+});
+
 it('a restored child stays with its restored owner, although another owner asks for it first', async () => {
   const log = new CapturedLog();
   await using t = await testOperator(sites(applyPages).withFinalizer().logger(log.logger()), options);

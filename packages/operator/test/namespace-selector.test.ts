@@ -1,6 +1,7 @@
 import { ConfigMap, Namespace, Service } from '@k8sop/builders';
-import { Operator } from '@k8sop/operator';
+import { customResource, Operator } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
+import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { WebApp } from './fixtures/web-app.ts';
 import { RunningOperator } from './running-operator.ts';
@@ -71,6 +72,32 @@ it('rejects a child in another namespace, which the shard of its owner may not s
   await expect
     .poll(() => errors[0], patience)
     .toMatchObject({ code: 'OWNER_SCOPE', message: expect.stringContaining('.namespaceSelector()') });
+});
+
+it("prunes a cluster-scoped owner's child in a namespace that left the selector, unless another shard wrote it last", async () => {
+  const identity = { group: 'example.com', version: 'v1', kind: 'Login', scope: 'Cluster' } as const;
+  const Login = customResource({ ...identity, spec: Type.Object({}) });
+  const copier = new Operator(Login)
+    .reconcile(async (ctx) => {
+      for (const { metadata } of await ctx.list(Namespace, { labels: 'shard=a' }))
+        for (const name of ['ours', 'theirs']) await ctx.apply(new ConfigMap(name).namespace(metadata.name));
+      await ctx.prune(ConfigMap);
+    })
+    .owns({ kind: ConfigMap, deletable: true })
+    .watches(Namespace, (_, cache) => cache.list(Login))
+    .namespaceSelector('shard=a');
+  await using t = await testOperator(copier, options);
+  await t.apply(namespace('a'));
+  await t.apply(Login.manifest('registry', { spec: {} }));
+  await t.until(ConfigMap, 'theirs', undefined, shop);
+  await t.apply(
+    new ConfigMap('theirs').namespace('shop').annotation('k8sop.dev/fence', 'lease-of-b.00000000.000000000001'),
+  );
+  await t.idle();
+  await t.apply(namespace('b'));
+  await t.untilGone(ConfigMap, 'ours', shop);
+  await t.idle();
+  expect(await t.get(ConfigMap, 'theirs', shop)).toBeDefined();
 });
 
 it('is ready with no namespace, and names the permission when it cannot list namespaces', async () => {

@@ -21,6 +21,7 @@ import { Database, Journal, Monitor, placesOf, Route, siteKinds, siteOperators }
 
 /** A request on loopback that opens a connection reaches the server within this many turns of the event loop. */
 const quietTurns = 6;
+const maxTurns = 5_000;
 /** Enough for a reconcile to time out, count as stuck, and show that. */
 const restSeconds = [1, 1, 2, 5, 5, 5];
 const user = { fieldManager: 'kubectl', signal: new AbortController().signal };
@@ -196,7 +197,7 @@ class Run implements AsyncDisposable {
     const by = ['user', 'empty', 'annotated'].includes(creator) ? user : goOperator;
     // Timestamps have whole seconds, so they cannot order the creation and a write within the same second.
     await this.#settle();
-    const { object } = await this.#client.create(ConfigMap, map, by);
+    const { object } = await this.#client.create(ConfigMap as AnyKind, map, by);
     this.#invariants.creators.set(object.metadata.uid, creator);
     this.#clock.advance(1_000);
     if (creator === 'annotated')
@@ -268,7 +269,8 @@ class Run implements AsyncDisposable {
 
   /** Waits until nothing happens without time passing. A crashed operator is restarted. */
   async #settle(): Promise<void> {
-    for (let quiet = 0; quiet < quietTurns; ) {
+    for (let quiet = 0, turns = 0; quiet < quietTurns && this.violations.length === 0; turns++) {
+      if (turns === maxTurns) this.#invariants.violations.push({ invariant: 'no-writes', detail: 'it never settles' });
       const before = this.#activity;
       this.#clock.advance(0);
       await nextTurn();

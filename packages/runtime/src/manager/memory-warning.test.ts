@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../logger.ts';
-import { memoryWarning } from './memory-warning.ts';
+import { memoryWarning, oldSpaceLimitBytes } from './memory-warning.ts';
 
 const MIB = 1024 * 1024;
 
@@ -24,6 +24,14 @@ it('warns once at 80 % of the limit, and again only after usage has fallen below
     { usedMib: 80, limitMib: 100, cached: { secrets: 9 } },
     { usedMib: 91 },
   ]);
+});
+
+it.each([
+  { NODE_OPTIONS: '--max-old-space-size=256', execArgv: [], mib: 256 },
+  { NODE_OPTIONS: '--max-old-space-size=256', execArgv: ['--max_old_space_size=512'], mib: 512 },
+  { NODE_OPTIONS: '--max-semi-space-size=16', execArgv: [], mib: Number.POSITIVE_INFINITY },
+])('limits the heap to the old generation: $NODE_OPTIONS, $execArgv', ({ NODE_OPTIONS, execArgv, mib }) => {
+  expect(oldSpaceLimitBytes({ env: { NODE_OPTIONS }, execArgv })).toBe(mib * MIB);
 });
 
 it('is silent without a limit, and after the limit was raised', () => {

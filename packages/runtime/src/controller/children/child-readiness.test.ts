@@ -7,12 +7,12 @@ const child = (kind: string, spec: object, status: object, generation = 2): Kube
 const deployed = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, availableReplicas: 3 };
 const onNodes = { observedGeneration: 2, desiredNumberScheduled: 3, updatedNumberScheduled: 3, numberAvailable: 3 };
 const deadline = { type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded', message: 'timed out' };
-const certificate = (conditions: object[]): KubeObject =>
+const certificate = (conditions: object[], status: object = {}): KubeObject =>
   ({
     apiVersion: 'cert-manager.io/v1',
     kind: 'Certificate',
-    metadata: { name: 'c' },
-    status: { conditions },
+    metadata: { name: 'c', generation: 2 },
+    status: { conditions, ...status },
   }) as KubeObject;
 const builtIn = (apiVersion: string, kind: string, body: object = {}): KubeObject => ({
   apiVersion,
@@ -94,6 +94,24 @@ it.each([
     'False Issuing Certificate c: waits for the issuer',
   ],
   [certificate([{ type: 'Ready', status: 'True' }]), 'True Ready Certificate c: True'],
+  [certificate([{ type: 'Ready', status: 'True', observedGeneration: 2 }]), 'True Ready Certificate c: True'],
+  [
+    certificate([{ type: 'Ready', status: 'True', observedGeneration: 1 }]),
+    'False Pending Certificate c has not reported on its generation 2 yet',
+  ],
+  [
+    certificate([{ type: 'Ready', status: 'True' }], { observedGeneration: 1 }),
+    'False Pending Certificate c has not reported on its generation 2 yet',
+  ],
+  [
+    certificate([{ type: 'Ready', status: 'False', reason: '429 quota-exceeded.' }]),
+    'False QuotaExceeded Certificate c: False',
+  ],
+  [job({ type: 'Failed', status: 'True', reason: '?', message: 'no' }), 'False Failed Job x: no'],
+  [
+    builtIn('v1', 'Namespace', { metadata: { name: 'x', deletionTimestamp: '2026-01-01T00:00:00Z' } }),
+    'False Terminating Namespace x is being deleted',
+  ],
 ])('an owner is ready as its child is: %j', (object, expected) => {
   const { type, status, reason, message } = Condition.readyAs(object);
   expect(type).toBe('Ready');
