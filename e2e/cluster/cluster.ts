@@ -1,0 +1,114 @@
+/** A cluster with a kubelet, as scenarios use it: kubectl, helm, and requests to its API server. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { type IncomingMessage, request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { OwnNode } from './own-node.ts';
+import { run, type RunOptions, until } from './shell.ts';
+
+/** A project that `project.ts` wrote, and its image. */
+export interface Build {
+  readonly project: string;
+  readonly image: string;
+}
+
+export interface ClusterOptions {
+  readonly kubeconfig: string;
+  /** Undefined for an existing cluster, which must have a default StorageClass. */
+  readonly node: OwnNode | undefined;
+  readonly current: Build;
+  readonly previous: Build | undefined;
+  readonly signal: AbortSignal;
+}
+
+export class Cluster implements AsyncDisposable {
+  readonly options: ClusterOptions;
+  /** For temporary files. Only this user can read it. */
+  readonly scratch: string;
+  /** `kubectl proxy` on a Unix socket handles every kind of credentials, and is reachable from outside the network namespace. */
+  readonly #proxy: ChildProcess;
+
+  private constructor(options: ClusterOptions, scratch: string) {
+    this.options = options;
+    this.scratch = scratch;
+    const [program = '', ...args] = this.#command(['kubectl', 'proxy', '--unix-socket', join(scratch, 'api')]);
+    this.#proxy = spawn(program, args, { stdio: 'ignore', detached: true }); // outlives Ctrl-C, for the cleanup
+  }
+
+  static async open(options: ClusterOptions): Promise<Cluster> {
+    const cluster = new Cluster(options, await mkdtemp(join(tmpdir(), 'k8sop-api-')));
+    try {
+      await cluster.kubectl('get', '--raw', '/readyz');
+      await until('kubectl proxy listens', () => cluster.send('GET', '/readyz'), options.signal);
+      return cluster;
+    } catch (error) {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** Runs a program that can reach the cluster, with `KUBECONFIG` set. */
+  run(command: readonly string[], options: RunOptions = {}): Promise<string> {
+    const { cwd = this.scratch, ...rest } = options;
+    return run(this.#command(['env', '-C', cwd, ...command]), { signal: this.options.signal, ...rest });
+  }
+
+  kubectl(...args: readonly string[]): Promise<string> {
+    return this.run(['kubectl', ...args]);
+  }
+
+  /** Applies YAML, or objects, with server-side apply. */
+  async apply(manifests: string | readonly object[]): Promise<void> {
+    const input = typeof manifests === 'string' ? manifests : manifests.map((one) => JSON.stringify(one)).join('\n');
+    await this.run(['kubectl', 'apply', '--server-side', '-f', '-'], { input });
+  }
+
+  /** Sends one request, and never retries it. A PATCH is an apply. @throws Error unless the status is 2xx */
+  async send(method: string, path: string, body?: object, signal?: AbortSignal): Promise<IncomingMessage> {
+    const type = method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json';
+    const socketPath = join(this.scratch, 'api');
+    const sent = request({ socketPath, method, path, signal, agent: false, headers: { 'content-type': type } });
+    const [response] = (await once(sent.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
+    if ((response.statusCode ?? 0) < 300) return response;
+    throw new Error(`${method} ${path}: ${response.statusCode} ${await text(response)}`);
+  }
+
+  async json<T>(method: string, path: string, body?: object): Promise<T> {
+    return JSON.parse(await text(await this.send(method, path, body))) as T;
+  }
+
+  /** Adds local PersistentVolumes, which stand in for a provisioner. */
+  async addVolumes(prefix: string, count: number): Promise<void> {
+    const { node } = this.options;
+    if (node === undefined) return;
+    const names = Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
+    const anyNode = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] }];
+    await node.asRoot('mkdir', '-p', ...names.map((name) => `/var/lib/volumes/${name}`));
+    await this.apply(
+      names.map((name) => ({
+        apiVersion: 'v1',
+        kind: 'PersistentVolume',
+        metadata: { name },
+        spec: {
+          capacity: { storage: '1Gi' },
+          accessModes: ['ReadWriteOnce'],
+          local: { path: `/var/lib/volumes/${name}` },
+          nodeAffinity: { required: { nodeSelectorTerms: anyNode } },
+        },
+      })),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#proxy.kill();
+    await rm(this.scratch, { recursive: true, force: true });
+  }
+
+  #command(command: readonly string[]): readonly string[] {
+    const { node, kubeconfig } = this.options;
+    return node?.inNetwork(command) ?? ['env', `KUBECONFIG=${kubeconfig}`, ...command];
+  }
+}

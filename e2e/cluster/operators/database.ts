@@ -1,0 +1,87 @@
+/**
+ * The kind of "Changing a kind", in every release of that guide. The previous release of k8sop runs this module too.
+ *
+ * - `RELEASE`: 0 has only v1, and 1 to 4 follow the guide.
+ * - `ELECTION`: `lease`, `raft`, or unset.
+ * - `VALIDATE`, `FINALIZE`: if set, a validating webhook and a finalizer.
+ * - `SLOW_START`: `ORDINAL:SECONDS` delays the start of that pod. `SLOW_STOP`: `SECONDS` delays the exit of every pod.
+ */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ConfigMap } from '@k8sop/builders';
+import { customResource, LeaseElection, Operator, RaftConfig } from '@k8sop/operator';
+import { Type } from 'typebox';
+
+const {
+  NAME = 'database',
+  POD_NAME = '',
+  ELECTION,
+  VALIDATE,
+  FINALIZE,
+  SLOW_START = '',
+  SLOW_STOP = '0',
+} = process.env;
+const release = Number(process.env['RELEASE'] ?? 0);
+
+if (process.pid === 1) {
+  const [ordinal, seconds] = SLOW_START.split(':');
+  if (POD_NAME === `${NAME}-${ordinal}`) await sleep(Number(seconds) * 1_000);
+  process.on('exit', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(SLOW_STOP) * 1_000));
+  process.on('SIGUSR2', () => (process as unknown as { reallyExit(code: number): void }).reallyExit(137));
+}
+
+const names = { group: `${NAME}.example.com`, kind: 'Database' } as const;
+const status = Type.Object({ size: Type.Optional(Type.Integer()) });
+const v1 = Type.Object({ size: Type.Integer() });
+const v2 = Type.Object({ storage: Type.Object({ size: Type.Integer(), class: Type.Optional(Type.String()) }) });
+
+const onlyV1 = customResource({ ...names, version: 'v1', spec: v1, status });
+const onlyV2 = customResource({ ...names, version: 'v2', spec: v2, status });
+const both = customResource({
+  ...names,
+  version: 'v2',
+  spec: v2,
+  status,
+  stored: release === 1 ? 'v1' : 'v2',
+  versions: {
+    v1: {
+      served: release < 3,
+      spec: v1,
+      status,
+      up: ({ spec }) => ({ spec: { storage: { size: spec.size } } }),
+      down: ({ spec }) => ({ spec: { size: spec.storage.size } }),
+    },
+  },
+});
+const Database = [onlyV1, both, both, both, onlyV2][release] as unknown as typeof onlyV2;
+const sizeOf = (spec: { size?: number; storage?: { size: number } }): number => spec.size ?? spec.storage?.size ?? 0;
+const processId = randomUUID();
+
+let configured = new Operator(Database)
+  .reconcile(async (ctx) => {
+    const { name, replicated, signal, leadership } = ctx;
+    const size = sizeOf(ctx.resource.spec);
+    const data: Record<string, string> = {
+      pod: POD_NAME,
+      writer: `${POD_NAME}/${processId}/${leadership.token}`,
+      size: `${size}`,
+    };
+    if (ELECTION === 'raft') {
+      const count = `${Number(new TextDecoder().decode(await replicated.get(name, { signal }))) + 1}`;
+      await replicated.put(name, new TextEncoder().encode(count), { signal });
+      data['count'] = count;
+    }
+    await ctx.apply(new ConfigMap(name).data(data));
+    await ctx.setStatus({ size });
+  })
+  .owns(ConfigMap)
+  .deployAs(NAME);
+if (FINALIZE) configured = configured.onDelete(async () => {});
+if (VALIDATE)
+  configured = configured.validate(
+    ({ object }) => sizeOf(object.spec) < 0 && { field: 'spec', message: 'the size is negative' },
+  );
+if (ELECTION === 'lease') configured = configured.withLeaderElection(new LeaseElection(NAME));
+if (ELECTION === 'raft') configured = configured.withLeaderElection(new RaftConfig(NAME).serviceName(`${NAME}-peers`));
+
+export const operator = configured;

@@ -1,0 +1,63 @@
+/** Finds, selects and runs the scenarios. Each file of `scenarios/` exports `scenarios`. */
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import type { Cluster } from './cluster.ts';
+import { Install } from './install.ts';
+
+export interface Scenario {
+  /** A DNS label of at most 30 characters. */
+  readonly name: string;
+  readonly needsPreviousRelease?: boolean;
+  /** Both namespaces of `install` exist. Everything is removed afterwards. */
+  run(install: Install): Promise<void>;
+}
+
+/** The scenarios whose name contains one of the words, or all of them. @throws Error for a word that selects none */
+export async function selectScenarios(words: readonly string[]): Promise<readonly Scenario[]> {
+  const folder = join(import.meta.dirname, 'scenarios');
+  const files = (await readdir(folder)).sort();
+  const modules = await Promise.all(
+    files.map((file) => import(join(folder, file)) as Promise<{ scenarios: readonly Scenario[] }>),
+  );
+  const all = modules.flatMap(({ scenarios }) => scenarios);
+  const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
+  if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);
+  return all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
+}
+
+/** Prints one line per scenario, and returns the names of those that failed. */
+export async function runScenarios(
+  cluster: Cluster,
+  scenarios: readonly Scenario[],
+  concurrency: number,
+): Promise<readonly string[]> {
+  const waiting = [...scenarios];
+  const failed: string[] = [];
+  const work = async (): Promise<void> => {
+    for (let next; (next = waiting.shift()) !== undefined && !cluster.options.signal.aborted; ) {
+      if (!(await passes(cluster, next))) failed.push(next.name);
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  return failed;
+}
+
+async function passes(cluster: Cluster, scenario: Scenario): Promise<boolean> {
+  await using install = new Install(cluster, scenario.name);
+  const beganMs = performance.now();
+  const line = (result: string): string =>
+    [`${result} ${scenario.name} (${Math.round((performance.now() - beganMs) / 1_000)} s)`, ...install.notes].join(
+      '; ',
+    );
+  try {
+    await install.createNamespaces();
+    await scenario.run(install);
+    console.log(line('ok    '));
+    return true;
+  } catch (error) {
+    if (!cluster.options.signal.aborted)
+      console.log(`${line('FAILED')}\n${inspect(error)}\n${await install.describe()}`);
+    return false;
+  }
+}
