@@ -1,5 +1,5 @@
 import { Deployment, Service } from 'k8sop/builders';
-import { testOperator } from 'k8sop/testing';
+import { checkRecovery, testOperator } from 'k8sop/testing';
 import { expect, it } from 'vitest';
 import { operator, WebApp } from '../src/operator.ts';
 
@@ -28,4 +28,12 @@ it('recreates a deleted Deployment, and finalizes a deleted WebApp', async () =>
   await t.delete(WebApp, 'shop');
   await t.untilGone(WebApp, 'shop');
   await t.untilGone(Deployment, 'shop');
+});
+
+// Runs the scenario once for each crash, lost response and outage. Every run must end as the run without a fault does.
+it('recovers from faults while a WebApp is created and scaled', async () => {
+  await checkRecovery(operator, async (t) => {
+    await t.apply(shop(2));
+    await t.apply(shop(1));
+  });
 });

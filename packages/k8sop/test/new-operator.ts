@@ -36,7 +36,7 @@ export async function check(folder: string): Promise<{ readonly complaints: stri
 /** What `check` finds in a new operator. */
 export const sound = {
   complaints: expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string,
-  tests: expect.stringMatching(/Tests.*2 passed/) as string,
+  tests: expect.stringMatching(/Tests.*3 passed/) as string,
 };
 
 export interface Deployment {

@@ -1,0 +1,135 @@
+import { randomBytes, randomUUID } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { ClusterHistory, type Outcome } from './cluster-history.ts';
+import { Expectation } from './expectation.ts';
+
+type Run = () => { readonly objects?: readonly object[]; readonly result?: unknown };
+
+const thing = (name: string, fields: object = {}) => ({
+  apiVersion: 'example.com/v1',
+  kind: 'Thing',
+  metadata: { name },
+  ...fields,
+});
+const secret = (name: string, password: string) => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name },
+  data: { password: btoa(password) },
+});
+
+function differences(usual: Run, faulty: Run, ignore: readonly string[] = []): readonly string[] {
+  const outcomeOf = (run: Run): Outcome => {
+    const history = new ClusterHistory(ignore, []);
+    const { objects = [], result } = run();
+    for (const after of objects) history.record({ before: undefined, after });
+    return history.outcome(result);
+  };
+  const expectation = new Expectation(outcomeOf(usual), [usual, usual, usual].map(outcomeOf));
+  return [...expectation.unrepeatable, ...expectation.differences(outcomeOf(faulty), false)];
+}
+
+describe('the comparison of runs', () => {
+  it('matches generated names and passwords that refer to each other, in any order', () => {
+    const run: Run = () => {
+      const users = ['a', 'b', 'c'].map((owner) => ({
+        owner,
+        name: randomUUID(),
+        password: randomBytes(12).toString('base64url'),
+      }));
+      const shuffled = users.toSorted((x, y) => x.name.localeCompare(y.name));
+      return {
+        objects: [
+          ...shuffled.map(({ name, password }) => secret(name, password)),
+          ...users.map(({ owner, name }) => thing(owner, { status: { name } })),
+        ],
+        result: [
+          new Map(shuffled.map(({ name, password }) => [name, password])),
+          shuffled.map(({ password }) => password),
+        ],
+      };
+    };
+    expect(Array.from({ length: 20 }, () => differences(run, run)).flat()).toEqual([]);
+  });
+
+  it('reports a password that differs between a Secret and outside state, also inside a URL', () => {
+    const run = (stored: string, outside = stored) => ({
+      objects: [secret('auth', stored)],
+      result: { password: outside, url: `db://u:${outside}@db` },
+    });
+    expect(
+      differences(
+        () => run(randomUUID()),
+        () => run(randomUUID(), randomUUID()),
+      ),
+    ).toEqual([
+      'Secret auth data.password differs from result.password; they are equal without the fault',
+      'result.url does not contain Secret auth data.password, and does without the fault',
+    ]);
+  });
+
+  it('reports two generated values that became equal', () => {
+    const same = randomUUID();
+    expect(
+      differences(
+        () => ({ result: { a: randomUUID(), b: randomUUID() } }),
+        () => ({ result: { a: same, b: same } }),
+      ),
+    ).toEqual(['result.a equals result.b; they differ without the fault']);
+  });
+
+  it('compares the fixed text around a generated value, and hides the data of Secrets', () => {
+    const run = (host: string) => () => ({ objects: [secret('auth', `${randomUUID()}@${host}`)] });
+    expect(differences(run('primary'), run('replica'))).toEqual([
+      'Secret auth data.password is (hidden), and (hidden) without the fault',
+    ]);
+  });
+
+  it('reports objects with other fixed names as a whole', () => {
+    expect(
+      differences(
+        () => ({ objects: [thing('a', { spec: { size: 1 } })] }),
+        () => ({ objects: [thing('b', { spec: { size: 2 } })] }),
+      ),
+    ).toEqual(['Thing b exists, and does not without the fault', 'Thing a is missing, and exists without the fault']);
+  });
+
+  it.each([
+    [
+      'timestamps',
+      { at: 'since 2026-01-01T00:00:00Z', seconds: Math.round(Date.now() / 1_000) },
+      { at: 'since 2026-01-01T00:00:07.5Z', seconds: Math.round(Date.now() / 1_000) + 7 },
+    ],
+    [
+      'generations and resourceVersions',
+      { observedGeneration: 1, secretResourceVersion: '5' },
+      { observedGeneration: 2, secretResourceVersion: '7' },
+    ],
+    [
+      'the order of conditions',
+      { conditions: [{ type: 'A' }, { type: 'B' }] },
+      { conditions: [{ type: 'B' }, { type: 'A' }] },
+    ],
+    ['a cleared Degraded condition', {}, { conditions: [{ type: 'Degraded', status: 'False' }] }],
+  ])('ignores %s', (_, usual, faulty) => {
+    expect(
+      differences(
+        () => ({ objects: [thing('a', { status: usual })] }),
+        () => ({ objects: [thing('a', { status: faulty })] }),
+      ),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ['status.pods.role', 0],
+    ['Thing status.pods[0].role', 0],
+    ['Thing a status', 0],
+    ['Thing *', 0],
+    ['Thing', 0],
+    ['Other status', 1],
+    ['status.pod', 1],
+  ])('with ignore %s finds %i differences in status.pods', (path, count) => {
+    const run = (role: string) => () => ({ objects: [thing('a', { status: { pods: [{ role }] } })] });
+    expect(differences(run('primary'), run('replica'), [path])).toHaveLength(count);
+  });
+});

@@ -1,0 +1,133 @@
+/**
+ * The outcome that runs without faults have in common. A value that differs between them is generated, such as a password or a UID.
+ * It may have any value in another run, but it must be equal to, or contain, the same other generated values. Pure.
+ */
+import { Alignment, type Changed, minRelatedLength, type Part, type Path } from './align-trees.ts';
+import type { Leaf, Outcome, Tree } from './cluster-history.ts';
+
+const maxShownLength = 120;
+
+export class Expectation {
+  /** Differences between the runs without faults that no generated value explains. */
+  readonly unrepeatable: readonly string[];
+  readonly #outcomes: readonly [Outcome, ...Outcome[]];
+  /** By position, the value in each run without faults. */
+  readonly #generated = new Map<string, readonly string[]>();
+
+  constructor(first: Outcome, others: readonly Outcome[]) {
+    this.#outcomes = [first, ...others];
+    const alignments = others.map(({ state }) => new Alignment(first.state, state));
+    const changes = alignments.map(({ changed }) => new Map(changed.map((change) => [positionOf(change), change])));
+    for (const [position, { expected, actual }] of changes.flatMap((byPosition) => [...byPosition])) {
+      if (!mayBeGenerated(expected) && !mayBeGenerated(actual)) continue;
+      const samples = [expected, ...changes.map((byPosition) => byPosition.get(position)?.actual ?? expected)];
+      this.#generated.set(position, samples.map(String));
+    }
+    this.unrepeatable = alignments.flatMap((alignment) => this.#unexplained(alignment, 'in another run', false));
+  }
+
+  /** One sentence for each difference. `mayLack`: parts of the expected state may be missing. */
+  differences(outcome: Outcome, mayLack: boolean): readonly string[] {
+    const alignment = new Alignment(this.#outcomes[0].state, outcome.state);
+    const unexplained = this.#unexplained(alignment, 'without the fault', mayLack);
+    return [...new Set([...unexplained, ...this.#replaced(outcome), ...this.#unrelated(alignment)])];
+  }
+
+  #unexplained({ changed, missing, extra }: Alignment, otherwise: string, mayLack: boolean): readonly string[] {
+    const wrong = changed.filter((change) => !fits(String(change.actual), this.#generated.get(positionOf(change))));
+    // Parts that were paired under keys that are not generated do not correspond after all.
+    const keys = wrong.filter(({ isKey }) => isKey);
+    const isPaired = (path: Path, side: 'path' | 'actualPath'): boolean =>
+      !keys.some((key) => key[side].length < path.length && key[side].every((name, index) => name === path[index]));
+    const values = wrong.filter(({ path }) => isPaired(path, 'path'));
+    const parts = (unpaired: readonly Part[], side: 'path' | 'actualPath'): readonly string[] => [
+      ...values.filter(({ isKey }) => isKey).map((key) => placeOf(key[side])),
+      ...unpaired
+        .filter(({ path }) => isPaired(path, side))
+        .map(({ path, value }) =>
+          typeof path.at(-1) === 'number' || path[0] === 'result'
+            ? `${placeOf(path)} ${show(value, path)}`
+            : placeOf(path),
+        ),
+    ];
+    return [
+      ...parts(extra, 'actualPath').map((part) => `${part} exists, and does not ${otherwise}`),
+      ...(mayLack ? [] : parts(missing, 'path')).map((part) => `${part} is missing, and exists ${otherwise}`),
+      ...values
+        .filter(({ isKey }) => !isKey)
+        .map(
+          ({ actualPath: path, actual, expected }) =>
+            `${placeOf(path)} is ${show(actual, path)}, and ${show(expected, path)} ${otherwise}`,
+        ),
+    ];
+  }
+
+  #unrelated({ changed }: Alignment): readonly string[] {
+    const values = changed.flatMap((change) => {
+      const samples = this.#generated.get(positionOf(change));
+      const isLong = samples?.every(({ length }) => length >= minRelatedLength) === true;
+      return isLong ? [{ place: placeOf(change.actualPath), actual: String(change.actual), samples }] : [];
+    });
+    return values.flatMap((a, i) =>
+      values.flatMap((b, j) => {
+        const always = (holds: (x: string, y: string) => boolean): boolean =>
+          a.samples.every((x, run) => holds(x, b.samples[run] ?? ''));
+        if (always((x, y) => x === y)) {
+          return i < j && a.actual !== b.actual
+            ? [`${a.place} differs from ${b.place}; they are equal without the fault`]
+            : [];
+        }
+        if (always((x, y) => x.includes(y)) && !a.actual.includes(b.actual)) {
+          return [`${a.place} does not contain ${b.place}, and does without the fault`];
+        }
+        const isDuplicate = i < j && a.actual === b.actual && always((x, y) => x !== y);
+        return isDuplicate ? [`${a.place} equals ${b.place}; they differ without the fault`] : [];
+      }),
+    );
+  }
+
+  /** Counts, for each stored field, the values that no other run had. A message may quote a generated value in many ways. */
+  #replaced(outcome: Outcome): readonly string[] {
+    return [...outcome.values.keys()].flatMap((field) => {
+      const countIn = (run: Outcome): number => {
+        const others = this.#outcomes.filter((other) => other !== run).flatMap(({ values }) => values.get(field) ?? []);
+        return (run.values.get(field) ?? []).filter((value) => mayBeGenerated(value) && !others.includes(value)).length;
+      };
+      const [count, usual] = [countIn(outcome), this.#outcomes.map(countIn)];
+      if (count <= Math.max(...usual) || usual.includes(0) || field.endsWith('message')) return [];
+      return [`${field} was generated ${count} times, and ${Math.max(...usual)} without the fault`];
+    });
+  }
+}
+
+function positionOf({ path, isKey }: Changed): string {
+  return JSON.stringify([path, isKey]);
+}
+
+/** Booleans, counts, and words such as `Ready` are never random. */
+function mayBeGenerated(value: Leaf): boolean {
+  return value !== null && !/^(true|false|-?\d{0,3}|([A-Z][a-z]{2,})+|<time>)$/.test(String(value));
+}
+
+/** Whether `value` begins and ends with the whole words that all samples of a generated value share. */
+function fits(value: string, samples: readonly string[] | undefined): boolean {
+  if (samples === undefined) return false;
+  const [actual = [], first = [], ...others] = [value, ...samples].map((text) => text.split(/(\W)/));
+  const sharesEdge = (at: (index: number) => number): boolean => {
+    const shared = first.findIndex((_, index) => others.some((words) => words.at(at(index)) !== first.at(at(index))));
+    return first.slice(0, Math.max(0, shared)).every((_, index) => actual.at(at(index)) === first.at(at(index)));
+  };
+  return sharesEdge((index) => index) && sharesEdge((index) => -1 - index);
+}
+
+/** As the option `ignore` accepts it. */
+function placeOf([root, ...path]: Path): string {
+  const fields = path.map((name) => (typeof name === 'number' ? `[${name}]` : `.${name}`)).join('');
+  return root === 'result' ? `result${fields}` : `${root} ${fields.slice(1)}`.trim();
+}
+
+function show(value: Tree, [root, field]: Path): string {
+  if (String(root).startsWith('Secret ') && field === 'data') return '(hidden)';
+  const text = JSON.stringify(value);
+  return text.length > maxShownLength ? `${text.slice(0, maxShownLength)}…` : text;
+}
