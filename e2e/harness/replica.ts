@@ -169,7 +169,10 @@ export class Replica implements AsyncDisposable {
   /** Resolves once the readiness probe says yes: a leader is known and this replica has caught up. */
   async ready(signal: AbortSignal): Promise<void> {
     for (;;) {
-      signal.throwIfAborted();
+      if (signal.aborted)
+        throw new Error(`replica ${this.ordinal} is not ready. Its last lines:\n${this.tail}`, {
+          cause: signal.reason,
+        });
       if (!this.running) throw new Error(`replica ${this.ordinal} exited early. Its last lines:\n${this.tail}`);
       if (await this.probe()) return;
       await new Promise((again) => setTimeout(again, 25));

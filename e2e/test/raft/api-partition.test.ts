@@ -17,12 +17,15 @@ it('a leader that cannot reach the API server stays until another replica can, a
   }
   await stage.awaitVoters(3);
   await writeOfGeneration(stage, 1);
-  const first = await stage.awaitLeader();
-  const connected = stage.replica((first.ordinal + 2) % 3); // the last in the order of transfers
-  const { token } = oracle;
   for (const { ordinal } of stage.replicas) links.cut(ordinal);
-  await first.logged(({ msg }) => msg === 'raft: no voter reaches the API server; leader stays');
+  const first = await Promise.any(
+    stage.replicas.map((one) =>
+      one.logged(({ msg }) => msg === 'raft: no voter reaches the API server; leader stays').then(() => one),
+    ),
+  );
   expect(stage.leader).toBe(first);
+  const { token } = oracle;
+  const connected = stage.replica((first.ordinal + 2) % 3); // the last in the order of transfers
   links.heal(connected.ordinal);
   await setImage(stage, 'nginx:2');
   await writeAfter(stage, token);

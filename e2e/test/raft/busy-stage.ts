@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { WebApp } from '../../../packages/operator/test/fixtures/web-app.ts';
+import { paths } from '../../../packages/operator/test/test-cluster.ts';
 import { parseStamp } from '../../harness/fence-oracle.ts';
 import { Stage, type StageOptions } from '../../harness/stage.ts';
 import { createWebApps, webappName, webappsPath } from '../../harness/steady-load.ts';
@@ -13,6 +15,7 @@ export async function openBusyStage(options: Pick<StageOptions, 'disk' | 'env'> 
     over.abort();
     await stage[Symbol.asyncDispose]();
   });
+  await stage.api.patch(`${paths.crds}/webapps.example.com`, { spec: WebApp.crd().toJSON().spec });
   await createWebApps(stage.api, 1);
   return stage;
 }

@@ -12,12 +12,12 @@ const storages = [
 ];
 
 describe('membership', { timeout: 120_000 }, () => {
-  it('the first pod of a StatefulSet is ready without a leader, so that the others are created', async ({ signal }) => {
+  it('the first pod of a StatefulSet is ready without a leader, so that the others are created', async () => {
     const stage = await openBusyStage();
     await stage.scale(3);
     await stage.reportPods(1);
     stage.start(0);
-    await stage.replica(0).ready(signal);
+    await stage.replica(0).ready(AbortSignal.timeout(60_000));
     expect(stage.replica(0).lines.map(({ msg }) => msg)).not.toContain('raft: bootstrapping the cluster');
   });
 
