@@ -32,6 +32,7 @@ it('a Lease stays with its holder when a user edits or deletes it, and passes on
     () => client.mergePatch(leases, key, { metadata: { annotations: { a: 'b' } } }, { signal }),
     () => client.mergePatch(leases, key, { spec: { holderIdentity: '' } }, { signal }),
     () => client.mergePatch(leases, key, { spec: { holderIdentity: null } }, { signal }),
+    () => client.mergePatch(leases, key, { spec: null }, { signal }),
     () => client.delete(leases, key, { signal }),
   ]) {
     const { renewTime } = await spec();

@@ -53,6 +53,11 @@ class OneLease {
     this.#store({ ...stored, metadata: { ...stored.metadata, ...metadata }, spec: { ...stored.spec, ...spec } });
   }
 
+  /** As `kubectl replace` with an empty spec. */
+  empty(): void {
+    this.#store({ ...(this.stored as Stored), spec: {} as Stored['spec'] });
+  }
+
   #store(object: Stored): { object: Stored } {
     this.#version += 1;
     this.stored = { ...object, metadata: { ...object.metadata, uid: 'u1', resourceVersion: String(this.#version) } };
@@ -300,6 +305,42 @@ describe('an election by a Lease object', () => {
       await scene.clock.advanceAsync(30_000);
     }
     expect([leadership?.signal.aborted, b.election.gate.current]).toEqual([false, undefined]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it('keeps its leader and its term when a user empties the whole spec, also against a replica that starts then', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(1_000);
+    const b = await scene.candidate();
+    const leadership = a.election.gate.current;
+    scene.api.empty();
+    const c = await scene.candidate();
+    await scene.clock.advanceAsync(30_000);
+    expect([leadership?.signal.aborted, b.election.gate.current, c.election.gate.current]).toEqual([
+      false,
+      undefined,
+      undefined,
+    ]);
+    expect(scene.api.stored?.spec.leaseTransitions).toBe(1);
+    await Promise.all([a.stop(), b.stop(), c.stop()]);
+  });
+
+  it('waits out the duration, and continues the terms, when the spec of an unreachable leader is emptied', async () => {
+    const scene = new Scene();
+    const flaky = { ...scene.api.client } as unknown as KubeClient;
+    const a = await scene.candidate(flaky);
+    await scene.clock.advanceAsync(100);
+    const b = await scene.candidate();
+    await scene.clock.advanceAsync(100);
+    Object.assign(flaky, partitioned());
+    scene.api.empty();
+    await scene.clock.advanceAsync(14_900);
+    expect(b.election.gate.current).toBeUndefined();
+    await scene.clock.advanceAsync(4_000);
+    expect(b.election.gate.current?.term).toBe(2);
+    Object.assign(flaky, scene.api.client);
+    await scene.clock.advanceAsync(4_000);
     await Promise.all([a.stop(), b.stop()]);
   });
 

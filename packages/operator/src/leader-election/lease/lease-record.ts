@@ -2,7 +2,7 @@
  * One `Lease` of coordination.k8s.io, changed by compare-and-swap only, and what one candidate knows about it.
  *
  * The holder acts for two thirds of the duration after it sent a renewal. Other candidates wait the whole duration after they saw it.
- * So two never act together, and wall clocks are never compared. If a user deletes the Lease or empties its holder, the holder may still
+ * So two never act together, and wall clocks are never compared. If a user deletes or empties the Lease, the holder may still
  * be acting, so others wait just as long. The exception is a candidate that starts after a deletion and never saw the Lease.
  */
 import {
@@ -73,6 +73,10 @@ export class LeaseRecord {
         readonly atMs: number;
       }
     | undefined;
+  /** Until when this candidate may act after its last write. */
+  #validUntilMs = 0;
+  /** The term that the Lease had last. It outlasts an emptied spec, so that fencing tokens keep rising. */
+  #term: { readonly uid: string | undefined; readonly value: number } | undefined;
   #lastWallMs = 0;
 
   constructor(options: LeaseRecordOptions) {
@@ -123,21 +127,30 @@ export class LeaseRecord {
 
   async #readAndHold(): Promise<HeldLease | undefined> {
     const found = await this.#read();
-    if (found !== undefined && this.#isOurs(found)) return await this.#hold(found, {});
+    const term = this.#noteTerm(found);
+    if (found !== undefined && this.#isOurs(found)) return await this.#hold(found, { leaseTransitions: term });
     this.#written = undefined;
     const mayBeHeld = found === undefined ? this.#seen !== undefined : !isFree(found);
     if (mayBeHeld && !this.#hasExpired(found)) return undefined;
-    const leaseTransitions = (found?.spec?.leaseTransitions ?? 0) + 1;
-    return await this.#hold(found, { acquireTime: this.#microTime(), leaseTransitions });
+    return await this.#hold(found, { acquireTime: this.#microTime(), leaseTransitions: term + 1 });
   }
 
-  /** Also if a user emptied the holder and no candidate has acquired the Lease since. */
+  #noteTerm(lease: LeaseObject | undefined): number {
+    const uid = lease?.metadata.uid;
+    const known = this.#term !== undefined && this.#term.uid === uid ? this.#term.value : 0;
+    this.#term = { uid, value: lease?.spec?.leaseTransitions ?? known };
+    return this.#term.value;
+  }
+
+  /** Also if a user emptied the holder or the whole spec, and no candidate has acquired the Lease since. */
   #isOurs({ metadata, spec }: LeaseObject): boolean {
     if (spec?.holderIdentity) return spec.holderIdentity === this.#options.identity;
     const written = this.#written;
     const isSameTerm =
-      metadata.uid === written?.metadata.uid && spec?.leaseTransitions === written?.spec?.leaseTransitions;
-    return isSameTerm && !isFree({ spec: spec ?? {} });
+      spec?.leaseTransitions === undefined
+        ? this.#options.clock.nowMs() < this.#validUntilMs
+        : spec.leaseTransitions === written?.spec?.leaseTransitions;
+    return metadata.uid === written?.metadata.uid && isSameTerm && !isFree({ spec: spec ?? {} });
   }
 
   /** Whether the spec was unchanged, or the Lease gone, for its whole duration by our own clock. Metadata may change meanwhile. */
@@ -149,7 +162,7 @@ export class LeaseRecord {
       key,
       resourceVersion: found?.metadata.resourceVersion,
       holder: found?.spec?.holderIdentity || (seen?.holder ?? ''),
-      leaseSeconds: found?.spec?.leaseDurationSeconds ?? seen?.leaseSeconds ?? defaultLeaseSeconds,
+      leaseSeconds: found?.spec?.leaseDurationSeconds ?? seen?.leaseSeconds ?? this.#options.leaseSeconds,
       atMs: seen?.key === key ? seen.atMs : nowMs,
     };
     return nowMs - this.#seen.atMs >= this.#seen.leaseSeconds * 1_000;
@@ -164,8 +177,8 @@ export class LeaseRecord {
     if (lease === undefined) return undefined;
     this.#written = lease;
     this.#seen = undefined;
-    const { uid = '' } = lease.metadata;
-    return { uid, term: lease.spec?.leaseTransitions ?? 0, validUntilMs: sentMs + (leaseSeconds * 2_000) / 3 };
+    this.#validUntilMs = sentMs + (leaseSeconds * 2_000) / 3;
+    return { uid: lease.metadata.uid ?? '', term: this.#noteTerm(lease), validUntilMs: this.#validUntilMs };
   }
 
   #read(): Promise<LeaseObject | undefined> {
@@ -209,9 +222,9 @@ export class LeaseRecord {
   }
 }
 
-/** Whether the Lease was released, or created empty and never held. */
+/** Whether the Lease was released. An empty spec proves nothing: a user may have emptied it under its holder. */
 function isFree({ spec = {} }: Pick<LeaseObject, 'spec'>): boolean {
-  return !spec.holderIdentity && (spec.leaseDurationSeconds === releasedSeconds || spec.renewTime === undefined);
+  return !spec.holderIdentity && spec.leaseDurationSeconds === releasedSeconds;
 }
 
 /** Undefined: another write came first. */
