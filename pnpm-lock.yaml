@@ -186,6 +186,15 @@ importers:
         specifier: workspace:*
         version: link:../../packages/raft-level
 
+  apps/sidecar-injector:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../../packages/builders
+      '@k8sop/operator':
+        specifier: workspace:*
+        version: link:../../packages/operator
+
   apps/webapp-operator:
     dependencies:
       k8sop:

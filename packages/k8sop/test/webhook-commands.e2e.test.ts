@@ -97,3 +97,24 @@ describe('a chart with webhooks', () => {
     expect((await kubectl.run(['get', admission, '-o', 'name'])).stdout).toBe('');
   }, 120_000);
 });
+
+describe('an operator of webhooks alone', () => {
+  const injector = join(checkout, 'apps/sidecar-injector/src/operator.ts');
+
+  it('admits its samples under k8sop dev', async () => {
+    const { code, stdout } = await k8sop('dev', injector, '--once', '--samples', join(injector, '../../samples'));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('the operator started')]);
+  }, 120_000);
+
+  it('has a chart with three replicas and no election, which excludes the namespace of the release', async () => {
+    await using helm = await Kubectl.open('', {}, 'helm');
+    const chart = join(folder, 'injector');
+    expect(await k8sop('manifests', injector, '--image', 'x:1', '--helm', chart)).toMatchObject({
+      code: 0,
+      stderr: '',
+    });
+    const { stdout } = await helm.run(['template', 'a', chart, '--namespace', '123', '--set', 'replicas=3']);
+    expect(stdout).toMatch(/operator: NotIn\s+values:\s+- "123"\s+- kube-system/);
+    expect(stdout).toContain('replicas: 3');
+  }, 120_000);
+});

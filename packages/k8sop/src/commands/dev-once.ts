@@ -59,6 +59,7 @@ async function look({ cluster, operator, probePort }: Settling): Promise<Settled
   const controllers = series('controller_runtime_active_workers').map(
     ([, labels]) => /controller="(.*?)"/.exec(`${labels}`)?.[1],
   );
+  if (readyz.ok && metrics.ok && series('workqueue_depth').length === 0) return 'idle'; // webhooks alone
   if (!readyz.ok || controllers.length === 0) {
     return { obstacle: `the operator is not ready${readyz.text === '' ? '' : `\n${readyz.text.trim()}`}` };
   }

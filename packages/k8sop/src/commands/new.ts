@@ -8,7 +8,7 @@ import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
 interface Sample {
-  /** An operator also gets the template's Containerfile, `samples` and scripts. */
+  /** An operator also gets the template's Containerfile and scripts, and its `samples` unless it has its own. */
   readonly start: 'operator' | { readonly script: string };
   /** The last step of the printed instructions. */
   readonly next: string;
@@ -19,6 +19,7 @@ const template = 'webapp-operator';
 const samples: Readonly<Record<string, Sample>> = {
   [template]: { start: 'operator', next: 'npm run dev' },
   'ha-webapp-operator': { start: 'operator', next: 'npm run dev' },
+  'sidecar-injector': { start: 'operator', next: 'npm run dev' },
   manifests: { start: { script: 'k8sop-manifests src/main.ts' }, next: 'npm start' },
   'replicated-kv': { start: { script: 'node src/main.ts' }, next: 'cat README.md' },
 };
@@ -32,6 +33,7 @@ folder's name.
   --ha             three replicas with Raft leader election, instead of two with a Lease
   --sample NAME    webapp-operator      an operator with status, events and a finalizer (the default)
                    ha-webapp-operator   an operator with Raft leader election, and its manifests as code
+                   sidecar-injector     an admission webhook that adds a sidecar to labelled pods
                    manifests            an application's manifests, written with the builders only
                    replicated-kv        a key-value store on raft-core, without Kubernetes
 `,
@@ -84,12 +86,11 @@ async function writeProject(folder: string, project: Project): Promise<void> {
     }
   };
   await copy(from, 'src', 'test', 'README.md');
-  await copy(
-    template,
-    'tsconfig.json',
-    'vitest.config.ts',
-    ...(start === 'operator' ? ['samples', 'Containerfile'] : []),
-  );
+  await copy(template, 'tsconfig.json', 'vitest.config.ts');
+  if (start === 'operator') {
+    await copy(template, 'Containerfile');
+    await copy(existsSync(join(root, 'apps', from, 'samples')) ? from : template, 'samples');
+  }
 
   const { description: _, license: __, ...base } = readManifest(join(root, 'apps', template));
   const { test, typecheck } = base.scripts ?? {};
@@ -125,7 +126,7 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
   const text = original
     .replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop')
     .replaceAll("from '@k8sop/", "from 'k8sop/")
-    .replaceAll(/(ha-)?webapp-operator/g, name);
+    .replaceAll(/(ha-)?webapp-operator|sidecar-injector/g, name);
   if (file === 'README.md') {
     return text
       .replace(/\n## In this repository\n[^]*/, '')

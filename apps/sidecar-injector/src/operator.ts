@@ -1,0 +1,28 @@
+import { Operator } from '@k8sop/operator';
+import { Pod } from '@k8sop/builders';
+
+const defaultImage = process.env['SIDECAR_IMAGE'] ?? 'docker.io/otel/opentelemetry-collector:0.120.0';
+
+/** Without `.reconcile()`, the operator consists of its webhooks: two replicas, and no leader election. */
+export const operator = new Operator(Pod).deployAs('sidecar-injector').mutate(
+  Pod,
+  // `Fail`: while no replica runs, a pod with this label is rejected instead of starting without its sidecar. Other pods never wait.
+  { on: ['CREATE'], labels: 'example.com/inject=true', failurePolicy: 'Fail' },
+  ({ object: { metadata, spec } }) => {
+    spec.initContainers ??= [];
+    if (spec.initContainers.some(({ name }) => name === 'sidecar')) return; // such as a copy by `kubectl debug`
+    // A native sidecar starts before the other containers, and does not keep a Job from completing.
+    spec.initContainers.unshift({
+      name: 'sidecar',
+      image: metadata.annotations?.['example.com/sidecar-image'] ?? defaultImage,
+      restartPolicy: 'Always',
+      resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } },
+      securityContext: {
+        runAsNonRoot: true,
+        allowPrivilegeEscalation: false,
+        capabilities: { drop: ['ALL'] },
+        seccompProfile: { type: 'RuntimeDefault' },
+      },
+    });
+  },
+);

@@ -1,0 +1,88 @@
+/** Admission on built-in kinds, against a real API server. The webhooks select only this file's namespaces. */
+import { randomUUID } from 'node:crypto';
+import { Namespace, Pod } from '@k8sop/builders/kinds';
+import { Operator } from '@k8sop/operator';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { partsOf } from '../../packages/operator/src/operator-settings.ts';
+import { type LocalWebhooks, serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
+import { ApiClient } from '../../packages/operator/test/api-client.ts';
+import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-control-plane.ts';
+
+const id = `admission-${randomUUID().slice(0, 8)}`;
+const [shop, own] = [`${id}-shop`, `${id}-own`];
+const selected = { namespaceSelector: `test=${id}` };
+const operator = new Operator(Pod)
+  .mutate(
+    Pod,
+    { on: ['CREATE'], labels: 'inject', ...selected, failurePolicy: 'Fail', reinvocationPolicy: 'IfNeeded' },
+    ({ object }) => void object.spec.containers.unshift({ name: 'sidecar', image: 'sidecar:1' }),
+  )
+  .mutate(Pod, { on: ['CREATE'], namespaces: [shop, own] }, ({ object }) => {
+    object.metadata.annotations = { 'example.com/seen': 'true' };
+  })
+  .validate(Namespace, { on: ['DELETE'], ...selected }, ({ previous }) => ({
+    message: `${previous.metadata.name} is protected`,
+  }));
+
+const configurations = ['mutating', 'validating'].map(
+  (type) => `/apis/admissionregistration.k8s.io/v1/${type}webhookconfigurations/${id}`,
+);
+let plane: SharedControlPlane;
+let admin: ApiClient;
+let webhooks: LocalWebhooks;
+
+const create = (namespace: string, metadata: object, containers: object[] = [{ name: 'app', image: 'app:1' }]) =>
+  admin.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, { metadata, spec: { containers } });
+const labelled = { generateName: 'web-', labels: { inject: '' } };
+const eventually = <T>(check: () => Promise<T>): Promise<T> => vi.waitFor(check, { timeout: 30_000, interval: 100 });
+
+beforeAll(async () => {
+  plane = await sharedControlPlane();
+  admin = new ApiClient(plane.access);
+  webhooks = await serveWebhooksLocally(
+    partsOf(operator).controllers.map(({ spec }) => spec),
+    { namespace: own },
+  );
+  for (const name of [shop, own]) {
+    await admin.create('/api/v1/namespaces', { metadata: { name, labels: { test: id } } });
+    await admin.send('POST', `/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: 'default' } });
+  }
+  for (const [index, object] of webhooks.manifests.entries()) {
+    await admin.patch(`${configurations[index]}?fieldManager=test`, { ...object, metadata: { name: id } }, 'apply');
+  }
+  await vi.waitUntil(async () => (await create(shop, labelled)).metadata.annotations, { timeout: 30_000 });
+}, 180_000);
+
+afterAll(async () => {
+  for (const path of configurations) await admin.delete(path);
+  await admin[Symbol.asyncDispose]();
+  await plane[Symbol.asyncDispose]();
+});
+
+it('injects a sidecar once, although a later webhook causes a second invocation', async () => {
+  expect(await create(shop, labelled)).toMatchObject({
+    metadata: { annotations: { 'example.com/seen': 'true' } },
+    spec: { containers: [{ name: 'sidecar' }, { name: 'app' }] },
+  });
+});
+
+it("covers the operator's namespace only if a rule names it, and never the operator's pods", async () => {
+  expect(await create(own, labelled)).toMatchObject({
+    metadata: { annotations: { 'example.com/seen': 'true' } },
+    spec: { containers: [{ name: 'app' }] },
+  });
+  expect((await create(own, { generateName: 'k8sop-local-7d9f-' })).metadata.annotations).toBeUndefined();
+});
+
+it('denies the deletion of a namespace', async () => {
+  await eventually(() =>
+    expect(admin.delete(`/api/v1/namespaces/${shop}?dryRun=All`)).rejects.toThrow(`${shop} is protected`),
+  );
+});
+
+it('blocks only the selected pods of a rule with failurePolicy Fail while the operator is down', async () => {
+  await webhooks[Symbol.asyncDispose]();
+  await expect(create(shop, labelled)).rejects.toThrow('failed calling webhook "mutate-1.pods.pods"');
+  await create(shop, { name: 'plain' });
+  await create(own, labelled);
+});
