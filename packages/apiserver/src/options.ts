@@ -1,4 +1,4 @@
-/** Options of a server and how they are checked and filled. */
+/** The options of a server, with their validation and defaults. */
 import { isIPv6 } from 'node:net';
 import { ApiServerError } from './errors.ts';
 import type { AuthorizationMode, DenyRule } from './rest/auth/authorizer.ts';
@@ -10,7 +10,7 @@ import type { KubeObject } from './store/kube-object.ts';
 import { type RandomSource, seededRandom, systemRandom } from './store/random-source.ts';
 import type { WorkloadOptions } from './workloads/workloads.ts';
 
-/** A user that a bearer token stands for. */
+/** The user that a bearer token authenticates as. */
 export interface TokenUserOptions {
   readonly name: string;
   /** `system:masters` may do everything. @default [] */
@@ -167,7 +167,7 @@ function canonicalHost(host: string): string {
   return new URL(text).hostname.replaceAll(/[[\]]/g, '');
 }
 
-/** A mode that doesn't exist would let RBAC tests pass. */
+/** A misspelt mode would let RBAC tests pass. */
 function checkAuth(mode: AuthorizationMode): AuthorizationMode {
   if (mode !== 'allow' && mode !== 'rbac') throw optionError('auth', mode, "choose 'allow' or 'rbac'");
   return mode;

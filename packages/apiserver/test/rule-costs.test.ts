@@ -1,7 +1,7 @@
 /** CEL rules in definitions, builder against server: the builder warns of exactly those that the server refuses for their cost. */
 import { type CustomResourceDefinition, crdWarnings } from '@k8sop/builders/crd';
 import { describe, expect, it } from 'vitest';
-import { definitionRuleErrors } from '../src/cel/definition-rule-errors.ts';
+import { crdRuleErrors } from '../src/cel/crd-rule-errors.ts';
 
 const text = { type: 'string' };
 const short = { type: 'string', maxLength: 20 };
@@ -79,7 +79,7 @@ describe.each(Object.entries(places))('%s', (_where, place) => {
     const ruled = { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule }] };
     const crd = definition(place(ruled));
     const schema = crd.spec.versions[0]?.schema.openAPIV3Schema as never;
-    const refusals = definitionRuleErrors(schema, 'schema').map(({ detail }) => detail);
+    const refusals = crdRuleErrors(schema, 'schema').map(({ detail }) => detail);
     expect(refusals.filter((detail) => !/budget|cost limit/.test(detail))).toEqual([]);
     expect(crdWarnings(crd).map(({ message }) => message)).toHaveLength(Math.min(1, refusals.length));
   });

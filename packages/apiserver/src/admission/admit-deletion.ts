@@ -1,16 +1,16 @@
-/** Whether an object may be deleted, as the cluster's policies and webhooks see it. */
+/** Runs the admission policies and webhooks for a DELETE. */
 import type { ApiCore } from '../rest/api-core.ts';
 import type { ServedResource } from '../rest/resource/served-resource.ts';
 import type { DeleteOptions } from '../rest/write/delete-options.ts';
 import { deletionOf, type WriteContext } from '../rest/write/write-context.ts';
 import type { KubeObject } from '../store/kube-object.ts';
-import { checkPolicies } from './policies/check-policies.ts';
+import { runValidatingPolicies } from './policies/validating-policies.ts';
 import { Reinvocation } from './reinvocation.ts';
-import { hasReviewers } from './reviewers.ts';
-import { changeByWebhooks } from './webhooks/change-by-webhooks.ts';
-import { reviewByWebhooks } from './webhooks/review-by-webhooks.ts';
+import { hasDynamicAdmission } from './dynamic-admission.ts';
+import { runMutatingWebhooks } from './webhooks/mutating-webhooks.ts';
+import { runValidatingWebhooks } from './webhooks/validating-webhooks.ts';
 
-/** @throws StatusError when one of them refuses. */
+/** @throws StatusError when one of them denies it. */
 export function admitDeletion(
   core: ApiCore,
   served: ServedResource,
@@ -18,9 +18,9 @@ export function admitDeletion(
   options: DeleteOptions,
   context: WriteContext,
 ): void {
-  if (!hasReviewers(core.store)) return;
+  if (!hasDynamicAdmission(core.store)) return;
   const request = deletionOf(served, object, options, context);
-  changeByWebhooks(core, request, new Reinvocation(), context.warnings);
-  checkPolicies(core, request, context.warnings);
-  reviewByWebhooks(core, request, context.warnings);
+  runMutatingWebhooks(core, request, new Reinvocation(), context.warnings);
+  runValidatingPolicies(core, request, context.warnings);
+  runValidatingWebhooks(core, request, context.warnings);
 }

@@ -1,6 +1,6 @@
 /**
- * Certificates: who asks is who sent the request, and a signer's requests are approved and signed only by those who may do
- * so for this signer.
+ * Admission of CertificateSigningRequests: records the requesting user, and checks the `approve` and `sign` permissions
+ * for the signer.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#authorization
  */
@@ -14,8 +14,8 @@ import { objectAt, textAt } from '../store/read-member.ts';
 const group = 'certificates.k8s.io';
 const requests = { group, plural: 'certificatesigningrequests' };
 
-/** A new request, which carries its sender whatever it says itself. */
-export function withSender(request: KubeObject, user: UserInfo | undefined): KubeObject {
+/** Sets the user fields of a new CSR to the authenticated user, overwriting those in the request. */
+export function withRequester(request: KubeObject, user: UserInfo | undefined): KubeObject {
   const { username: _, uid: __, groups: ___, extra: ____, ...spec } = objectAt(request, 'spec');
   if (user === undefined) return { ...request, spec };
   const { name: username, uid, groups, extra } = user;
@@ -26,7 +26,7 @@ export function withSender(request: KubeObject, user: UserInfo | undefined): Kub
   return { ...request, spec: { ...spec, ...sender } };
 }
 
-/** @throws StatusError 403 for those who may not approve or sign for the signer that the request names. */
+/** @throws StatusError 403 if the user may not approve or sign for the CSR's signer. */
 export function checkSigner(
   { authorizer }: ApiCore,
   next: KubeObject,

@@ -1,4 +1,4 @@
-/** Claims and Ingresses without a class get the one that is marked as the default; of several, the newest. */
+/** Claims and Ingresses without a class get the default class. If there are several defaults, the newest wins. */
 import type { ApiCore } from '../rest/api-core.ts';
 import type { Collection } from '../store/collection.ts';
 import type { KubeObject } from '../store/kube-object.ts';
@@ -28,7 +28,7 @@ function withClass(object: KubeObject, field: string, classes: Collection, mark:
 }
 
 function newestFirst({ metadata: a }: KubeObject, { metadata: b }: KubeObject): number {
-  const [madeA, madeB] = [a.creationTimestamp ?? '', b.creationTimestamp ?? ''];
-  if (madeA !== madeB) return madeA > madeB ? -1 : 1;
+  const [createdA, createdB] = [a.creationTimestamp ?? '', b.creationTimestamp ?? ''];
+  if (createdA !== createdB) return createdA > createdB ? -1 : 1;
   return (a.name ?? '') < (b.name ?? '') ? -1 : 1;
 }

@@ -1,6 +1,5 @@
 /**
- * LimitRanges: what containers of a namespace get when they say nothing, and within which bounds they, their pods and
- * claims have to stay.
+ * The LimitRanger plugin: default requests and limits for containers, and bounds for containers, pods and PVCs.
  *
  * @see https://kubernetes.io/docs/concepts/policy/limit-range/
  */
@@ -22,7 +21,7 @@ function limitsOf({ store }: ApiCore, namespace: string | undefined): readonly J
   return found;
 }
 
-/** A pod whose containers have the defaults of the namespace. */
+/** Adds the namespace's default requests and limits to the pod's containers. */
 export function withDefaultLimits(pod: KubeObject, core: ApiCore): KubeObject {
   const items = limitsOf(core, pod.metadata.namespace)
     .flat()
@@ -71,7 +70,7 @@ function podProblems(item: JsonObject, spec: JsonObject): string[] {
   });
 }
 
-/** Claims only request. */
+/** PVCs have requests only. */
 function claimProblems(item: JsonObject, spec: JsonObject): string[] {
   if (item['type'] !== 'PersistentVolumeClaim') return [];
   const requests = amountsOf(objectAt(spec, 'resources', 'requests'));
@@ -97,7 +96,7 @@ function minProblems(item: JsonObject, requests: Amounts, limits: Amounts): stri
   });
 }
 
-/** @param first Which list must be there. */
+/** @param first Which list is required. */
 function maxProblems(item: JsonObject, first: 'limit' | 'request', amounts: Amounts, others: Amounts): string[] {
   return bounds(item, 'max', (name, bound, usage) => {
     const [amount, other] = [amounts.get(name), others.get(name)];

@@ -1,6 +1,6 @@
 /**
- * Refuses to create objects in missing (404) and terminating (403) namespaces, and to delete those that every cluster
- * has.
+ * The NamespaceLifecycle plugin: rejects creates in missing (404) and terminating (403) namespaces, and the deletion of
+ * system namespaces.
  */
 import { forbidden, notFound, type ResourceName } from '../rest/reply/status-error.ts';
 import type { Collection } from '../store/collection.ts';
@@ -29,7 +29,7 @@ export function admitCreation(collection: Collection, namespace: string, resourc
   );
 }
 
-/** @throws StatusError 403 for the namespaces every cluster has. */
+/** @throws StatusError 403 for `default`, `kube-system` and `kube-public`. */
 export function admitNamespaceDeletion(name: string): void {
   if (immortal.has(name)) throw forbidden(namespaces, name, 'this namespace may not be deleted');
 }

@@ -13,31 +13,31 @@ import { objectAt, textAt, textOf } from '../store/read-member.ts';
 const pods = { group: '', plural: 'pods' };
 const priorityClasses = { group: 'scheduling.k8s.io', plural: 'priorityclasses' };
 
-/** @throws StatusError 403 for an unknown class, or a priority or preemption policy that isn't the one of the class. */
+/** @throws StatusError 403 for an unknown class, or a priority or preemption policy that differs from the class's. */
 export function withPriority(pod: KubeObject, { store }: ApiCore): KubeObject {
   const spec = objectAt(pod, 'spec');
   const classes = store.collection('priorityclasses.scheduling.k8s.io');
-  const asked = textAt(spec, 'priorityClassName');
-  const found = asked === '' ? defaultClass(classes) : classes.get(asked)?.object;
-  const refuse = (detail: string): Error => forbidden(pods, nameSoFar(pod.metadata), detail);
-  if (asked !== '' && found === undefined) throw refuse(`no PriorityClass with name ${asked} was found`);
+  const className = textAt(spec, 'priorityClassName');
+  const found = className === '' ? defaultClass(classes) : classes.get(className)?.object;
+  const deny = (detail: string): Error => forbidden(pods, nameSoFar(pod.metadata), detail);
+  if (className !== '' && found === undefined) throw deny(`no PriorityClass with name ${className} was found`);
   const { value: priority = 0, preemptionPolicy = 'PreemptLowerPriority' }: JsonObject = found ?? {};
   const computed = 'must not be provided in pod spec; priority admission controller computed';
   if (spec['priority'] !== undefined && spec['priority'] !== priority) {
     const detail = `(${Number(spec['priority'])}) ${computed} ${Number(priority)} from the given PriorityClass name`;
-    throw refuse(`the integer value of priority ${detail}`);
+    throw deny(`the integer value of priority ${detail}`);
   }
   const policy = textAt(spec, 'preemptionPolicy');
   if (policy !== '' && policy !== preemptionPolicy) {
     const detail = `(${policy}) ${computed} ${textOf(preemptionPolicy)} from the given PriorityClass name`;
-    throw refuse(`the string value of PreemptionPolicy ${detail}`);
+    throw deny(`the string value of PreemptionPolicy ${detail}`);
   }
   const name = found?.metadata.name;
   const named = name === undefined ? {} : { priorityClassName: name };
   return { ...pod, spec: { ...spec, ...named, priority, preemptionPolicy } };
 }
 
-/** A client that sends its manifest again leaves out what the server has computed. */
+/** Keeps the computed priority fields when a client updates a pod with its original manifest. */
 export function keepPriority(pod: KubeObject, _core: ApiCore, old: KubeObject | undefined): KubeObject {
   const [spec, before] = [objectAt(pod, 'spec'), objectAt(old ?? pod, 'spec')];
   const missing = ['priority', 'preemptionPolicy'].flatMap((name) => {
@@ -48,7 +48,7 @@ export function keepPriority(pod: KubeObject, _core: ApiCore, old: KubeObject | 
 }
 
 /** @throws StatusError 403 while another class is the default. */
-export function refuseSecondDefault(priorityClass: KubeObject, { store }: ApiCore): KubeObject {
+export function rejectSecondDefault(priorityClass: KubeObject, { store }: ApiCore): KubeObject {
   if (priorityClass['globalDefault'] !== true) return priorityClass;
   const { name } = priorityClass.metadata;
   const known = defaultClass(store.collection('priorityclasses.scheduling.k8s.io'))?.metadata.name;

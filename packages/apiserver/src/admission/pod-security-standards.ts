@@ -1,5 +1,5 @@
 /**
- * The Pod Security Standards `baseline` and `restricted`: each check finds what a pod must not do, in Kubernetes' words.
+ * The Pod Security Standards `baseline` and `restricted`: each check reports one violation, in Kubernetes' wording.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/
  */
@@ -23,14 +23,14 @@ export interface SecurityFinding {
 type Check = (pod: SecuredPod, containers: readonly JsonObject[]) => SecurityFinding | undefined;
 
 interface LevelCheck {
-  /** `baseline only`: `restricted` has a stricter check of the same. */
+  /** `baseline only`: `restricted` has a stricter check for the same fields. */
   readonly level: 'baseline' | 'baseline only' | 'restricted';
   /** The first minor version whose standard has it. */
   readonly since?: number;
   readonly check: Check;
 }
 
-/** What is wrong with the pod, in the order of Kubernetes. */
+/** The pod's violations, in Kubernetes' order. */
 export function securityFindings(pod: SecuredPod, level: SecurityLevel, minor: number): SecurityFinding[] {
   if (level === 'privileged') return [];
   const containers = ['initContainers', 'containers', 'ephemeralContainers'].flatMap((list) =>
@@ -42,7 +42,7 @@ export function securityFindings(pod: SecuredPod, level: SecurityLevel, minor: n
   });
 }
 
-// --- words --------------------------------------------------------------------------------------------------------
+// --- wording ------------------------------------------------------------------------------------------------------
 
 function quoted(values: readonly string[]): string {
   return values.map((value) => JSON.stringify(value)).join(', ');
@@ -68,7 +68,7 @@ function texts(value: JsonValue | undefined): string[] {
 
 const contextOf = (owner: JsonObject): JsonObject => objectAt(owner, 'securityContext');
 
-/** Containers that do what they must not. */
+/** A check that reports the containers for which `isBad` holds. */
 const containersThat =
   (reason: string, must: string, isBad: (context: JsonObject) => boolean): Check =>
   (_pod, containers) => {
@@ -86,7 +86,7 @@ function setters(
   return [...(isBad(contextOf(spec)) ? ['pod'] : []), ...(bad.length === 0 ? [] : [named(bad)])].join(' and ');
 }
 
-/** Pods for Windows have none of the protections of Linux. */
+/** Skips Linux-only checks for Windows pods. */
 const onLinux =
   (check: Check): Check =>
   (pod, containers) =>

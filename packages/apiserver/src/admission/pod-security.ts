@@ -1,6 +1,6 @@
 /**
- * PodSecurity: the labels of a namespace say which standard its pods must keep, and about which ones their authors are
- * warned. Workloads with a pod template only cause a warning, as their pods will be refused.
+ * The PodSecurity plugin: a namespace's labels select the standard that is enforced and the one that causes warnings.
+ * Workloads with a pod template only get warnings; their pods are rejected later.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
  */
@@ -17,7 +17,7 @@ const prefix = 'pod-security.kubernetes.io/';
 const levels: readonly SecurityLevel[] = ['privileged', 'baseline', 'restricted'];
 const modes = ['enforce', 'audit', 'warn'] as const;
 
-/** What a namespace demands; `undefined` when it has no valid label for this. */
+/** The level and version of one mode; `undefined` when the namespace has no valid label for it. */
 interface Policy {
   readonly level: SecurityLevel;
   readonly version: string;
@@ -40,8 +40,8 @@ function findingsIn(object: KubeObject, templateAt: readonly string[], { level, 
 }
 
 /**
- * @param templateAt Where the object keeps its pod; empty for a pod itself.
- * @throws StatusError 403 for a pod that breaks the standard of its namespace.
+ * @param templateAt The path of the pod template; empty for a pod itself.
+ * @throws StatusError 403 for a pod that violates the standard of its namespace.
  */
 export function checkPodSecurity(
   resource: ResourceName,
@@ -66,7 +66,7 @@ export function checkPodSecurity(
 }
 
 /**
- * Warns about pods that break the new standard of their namespace; they may stay.
+ * Warns about existing pods that violate the namespace's new standard.
  * @throws StatusError 422 for labels that name no standard.
  */
 export function checkSecurityLabels(
@@ -108,7 +108,7 @@ export function checkSecurityLabels(
   }
 }
 
-/** Only of labels that this write sets. */
+/** Validates only labels that this write changes. */
 function labelErrors(
   label: string,
   labels: Readonly<Record<string, string>>,

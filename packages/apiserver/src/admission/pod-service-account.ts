@@ -1,9 +1,9 @@
 /**
- * Pods act as a service account: `default`, unless they name another. They find its token in a volume, and pull images
- * with its secrets.
+ * The ServiceAccount plugin: defaults a pod's account to `default`, mounts its token and copies its image pull secrets.
  *
- * An account that doesn't exist is an obstacle only where the server is told to make the default ones.
- * @see https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#serviceaccount-admission-controller
+ * A missing account rejects the pod only if the server creates the default accounts.
+ * @see
+ * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#serviceaccount-admission-controller
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
@@ -43,7 +43,7 @@ function named(account: string): JsonObject {
   return { serviceAccountName: account, serviceAccount: account };
 }
 
-/** Whether the pod asks for tokens itself, which it may only as an account. */
+/** Whether the pod projects a service account token itself, which requires an account. */
 function hasTokens(spec: JsonObject): boolean {
   const sources = objectsAt(spec, 'volumes').flatMap((volume) => objectsAt(objectAt(volume, 'projected'), 'sources'));
   return sources.some((source) => source['serviceAccountToken'] !== undefined);
@@ -53,7 +53,7 @@ function hasMount(container: JsonObject): boolean {
   return objectsAt(container, 'volumeMounts').some((mount) => mount['mountPath'] === mountPath);
 }
 
-/** Containers that webhooks have added since share the volume. */
+/** Containers that webhooks added since the first invocation share the existing volume. */
 function withToken(spec: JsonObject, newName: () => string): JsonObject {
   const volumes = objectsAt(spec, 'volumes');
   const known = volumes.map((volume) => textAt(volume, 'name')).find((text) => text.startsWith(volumePrefix));

@@ -1,4 +1,4 @@
-/** Where each kind keeps its pod: the object itself, or a template in it. */
+/** The path of the pod template for each kind; empty for a pod. */
 const paths: Readonly<Record<string, readonly string[]>> = {
   pods: [],
   podtemplates: ['template'],

@@ -1,4 +1,4 @@
-/** Pods stay five minutes on a node that fails, unless they say otherwise. */
+/** The DefaultTolerationSeconds plugin: by default, pods tolerate a not-ready or unreachable node for five minutes. */
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 
@@ -14,7 +14,7 @@ export function withNodeTolerations(pod: KubeObject): KubeObject {
   return added.length === 0 ? pod : { ...pod, spec: { ...spec, tolerations: [...given, ...added] } };
 }
 
-/** Without a key or effect, a toleration means all of them. */
+/** Without a key or effect, a toleration matches all of them. */
 function tolerates(toleration: JsonObject, key: string): boolean {
   return ['', key].includes(textAt(toleration, 'key')) && ['', effect].includes(textAt(toleration, 'effect'));
 }

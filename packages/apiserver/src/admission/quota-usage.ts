@@ -29,7 +29,7 @@ export function usageOf(resource: string, object: KubeObject): Amounts {
   return usage;
 }
 
-/** A pod that has ended uses nothing but its place in the store. */
+/** A terminated pod counts only for `count/pods`. */
 function addPod(usage: Map<string, QuantityValue>, pod: KubeObject): void {
   if (['Succeeded', 'Failed'].includes(textAt(objectAt(pod, 'status'), 'phase'))) return;
   usage.set('pods', one);
@@ -39,7 +39,7 @@ function addPod(usage: Map<string, QuantityValue>, pod: KubeObject): void {
   }
 }
 
-/** Requests count under the bare name, too, except those of other vendors' resources. */
+/** Requests count under the bare name, too, except those of extended resources. */
 function containerUsage(requests: Amounts, limits: Amounts): Amounts {
   const usage = new Map<string, QuantityValue>();
   for (const [name, amount] of requests) {
@@ -78,8 +78,8 @@ const podNames = new Set([
   ...computed.flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
 ]);
 
-/** Whether a quota for `name` is about objects of this resource. */
-export function isAbout(resource: string, name: string): boolean {
+/** Whether a quota for `name` covers objects of this resource. */
+export function coversResource(resource: string, name: string): boolean {
   if (name === `count/${resource}`) return true;
   switch (resource) {
     case 'pods':
@@ -93,7 +93,10 @@ export function isAbout(resource: string, name: string): boolean {
   }
 }
 
-/** What quotas of CPU or memory want to see in every container, unless the pod speaks for all: `requests.cpu for: main`. */
+/**
+ * Lists containers that lack a CPU or memory amount required by the quota, unless the pod sets pod-level resources:
+ * `requests.cpu for: main`.
+ */
 export function missingAmounts(pod: KubeObject, names: readonly string[]): string {
   const wanted = names.filter((name) => /^((requests|limits)\.)?(cpu|memory)$/.test(name)).toSorted();
   const spec = objectAt(pod, 'spec');

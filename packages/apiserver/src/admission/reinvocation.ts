@@ -1,12 +1,12 @@
 /**
- * A plugin that changes an object is asked a second time when others have changed it since: the server's own plugins,
- * and those webhooks and policies whose `reinvocationPolicy` is `IfNeeded`. There is no third time.
+ * A mutating plugin is invoked a second time if another has changed the object since. This applies to the built-in
+ * plugins, and those webhooks and policies whose `reinvocationPolicy` is `IfNeeded`. There is no third pass.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#reinvocation-policy
  */
 export class Reinvocation {
-  /** Asked since the object has last changed, and willing to be asked again. */
-  readonly #asked = new Set<string>();
+  /** Invoked since the last change of the object, and eligible for reinvocation. */
+  readonly #invoked = new Set<string>();
   readonly #due = new Set<string>();
   #isNeeded = false;
   #isSecond = false;
@@ -20,20 +20,20 @@ export class Reinvocation {
     this.#isSecond = true;
   }
 
-  /** In the second round no one is asked for the first time. */
-  mayAsk(id: string): boolean {
+  /** The second pass only reinvokes; it invokes no plugin for the first time. */
+  mayInvoke(id: string): boolean {
     return !this.#isSecond || this.#due.has(id);
   }
 
-  /** `id` has been asked; `policy` is its `reinvocationPolicy`. */
-  asked(id: string, { changed, policy }: { readonly changed: boolean; readonly policy: unknown }): void {
+  /** Records that `id` was invoked; `policy` is its `reinvocationPolicy`. */
+  invoked(id: string, { changed, policy }: { readonly changed: boolean; readonly policy: unknown }): void {
     if (changed) this.changed();
-    if (policy === 'IfNeeded') this.#asked.add(id);
+    if (policy === 'IfNeeded') this.#invoked.add(id);
   }
 
   changed(): void {
     this.#isNeeded = true;
-    for (const id of this.#asked) this.#due.add(id);
-    this.#asked.clear();
+    for (const id of this.#invoked) this.#due.add(id);
+    this.#invoked.clear();
   }
 }

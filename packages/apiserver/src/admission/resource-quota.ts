@@ -1,6 +1,6 @@
 /**
- * ResourceQuota: refuses what would use more than a quota of the namespace leaves, and counts what is let in. Quotas take
- * effect when their status says what there is; a controller fills it in.
+ * The ResourceQuota plugin: rejects writes that would exceed a quota, and charges those it admits. A quota takes effect
+ * once the quota controller has filled in its status.
  */
 import { compareQuantities, formatQuantity } from '@k8sop/builders/quantity';
 import type { ApiCore } from '../rest/api-core.ts';
@@ -11,38 +11,40 @@ import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt } from '../store/read-member.ts';
 import type { StoreEntry } from '../store/store-entry.ts';
 import { type Amounts, amountsOf, sum, toJson } from '../schema/builtin/pod/pod-totals.ts';
-import { isAbout, isInScope, missingAmounts, usageOf } from './quota-usage.ts';
+import { coversResource, isInScope, missingAmounts, usageOf } from './quota-usage.ts';
 
 /**
- * @returns What to do once the object is stored; `undefined` when no quota counts it.
- * @throws StatusError 403 naming the first quota that has too little left.
+ * @returns A callback to run once the object is stored; `undefined` when no quota counts it.
+ * @throws StatusError 403 naming the first quota that would be exceeded.
  */
 export function reserveQuota({ served, object, old }: ObjectRequest, { store }: ApiCore): (() => void) | undefined {
   const quotas = store.collection('resourcequotas');
   const name = served.qualifiedName;
   if (quotas.size === 0) return undefined;
-  const refuse = (detail: string): Error => forbidden(served.info, object.metadata.name, detail);
+  const deny = (detail: string): Error => forbidden(served.info, object.metadata.name, detail);
   const added = usageAdded(name, object, old);
   const counted: { readonly entry: StoreEntry; readonly used: Amounts }[] = [];
   quotas.forEach(object.metadata.namespace, (entry) => {
     const { hard, used } = objectAt(entry.object, 'status') as { hard?: JsonObject; used?: JsonObject };
-    const names = Object.keys(hard ?? {}).filter((one) => isAbout(name, one));
+    const names = Object.keys(hard ?? {}).filter((one) => coversResource(name, one));
     if (names.length === 0 || !isInScope(name, object, entry.object)) return;
     const quota = entry.object.metadata.name ?? '';
     const missing = name === 'pods' ? missingAmounts(object, names) : '';
-    if (missing !== '') throw refuse(`failed quota: ${quota}: must specify ${missing}`);
+    if (missing !== '') throw deny(`failed quota: ${quota}: must specify ${missing}`);
     const unknown = names.filter((one) => used?.[one] === undefined).toSorted();
-    if (unknown.length > 0) throw refuse(`status unknown for quota: ${quota}, resources: ${unknown.join(',')}`);
-    const asked: Amounts = new Map([...added].filter(([one]) => names.includes(one)));
-    if (asked.size === 0) return;
+    if (unknown.length > 0) throw deny(`status unknown for quota: ${quota}, resources: ${unknown.join(',')}`);
+    const requested: Amounts = new Map([...added].filter(([one]) => names.includes(one)));
+    if (requested.size === 0) return;
     const before = amountsOf(used ?? {});
-    const after = sum(before, asked);
+    const after = sum(before, requested);
     const limits = amountsOf(hard ?? {});
-    const over = [...asked.keys()].filter((one) => compareQuantities(amountOf(after, one), amountOf(limits, one)) > 0);
+    const over = [...requested.keys()].filter(
+      (one) => compareQuantities(amountOf(after, one), amountOf(limits, one)) > 0,
+    );
     if (over.length > 0) {
       const list = (amounts: Amounts): string => show(amounts, over);
-      const detail = `requested: ${list(asked)}, used: ${list(before)}, limited: ${list(limits)}`;
-      throw refuse(`exceeded quota: ${quota}, ${detail}`);
+      const detail = `requested: ${list(requested)}, used: ${list(before)}, limited: ${list(limits)}`;
+      throw deny(`exceeded quota: ${quota}, ${detail}`);
     }
     counted.push({ entry, used: after });
   });
@@ -55,7 +57,7 @@ export function reserveQuota({ served, object, old }: ObjectRequest, { store }: 
   };
 }
 
-/** What the object uses beyond its earlier state. */
+/** The usage that the write adds. */
 function usageAdded(resource: string, object: KubeObject, old: KubeObject | undefined): Amounts {
   const now = usageOf(resource, object);
   const before = old === undefined ? new Map() : usageOf(resource, old);

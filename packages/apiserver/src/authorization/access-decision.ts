@@ -1,8 +1,8 @@
-/** The answer to whether a user may do something. */
+/** An authorization decision. */
 export interface AccessDecision {
   readonly allowed: boolean;
-  /** Refused by a rule that was set for this user, which no other way around helps. */
+  /** Explicitly denied by a rule for this user; no other authorizer can allow it. */
   readonly denied?: boolean;
-  /** Why, in Kubernetes' words; made only for those who ask. */
+  /** The reason in Kubernetes' wording, computed on demand. */
   readonly reason?: () => string;
 }

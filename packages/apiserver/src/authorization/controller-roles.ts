@@ -1,4 +1,7 @@
-/** What each controller of a cluster may do. Its account in `kube-system` has the name that follows `system:controller:`. */
+/**
+ * The RBAC rules of the built-in controllers. Each controller's service account in `kube-system` has the name that
+ * follows `system:controller:`.
+ */
 import type { JsonObject } from '../store/kube-object.ts';
 import { allow, read, recordEvents } from './rule-text.ts';
 

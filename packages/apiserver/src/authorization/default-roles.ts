@@ -1,5 +1,5 @@
 /**
- * The ClusterRoles of every cluster for people and its own components, and whom they are bound to.
+ * The default ClusterRoles for users and components, and their bindings.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#default-roles-and-role-bindings
  */
@@ -8,9 +8,9 @@ import { allow, allowUrls, read, recordEvents, write } from './rule-text.ts';
 
 export interface DefaultRole {
   readonly rules?: readonly JsonObject[];
-  /** The role is the sum of those that are labelled for it. */
+  /** The role aggregates the roles that are labelled for it. */
   readonly aggregates?: 'admin' | 'edit' | 'view';
-  /** The role is part of that one. */
+  /** The role is aggregated into that one. */
   readonly partOf?: 'admin' | 'edit' | 'view';
 }
 

@@ -1,6 +1,6 @@
 /**
- * Users who write roles and bindings can't give others more than they have themselves, unless a role of theirs lets them
- * `escalate` or `bind`.
+ * Privilege escalation prevention: users can't grant permissions that they don't have, unless they have the `escalate`
+ * or `bind` verb.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#privilege-escalation-prevention-and-bootstrapping
  */
@@ -27,33 +27,35 @@ export interface Grant {
   readonly resource: ResourceName;
   readonly object: KubeObject;
   readonly old: KubeObject | undefined;
-  /** Who writes; the server itself may give everything. */
+  /** The requesting user; undefined for the server itself, which may grant anything. */
   readonly user: UserInfo | undefined;
 }
 
-/** @throws StatusError 403 for rights that the writer doesn't have, 404 for a binding of a role that doesn't exist. */
+/**
+ * @throws StatusError 403 for permissions that the user doesn't have, 404 for a binding of a role that doesn't exist.
+ */
 export function checkGrant(authorizer: Authorizer, { resource, object, old, user }: Grant): void {
   const { roles } = authorizer;
   if (resource.group !== group || roles === undefined || user === undefined) return;
   if (user.groups.includes('system:masters') || (old !== undefined && changesOnlyOwnership(object, old))) return;
   const { name, namespace } = object.metadata;
-  const refuse = (detail: string): Error => forbidden(resource, name, detail);
+  const deny = (detail: string): Error => forbidden(resource, name, detail);
   const isBinding = resource.plural.endsWith('bindings');
   const target = { namespace, name: old === undefined ? undefined : name };
-  const mayGive = isBinding
+  const mayGrant = isBinding
     ? mayBind(authorizer, user, object)
     : authorizer.allows(user, resourceAccess('escalate', group, resource.plural, target));
-  if (mayGive) return;
+  if (mayGrant) return;
   const held = roles.heldRules(user, namespace).rules;
   const isAggregated = isJsonObject(object['aggregationRule']) || isJsonObject(old?.['aggregationRule']);
   if (isAggregated && uncovered(held, everything).length > 0) {
-    throw refuse('must have cluster-admin privileges to use the aggregationRule');
+    throw deny('must have cluster-admin privileges to use the aggregationRule');
   }
   const missing = uncovered(held, isBinding ? boundRules(roles, object) : rulesOf(object));
   if (missing.length === 0) return;
   const groups = user.groups.map((one) => JSON.stringify(one)).join(' ');
   const who = `user ${JSON.stringify(user.name)} (groups=[${groups}])`;
-  throw refuse(`${who} is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}`);
+  throw deny(`${who} is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}`);
 }
 
 function mayBind(authorizer: Authorizer, user: UserInfo, binding: KubeObject): boolean {
@@ -70,7 +72,7 @@ function boundRules(roles: RoleAuthorizer, binding: KubeObject): readonly Policy
   return rules;
 }
 
-/** Garbage collection changes owners and finalizers, which grant no rights. */
+/** Garbage collection changes owners and finalizers, which grant no permissions. */
 function changesOnlyOwnership(object: KubeObject, old: KubeObject): boolean {
   const rest = ({ metadata, ...content }: KubeObject): KubeObject => {
     const { ownerReferences: _, finalizers: __, managedFields: ___, resourceVersion: ____, ...kept } = metadata;

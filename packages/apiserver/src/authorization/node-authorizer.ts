@@ -1,5 +1,5 @@
 /**
- * What the kubelet of a node may do: the rules of `system:node`, but of Secrets, ConfigMaps and claims only those that pods
+ * The Node authorizer: a kubelet has the rules of `system:node`, limited to the Secrets, ConfigMaps and PVCs that pods
  * on this node use.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/node/
@@ -16,7 +16,7 @@ import { type AccessRequest, readRule, ruleAllows } from './policy-rule.ts';
 const userPrefix = 'system:node:';
 const rules = (defaultRoles['system:node']?.rules ?? []).map(readRule);
 
-/** Under which names a pod refers to an object of each kind, wherever it does. */
+/** The fields through which a pod refers to an object of each kind, at any depth. */
 const references: Readonly<Record<string, readonly (readonly [field: string, name: string])[]>> = {
   secrets: [
     ['secret', 'secretName'],

@@ -2,7 +2,7 @@
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectsAt, textsAt } from '../store/read-member.ts';
 
-/** Absent lists are empty; `*` stands for everything. */
+/** Absent lists are empty; `*` matches everything. */
 export interface PolicyRule {
   readonly verbs: readonly string[];
   readonly apiGroups: readonly string[];
@@ -11,7 +11,7 @@ export interface PolicyRule {
   readonly nonResourceURLs: readonly string[];
 }
 
-/** What a rule is asked about. */
+/** The request attributes that a rule is matched against. */
 export interface AccessRequest {
   readonly verb: string;
   readonly isResource: boolean;
@@ -23,7 +23,7 @@ export interface AccessRequest {
   readonly path: string;
 }
 
-/** A question about a resource that no request asks by itself, such as `escalate` or `impersonate`. */
+/** Attributes for a check that is not a request of its own, such as `escalate` or `impersonate`. */
 export function resourceAccess(
   verb: string,
   group: string,
@@ -78,7 +78,7 @@ function resourceAllowed(allowed: readonly string[], resource: string, subresour
   return includes(allowed, `${resource}/${subresource}`) || allowed.includes(`*/${subresource}`);
 }
 
-/** A trailing `*` stands for any ending. */
+/** A trailing `*` matches any suffix. */
 export function urlCovers(pattern: string, path: string): boolean {
   return pattern === path || (pattern.endsWith('*') && path.startsWith(pattern.slice(0, -1)));
 }

@@ -1,6 +1,6 @@
 /**
- * Role-based access control: a request is allowed when a rule of a role that binds its user says so. Nodes have their rights
- * without a binding.
+ * Role-based access control: a request is allowed when a rule of a role bound to its user matches. Nodes have their
+ * permissions without a binding.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
@@ -13,7 +13,7 @@ import { type AccessRequest, type PolicyRule, ruleAllows } from './policy-rule.t
 import { NodeAuthorizer } from './node-authorizer.ts';
 import { type BoundSubject, RoleBindings, roleOf } from './role-bindings.ts';
 
-/** What a user may do in a namespace, as far as the roles exist. */
+/** The rules that apply to a user in a namespace, from the roles that exist. */
 export interface HeldRules {
   readonly rules: readonly PolicyRule[];
   /** One for each role that is missing. */
@@ -61,7 +61,7 @@ export class RoleAuthorizer {
     return { rules, errors: [...errors] };
   }
 
-  /** The rules that a binding in the namespace would give; `undefined` when the role doesn't exist. */
+  /** The rules that a binding in the namespace would grant; `undefined` when the role doesn't exist. */
   rulesOfRole(role: JsonObject, namespace: string | undefined): readonly PolicyRule[] | undefined {
     return this.#bindings.rules(role, namespace);
   }

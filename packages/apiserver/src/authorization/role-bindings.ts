@@ -1,6 +1,6 @@
 /**
- * Who has which roles: all bindings by namespace and subject, kept up to date by each change of one, so that a request
- * looks only at the bindings of its user.
+ * An index of all bindings by namespace and subject, updated on every change, so that a request looks only at the
+ * bindings of its user.
  */
 import type { Collection } from '../store/collection.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
@@ -31,7 +31,7 @@ export class RoleBindings {
   readonly #roles: Collection;
   readonly #clusterRoles: Collection;
   readonly #bindings: readonly Collection[];
-  /** By namespace; `''` holds the cluster's. */
+  /** By namespace; `''` holds the ClusterRoleBindings. */
   readonly #scopes = new Map<string, Scope>();
 
   constructor(store: ObjectStore) {
@@ -47,14 +47,14 @@ export class RoleBindings {
     this.resync();
   }
 
-  /** Reads all bindings anew, after the store has taken another state. */
+  /** Rebuilds the index after the store was restored. */
   resync(): void {
     this.#scopes.clear();
     for (const bindings of this.#bindings) bindings.forEach(undefined, (entry) => this.#add(entry));
   }
 
   /**
-   * Visits what binds the user in the whole cluster, then in the namespace, until `visit` returns true.
+   * Visits the user's ClusterRoleBindings, then the RoleBindings in the namespace, until `visit` returns true.
    * @returns whether it did.
    */
   some(user: UserInfo, namespace: string | undefined, visit: (bound: BoundSubject) => boolean): boolean {
@@ -105,7 +105,7 @@ export class RoleBindings {
   }
 }
 
-/** An account without a namespace is one of the binding's own. */
+/** An account without a namespace is in the binding's namespace. */
 function placeOf(
   subject: JsonObject,
   { users, groups }: Scope,
@@ -122,7 +122,7 @@ function someOf(bound: BoundSubjects | undefined, visit: (bound: BoundSubject) =
   return false;
 }
 
-/** The role that a binding gives. */
+/** The binding's `roleRef`. */
 export function roleOf(binding: KubeObject): JsonObject {
   return objectAt(binding, 'roleRef');
 }

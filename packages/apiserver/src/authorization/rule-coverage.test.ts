@@ -5,7 +5,7 @@ import { allow } from './rule-text.ts';
 
 const held = [readRule(allow('get list', 'apps', 'deployments'))];
 
-it('what a role lacks is named by thing, with all its verbs', () => {
+it('lists missing permissions per resource, with all verbs', () => {
   const asked = [
     readRule(allow('get update patch', 'apps', 'deployments')),
     readRule(allow('get', 'apps', 'deployments')),

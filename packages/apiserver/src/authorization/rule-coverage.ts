@@ -1,20 +1,20 @@
-/** Whether some rules allow all that others do, which decides who may give a role to others. */
+/** Whether one set of rules covers another, which decides who may grant a role. */
 import type { PolicyRule } from './policy-rule.ts';
 import { urlCovers } from './policy-rule.ts';
 
 const none: readonly string[] = [];
 
-/** More than any role lacks that people write. The pieces of a rule are a product of its lists, which may be long. */
-const mostPieces = 10_000;
+/** More than any hand-written role needs. A rule expands to the product of its lists, which may be long. */
+const maxPieces = 10_000;
 
-/** What `asked` allows and `held` doesn't, in pieces of one verb and one thing each. */
-export function uncovered(held: readonly PolicyRule[], asked: readonly PolicyRule[]): readonly PolicyRule[] {
+/** The permissions of `requested` that `held` doesn't cover, as rules with one verb and one resource or URL each. */
+export function uncovered(held: readonly PolicyRule[], requested: readonly PolicyRule[]): readonly PolicyRule[] {
   const isHeld = (rule: PolicyRule): boolean => held.some((one) => covers(one, rule));
   const missing: PolicyRule[] = [];
-  for (const rule of asked) {
+  for (const rule of requested) {
     if (isHeld(rule)) continue;
     for (const piece of pieces(rule)) {
-      if (!isHeld(piece) && missing.push(piece) === mostPieces) return missing;
+      if (!isHeld(piece) && missing.push(piece) === maxPieces) return missing;
     }
   }
   return missing;
@@ -40,8 +40,8 @@ function* pieces({ verbs, apiGroups, resources, resourceNames, nonResourceURLs }
 }
 
 function covers(rule: PolicyRule, piece: PolicyRule): boolean {
-  const all = (held: readonly string[], asked: readonly string[]): boolean =>
-    held.includes('*') || asked.every((one) => held.includes(one));
+  const all = (held: readonly string[], requested: readonly string[]): boolean =>
+    held.includes('*') || requested.every((one) => held.includes(one));
   return (
     all(rule.verbs, piece.verbs) &&
     all(rule.apiGroups, piece.apiGroups) &&
@@ -58,9 +58,9 @@ function coversResource(held: readonly string[], resource: string): boolean {
   return slash !== -1 && held.includes(`*${resource.slice(slash)}`);
 }
 
-/** One line for each thing, with all its verbs. */
+/** One line per resource or URL, with all its verbs. */
 export function describeRules(rules: readonly PolicyRule[]): string {
-  const byThing = new Map<string, string[]>();
+  const byTarget = new Map<string, string[]>();
   for (const rule of rules) {
     const parts = [
       part('APIGroups', rule.apiGroups),
@@ -68,15 +68,15 @@ export function describeRules(rules: readonly PolicyRule[]): string {
       part('NonResourceURLs', rule.nonResourceURLs),
       part('ResourceNames', rule.resourceNames),
     ].filter((text) => text !== '');
-    const thing = parts.join(', ');
+    const target = parts.join(', ');
     const isSimple = rule.nonResourceURLs.length === 0;
-    const key = isSimple ? thing : `${thing}, ${rule.verbs.join(' ')}`; // only verbs on resources are put together
-    const verbs = byThing.get(key) ?? [];
-    if (verbs.length === 0) verbs.push(thing);
+    const key = isSimple ? target : `${target}, ${rule.verbs.join(' ')}`; // only verbs on resources are merged
+    const verbs = byTarget.get(key) ?? [];
+    if (verbs.length === 0) verbs.push(target);
     verbs.push(...rule.verbs);
-    byThing.set(key, verbs);
+    byTarget.set(key, verbs);
   }
-  const lines = [...byThing.values()].map(([thing = '', ...verbs]) => `{${thing}, ${part('Verbs', verbs)}}`);
+  const lines = [...byTarget.values()].map(([target = '', ...verbs]) => `{${target}, ${part('Verbs', verbs)}}`);
   return [...new Set(lines)].toSorted().join('\n');
 }
 

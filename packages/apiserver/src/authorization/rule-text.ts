@@ -1,7 +1,7 @@
-/** A short way to write the rules of the default roles: lists are words. */
+/** A shorthand for the rules of the default roles: lists are space-separated strings. */
 import type { JsonObject } from '../store/kube-object.ts';
 
-/** Verbs by what they are for. */
+/** Common verb sets. */
 export const read = 'get list watch';
 export const write = 'create delete deletecollection patch update';
 

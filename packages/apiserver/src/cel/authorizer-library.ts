@@ -1,5 +1,5 @@
 /**
- * Questions about rights in expressions that have an `authorizer`.
+ * Authorization checks in expressions that have an `authorizer`.
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-authorizer-library
  */
@@ -9,8 +9,8 @@ import type { CelType } from './cel-type.ts';
 import { CelOpaque } from './cel-value.ts';
 import { LibraryBuilder } from './overload.ts';
 
-/** What is asked about a resource; empty texts are not set. */
-export interface ResourceQuestion {
+/** The attributes of a resource check; empty strings are unset. */
+export interface ResourceAttributes {
   readonly group: string;
   readonly resource: string;
   readonly subresource: string;
@@ -18,17 +18,17 @@ export interface ResourceQuestion {
   readonly name: string;
 }
 
-export interface Ruling {
+export interface CelDecision {
   readonly allowed: boolean;
   readonly reason: string;
 }
 
-/** Answers for one user. */
-export interface Authority {
-  mayUse(verb: string, question: ResourceQuestion): Ruling;
-  mayVisit(verb: string, path: string): Ruling;
+/** Authorizes one user. */
+export interface CelAuthorizer {
+  checkResource(verb: string, attributes: ResourceAttributes): CelDecision;
+  checkPath(verb: string, path: string): CelDecision;
   /** The same for a ServiceAccount. */
-  ofAccount(namespace: string, name: string): Authority;
+  ofAccount(namespace: string, name: string): CelAuthorizer;
 }
 
 const authorizer = 'kubernetes.authorization.Authorizer';
@@ -40,27 +40,30 @@ const decision = 'kubernetes.authorization.Decision';
 export const authorizerType: CelType = { kind: 'opaque', name: authorizer };
 export const resourceCheckType: CelType = { kind: 'opaque', name: resourceCheck };
 
-export function authorizerValue(authority: Authority): CelOpaque {
-  return new CelOpaque(authorizer, 'authorizer', authority);
+export function authorizerValue(userAuthorizer: CelAuthorizer): CelOpaque {
+  return new CelOpaque(authorizer, 'authorizer', userAuthorizer);
 }
 
 interface ResourceCheck {
-  readonly authority: Authority;
-  readonly question: ResourceQuestion;
+  readonly userAuthorizer: CelAuthorizer;
+  readonly attributes: ResourceAttributes;
 }
 
-export function resourceCheckValue(authority: Authority, question: ResourceQuestion): CelOpaque {
-  return new CelOpaque(resourceCheck, JSON.stringify(question), { authority, question } satisfies ResourceCheck);
+export function resourceCheckValue(userAuthorizer: CelAuthorizer, attributes: ResourceAttributes): CelOpaque {
+  return new CelOpaque(resourceCheck, JSON.stringify(attributes), {
+    userAuthorizer,
+    attributes,
+  } satisfies ResourceCheck);
 }
 
-/** High enough that an expression can ask twice. */
-const asking = { cost: (): number => 350_000 };
+/** High enough to limit an expression to two checks. */
+const checkCost = { cost: (): number => 350_000 };
 
-const authorityOf = ({ content }: CelOpaque): Authority => content as Authority;
-const rulingOf = ({ content }: CelOpaque): Ruling => content as Ruling;
+const authorizerOf = ({ content }: CelOpaque): CelAuthorizer => content as CelAuthorizer;
+const decisionOf = ({ content }: CelOpaque): CelDecision => content as CelDecision;
 
-function ruled(ruling: Ruling): CelOpaque {
-  return new CelOpaque(decision, JSON.stringify(ruling), ruling);
+function decisionValue(result: CelDecision): CelOpaque {
+  return new CelOpaque(decision, JSON.stringify(result), result);
 }
 
 function filled(name: string, text: string): string {
@@ -68,17 +71,17 @@ function filled(name: string, text: string): string {
   return text;
 }
 
-function narrowed(part: keyof ResourceQuestion): (check: CelOpaque, text: string) => CelOpaque {
+function narrowed(part: keyof ResourceAttributes): (check: CelOpaque, text: string) => CelOpaque {
   return ({ content }, text) => {
-    const { authority, question } = content as ResourceCheck;
-    return resourceCheckValue(authority, { ...question, [part]: text });
+    const { userAuthorizer, attributes } = content as ResourceCheck;
+    return resourceCheckValue(userAuthorizer, { ...attributes, [part]: text });
   };
 }
 
 function accountOf(value: CelOpaque, namespace: string, name: string): CelOpaque {
   if (dns1123Subdomain(name).length > 0) throw new CelError('Invalid service account name');
   if (dns1123Label(namespace).length > 0) throw new CelError('Invalid service account namespace');
-  return authorizerValue(authorityOf(value).ofAccount(namespace, name));
+  return authorizerValue(authorizerOf(value).ofAccount(namespace, name));
 }
 
 export const authorizerLibrary: LibraryBuilder = new LibraryBuilder();
@@ -92,30 +95,30 @@ authorizerLibrary
   })
   .define(`[${authorizer}].serviceAccount(string, string): ${authorizer}`, accountOf)
   .define(`[${groupCheck}].resource(string): ${resourceCheck}`, (check: CelOpaque, resource: string) => {
-    const question = { group: check.key, resource: filled('resource', resource), subresource: '' };
-    return resourceCheckValue(authorityOf(check), { ...question, namespace: '', name: '' });
+    const attributes = { group: check.key, resource: filled('resource', resource), subresource: '' };
+    return resourceCheckValue(authorizerOf(check), { ...attributes, namespace: '', name: '' });
   })
   .define(`[${resourceCheck}].subresource(string): ${resourceCheck}`, narrowed('subresource'))
   .define(`[${resourceCheck}].namespace(string): ${resourceCheck}`, narrowed('namespace'))
   .define(`[${resourceCheck}].name(string): ${resourceCheck}`, narrowed('name'))
-  // roles know nothing of selectors
+  // RBAC ignores selectors
   .define(`[${resourceCheck}].fieldSelector(string): ${resourceCheck}`, (check: CelOpaque, _selector: string) => check)
   .define(`[${resourceCheck}].labelSelector(string): ${resourceCheck}`, (check: CelOpaque, _selector: string) => check)
   .define(
     `[${pathCheck}].check(string): ${decision}`,
-    (check: CelOpaque, verb: string) => ruled(authorityOf(check).mayVisit(verb, check.key)),
-    asking,
+    (check: CelOpaque, verb: string) => decisionValue(authorizerOf(check).checkPath(verb, check.key)),
+    checkCost,
   )
   .define(
     `[${resourceCheck}].check(string): ${decision}`,
     ({ content }: CelOpaque, verb: string) => {
-      const { authority, question } = content as ResourceCheck;
-      return ruled(authority.mayUse(verb, question));
+      const { userAuthorizer, attributes } = content as ResourceCheck;
+      return decisionValue(userAuthorizer.checkResource(verb, attributes));
     },
-    asking,
+    checkCost,
   )
-  .define(`[${decision}].allowed(): bool`, (value: CelOpaque) => rulingOf(value).allowed)
-  .define(`[${decision}].reason(): string`, (value: CelOpaque) => rulingOf(value).reason)
+  .define(`[${decision}].allowed(): bool`, (value: CelOpaque) => decisionOf(value).allowed)
+  .define(`[${decision}].reason(): string`, (value: CelOpaque) => decisionOf(value).reason)
   // an authorizer in this process never fails
   .define(`[${decision}].errored(): bool`, (_value: CelOpaque) => false)
   .define(`[${decision}].error(): string`, (_value: CelOpaque) => '');

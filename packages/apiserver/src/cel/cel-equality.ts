@@ -33,7 +33,7 @@ export function listIdentity(list: CelList): ListIdentity | undefined {
   return identities.get(list);
 }
 
-/** @param meter Pays for every ten values visited, so that comparing large structures isn't free. */
+/** @param meter Charged one unit per ten values visited, so that comparing large structures isn't free. */
 export function celEquals(a: CelValue, b: CelValue, meter: CostMeter): boolean {
   if (a === b) return true;
   if (a === null || b === null) return false;
@@ -79,7 +79,7 @@ function mapsEqual(a: CelMap, b: CelMap, meter: CostMeter): boolean {
   return true;
 }
 
-/** What a member of a set or associative list is known by. */
+/** The identity of an item of a set or associative list. */
 export function identityOf(item: CelValue, identity: ListIdentity): string {
   if (identity.kind === 'set' || item === null || !isCelMap(item)) return identityText(item);
   return identity.keys.map((key) => identityText(item.get(key) ?? null)).join('\u0000');
@@ -102,7 +102,9 @@ export function isNumber(value: CelValue): value is CelNumber {
   return typeof value === 'bigint' || typeof value === 'number' || value instanceof CelUint;
 }
 
-/** Negative, zero, positive; NaN when either is not a number. An integer meets a double as the double next to it. */
+/**
+ * Negative, zero, positive; NaN when either is not a number. An integer is compared to a double as the nearest double.
+ */
 function compareNumbers(a: CelNumber, b: CelNumber): number {
   const left = a instanceof CelUint ? a.value : a;
   const right = b instanceof CelUint ? b.value : b;

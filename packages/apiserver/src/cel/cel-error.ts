@@ -1,6 +1,6 @@
 /** How an expression can fail: when it's compiled, when it's evaluated, and when it costs too much. */
 
-/** A problem of the expression's text, at a UTF-16 index of it. */
+/** A problem of the expression's source, at a UTF-16 index of it. */
 export interface CelIssue {
   readonly at: number;
   readonly message: string;

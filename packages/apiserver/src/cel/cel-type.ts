@@ -76,7 +76,7 @@ export function formatType(type: CelType): string {
 /** What type parameters stand for in one call. */
 export type Bindings = Map<string, CelType>;
 
-/** Whether a value of type `given` may stand where `wanted` is declared; binds type parameters on the way. */
+/** Whether a value of type `given` is assignable where `wanted` is declared; binds type parameters on the way. */
 export function accepts(wanted: CelType, given: CelType, bindings: Bindings): boolean {
   if (wanted.kind === 'param') return bind(wanted.name, given, bindings);
   if (isLoose(wanted) || isLoose(given)) return true;

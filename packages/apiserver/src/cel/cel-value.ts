@@ -1,6 +1,6 @@
 /**
- * Values of the Common Expression Language. Integers are `bigint`, doubles are `number`; text, booleans, null, bytes, lists
- * and maps are JavaScript's own; objects of a schema are maps from CEL names to values.
+ * Values of the Common Expression Language. Integers are `bigint`, doubles are `number`; strings, booleans, null,
+ * bytes, lists and maps are JavaScript's own; objects of a schema are maps from CEL names to values.
  *
  * @see https://github.com/google/cel-spec/blob/master/doc/langdef.md#values
  */
@@ -56,7 +56,7 @@ export class CelOptional {
   }
 }
 
-/** A type as a value, as `type(x)` answers it. */
+/** A type as a value, as `type(x)` returns it. */
 export class CelTypeName {
   readonly name: string;
   constructor(name: string) {
@@ -64,7 +64,7 @@ export class CelTypeName {
   }
 }
 
-/** A structure that an expression made: `Object.spec{replicas: 3}`. */
+/** A struct that an expression constructed: `Object.spec{replicas: 3}`. */
 export class CelStruct {
   readonly type: string;
   readonly fields: ReadonlyMap<string, CelValue>;
@@ -114,7 +114,7 @@ function objectTypeName(value: Exclude<CelValue, null | boolean | bigint | numbe
   return isCelList(value) ? 'list' : 'map';
 }
 
-/** What `size()` answers; 1 for everything that has no size. */
+/** The result of `size()`; 1 for everything that has no size. */
 export function sizeOf(value: CelValue): number {
   if (typeof value === 'string') return textLength(value);
   if (value instanceof Uint8Array || isCelList(value)) return value.length;

@@ -33,7 +33,7 @@ import { literalProblem } from './literal-arguments.ts';
 import type { Overload } from './overload.ts';
 import { reservedWords } from './tokenize.ts';
 
-/** A checked call: the overloads its arguments may meet at run time, and the arguments, receiver first. */
+/** A checked call: the overloads its arguments may match at run time, and the arguments, receiver first. */
 export interface ResolvedCall {
   readonly overloads: readonly Overload[];
   readonly args: readonly Expression[];
@@ -81,7 +81,7 @@ class Checker {
   }
 
   check(node: Expression): CelType {
-    // the list of a sortBy stands in two places
+    // the list of a sortBy appears twice in the tree
     const type = this.types.get(node) ?? this.#infer(node);
     this.types.set(node, type);
     return type;

@@ -1,4 +1,4 @@
-/** From the text of an expression to a function of its variables. */
+/** Compiles the source of an expression to a function of its variables. */
 import { CelCompileError } from './cel-error.ts';
 import { type CelType, dynType } from './cel-type.ts';
 import type { CelValue } from './cel-value.ts';

@@ -1,14 +1,15 @@
 /**
- * One rule of `x-kubernetes-validations`, compiled against the schema that it stands in.
+ * One rule of `x-kubernetes-validations`, compiled against the schema that contains it.
  *
- * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation-rules
+ * @see
+ * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation-rules
  */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import type { CelType } from './cel-type.ts';
 import { compileProgram, type Program } from './compile-program.ts';
 import { estimateCost } from './estimate-cost.ts';
 
-/** A rule as its schema states it. */
+/** A rule as written in its schema. */
 export interface RuleText {
   readonly rule: string;
   readonly message: string;

@@ -1,5 +1,5 @@
 /**
- * The most an expression can cost, given how large its schema lets values become. Kubernetes refuses definitions whose rules
+ * The most an expression can cost, given how large its schema lets values become. Kubernetes rejects CRDs whose rules
  * could cost too much.
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#resource-constraints
@@ -139,7 +139,7 @@ class Estimator {
     return sizeOfType(this.#checked.types.get(node));
   }
 
-  /** Kubernetes knows the length of texts only in a list that is a field; in every other one they can be of any. */
+  /** Kubernetes knows the length of string items only if the list is a field; otherwise it is unbounded. */
   #itemSize(node: Expression): number {
     const type = this.#checked.types.get(node);
     if (type?.kind !== 'list' || (type.item.kind !== 'string' && type.item.kind !== 'bytes')) return 0;
@@ -169,7 +169,7 @@ const unbounded: ReadonlySet<CelType['kind']> = new Set([
 
 function priceOf({ cost }: Overload, sizes: Sizes): number {
   const price = cost === undefined ? 1 : cost(sizes);
-  // zero times infinity: an empty text cannot be expensive
+  // zero times infinity: an empty string cannot be expensive
   return Number.isNaN(price) ? 0 : price;
 }
 

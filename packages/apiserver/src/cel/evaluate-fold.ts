@@ -1,4 +1,4 @@
-/** The loops that macros stand for. Prices are those of the comprehensions that cel-go expands them to. */
+/** The loops that macros expand to. Costs are those of cel-go's comprehensions. */
 import { CelError, noSuchOverload } from './cel-error.ts';
 import { type CelKey, type CelMap, type CelValue, isCelList, isCelMap } from './cel-value.ts';
 import { type Scope, type Step, type StepCompiler, truth } from './step.ts';
@@ -30,7 +30,7 @@ export function compileFold(node: Fold, compiler: StepCompiler): Step {
   });
 }
 
-/** Calls `visit` for each element, with its variables set; stops when it answers `false`. */
+/** Calls `visit` for each element, with its variables set; stops when it returns `false`. */
 function forEach(
   { node, slots }: CompiledFold,
   range: CelValue,
@@ -56,7 +56,7 @@ function forEach(
 
 type Runner = (fold: CompiledFold, range: CelValue, scope: Scope) => CelValue;
 
-/** `all` and `exists`: an element that decides wins over errors of others. */
+/** `all` and `exists`: a decisive element short-circuits, even if others fail. */
 function quantify(decisive: boolean): Runner {
   return (fold, range, scope) => {
     let problem: CelError | undefined;

@@ -1,5 +1,5 @@
 /**
- * Turns a checked expression into a function. Every step pays the meter, by Kubernetes' prices.
+ * Turns a checked expression into a function. Every step charges the meter with Kubernetes' costs.
  *
  * @see https://github.com/google/cel-spec/blob/master/doc/langdef.md#evaluation
  */
@@ -123,7 +123,7 @@ class Compiler implements StepCompiler {
     return compileCall(node, this);
   }
 
-  /** Either operand alone may decide; only if neither does, an error counts, and the first one is told. */
+  /** Either operand alone may decide; only if neither does, an error counts, and the first one is thrown. */
   #logic({ args }: Call, decisive: boolean): Step {
     const steps = args.map((argument) => this.compile(argument));
     return (scope) => {

@@ -2,7 +2,7 @@
 import type { CelValue } from './cel-value.ts';
 
 interface Node {
-  /** Where in the text a problem of this node is reported: the operator, the dot, the opening bracket. */
+  /** Where in the source a problem of this node is reported: the operator, the dot, the opening bracket. */
   readonly at: number;
 }
 
@@ -65,7 +65,7 @@ export interface Fold extends Node {
   readonly variables: readonly string[];
   /** The predicate, or the filter of a transformation. */
   readonly condition: Expression | undefined;
-  /** What a transformation makes of an element. */
+  /** The result of a transformation for one element. */
   readonly result: Expression | undefined;
 }
 

@@ -41,7 +41,7 @@ function evaluate(source: string): CelValue {
 
 const holds = (...rules: string[]): [string][] => rules.map((rule) => [rule]);
 
-describe('expressions that hold', () => {
+describe('expressions that evaluate to true', () => {
   it.each(
     holds(
       '1 + 2 * 3 == 7',
@@ -158,7 +158,7 @@ describe('libraries', () => {
   )('%s', (rule) => expect(evaluate(rule)).toBe(true));
 });
 
-describe('problems at run time', () => {
+describe('run-time errors', () => {
   it.each([
     ['1 / 0 == 1', 'division by zero'],
     ['1 % 0 == 1', 'modulus by zero'],
@@ -186,7 +186,7 @@ describe('problems at run time', () => {
   ])('%s: %s', (rule, message) => expect(() => evaluate(rule)).toThrow(message));
 });
 
-describe('problems of the text, in cel-go words', () => {
+describe("compile errors, in cel-go's wording", () => {
   it.each([
     ['self.nope > 1', "<input>:1:5: undefined field 'nope'\n | self.nope > 1\n | ....^"],
     ['size(', "<input>:1:6: Syntax error: mismatched input '<EOF>' expecting {'[', '{', '(', ')', '.', '-', '!'"],
@@ -208,7 +208,7 @@ describe('problems of the text, in cel-go words', () => {
     ['x'.repeat(100_001), 'expression code point size exceeds limit: size: 100001, limit 100000'],
   ])('%s', (source, message) => expect(() => evaluate(source)).toThrow(message));
 
-  it('counts lines and shows the one concerned', () => {
+  it('reports the line number and shows that line', () => {
     expect(() => evaluate('self.replicas > 1 &&\n  self.nope > 1')).toThrow(
       "<input>:2:7: undefined field 'nope'\n |   self.nope > 1\n | ......^",
     );

@@ -1,4 +1,4 @@
-/** `fieldPath` of a rule: names of fields below the rule's schema, as `.a.b` or `['a']['b']`, never into lists. */
+/** `fieldPath` of a rule: names of fields below the rule's schema, as `.a.b` or `['a']['b']`, without list indexes. */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 
 const step = /^(?:\.([^.[\]]+)|\['((?:\\.|[^'\\])*)'\])/;
@@ -9,7 +9,7 @@ export interface FieldAt {
   readonly schema: JsonObject;
 }
 
-/** `undefined` when the path leads nowhere. */
+/** `undefined` when the schema has no such field. */
 export function resolveFieldPath(path: string, schema: JsonObject): FieldAt | undefined {
   let rest = path;
   let at: JsonObject = schema;

@@ -1,6 +1,6 @@
 /**
- * What a loop costs besides its range, condition and result. cel-go writes macros as comprehensions; these are the prices
- * of the parts that it adds: the accumulator's start, the loop's own condition, the step around the predicate.
+ * What a loop costs besides its range, condition and result. cel-go writes macros as comprehensions; these are the
+ * costs of the parts that it adds: the accumulator's start, the loop's own condition, the step around the predicate.
  */
 import type { Fold } from './expression.ts';
 

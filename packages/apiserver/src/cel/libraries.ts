@@ -1,4 +1,4 @@
-/** All functions a rule can call, by name and manner of call. */
+/** All functions a rule can call, by name and call style (global or member). */
 import { authorizerLibrary } from './authorizer-library.ts';
 import { comparisonLibrary } from './comparison-library.ts';
 import { formatLibrary } from './format-library.ts';
@@ -38,7 +38,7 @@ export function overloadsOf(name: string, isMember: boolean): readonly Overload[
   return byName.get(`${isMember ? '.' : ''}${name}`) ?? [];
 }
 
-/** The overloads of a name in whichever manner it's called; none for unknown names. */
+/** Whether a function of this name exists, in either call style. */
 export function isFunction(name: string): boolean {
   return byName.has(name) || byName.has(`.${name}`);
 }

@@ -11,11 +11,11 @@ import { LibraryBuilder, type Sizes } from './overload.ts';
 
 export const listExtension: LibraryBuilder = new LibraryBuilder();
 
-/** A call that makes a list. */
+/** The cost of a call that creates a list. */
 const newList = 11;
 const sameSize = (sizes: Sizes): number => sizes.size(0);
 const linear = { cost: (sizes: Sizes): number => newList + sizes.size(0), resultSize: sameSize };
-/** Each item may meet every other. */
+/** Each item may be compared with every other. */
 const quadratic = { cost: (sizes: Sizes): number => newList + 2 * sizes.size(0) ** 2, resultSize: sameSize };
 
 listExtension
@@ -57,7 +57,7 @@ function flatten(list: CelList, depth: bigint, meter: CostMeter): CelList {
   return list.flatMap((item) => (depth > 0n && isCelList(item) ? flatten(item, depth - 1n, meter) : [item]));
 }
 
-/** Paid for before it's made, so that no number of items can exhaust the memory. */
+/** Charged before the list is allocated, so that a large count can't exhaust memory. */
 function range(end: bigint, meter: CostMeter): CelList {
   const length = end < 0n ? 0 : Number(end);
   meter.spend(newList + length);

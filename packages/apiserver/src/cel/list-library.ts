@@ -13,7 +13,7 @@ import { LibraryBuilder, perCharacter, type Sizes } from './overload.ts';
 
 export const listLibrary: LibraryBuilder = new LibraryBuilder();
 
-/** One per item, and the traversal of its text. */
+/** One per item, and the traversal of its string. */
 const perItem = { cost: (sizes: Sizes): number => sizes.size(0) * (1 + Math.ceil(sizes.item(0) * perCharacter)) };
 const product = { cost: (sizes: Sizes): number => sizes.size(0) * sizes.size(1) };
 

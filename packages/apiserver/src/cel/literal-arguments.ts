@@ -1,4 +1,7 @@
-/** Literals that can never work: `matches('(')`, `find('(')`, `duration('1x')`, `timestamp('noon')`. Refused when a rule is compiled. */
+/**
+ * Literals that can never work: `matches('(')`, `find('(')`, `duration('1x')`, `timestamp('noon')`. Rejected when a
+ * rule is compiled.
+ */
 import type { CelIssue } from './cel-error.ts';
 import type { Expression } from './expression.ts';
 import { compileExpression } from './regular-expression.ts';

@@ -1,4 +1,4 @@
-/** Which calls are macros: their first arguments name variables instead of being evaluated. */
+/** Macro expansion. Macros are calls in which the first arguments name variables instead of being evaluated. */
 import type { CelIssue } from './cel-error.ts';
 import type { Expression, Fold, FoldMacro } from './expression.ts';
 
@@ -9,7 +9,7 @@ interface MacroCall {
   readonly at: number;
 }
 
-/** The macro that a call stands for, or `undefined` for an ordinary call. */
+/** The macro that a call expands to, or `undefined` for an ordinary call. */
 export function expandMacro(call: MacroCall, issues: CelIssue[]): Expression | undefined {
   const { name, target, args, at } = call;
   if (target === undefined)

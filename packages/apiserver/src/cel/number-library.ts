@@ -1,4 +1,4 @@
-/** Arithmetic and conversions between numbers, text and time. Integers never wrap around: overflow is an error. */
+/** Arithmetic and conversions between numbers, strings and times. Integers never wrap around: overflow is an error. */
 import { CelError } from './cel-error.ts';
 import { CelDuration, type CelTimestamp, CelUint, type CelValue } from './cel-value.ts';
 import { LibraryBuilder, traversal } from './overload.ts';
@@ -37,7 +37,9 @@ export function checkedDuration(nanos: bigint): CelDuration {
   return new CelDuration(checkedInt(nanos));
 }
 
-/** A double as an integer, towards zero; doubles beside the bounds are refused, since they may have been rounded to them. */
+/**
+ * A double as an integer, towards zero; doubles at the bounds are rejected, since they may have been rounded to them.
+ */
 function truncated(value: number, low: bigint, high: bigint): bigint {
   if (!(value > Number(low) && value < Number(high))) throw new CelError('integer overflow');
   return BigInt(Math.trunc(value));
@@ -140,7 +142,7 @@ function truth(text: string): boolean {
   throw new CelError(`type conversion error from 'string' to 'bool'`);
 }
 
-/** The shortest text that reads back equal; with an exponent below 1e-4 and from a million on, as Go's `%g`. */
+/** The shortest string that round-trips; with an exponent below 1e-4 and from a million on, as Go's `%g`. */
 export function formatDouble(value: number): string {
   if (value === Number.POSITIVE_INFINITY) return '+Inf';
   if (value === Number.NEGATIVE_INFINITY) return '-Inf';

@@ -10,7 +10,7 @@ import type { CostMeter } from './cost-meter.ts';
 export interface Sizes {
   /** Characters, bytes, items or entries; 1 for values without size. */
   size(index: number): number;
-  /** The size of one item of a list argument, where items are text; 0 elsewhere. */
+  /** The size of one item of a list argument, where items are strings; 0 elsewhere. */
   item(index: number): number;
 }
 
@@ -28,15 +28,15 @@ export interface Overload extends CostModel {
   /** Receiver first. */
   readonly params: readonly CelType[];
   readonly result: CelType;
-  /** `meter` pays for work that the cost model doesn't see. */
+  /** `meter` is charged for work that the cost model doesn't see. */
   readonly call: (args: readonly CelValue[], meter: CostMeter) => CelValue;
 }
 
-/** Traversing a text costs a tenth per character, an expression of a pattern a quarter per character. */
+/** Traversing a string costs a tenth per character, an expression of a pattern a quarter per character. */
 export const perCharacter = 0.1;
 export const perPatternCharacter = 0.25;
 
-/** The cost of walking through the text at `index` once. */
+/** The cost of traversing the string at `index` once. */
 export function traversal(index: number, factor: number = perCharacter): (sizes: Sizes) => number {
   return (sizes) => Math.ceil(sizes.size(index) * factor);
 }

@@ -1,7 +1,7 @@
 /**
  * Parses an expression by recursive descent.
  *
- * Guarantees: text and nesting are bounded, so that no expression can exhaust the stack; long chains of `&&` and `||`
+ * Guarantees: length and nesting are bounded, so that no expression can exhaust the stack; long chains of `&&` and `||`
  * become balanced trees and don't count as nesting.
  */
 import { CelCompileError, type CelIssue } from './cel-error.ts';

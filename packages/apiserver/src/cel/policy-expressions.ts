@@ -7,7 +7,7 @@ import { objectsAt, textAt } from '../store/read-member.ts';
 import { boolType, type CelType, dynType } from './cel-type.ts';
 import {
   compileForRequest,
-  type ExpressionSurroundings,
+  type ExpressionEnvironment,
   type ObjectTypes,
   type RequestExpression,
 } from './request-expression.ts';
@@ -17,7 +17,7 @@ export interface PolicyVariable {
   readonly expression: RequestExpression;
 }
 
-/** Where an expression stands; each place wants a type of its own. */
+/** Where an expression is used, which determines its result type. */
 export type ExpressionRole = 'validation' | 'message' | 'auditAnnotation' | 'applyConfiguration' | 'jsonPatch';
 
 const text: CelType = { kind: 'string' };
@@ -31,7 +31,7 @@ const resultsOf: Readonly<Record<ExpressionRole, readonly CelType[]>> = {
 
 export class PolicyExpressions {
   readonly variables: readonly PolicyVariable[];
-  readonly #surroundings: ExpressionSurroundings;
+  readonly #environment: ExpressionEnvironment;
 
   /** `types` says what the objects are; without it, any expression about them compiles. */
   constructor(spec: JsonObject, types: ObjectTypes = {}) {
@@ -45,13 +45,13 @@ export class PolicyExpressions {
       fields.set(name, expression.compiled.ok ? expression.compiled.result : dynType);
       return { name, expression };
     });
-    this.#surroundings = isMutating || fields.size > 0 ? { ...base, variables } : base;
+    this.#environment = isMutating || fields.size > 0 ? { ...base, variables } : base;
   }
 
-  /** Without a role, the expression may answer anything. */
+  /** Without a role, the expression may return anything. */
   compile(source: string, role?: ExpressionRole): RequestExpression {
-    // a message is made for a refusal that has been decided
+    // a message expression runs after the denial is decided
     const authorizer = role !== 'message';
-    return compileForRequest(source, role === undefined ? [] : resultsOf[role], { ...this.#surroundings, authorizer });
+    return compileForRequest(source, role === undefined ? [] : resultsOf[role], { ...this.#environment, authorizer });
   }
 }

@@ -1,4 +1,4 @@
-/** Text in double quotes, escaped as CEL's literals are. */
+/** A string in double quotes, escaped as CEL's literals are. */
 const escapes: Readonly<Record<string, string>> = {
   '\u0007': String.raw`\a`,
   '\b': String.raw`\b`,

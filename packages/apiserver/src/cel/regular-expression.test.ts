@@ -23,7 +23,7 @@ describe('regular expressions', () => {
     [`(${'abcdefghij'.repeat(10)}){900}`, 'expression too large'],
     ['x'.repeat(30_000), 'expression too large'],
     ['((a{100}){100}){100}', 'invalid repeat count'],
-  ])('%s is refused', (pattern, problem) => {
+  ])('%s is rejected', (pattern, problem) => {
     expect(compileExpression(pattern)).toEqual({ ok: false, problem: expect.stringContaining(problem) });
   });
 

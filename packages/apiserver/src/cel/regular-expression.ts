@@ -1,5 +1,5 @@
 /**
- * Regular expressions as Kubernetes means them: RE2 syntax, matched in time linear in the text, so that neither a CRD's
+ * Regular expressions as in Kubernetes: RE2 syntax, matched in time linear in the input, so that neither a CRD's
  * `pattern` nor a rule can keep the server busy. The engine is loaded with the first expression.
  */
 import { createRequire } from 'node:module';
@@ -13,7 +13,7 @@ export type CompiledExpression =
   | { readonly ok: true; readonly expression: RE2JS }
   | { readonly ok: false; readonly problem: string };
 
-/** Repetitions are written out in the compiled program: a short pattern can be a large one. */
+/** Repetitions are expanded in the compiled program: a short pattern can be a large one. */
 const maxWeight = 20_000;
 
 const compiled = new Map<string, CompiledExpression>();
@@ -22,14 +22,14 @@ let compiledWeight = 0;
 
 /**
  * @param pay Called before a new pattern is compiled, with its size: about its number of characters, with repetitions
- * written out.
+ * expanded.
  */
-export function compileExpression(pattern: string, pay?: (weight: number) => void): CompiledExpression {
+export function compileExpression(pattern: string, charge?: (weight: number) => void): CompiledExpression {
   const known = compiled.get(pattern);
   if (known !== undefined) return known;
   const weight = weightOf(pattern);
   if (weight > maxWeight) return { ok: false, problem: 'error parsing regexp: expression too large' };
-  pay?.(weight);
+  charge?.(weight);
   if (compiledWeight + weight > maxCompiledWeight) {
     compiled.clear();
     compiledWeight = 0;
@@ -40,7 +40,10 @@ export function compileExpression(pattern: string, pay?: (weight: number) => voi
   return result;
 }
 
-/** About as many characters as the pattern has once repetitions are written out. Each repetition counts as often as what it repeats is long; RE2 itself bounds repetitions of repetitions. */
+/**
+ * About as many characters as the pattern has once repetitions are expanded. Each repetition counts as often as what it
+ * repeats is long; RE2 itself bounds repetitions of repetitions.
+ */
 export function weightOf(pattern: string): number {
   let weight = pattern.length;
   const open: number[] = [];

@@ -16,29 +16,29 @@ export interface RequestExpression {
   readonly compiled: CompiledExpression;
 }
 
-/** What is known of the objects that an expression sees. */
+/** The types of the objects that an expression sees, where known. */
 export interface ObjectTypes {
   readonly object?: CelType | undefined;
   readonly params?: CelType | undefined;
 }
 
-export interface ExpressionSurroundings {
+export interface ExpressionEnvironment {
   readonly params: boolean;
   readonly authorizer: boolean;
-  /** What the policy calls `variables`. */
+  /** The type of the policy's `variables`. */
   readonly variables?: CelType | undefined;
   readonly types?: ObjectTypes;
-  /** `Object` and `JSONPatch` can be made. */
+  /** `Object` and `JSONPatch` can be constructed. */
   readonly patches?: boolean;
 }
 
-/** `results` are the types that the expression may answer; without them, any value will do. */
+/** `results` are the types that the expression may return; without them, any value will do. */
 export function compileForRequest(
   source: string,
   results: readonly CelType[],
-  surroundings: ExpressionSurroundings,
+  environment: ExpressionEnvironment,
 ): RequestExpression {
-  const compiled = compileProgram(source, typesIn(surroundings));
+  const compiled = compileProgram(source, typesIn(environment));
   if (!compiled.ok || results.length === 0) return { source, compiled };
   const given = runtimeName(compiled.result);
   const allowed = results.map(runtimeName);
@@ -63,7 +63,7 @@ function typesIn({
   variables,
   patches,
   types: known,
-}: ExpressionSurroundings): Map<string, CelType> {
+}: ExpressionEnvironment): Map<string, CelType> {
   const types = new Map<string, CelType>([
     ['object', known?.object ?? dynType],
     ['oldObject', known?.object ?? dynType],
@@ -158,7 +158,7 @@ export type Outcome = { readonly value: CelValue } | { readonly problem: string 
 /** Kubernetes' limit for one expression, a tenth of a second. */
 const expressionLimit = 1_000_000;
 
-/** What the expressions of one policy or webhook may cost together for one request. */
+/** The shared cost budget of one policy's or webhook's expressions for one request. */
 export class ExpressionBudget {
   #left: number;
 

@@ -1,6 +1,6 @@
 /**
- * URLs as Go's `url.ParseRequestURI` reads them: an absolute URL or an absolute path. Nothing is normalised, which is why the
- * URL class of JavaScript won't do.
+ * URLs as Go's `url.ParseRequestURI` reads them: an absolute URL or an absolute path. Nothing is normalised, which is
+ * why the URL class of JavaScript can't be used.
  */
 import { isIPv6 } from 'node:net';
 
@@ -22,16 +22,16 @@ const addressHost = /^\[([\da-f:.]+)(?:%25(?:[\w.~!$&'()*+,;=:<>"-]|[^\0-\x7f]|%
 const numericPort = /^(?::\d*)?$/;
 const escapedPaths = /^(?:[\w.~!$&'()*+,;=:@[\]/-]|%[\da-f]{2})*$/i;
 
-/** `undefined` when the text is not a valid URL. */
+/** `undefined` when the string is not a valid URL. */
 export function parseRequestUri(text: string): RequestUri | undefined {
   if (text === '*') return { scheme: '', host: '', escapedPath: '*', query: new Map() };
-  // requests have no fragments: the whole text must be valid, though only what precedes a fragment is read
+  // requests have no fragments: the whole string must be valid, though only what precedes a fragment is read
   const uri = parse(text);
   return uri === undefined || !text.includes('#') ? uri : parse(text.slice(0, text.indexOf('#')));
 }
 
 function parse(text: string): RequestUri | undefined {
-  // oxlint-disable-next-line no-control-regex -- control characters are what it refuses
+  // oxlint-disable-next-line no-control-regex -- control characters are what it rejects
   if (text === '' || /[\0-\x1f\x7f]/.test(text)) return undefined;
   const scheme = /^([a-z][a-z0-9+.-]*):/i.exec(text)?.[1] ?? '';
   const [before = '', ...after] = text.slice(scheme === '' ? 0 : scheme.length + 1).split('?');
@@ -58,13 +58,13 @@ export function portOf(host: string): string {
 function hostOf(authority: string, scheme: string): string | undefined {
   const at = authority.lastIndexOf('@');
   const host = authority.slice(at + 1);
-  const isSound = host.startsWith('[')
+  const isValid = host.startsWith('[')
     ? isIPv6(addressHost.exec(host)?.[1] ?? '')
     : plainHost.test(host) && numericPort.test(portPart(host, scheme));
-  return isSound && userInfo.test(authority.slice(0, Math.max(at, 0))) ? unescapeText(host) : undefined;
+  return isValid && userInfo.test(authority.slice(0, Math.max(at, 0))) ? unescapeText(host) : undefined;
 }
 
-/** Several hosts with ports may stand in a URL of a database, but not of the web. */
+/** Database URLs may list several hosts with ports; HTTP URLs may not. */
 function portPart(host: string, scheme: string): string {
   return (/^https?$/.test(scheme) ? /:.*$/s : /:[^:]*$/).exec(host)?.[0] ?? '';
 }

@@ -1,6 +1,6 @@
 /**
- * What the rules of a schema find wrong with a value. All rules together have a budget, each call has a limit; where either
- * ends, so does checking, with an error that says so.
+ * Validates a value against the CEL rules of its schema. All rules share a cost budget and each call has a limit;
+ * exceeding either stops validation with an error.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { FieldError } from '../schema/field-error.ts';
@@ -28,7 +28,10 @@ const objectBudget = 10_000_000;
 const callLimit = 1_000_000;
 const maxMessageBytes = 5 * 1024;
 
-/** `old` is what an update replaces: rules about `oldSelf` need it, and errors of unchanged parts are forgiven. */
+/**
+ * `old` is the stored value in an update. Transition rules read it as `oldSelf`, and errors in unchanged parts are
+ * ratcheted.
+ */
 export function ruleErrors(tree: RuleTree, value: JsonValue, old: JsonValue | undefined): FieldError[] {
   const run = new RuleRun();
   try {
@@ -39,15 +42,15 @@ export function ruleErrors(tree: RuleTree, value: JsonValue, old: JsonValue | un
   return run.errors;
 }
 
-/** Thrown to end a run whose last error says why. */
+/** Stops validation; the last error gives the reason. */
 class BudgetExhausted extends Error {}
 
 interface Place {
   readonly value: JsonValue;
-  /** The stored value that this one follows; `undefined` when there is none to compare with. */
+  /** The correlated stored value; `undefined` when there is none. */
   readonly old: JsonValue | undefined;
   readonly path: string;
-  /** Part of something that didn't change. */
+  /** True inside a value that the update didn't change. */
   readonly unchanged: boolean;
 }
 
@@ -56,10 +59,10 @@ class RuleRun {
   readonly #values = new SchemaValues();
   #budget = objectBudget;
 
-  visit(tree: RuleTree, place: Place, mayBeForgiven = true): void {
+  visit(tree: RuleTree, place: Place, mayRatchet = true): void {
     const { value, old } = place;
     if (value === null) return;
-    const unchanged = place.unchanged || (mayBeForgiven && old !== undefined && sameJson(value, old));
+    const unchanged = place.unchanged || (mayRatchet && old !== undefined && sameJson(value, old));
     const here = { ...place, old: old === null ? undefined : old, unchanged };
     if (tree.rules.length > 0) this.#applyRules(tree, here);
     for (const part of tree.allOf) this.visit(part, here, false);
@@ -69,9 +72,9 @@ class RuleRun {
 
   #visitItems({ items, schema }: RuleTree, place: Place, list: readonly JsonValue[]): void {
     if (items === undefined) return;
-    const former = formerItems(place.old, schema['x-kubernetes-list-map-keys'], schema['x-kubernetes-list-type']);
+    const findOld = oldItemFinder(place.old, schema['x-kubernetes-list-map-keys'], schema['x-kubernetes-list-type']);
     list.forEach((value, index) => {
-      this.visit(items, { ...place, value, old: former(value), path: `${place.path}[${index}]` });
+      this.visit(items, { ...place, value, old: findOld(value), path: `${place.path}[${index}]` });
     });
   }
 
@@ -101,7 +104,7 @@ class RuleRun {
     for (const rule of tree.rules) this.#applyRule(rule, tree, place, self, old);
   }
 
-  /** `undefined`, with an error for the place, when the value doesn't fit its schema. */
+  /** `undefined`, with an error for the path, when the value doesn't fit its schema. */
   #convert(value: JsonValue, tree: RuleTree, path: string): CelValue | undefined {
     try {
       return this.#values.convert(value, tree.schema, tree.isRoot);
@@ -112,7 +115,7 @@ class RuleRun {
     }
   }
 
-  /** A stored value that doesn't fit the current schema isn't compared with. */
+  /** A stored value that doesn't fit the current schema counts as absent. */
   #convertOld(value: JsonValue, tree: RuleTree): CelValue | undefined {
     try {
       return this.#values.convert(value, tree.schema, tree.isRoot);
@@ -190,7 +193,7 @@ class RuleRun {
     }
   }
 
-  /** A message expression that fails, or gives an empty, too long or multi-line text, is ignored. */
+  /** A message expression that fails, or gives an empty, too long or multi-line string, is ignored. */
   #message({ message }: CompiledRule, variables: ReadonlyMap<string, CelValue>): string | undefined {
     if (message?.ok !== true) return undefined;
     const { value } = this.#evaluate(message, variables);
@@ -220,8 +223,8 @@ function shownRule({ message, rule }: RuleText): string {
   return message === '' ? rule.trim() : message.trim();
 }
 
-/** Finds the stored item that an item follows: by its keys in associative lists, never in others. */
-function formerItems(
+/** Correlates an item with its stored counterpart: by its keys in associative lists, and not at all in other lists. */
+function oldItemFinder(
   old: JsonValue | undefined,
   keys: JsonValue | undefined,
   listType: JsonValue | undefined,

@@ -1,4 +1,4 @@
-/** What can be wrong with a rule before its expressions are looked at: empty texts, line breaks, reasons, paths. */
+/** Validates the fields of a rule before its expressions are compiled: empty strings, line breaks, reasons, paths. */
 import type { FieldError } from '../schema/field-error.ts';
 import { invalidValue, notSupported, required } from '../schema/field-errors.ts';
 import type { JsonObject } from '../store/kube-object.ts';

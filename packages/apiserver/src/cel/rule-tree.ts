@@ -21,7 +21,7 @@ export function compileRuleTree(schema: JsonObject, isRoot: boolean = true): Rul
   return build(schema, schema, isRoot, 'selfType');
 }
 
-/** `rules` has the rules (a schema or a part of its `allOf`), `schema` says what the value is. */
+/** `rules` has the rules (a schema or a part of its `allOf`), `schema` describes the value. */
 function build(rules: JsonObject, schema: JsonObject, isRoot: boolean, name: string): RuleTree | undefined {
   const below = children(rules, schema, isRoot, name);
   const own = rulesAt(rules);

@@ -1,8 +1,8 @@
-/** Rules of schemas: what they find wrong with values, and what's wrong with them. */
+/** CEL validation rules: the errors that they report for values, and errors in the rules themselves. */
 import { describe, expect, it } from 'vitest';
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
-import { definitionRuleErrors } from './definition-rule-errors.ts';
+import { crdRuleErrors } from './crd-rule-errors.ts';
 import { ruleErrors } from './rule-errors.ts';
 import { ruleFormErrors } from './rule-form-errors.ts';
 import { compileRuleTree } from './rule-tree.ts';
@@ -52,7 +52,7 @@ describe('messages', () => {
     ['a field path', { rule: 'self.a > 1', fieldPath: "['a']", message: 'm' }, 'spec.a FieldValueInvalid: m'],
     ['an error', { rule: 'self.b > 1' }, 'spec FieldValueInvalid: no such key: b evaluating rule: self.b > 1'],
     [
-      'a type problem that only shows at run time',
+      'a type error at run time',
       { rule: 'self.any > 1' },
       "spec FieldValueInvalid: 'no such overload': call arguments did not match a supported operator, function or macro signature for rule: self.any > 1",
     ],
@@ -63,7 +63,7 @@ describe('messages', () => {
   });
 });
 
-describe('places', () => {
+describe('rule locations', () => {
   const positive = (schema: JsonObject): JsonObject => withRules(schema, { rule: 'self > 0', message: 'm' });
   it.each<[string, JsonObject, JsonValue, string[]]>([
     [
@@ -87,7 +87,7 @@ describe('places', () => {
     ],
     ['a part of allOf', { type: 'object', properties: { a: { ...integer, allOf: [positive({})] } } }, { a: 0 }, ['a']],
     [
-      'null is never looked at',
+      'null is not validated',
       { type: 'object', properties: { a: positive({ ...integer, nullable: true }) } },
       { a: null },
       [],
@@ -128,7 +128,7 @@ describe('places', () => {
   });
 });
 
-describe('values as the schema means them', () => {
+describe('values converted by their schema', () => {
   it.each<[JsonObject, JsonValue, string]>([
     [{ type: 'number' }, 2, 'type(self) == double && self / 4.0 == 0.5'],
     [integer, 5, 'type(self) == int && self / 2 == 2'],
@@ -163,7 +163,7 @@ describe('values as the schema means them', () => {
   });
 });
 
-describe('rules about change', () => {
+describe('transition rules', () => {
   const frozen = spec({ a: withRules(text, { rule: 'self == oldSelf', message: 'immutable' }) });
   const once = spec(
     { a: text },
@@ -182,18 +182,18 @@ describe('rules about change', () => {
   });
   it.each<[string, JsonObject, JsonValue, JsonValue | undefined, string[]]>([
     ['skip creation', frozen, { spec: { a: 'x' } }, undefined, []],
-    ['see a change', frozen, { spec: { a: 'y' } }, { spec: { a: 'x' } }, ['spec.a FieldValueInvalid: immutable']],
-    ['skip what is new', frozen, { spec: { a: 'y' } }, { spec: {} }, []],
+    ['detect a change', frozen, { spec: { a: 'y' } }, { spec: { a: 'x' } }, ['spec.a FieldValueInvalid: immutable']],
+    ['skip a new field', frozen, { spec: { a: 'y' } }, { spec: {} }, []],
     [
-      'may ask for an optional old value',
+      'run on create with optionalOldSelf',
       once,
       { spec: { a: 'x' } },
       undefined,
       ['spec FieldValueInvalid: not at first'],
     ],
-    ['which is there on update', once, { spec: { a: 'x' } }, { spec: {} }, []],
+    ['have the optional old value on update', once, { spec: { a: 'x' } }, { spec: {} }, []],
     [
-      'follow items by their keys',
+      'correlate items by their keys',
       keyed,
       {
         spec: {
@@ -215,7 +215,7 @@ describe('rules about change', () => {
     ],
   ])('%s', (_what, schema, value, old, expected) => expect(found(schema, value, old)).toEqual(expected));
 
-  it('what broke a rule before may stay, and only that', () => {
+  it('ratcheting allows an unchanged invalid value, but not a changed one', () => {
     const schema = spec({ a: withRules(integer, { rule: 'self > 0', message: 'low' }), b: integer });
     expect(found(schema, { spec: { a: 0, b: 2 } }, { spec: { a: 0, b: 1 } })).toEqual([]);
     expect(found(schema, { spec: { a: -1, b: 1 } }, { spec: { a: 0, b: 1 } })).toEqual([
@@ -228,14 +228,14 @@ describe('budgets', () => {
   const numbers = Array.from({ length: 1500 }, (_, index) => index);
   const list = { type: 'array', items: integer };
 
-  it('one rule ends at its limit, and ends the run', () => {
+  it('a rule that exceeds the call limit stops validation', () => {
     const schema = spec({ l: list }, { rule: 'self.l.all(a, self.l.all(b, a + b >= 0))' }, { rule: 'false' });
     expect(found(schema, { spec: { l: numbers } })).toEqual([
       "spec FieldValueInvalid: 'operation cancelled: actual cost limit exceeded': no further validation rules will be run due to call cost exceeds limit for rule: self.l.all(a, self.l.all(b, a + b >= 0))",
     ]);
   });
 
-  it('all rules end at the budget of the object', () => {
+  it('all rules share the budget of the object', () => {
     const costly = Array.from({ length: 40 }, () => ({ rule: 'self.l.exists(a, self.l.all(b, a == b))' }));
     const small = { spec: { l: numbers.slice(0, 200) } };
     const errors = found(spec({ l: list }, ...costly), small);
@@ -244,7 +244,7 @@ describe('budgets', () => {
     expect(found(spec({ l: list }, ...many), small).at(-1)).toContain('running out of cost budget');
   });
 
-  it('compiling patterns that a rule takes from data is not free', () => {
+  it('charges for compiling patterns that come from data', () => {
     const patterns = Array.from({ length: 200 }, (_, index) => `${index}${'a{900}'.repeat(15)}`);
     const schema = spec(
       { l: { type: 'array', items: text } },
@@ -253,7 +253,7 @@ describe('budgets', () => {
     expect(found(schema, { spec: { l: patterns } })[0]).toContain('actual cost limit exceeded');
   });
 
-  it('comparing large structures is not free', () => {
+  it('charges for comparing large structures', () => {
     const rows = Array.from({ length: 3000 }, (_, index) => ({ k: `k${index}`, v: index }));
     const rowType = { type: 'array', items: { type: 'object', properties: { k: text, v: integer } } };
     const schema = spec({ l: rowType }, { rule: 'self.l.all(r, self.l == oldSelf.l)', message: 'm' });
@@ -262,10 +262,10 @@ describe('budgets', () => {
   });
 });
 
-describe('definitions', () => {
+describe('rules in a CRD', () => {
   const rule = 'spec.x-kubernetes-validations[0]';
   const problems = (schema: JsonObject): string[] =>
-    definitionRuleErrors(schema, 'spec').map(({ path, type, detail }) => `${path} ${type} ${detail.split('\n')[0]}`);
+    crdRuleErrors(schema, 'spec').map(({ path, type, detail }) => `${path} ${type} ${detail.split('\n')[0]}`);
 
   it.each<[string, JsonObject, string[]]>([
     [
@@ -274,7 +274,7 @@ describe('definitions', () => {
       [`${rule}.rule FieldValueInvalid cel expression must evaluate to a bool`],
     ],
     [
-      'a message that is not text',
+      'a message that is not a string',
       { rule: 'true', messageExpression: '1' },
       [`${rule}.messageExpression FieldValueInvalid messageExpression must evaluate to a string`],
     ],
@@ -290,7 +290,7 @@ describe('definitions', () => {
       { rule: 'true', optionalOldSelf: true },
       [`${rule}.optionalOldSelf FieldValueInvalid may not be set if oldSelf is not used in rule`],
     ],
-    ['a sound one', { rule: 'self.kind != "" && (!has(self.metadata.name) || self.metadata.name != "x")' }, []],
+    ['a valid rule', { rule: 'self.kind != "" && (!has(self.metadata.name) || self.metadata.name != "x")' }, []],
     [
       'fields outside of the schema',
       { rule: 'self.metadata.labels.size() > 0' },
@@ -298,7 +298,7 @@ describe('definitions', () => {
     ],
   ])('%s', (_what, text_, expected) => expect(problems(withRules({ type: 'object' }, text_))).toEqual(expected));
 
-  it('oldSelf has nothing to follow below plain lists', () => {
+  it('rejects oldSelf inside an uncorrelatable list', () => {
     const items = withRules(text, { rule: 'self == oldSelf' });
     const schema = {
       type: 'object',
@@ -320,8 +320,8 @@ describe('definitions', () => {
       'self.all(x, self.all(y, x == y))',
       /factor of \d\.\dx/,
     ],
-    ['texts of a list that is not a field', { ...text, maxLength: 9 }, "[self, 'a'].join() != ''", /more than 100x/],
-    ['text from numbers has no bound', integer, '(string(self) + "x") != ""', /factor of more than 100x/],
+    ['strings of a list that is not a field', { ...text, maxLength: 9 }, "[self, 'a'].join() != ''", /more than 100x/],
+    ['a string from a number has no bound', integer, '(string(self) + "x") != ""', /factor of more than 100x/],
     ['networks that must differ', { ...text, maxLength: 18 }, 'cidr(self).masked() != cidr(self)', /more than 100x/],
   ])('costs too much: %s', (_what, schema, condition, factor) => {
     const [first] = guarded(schema, condition);
@@ -343,11 +343,11 @@ describe('definitions', () => {
       'format.dns1123Label().validate(self) == null',
     ],
     [
-      'a text of the rule bounds what is compared with it',
+      'a string literal bounds what is compared with it',
       { type: 'array', maxItems: 100, items: text },
       "self.all(x, ['a', 'b'].all(y, x != y))",
     ],
-    ['format, where text is bounded', { ...integer }, '"%d".format([self]) != ""'],
+    ['format, where the string is bounded', { ...integer }, '"%d".format([self]) != ""'],
     ['equal networks', { ...text, maxLength: 18 }, 'cidr(self).masked() == cidr(self)'],
     ['equal addresses', { ...text, maxLength: 39 }, 'ip(self) == ip("10.0.0.1")'],
     ['equal quantities', { ...text, maxLength: 20 }, 'quantity(self) == quantity("1Gi")'],
@@ -355,20 +355,20 @@ describe('definitions', () => {
     ['equal URLs', { ...text, maxLength: 200 }, 'url(self) == url("http://a")'],
   ])('costs little enough: %s', (_what, schema, condition) => expect(guarded(schema, condition)).toEqual([]));
 
-  it('a bound of the name in the schema counts', () => {
-    const dear = { rule: `self.metadata.name.matches('^${'[a-z]{1,10}-'.repeat(15)}x$')` };
-    expect(problems(withRules({ type: 'object' }, dear))[0]).toContain('exceeds budget');
+  it('uses the maxLength of metadata.name for the estimate', () => {
+    const expensive = { rule: `self.metadata.name.matches('^${'[a-z]{1,10}-'.repeat(15)}x$')` };
+    expect(problems(withRules({ type: 'object' }, expensive))[0]).toContain('exceeds budget');
     const name = { ...text, maxLength: 63 };
     const metadata = { type: 'object', properties: { name, generateName: name } };
-    expect(problems(withRules({ type: 'object', properties: { metadata } }, dear))).toEqual([]);
+    expect(problems(withRules({ type: 'object', properties: { metadata } }, expensive))).toEqual([]);
   });
 
   it('costs add up', () => {
-    const dear = { rule: 'self.all(x, self.all(y, x == y))' };
+    const expensive = { rule: 'self.all(x, self.all(y, x == y))' };
     const properties = Object.fromEntries(
       Array.from({ length: 15 }, (_, index) => [
         `p${index}`,
-        withRules({ type: 'array', maxItems: 1100, items: integer }, dear),
+        withRules({ type: 'array', maxItems: 1100, items: integer }, expensive),
       ]),
     );
     const errors = problems({ type: 'object', properties });
@@ -396,11 +396,7 @@ describe('definitions', () => {
       { rule: 'true', reason: 'Bad' },
       'reason FieldValueNotSupported supported values: "FieldValueDuplicate"',
     ],
-    [
-      'a path that leads nowhere',
-      { rule: 'true', fieldPath: '.b' },
-      'fieldPath FieldValueInvalid must be a valid path',
-    ],
+    ['an unknown field path', { rule: 'true', fieldPath: '.b' }, 'fieldPath FieldValueInvalid must be a valid path'],
     [
       'an empty message expression',
       { rule: 'true', messageExpression: ' ' },
@@ -417,7 +413,7 @@ describe('values that do not fit their schema', () => {
   const moment = { type: 'string', format: 'date-time' };
   const rule = { rule: '!has(self.at) || self.at > timestamp("2020-01-01T00:00:00Z")', message: 'too old' };
 
-  it('are absent, so that rules about other fields go on', () => {
+  it('are absent, so that rules about other fields still run', () => {
     const schema = spec({ at: moment, list: { type: 'array', items: integer }, a: integer }, rule, {
       rule: 'self.a > 1',
     });
@@ -425,14 +421,14 @@ describe('values that do not fit their schema', () => {
     expect(found(schema, { spec: { at: '2019-01-01T00:00:00Z', a: 2 } })).toEqual(['spec FieldValueInvalid: too old']);
   });
 
-  it('fail the rules about themselves', () => {
+  it('fail the rules at their own location', () => {
     const schema = spec({ list: withRules({ type: 'array', items: integer }, { rule: 'self.size() < 3' }) });
     expect(found(schema, { spec: { list: 5 } })).toEqual([
       'spec.list FieldValueInvalid: invalid data, expected a value for the provided schema with type=array',
     ]);
   });
 
-  it('are nothing to compare with once the schema has changed', () => {
+  it('count as an absent old value after a schema change', () => {
     const schema = spec({
       list: withRules({ type: 'array', items: integer }, { rule: 'self.size() >= oldSelf.size()' }),
     });
@@ -444,7 +440,7 @@ describe('values that do not fit their schema', () => {
     expect(found(schema, { spec: { a: null } })).toEqual([]);
   });
 
-  it('durations of a schema know days and weeks', () => {
+  it('the duration format accepts days and weeks', () => {
     const schema = spec({ ttl: { type: 'string', format: 'duration' } }, { rule: 'self.ttl == duration("48h")' });
     expect(found(schema, { spec: { ttl: '2 days' } })).toEqual([]);
     expect(found(schema, { spec: { ttl: '48h' } })).toEqual([]);
@@ -454,7 +450,7 @@ describe('values that do not fit their schema', () => {
   });
 });
 
-it('names that JavaScript gives every object are fields like others', () => {
+it('treats __proto__ and constructor as ordinary fields', () => {
   const properties = JSON.parse('{"__proto__":{"type":"string"},"constructor":{"type":"string"}}') as JsonObject;
   const schema = spec(properties, { rule: 'has(self.constructor) == has(self.__underscores__proto__underscores__)' });
   expect(found(schema, { spec: {} })).toEqual([]);

@@ -9,7 +9,7 @@ import type { CelType } from './cel-type.ts';
 
 export interface SchemaType {
   readonly type: CelType;
-  /** The least bytes a value takes in JSON: how many of them fit into a request. */
+  /** The minimum size of a value in JSON, which bounds how many fit into a request. */
   readonly minBytes: number;
 }
 
@@ -24,7 +24,7 @@ const formats: Readonly<Record<string, SchemaType>> = {
   'date-time': { type: { kind: 'timestamp' }, minBytes: 21 },
 };
 
-/** `name` is the type's in messages. @returns `undefined` for what rules can't see. */
+/** `name` names the type in messages. @returns `undefined` for values that rules can't see. */
 export function schemaType(schema: JsonObject, name: string, isRoot: boolean): SchemaType | undefined {
   if (schema['x-kubernetes-int-or-string'] === true) {
     return { type: { kind: 'dyn', maxSize: textLimit(schema) }, minBytes: 1 };

@@ -1,4 +1,7 @@
-/** JSON as a structural schema means it: integers, timestamps, sets. What the schema doesn't know is converted as it looks. */
+/**
+ * Converts JSON to CEL values according to a structural schema: integers, timestamps, sets. Values without a schema are
+ * converted by their JSON type.
+ */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { objectAt, textAt } from '../store/read-member.ts';
@@ -12,8 +15,8 @@ import { parseSchemaDuration, parseTimestamp } from './time-text.ts';
 /**
  * Converts parts of one object; a part that several rules see is converted once.
  *
- * A schema may have changed since a value was stored. A value that doesn't fit it is absent as a field and null as an item:
- * rules about other fields go on, those about this one fail.
+ * A schema may have changed since a value was stored. A value that doesn't fit it is absent as a field and null as an
+ * item: rules about other fields still run, those about this one fail.
  */
 export class SchemaValues {
   readonly #known = new Map<JsonValue, CelValue>();

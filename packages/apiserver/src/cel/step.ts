@@ -1,11 +1,11 @@
-/** What the compiled parts of an expression are: functions of the scope that they're evaluated in. */
+/** The compiled parts of an expression: functions of the scope that they're evaluated in. */
 import { noSuchOverload } from './cel-error.ts';
 import type { CelValue } from './cel-value.ts';
 import type { CheckedExpression } from './check-expression.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { Expression } from './expression.ts';
 
-/** What an expression sees while it's evaluated. */
+/** The state of one evaluation. */
 export interface Scope {
   readonly meter: CostMeter;
   readonly variables: ReadonlyMap<string, CelValue>;

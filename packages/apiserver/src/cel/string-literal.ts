@@ -19,13 +19,13 @@ const escapes =
   /\\(?:x([0-9a-fA-F]{2})|X([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([\s\S]?))/g;
 
 /**
- * The text that a literal's body stands for, `undefined` when an escape is unknown. The result of a bytes literal has one
+ * Unescapes the body of a literal, `undefined` when an escape is unknown. The result of a bytes literal has one
  * character per byte.
  */
 export function readEscapes(body: string, isBytes: boolean): string | undefined {
-  let sound = true;
-  const refuse = (): string => {
-    sound = false;
+  let isValid = true;
+  const fail = (): string => {
+    isValid = false;
     return '';
   };
   const text = (isBytes ? latin1Of(body) : body).replaceAll(
@@ -35,13 +35,13 @@ export function readEscapes(body: string, isBytes: boolean): string | undefined 
       if (byte !== undefined) return String.fromCharCode(Number.parseInt(byte, 16));
       if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
       const point = short ?? long;
-      if (point === undefined) return simple[other ?? ''] ?? refuse();
+      if (point === undefined) return simple[other ?? ''] ?? fail();
       const code = Number.parseInt(point, 16);
-      if (isBytes || code > 0x10_ffff || (code >= 0xd800 && code <= 0xdfff)) return refuse();
+      if (isBytes || code > 0x10_ffff || (code >= 0xd800 && code <= 0xdfff)) return fail();
       return String.fromCodePoint(code);
     },
   );
-  return sound ? text : undefined;
+  return isValid ? text : undefined;
 }
 
 function latin1Of(text: string): string {

@@ -1,5 +1,5 @@
 /**
- * Functions over text: CEL's own and the string extension. Positions count characters, not UTF-16 units.
+ * String functions: CEL's own and the string extension. Positions count characters, not UTF-16 units.
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-string-library
  */
@@ -13,7 +13,7 @@ import { compileExpression } from './regular-expression.ts';
 
 export const textLibrary: LibraryBuilder = new LibraryBuilder();
 
-/** No text that a rule builds may be longer; a whole request is 3 MiB. */
+/** The maximum length of a string that a rule builds; a whole request is 3 MiB. */
 const longestText = 10_000_000;
 
 /** What Unicode calls white space; JavaScript's own `trim` differs at U+0085 and U+FEFF. */
@@ -180,7 +180,7 @@ function lastIndexOf(text: string, part: string, start?: bigint): bigint {
   return searchFrom(text, part, start, (from) => text.lastIndexOf(part, from));
 }
 
-/** Nothing is found from the end on, but for the empty text, which is everywhere. */
+/** Nothing is found at or past the end, except the empty string, which matches everywhere. */
 function searchFrom(text: string, part: string, start: bigint, search: (from: number) => number): bigint {
   if (part === '') return start;
   const characters = Array.from(text);

@@ -30,7 +30,7 @@ for (const [name, part] of Object.entries(parts)) {
     );
 }
 
-/** Whole units of the duration, not what smaller units leave over. */
+/** The whole duration in each unit, not the remainder of a larger unit. */
 const divisors = {
   getHours: 3600n * 10n ** 9n,
   getMinutes: 60n * 10n ** 9n,

@@ -1,4 +1,4 @@
-/** Timestamps and durations as text: RFC 3339 with nanoseconds, and Go's durations (`1h30m0.5s`). */
+/** Timestamps and durations as strings: RFC 3339 with nanoseconds, and Go's durations (`1h30m0.5s`). */
 import { CelError } from './cel-error.ts';
 import { CelDuration, CelTimestamp } from './cel-value.ts';
 
@@ -22,9 +22,9 @@ export function parseTimestamp(text: string): CelTimestamp {
   const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,100}))?(Z|[+-]\d\d:\d\d)$/.exec(text);
   const [, wall = '', fraction = '', zone = ''] = match ?? [];
   const milliseconds = Date.parse(`${wall}${zone}`);
-  // Date.parse rolls days over that a month doesn't have, and takes 24:00
-  const isSound = !Number.isNaN(milliseconds) && new Date(Date.parse(`${wall}Z`)).toISOString().startsWith(wall);
-  if (!isSound) throw new CelError(`parsing time ${JSON.stringify(text)}: no RFC 3339 timestamp`);
+  // Date.parse rolls invalid days over to the next month, and accepts 24:00
+  const isValid = !Number.isNaN(milliseconds) && new Date(Date.parse(`${wall}Z`)).toISOString().startsWith(wall);
+  if (!isValid) throw new CelError(`parsing time ${JSON.stringify(text)}: no RFC 3339 timestamp`);
   return timestampOf(BigInt(milliseconds) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0')));
 }
 
@@ -83,7 +83,7 @@ const wordUnits: readonly (readonly [RegExp, bigint])[] = [
   [/^w/i, 7n * day],
 ];
 
-/** What a schema's format `duration` accepts: Go's durations, and a whole number of any unit up to weeks (`2 days`). */
+/** Parses the schema format `duration`: Go's durations, and a whole number of any unit up to weeks (`2 days`). */
 export function parseSchemaDuration(text: string): CelDuration {
   const [, amount = '', word = ''] = /^(\d{1,20})\s*([a-zµ]+)$/i.exec(text) ?? [];
   const unit = Object.hasOwn(units, word) ? undefined : wordUnits.find(([names]) => names.test(word))?.[1];
@@ -93,7 +93,7 @@ export function parseSchemaDuration(text: string): CelDuration {
   return new CelDuration(nanos);
 }
 
-/** Seconds with as many decimals as it takes, as CEL converts durations to text. */
+/** Seconds with as many decimals as needed, as CEL converts durations to strings. */
 export function formatDuration({ nanos }: CelDuration): string {
   const absolute = nanos < 0n ? -nanos : nanos;
   return `${nanos < 0n ? '-' : ''}${absolute / nanosPerSecond}${fractionText(absolute % nanosPerSecond)}s`;

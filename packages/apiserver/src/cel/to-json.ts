@@ -1,4 +1,4 @@
-/** What an expression answers, as JSON: patches and apply configurations. */
+/** Converts the result of an expression to JSON, for patches and apply configurations. */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { setMember } from '../store/set-member.ts';
 import type { JsonObject } from '../store/kube-object.ts';
@@ -15,7 +15,7 @@ import {
 } from './cel-value.ts';
 import { formatDuration, formatTimestamp } from './time-text.ts';
 
-/** @throws CelError for values that JSON doesn't know, and structures whose type belongs to another field. */
+/** @throws CelError for values that JSON can't represent, and structs whose type belongs to another field. */
 export function toJson(value: CelValue): JsonValue {
   if (value === null || typeof value === 'boolean' || typeof value === 'string') return value;
   if (typeof value === 'bigint') return Number(value);
@@ -42,7 +42,7 @@ function membersToJson(members: Iterable<readonly [unknown, CelValue]>): JsonObj
   return object;
 }
 
-/** A structure's type is named after its place: `Object.spec.template` is the field `template` of `Object.spec`. */
+/** A struct's type is named after its path: `Object.spec.template` is the field `template` of `Object.spec`. */
 function checkType(value: CelValue, expected: string): void {
   if (value instanceof CelStruct && value.type !== expected) {
     const detail = `unexpected type name "${value.type}", expected "${expected}"`;

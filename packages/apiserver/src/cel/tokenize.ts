@@ -1,5 +1,5 @@
 /**
- * Splits the text of an expression into tokens.
+ * Splits the source of an expression into tokens.
  *
  * @see https://github.com/google/cel-spec/blob/master/doc/langdef.md#syntax
  */
@@ -34,10 +34,10 @@ const strings =
 
 const largest = 2n ** 63n;
 
-/** More problems of one text than this help no reader. */
+/** More errors in one expression than this help no reader. */
 const maxIssues = 20;
 
-/** Every token and, last, the end; problems of the text go to `issues`. */
+/** Returns all tokens, followed by an end token. Syntax errors go to `issues`. */
 export function tokenize(source: string, issues: CelIssue[]): Token[] {
   const tokens: Token[] = [];
   let at = 0;

@@ -4,7 +4,7 @@ import { describeJsonError } from './describe-json-error.ts';
 import { findDuplicateKeys } from './duplicate-keys.ts';
 import { encodeYaml } from './encode-yaml.ts';
 
-describe('JSON errors in Go words', () => {
+describe("JSON errors in Go's wording", () => {
   it.each([
     ['{"a": ', 'unexpected end of JSON input'],
     ['', 'unexpected end of JSON input'],
@@ -29,7 +29,7 @@ describe('duplicate keys', () => {
     ['{"a":"x\\"a\\":","b":[",","{"]}', []],
     ['{"a":1,"\\u0061":2}', ['a']],
     ['[]', []],
-  ])('%s names %j', (text, paths) => {
+  ])('%s reports %j', (text, paths) => {
     expect(findDuplicateKeys(text)).toEqual(paths);
   });
 });
@@ -37,20 +37,20 @@ describe('duplicate keys', () => {
 describe('nesting', () => {
   const nested = (depth: number): Buffer => Buffer.from('['.repeat(depth) + ']'.repeat(depth));
 
-  it('of a thousand is read as JSON, more is refused', () => {
+  it('of 1,000 levels is accepted in JSON, and more is rejected', () => {
     expect(decodeBody(nested(1_000), 'application/json').ok).toBe(true);
     const refused = { ok: false, problem: 'syntax', message: 'exceeded max depth' };
     expect(decodeBody(nested(1_001), 'application/json')).toEqual(refused);
   });
 
-  it('of a hundred is read as YAML, without bound it is refused', () => {
+  it('of 100 levels is accepted in YAML, and 100,000 are rejected', () => {
     expect(decodeBody(nested(100), 'application/yaml').ok).toBe(true);
     expect(decodeBody(nested(100_000), 'application/yaml')).toMatchObject({ ok: false, problem: 'syntax' });
   });
 });
 
 describe('YAML', () => {
-  it('means what kubectl makes of it', () => {
+  it('reads scalars as kubectl does', () => {
     const text = 'hostNetwork: yes\ndefaultMode: 0644\nport: 0x50\nlevel: 1e3\ndate: 2001-01-01\nversion: 1.10.0\n';
     expect(decodeBody(Buffer.from(text), 'application/yaml')).toMatchObject({
       value: { hostNetwork: true, defaultMode: 420, port: 80, level: 1000, date: '2001-01-01', version: '1.10.0' },
@@ -74,7 +74,7 @@ describe('YAML', () => {
     ['a: Grüße', 'invalid leading UTF-8 octet'],
     ['a: café!', 'incomplete UTF-8 octet sequence'],
     ['a: café ok', 'invalid trailing UTF-8 octet'],
-  ])('refuses %s in Latin-1 instead of storing other characters', (text, problem) => {
+  ])('rejects %s in Latin-1 instead of storing other characters', (text, problem) => {
     expect(decodeBody(Buffer.from(text, 'latin1'), 'application/yaml')).toEqual({
       ok: false,
       problem: 'syntax',
@@ -82,7 +82,7 @@ describe('YAML', () => {
     });
   });
 
-  it('refuses invalid YAML and unknown media types', () => {
+  it('rejects invalid YAML and unknown media types', () => {
     expect(decodeBody(Buffer.from('a: [1'), 'application/yaml')).toMatchObject({ ok: false, problem: 'syntax' });
     expect(decodeBody(Buffer.from('a'), 'text/plain')).toMatchObject({ ok: false, problem: 'media-type' });
   });

@@ -1,4 +1,4 @@
-/** Request bodies: JSON, YAML and protobuf. Other media types are refused. */
+/** Request bodies: JSON, YAML and protobuf. Other media types are rejected. */
 import { kubectlYaml } from '@k8sop/builders/kubectl-yaml';
 import { parseAllDocuments } from 'yaml';
 import type { JsonValue } from '../schema/schema-node.ts';
@@ -7,7 +7,7 @@ import { describeJsonError } from './describe-json-error.ts';
 import { maxNesting, nestsDeeperThan } from './nesting.ts';
 import { yamlText } from './yaml-text.ts';
 
-/** `text`: the document as it came; '' for protobuf. */
+/** `text` is the raw document; '' for protobuf. */
 export type DecodeResult =
   | { readonly ok: true; readonly value: JsonValue; readonly text: string }
   | { readonly ok: false; readonly problem: 'media-type' | 'syntax' | 'protobuf'; readonly message: string };
@@ -56,7 +56,7 @@ export function decodeYaml(body: Buffer): DecodeResult {
 function decodeBinary(body: Buffer): DecodeResult {
   try {
     const value = decodeProtobuf(body);
-    if (nestsDeeperThan(maxNesting, value)) throw new Error('exceeded max depth'); // in JSON that it carries as bytes
+    if (nestsDeeperThan(maxNesting, value)) throw new Error('exceeded max depth'); // counts JSON embedded as bytes too
     return { ok: true, value, text: '' };
   } catch (error) {
     return { ok: false, problem: 'protobuf', message: error instanceof Error ? error.message : String(error) };

@@ -6,7 +6,7 @@ import { bodyOf, type Message } from './fixture-message.ts';
 describe('an object in protobuf', () => {
   it.each<[what: string, type: [apiVersion: string, kind: string], message: Message, object: object]>([
     [
-      'text, maps and an empty time',
+      'strings, maps and an empty time',
       ['v1', 'ConfigMap'],
       {
         1: { 1: 'a', 8: {}, 11: [{ 1: 'x', 2: 'y' }] },
@@ -39,7 +39,7 @@ describe('an object in protobuf', () => {
       { spec: { volumes: [{ name: 'd', emptyDir: { medium: 'Memory', sizeLimit: '1Gi' } }] } },
     ],
     [
-      'a number or text',
+      'an IntOrString',
       ['policy/v1', 'PodDisruptionBudget'],
       { 2: { 1: { 1: 0, 2: 2 }, 3: { 1: 1, 3: '50%' } } },
       { spec: { minAvailable: 2, maxUnavailable: '50%' } },
@@ -50,23 +50,18 @@ describe('an object in protobuf', () => {
       { 2: { 5: [{ 1: 'scopes', 2: { 1: ['a', 'b'] } }] } },
       { spec: { extra: { scopes: ['a', 'b'] } } },
     ],
+    ['DeleteOptions, in any group', ['apps/v1', 'DeleteOptions'], { 4: 'Orphan' }, { propagationPolicy: 'Orphan' }],
     [
-      'the options of a deletion, in any group',
-      ['apps/v1', 'DeleteOptions'],
-      { 4: 'Orphan' },
-      { propagationPolicy: 'Orphan' },
-    ],
-    [
-      'nothing of a field that is not known',
+      'an object without its unknown field',
       ['v1', 'ConfigMap'],
       { 1: { 1: 'a' }, 99: 'new' },
       { metadata: { name: 'a' } },
     ],
-  ])('gives %s', (_, [apiVersion, kind], message, object) => {
+  ])('decodes %s', (_, [apiVersion, kind], message, object) => {
     expect(decodeProtobuf(bodyOf(apiVersion, kind, message))).toEqual({ apiVersion, kind, ...object });
   });
 
-  it('gives schemas, whose parts are one thing or another', () => {
+  it('decodes the union types of JSONSchemaProps', () => {
     const text = { 5: 'string' };
     const schema = {
       8: { 1: '{"a":1}' },
@@ -113,26 +108,26 @@ function attempt(body: Buffer): unknown {
   }
 }
 
-describe('what is not an object', () => {
+describe('an invalid body', () => {
   const body = bodyOf('v1', 'ConfigMap', { 1: { 1: 'a' }, 2: [{ 1: 'k', 2: 'v' }] });
 
   it.each([
     ['JSON', Buffer.from('{}'), 'expected prefix [107 56 115 0]'],
     ['an unknown kind', bodyOf('v1', 'Boat', {}), 'no kind "Boat" is registered for version "v1"'],
-    ['a number for a text', bodyOf('v1', 'ConfigMap', { 1: { 1: 7 } }), 'expected a string or a message'],
-    ['a text for a number', bodyOf('v1', 'ConfigMap', { 1: { 7: 'x' } }), 'expected a number'],
-  ])('is refused: %s', (_, bytes, reason) => {
+    ['a number for a string', bodyOf('v1', 'ConfigMap', { 1: { 1: 7 } }), 'expected a string or a message'],
+    ['a string for a number', bodyOf('v1', 'ConfigMap', { 1: { 7: 'x' } }), 'expected a number'],
+  ])('is rejected: %s', (_, bytes, reason) => {
     expect(() => decodeProtobuf(bytes)).toThrow(reason);
   });
 
-  it('never reads like the whole when its end is missing', () => {
+  it('never decodes to the whole object when it is truncated', () => {
     const whole = decodeProtobuf(body);
     for (let length = 0; length < body.length; length++) {
       expect(attempt(body.subarray(0, length))).not.toEqual(whole);
     }
   });
 
-  it('is refused when it nests without bound', () => {
+  it('is rejected when it nests too deeply', () => {
     let schema: Message = {};
     for (let depth = 0; depth < 1_100; depth++) schema = { 28: schema };
     const version = { 4: { 1: schema } };
@@ -140,7 +135,7 @@ describe('what is not an object', () => {
     expect(() => decodeProtobuf(deep)).toThrow('exceeded max depth');
   });
 
-  it('is refused when JSON in it does', () => {
+  it('is rejected when embedded JSON nests too deeply', () => {
     const raw = `${'['.repeat(1_100)}${']'.repeat(1_100)}`;
     const revision = bodyOf('apps/v1', 'ControllerRevision', { 2: { 1: raw } });
     expect(decodeBody(revision, protobufType)).toMatchObject({ ok: false, message: 'exceeded max depth' });

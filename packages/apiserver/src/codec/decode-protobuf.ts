@@ -2,7 +2,7 @@
  * Decodes objects of built-in kinds from protobuf, as kubectl, Helm and Go clients send them.
  *
  * Zero values stay, because Go writes them whether or not they were given; the schema drops them later. Source: the
- * messages of k8s.io/api, and `runtime.Unknown`, which each of them comes in.
+ * messages of k8s.io/api, and `runtime.Unknown`, which wraps each of them.
  */
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { builtinSchema, definitionSchema } from '../schema/bundle.ts';
@@ -32,7 +32,7 @@ export function messageSchema(apiVersion: string, kind: string): SchemaNode | un
   return builtinSchema(apiVersion.slice(0, Math.max(slash, 0)), apiVersion.slice(slash + 1), kind);
 }
 
-/** A field as it was sent: a number, or the bytes of a text or of a message. */
+/** A field as it was sent: a number, or the bytes of a string or of a message. */
 type Wire = number | Uint8Array;
 
 function struct(message: Uint8Array, node: SchemaNode, depth: number): JsonObject {
@@ -51,7 +51,7 @@ function readInto(
 ): void {
   for (const [number, wire] of entries(message)) {
     const field = fields[number - 1];
-    if (field === undefined) continue; // of a newer version
+    if (field === undefined) continue; // a field of a newer version
     if (typeof field !== 'string') {
       readInto(object, bytes(wire), node, field, depth);
       continue;
@@ -81,7 +81,7 @@ function valueOf(wire: Wire | undefined, node: SchemaNode, field: string, depth:
       return textOf(wire, node.format);
     case 'object':
       return struct(bytes(wire), node, depth + 1);
-    case 'array': // as a member of a map, which a message of its own holds
+    case 'array': // a list that is a map value is wrapped in its own message
       return entries(bytes(wire)).map(([, item]) => text(item));
     case 'any':
       return node.intOrString ? intOrString(bytes(wire)) : free(bytes(wire), field, depth);
@@ -109,7 +109,7 @@ function intOrString(message: Uint8Array): JsonValue {
   return numeric(type) === 0 ? numeric(int) : text(string);
 }
 
-/** What has no type of its own in JSON: mostly JSON as bytes, and in schemas one thing or another. */
+/** Decodes a field without a JSON type: mostly raw JSON bytes, and the union types of schemas. */
 function free(message: Uint8Array, field: string, depth: number): JsonValue {
   const schema = (wire: Wire): JsonValue => struct(bytes(wire), schemaProps(), depth + 1);
   const [, first, second] = read(message);

@@ -1,4 +1,4 @@
-/** Says what is wrong with a JSON text in the words of Go's decoder, which clients of Kubernetes know. */
+/** Describes a JSON syntax error in the wording of Go's decoder, which Kubernetes users know. */
 
 /** The caller knows that `text` isn't valid JSON. */
 export function describeJsonError(text: string): string {

@@ -1,4 +1,4 @@
-/** Finds keys that a JSON object states twice, which `JSON.parse` silently merges. The text is valid JSON. */
+/** Finds keys that occur twice in a JSON object, which `JSON.parse` silently merges. The text is valid JSON. */
 
 /** Paths such as `metadata.name` and `spec.items[0].id`, in document order, each once. */
 export function findDuplicateKeys(text: string): string[] {

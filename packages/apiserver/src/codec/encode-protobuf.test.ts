@@ -49,12 +49,12 @@ const kinds = builtinResources().map(({ group, version, kind }) => ({
   schema: builtinSchema(group, version, kind) as SchemaNode,
 }));
 
-it.each(kinds)('keeps every field of an object: $apiVersion $kind', ({ apiVersion, kind, schema }) => {
+it.each(kinds)('round-trips every field: $apiVersion $kind', ({ apiVersion, kind, schema }) => {
   const object = { ...(sample(schema, kind) as JsonObject), apiVersion, kind };
   expect(decodeProtobuf(encodeProtobuf(object))).toEqual(object);
 });
 
-it('keeps schemas, whose parts are one thing or another', () => {
+it('round-trips the union types of JSONSchemaProps', () => {
   const openAPIV3Schema = {
     default: { a: 1 },
     enum: ['x', 1],
@@ -79,7 +79,7 @@ it('writes lists, whose items have no type of their own', () => {
   expect(encodeProtobuf(list)).toEqual(bodyOf('v1', 'ConfigMapList', message));
 });
 
-it('has no form for a custom resource', () => {
+it('throws for a custom resource', () => {
   const boat = { apiVersion: 'example.com/v1', kind: 'Boat', metadata: { name: 'a' } };
   expect(() => encodeProtobuf(boat)).toThrow('no message for kind "Boat" of version "example.com/v1"');
 });

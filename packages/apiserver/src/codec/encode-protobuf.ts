@@ -1,5 +1,5 @@
 /**
- * Encodes objects of built-in kinds, their lists and Status answers in protobuf: the inverse of `decode-protobuf.ts`.
+ * Encodes objects of built-in kinds, their lists and Status responses in protobuf: the inverse of `decode-protobuf.ts`.
  *
  * Fields that JSON leaves out are left out here, too: Go reads them as zero values.
  */
@@ -85,7 +85,7 @@ function value(writer: BinaryWriter, number: number, given: JsonValue, node: Sch
     case 'object':
       message(writer, number, () => struct(writer, given as JsonObject, node));
       break;
-    case 'array': // as a member of a map, which a message of its own holds
+    case 'array': // a list that is a map value is wrapped in its own message
       message(writer, number, () => texts(writer, 1, given as readonly string[]));
       break;
     case 'any':
@@ -114,7 +114,7 @@ function intOrString(writer: BinaryWriter, given: JsonValue): void {
   else writer.tag(2, WireType.Varint).int64(given as number);
 }
 
-/** What has no type of its own in JSON: mostly JSON as bytes, and in schemas one thing or another. */
+/** Encodes a field without a JSON type: mostly raw JSON bytes, and the union types of schemas. */
 function free(writer: BinaryWriter, given: JsonValue, field: string): void {
   const schema = (number: number, one: JsonValue): void =>
     message(writer, number, () =>

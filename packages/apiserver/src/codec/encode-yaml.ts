@@ -1,4 +1,4 @@
-/** Answers in YAML, laid out as Kubernetes' own encoder does: sorted keys, lists not indented. */
+/** Encodes responses as YAML, laid out as Kubernetes' own encoder does: sorted keys, lists not indented. */
 import { stringify } from 'yaml';
 import type { JsonValue } from '../schema/schema-node.ts';
 

@@ -7,7 +7,7 @@ export interface Message {
   readonly [number: number]: Field | readonly Field[];
 }
 
-/** The body of a request or an answer: the object with its type around it. */
+/** The body of a request or response: the object in its `runtime.Unknown` envelope. */
 export function bodyOf(apiVersion: string, kind: string, object: Message): Buffer {
   return Buffer.concat([Buffer.from('k8s\0'), encode({ 1: { 1: apiVersion, 2: kind }, 2: object })]);
 }

@@ -6,7 +6,7 @@ const marks: readonly (readonly [first: number, second: number, encoding: string
   [0xfe, 0xff, 'utf-16be'],
 ];
 
-/** @throws Error in the words of Go's YAML reader for bytes in another encoding. */
+/** @throws Error in the wording of Go's YAML reader for bytes in another encoding. */
 export function yamlText(body: Buffer): string {
   const mark = marks.find(([first, second]) => body[0] === first && body[1] === second);
   if (mark !== undefined) return new TextDecoder(mark[2]).decode(body);

@@ -1,6 +1,6 @@
 /**
- * Which names a CustomResourceDefinition gets. Within a group, the first definition keeps a name; a later one that asks for
- * it, too, waits until the name is free.
+ * Decides the accepted names of a CRD. Within a group, the first CRD keeps a name; a later one that requests it waits
+ * until the name is free.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Collection } from '../store/collection.ts';
@@ -9,7 +9,7 @@ import { objectAt, textAt, textsAt } from '../store/read-member.ts';
 import type { Condition } from './condition.ts';
 
 export interface NameDecision {
-  /** The names that were asked for. In place of one that is in use, the definition keeps what it had before. */
+  /** The requested names. For a name that is in use, the CRD keeps its previously accepted one. */
   readonly names: JsonObject;
   /** `NamesAccepted`. */
   readonly condition: Condition;
@@ -29,11 +29,11 @@ const noConflicts: Condition = {
 };
 
 /** Of several clashes, the condition names the last, as in a cluster. */
-export function decideNames(definition: KubeObject, definitions: Collection): NameDecision {
-  const wanted = objectAt(definition, 'spec', 'names');
-  const accepted = acceptedNames(definition);
+export function decideNames(crd: KubeObject, crds: Collection): NameDecision {
+  const wanted = objectAt(crd, 'spec', 'names');
+  const accepted = acceptedNames(crd);
   if (sameJson(wanted, accepted)) return { names: wanted, condition: noConflicts };
-  const others = acceptedByOthers(definition, definitions);
+  const others = acceptedByOthers(crd, crds);
   const names: JsonObject = {};
   let condition = noConflicts;
   for (const fields of spaces) {
@@ -50,22 +50,22 @@ export function decideNames(definition: KubeObject, definitions: Collection): Na
   return { names: categories === undefined ? names : { ...names, categories }, condition };
 }
 
-export function acceptedNames(definition: KubeObject): JsonObject {
-  return objectAt(definition, 'status', 'acceptedNames');
+export function acceptedNames(crd: KubeObject): JsonObject {
+  return objectAt(crd, 'status', 'acceptedNames');
 }
 
-function acceptedByOthers(definition: KubeObject, definitions: Collection): readonly JsonObject[] {
-  const group = groupOf(definition);
+function acceptedByOthers(crd: KubeObject, crds: Collection): readonly JsonObject[] {
+  const group = groupOf(crd);
   const found: JsonObject[] = [];
-  definitions.forEach(undefined, ({ object }) => {
-    if (groupOf(object) !== group || object.metadata.name === definition.metadata.name) return;
+  crds.forEach(undefined, ({ object }) => {
+    if (groupOf(object) !== group || object.metadata.name === crd.metadata.name) return;
     found.push(acceptedNames(object));
   });
   return found;
 }
 
-function groupOf(definition: KubeObject): string {
-  return textAt(objectAt(definition, 'spec'), 'group');
+function groupOf(crd: KubeObject): string {
+  return textAt(objectAt(crd, 'spec'), 'group');
 }
 
 function namesAt(names: JsonObject, field: string): readonly string[] {

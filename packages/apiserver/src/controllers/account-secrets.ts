@@ -1,6 +1,6 @@
 /**
- * Fills Secrets of type `kubernetes.io/service-account-token` with a token of the account that they name, which ends with the
- * Secret.
+ * Fills Secrets of type `kubernetes.io/service-account-token` with a token of the account that they name, valid until
+ * the Secret is deleted.
  *
  * @see https://kubernetes.io/docs/concepts/configuration/secret/#serviceaccount-token-secrets
  */
@@ -21,7 +21,7 @@ export class AccountSecrets {
   readonly #worker: KeyedWorker;
   readonly #ca: () => string;
 
-  /** @param ca The certificate of the authority, as PEM. */
+  /** @param ca The CA certificate, as PEM. */
   constructor(core: ApiCore, worker: KeyedWorker, ca: () => string) {
     this.#core = core;
     this.#worker = worker;

@@ -1,4 +1,4 @@
-/** The objects every cluster has from its first moment. */
+/** The objects that every cluster is bootstrapped with. */
 import type { ApiCore } from '../rest/api-core.ts';
 import { storeKey } from '../rest/resource/served-resource.ts';
 import { createObject } from '../rest/write/create-object.ts';
@@ -8,7 +8,7 @@ import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 
 const namespaces = ['default', 'kube-node-lease', 'kube-public', 'kube-system'];
 
-/** Creates what is missing; leaves what is there alone. */
+/** Creates the missing objects and leaves existing ones unchanged. */
 export function bootstrapObjects(core: ApiCore): void {
   for (const name of namespaces) {
     ensure(core, 'namespaces', {

@@ -1,4 +1,4 @@
-/** Creates the default roles of a cluster and their bindings; leaves what is there alone. */
+/** Creates the default roles of a cluster and their bindings; leaves existing ones unchanged. */
 import { controllerRoles } from '../authorization/controller-roles.ts';
 import { defaultBindings, defaultRoles } from '../authorization/default-roles.ts';
 import { namespaceRoles } from '../authorization/namespace-roles.ts';

@@ -1,6 +1,6 @@
 /**
- * Signs approved CertificateSigningRequests of the signers that a cluster has, with the authority of this server. Those for
- * its clients let their owners in.
+ * Signs approved CertificateSigningRequests for the built-in signers with this server's CA. The server authenticates
+ * the resulting client certificates.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
  */

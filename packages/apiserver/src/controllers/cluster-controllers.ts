@@ -1,4 +1,4 @@
-/** What a cluster keeps in order by itself, as far as the options of the server ask for it. */
+/** The built-in controllers that the server's options enable. */
 import { uncopiedOwners } from '../copied-objects.ts';
 import type { ControllerName, ResolvedOptions } from '../options.ts';
 import type { ApiCore } from '../rest/api-core.ts';
@@ -16,7 +16,7 @@ import { VolumeProtection } from './volume-protection.ts';
 
 export interface ClusterController {
   start(): void;
-  /** The store holds another state. */
+  /** Called after the store was restored from a snapshot. */
   resync?(): void;
 }
 

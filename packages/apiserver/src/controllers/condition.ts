@@ -1,4 +1,4 @@
-/** Conditions in the statuses of objects that controllers look after. */
+/** Status conditions of the objects that controllers manage. */
 import type { JsonObject } from '../store/kube-object.ts';
 
 export interface Condition {
@@ -8,7 +8,7 @@ export interface Condition {
   readonly message: string;
 }
 
-/** The condition as of now; its time is that of its last change between true and false. */
+/** Builds a condition. `lastTransitionTime` changes only when the status does. */
 export function conditionAt(now: string, before: readonly JsonObject[], condition: Condition): JsonObject {
   const { type, holds, reason, message } = condition;
   const status = holds ? 'True' : 'False';

@@ -1,6 +1,6 @@
 /**
- * Follows CustomResourceDefinitions: accepts their names, serves and establishes them, and removes all their objects
- * before a deleted definition itself. Part of the server itself: it runs even with controllers off.
+ * The CRD controller: accepts names, serves and establishes CRDs, and deletes all custom resources before their CRD is
+ * removed. It's part of the API server, so it runs even with controllers off.
  *
  * Not here: which names are accepted (`accepted-names.ts`).
  */
@@ -9,7 +9,7 @@ import type { ApiCore } from '../rest/api-core.ts';
 import { qualified } from '../rest/reply/status-error.ts';
 import type { RequestInfo } from '../rest/request-info.ts';
 import type { ServedResource } from '../rest/resource/served-resource.ts';
-import { crdCleanupFinalizer, removeObject, readyToVanish } from '../rest/write/delete-object.ts';
+import { crdCleanupFinalizer, removeObject, isRemovable } from '../rest/write/delete-object.ts';
 import { plainDelete } from '../rest/write/delete-options.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
 import { systemWrite } from '../rest/write/write-context.ts';
@@ -46,9 +46,9 @@ const deletingObjects: Condition = {
 export class CrdController {
   readonly #core: ApiCore;
   readonly #served: ServedResource;
-  /** The spec each served definition was compiled from. */
+  /** The spec each served CRD was compiled from. */
   readonly #specs = new Map<string, JsonObject>();
-  /** Definitions that ask for a name which another one has. */
+  /** CRDs that request a name that another CRD has. */
   readonly #waiting = new Set<string>();
   #enqueue: (name: string) => void = () => undefined;
 
@@ -58,26 +58,26 @@ export class CrdController {
   }
 
   start(worker: KeyedWorker): void {
-    const definitions = this.#served.collection;
+    const crds = this.#served.collection;
     this.#enqueue = (name) => worker.add(`crd/${name}`, () => this.#reconcile(name));
-    definitions.forEach(undefined, (entry) => this.#reconcile(entry.key));
-    definitions.subscribe(({ entry, type }) => {
+    crds.forEach(undefined, (entry) => this.#reconcile(entry.key));
+    crds.subscribe(({ entry, type }) => {
       if (type === 'DELETED') this.#forget(entry.key);
       else this.#enqueue(entry.key);
     });
     this.#core.store.subscribe((objects, { type }) => {
       if (type !== 'DELETED' || objects.size > 0) return;
-      const definition = definitions.get(objects.name);
-      if (definition?.object.metadata.deletionTimestamp !== undefined) this.#enqueue(definition.key);
+      const crd = crds.get(objects.name);
+      if (crd?.object.metadata.deletionTimestamp !== undefined) this.#enqueue(crd.key);
     });
   }
 
-  /** Ends the conversions for watches. */
+  /** Stops the conversions for watches. */
   stop(): void {
     for (const name of this.#specs.keys()) this.#forgetConverted(name);
   }
 
-  /** Serves what the store holds, after it has been replaced as a whole. */
+  /** Serves the stored CRDs after the store was restored. */
   resync(known: Iterable<string>): void {
     this.stop();
     this.#waiting.clear();
@@ -96,7 +96,7 @@ export class CrdController {
     }
   }
 
-  /** What is established stays so: while new names are in use, it is served under those that it has. */
+  /** An established CRD stays established: while its new names conflict, it is served under its accepted ones. */
   #establish(entry: StoreEntry): void {
     const { object } = entry;
     const { names, condition } = decideNames(object, this.#served.collection);
@@ -120,7 +120,7 @@ export class CrdController {
     for (const name of this.#waiting) this.#enqueue(name);
   }
 
-  /** The definition as it is then: the same entry when that changes nothing. */
+  /** Returns the updated entry, or the same one if the status is unchanged. */
   #writeStatus(entry: StoreEntry, changed: readonly Condition[], acceptedNames: JsonObject): StoreEntry {
     const { object } = entry;
     const before = objectAt(object, 'status');
@@ -168,18 +168,18 @@ export class CrdController {
 
   #cleanUp(entry: StoreEntry): void {
     const { finalizers = [] } = entry.object.metadata;
-    if (!finalizers.includes(crdCleanupFinalizer)) return; // the finalizers of others decide
+    if (!finalizers.includes(crdCleanupFinalizer)) return; // only the finalizers of others remain
     const emptied = isEstablished(entry.object) ? this.#removeObjects(entry) : entry;
-    if (emptied === undefined) return; // the finalizers of what is left decide; its end brings us back
+    if (emptied === undefined) return; // the remaining objects have finalizers; deleting the last one requeues the CRD
     const { object } = emptied;
     const left = finalizers.filter((name) => name !== crdCleanupFinalizer);
     const released: KubeObject = { ...object, metadata: { ...object.metadata, finalizers: left } };
     this.#stopServing(entry.key);
-    if (readyToVanish(this.#served, released)) this.#served.collection.delete(emptied);
+    if (isRemovable(this.#served, released)) this.#served.collection.delete(emptied);
     else this.#served.collection.update(emptied, released);
   }
 
-  /** The definition without objects, or `undefined` while some are left. */
+  /** Deletes the CRD's objects. Returns the CRD's entry, or `undefined` while some remain. */
   #removeObjects(entry: StoreEntry): StoreEntry | undefined {
     const names = acceptedNames(entry.object);
     this.#serve(entry.key, entry.object, names);
@@ -193,7 +193,7 @@ export class CrdController {
   }
 }
 
-function isEstablished(definition: KubeObject): boolean {
-  const conditions = objectsAt(objectAt(definition, 'status'), 'conditions');
+function isEstablished(crd: KubeObject): boolean {
+  const conditions = objectsAt(objectAt(crd, 'status'), 'conditions');
   return conditions.some(({ type, status }) => type === 'Established' && status === 'True');
 }

@@ -8,7 +8,7 @@
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { type ServedResource, storeKey } from '../rest/resource/served-resource.ts';
-import { deleteObject, readyToVanish } from '../rest/write/delete-object.ts';
+import { deleteObject, isRemovable } from '../rest/write/delete-object.ts';
 import { type Propagation, plainDelete } from '../rest/write/delete-options.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
 import { controllerWrite } from '../rest/write/write-context.ts';
@@ -50,7 +50,7 @@ export class GarbageCollector {
     this.#core.store.subscribe((collection, event) => this.#observe(collection, event));
   }
 
-  /** Reads everything anew, after the store has been replaced as a whole. */
+  /** Rebuilds the owner graph after the store was restored. */
   resync(): void {
     this.#dependents.clear();
     this.#deleted.clear();
@@ -74,7 +74,7 @@ export class GarbageCollector {
     else this.#consider(collection, entry);
   }
 
-  /** Queues the work that the state of this one object calls for. */
+  /** Queues the work that the state of this one object requires. */
   #consider(collection: Collection, entry: StoreEntry): void {
     const { ownerReferences, deletionTimestamp, finalizers } = entry.object.metadata;
     const place = { collection, key: entry.key };
@@ -85,7 +85,7 @@ export class GarbageCollector {
       this.#enqueue('owner', place, (current) => this.#finishOwner(place, current));
     }
     if (ownerReferences !== undefined && deletionTimestamp === undefined) {
-      this.#enqueue('dependent', place, (current) => this.#attend(place, current));
+      this.#enqueue('dependent', place, (current) => this.#attemptToDelete(place, current));
     }
   }
 
@@ -101,7 +101,7 @@ export class GarbageCollector {
     const apiVersion = this.#core.registry.findQualified(name)?.groupVersion ?? object.apiVersion;
     if (this.#dependents.has(uid)) this.#deleted.set(uid, { namespace, apiVersion });
     for (const place of this.#dependentsOf(object)) {
-      this.#enqueue('dependent', place, (current) => this.#attend(place, current));
+      this.#enqueue('dependent', place, (current) => this.#attemptToDelete(place, current));
     }
   }
 
@@ -113,7 +113,7 @@ export class GarbageCollector {
   }
 
   /** Decides whether one object with owners is deleted. */
-  #attend({ collection }: Place, entry: StoreEntry): void {
+  #attemptToDelete({ collection }: Place, entry: StoreEntry): void {
     const { metadata } = entry.object;
     const references = metadata.ownerReferences ?? [];
     const served = this.#core.registry.findQualified(collection.name);
@@ -144,7 +144,7 @@ export class GarbageCollector {
     } else if (finalizers.includes(foreground)) {
       for (const place of dependents) {
         const dependent = place.collection.get(place.key);
-        if (dependent !== undefined) this.#attend(place, dependent);
+        if (dependent !== undefined) this.#attemptToDelete(place, dependent);
       }
       const blocked = this.#dependentsOf(entry.object).some((place) => blocks(place, metadata.uid ?? ''));
       if (!blocked) this.#dropFinalizer(served, collection.get(entry.key), foreground);
@@ -169,7 +169,7 @@ export class GarbageCollector {
     const { object } = entry;
     const next: KubeObject = { ...object, metadata: canonicalMetadata({ ...object.metadata, ...change }) };
     const isStored = object.apiVersion === served.groupVersion;
-    if (readyToVanish(served, next)) served.collection.delete(entry);
+    if (isRemovable(served, next)) served.collection.delete(entry);
     else {
       const tracked = isStored ? trackFields(this.#core, served, object, next, asCollector) : next;
       served.collection.update(entry, tracked);
@@ -189,7 +189,7 @@ export class GarbageCollector {
     const served = this.#core.registry.findKind(apiVersion, kind);
     if (served !== undefined) return !served.info.namespaced || namespace !== '';
     const deleted = this.#deleted.get(uid);
-    // Under a version that is no longer served an owner is not found, and its dependents stay for ever.
+    // Under a version that is no longer served an owner is not found, and its dependents stay forever.
     return deleted?.apiVersion === apiVersion && (deleted.namespace === '' || deleted.namespace === namespace);
   }
 

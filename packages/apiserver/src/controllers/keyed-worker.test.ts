@@ -4,7 +4,7 @@ import { manualClock } from '../store/manual-clock.ts';
 import { seededRandom } from '../store/random-source.ts';
 import { KeyedWorker } from './keyed-worker.ts';
 
-it('work that waits holds up its own key only, and what a webhook refuses is tried again', async () => {
+it('blocked work delays only its own key, and work that a webhook denies is retried', async () => {
   const clock = manualClock();
   const steps = new AtomicSteps(clock, seededRandom(1));
   const reported: unknown[] = [];

@@ -1,7 +1,7 @@
 /**
- * Runs the reactions of in-process controllers after the commit that caused them, once per key and turn: controllers
- * never write while another commit is being published. Each reaction is one atomic step; one that has to wait for an answer
- * from outside holds up its own key only.
+ * The work queue of in-process controllers. It runs their work after the commit that caused it, once per key and turn,
+ * so controllers never write while another commit is being published. Each item is one atomic step; an item that waits
+ * for a webhook blocks only its own key.
  */
 import type { AtomicSteps } from '../rest/atomic-steps.ts';
 
@@ -13,7 +13,7 @@ type Work = () => void;
 export class KeyedWorker {
   readonly #steps: AtomicSteps;
   readonly #pending = new Map<string, Work>();
-  /** Keys whose work waits for an answer, with what has been added for them since. */
+  /** Keys whose work waits for a webhook, with the work that was added for them since. */
   readonly #waiting = new Map<string, Work | undefined>();
   readonly #report: (error: unknown) => void;
   #scheduled: NodeJS.Immediate | undefined;
@@ -35,8 +35,8 @@ export class KeyedWorker {
   }
 
   /**
-   * Does what is pending, including what that work adds, up to a bound per turn: controllers that keep waking each other
-   * must not keep clients waiting.
+   * Runs the pending work, including the work that it adds, up to a bound per turn: controllers that keep waking each
+   * other must not starve clients.
    */
   run(): void {
     if (this.#scheduled !== undefined) clearImmediate(this.#scheduled);
@@ -63,7 +63,7 @@ export class KeyedWorker {
     if (this.#scheduled !== undefined) clearImmediate(this.#scheduled);
   }
 
-  /** What a webhook has refused is tried again: nothing else would wake the controller when it changes its mind. */
+  /** Retries work that a webhook denied, because no event would wake the controller once the webhook allows it. */
   async #await(key: string, work: Work, done: Promise<void>): Promise<void> {
     this.#waiting.set(key, undefined);
     try {

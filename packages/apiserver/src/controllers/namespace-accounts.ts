@@ -1,6 +1,6 @@
 /**
- * Gives each namespace what its pods need to reach the server: the ServiceAccount `default`, and the certificate of the
- * server's authority in the ConfigMap `kube-root-ca.crt`. Both come back when they are deleted.
+ * Creates the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` with the server's CA certificate in each
+ * namespace. Both are recreated when they are deleted.
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { createObject } from '../rest/write/create-object.ts';
@@ -11,7 +11,7 @@ import type { StoreEvent } from '../store/store-entry.ts';
 import type { KeyedWorker } from './keyed-worker.ts';
 
 const accountName = 'default';
-const authorityName = 'kube-root-ca.crt';
+const rootCaName = 'kube-root-ca.crt';
 
 const asAccounts = controllerWrite('service-account-controller');
 const asPublisher = controllerWrite('root-ca-cert-publisher');
@@ -21,7 +21,7 @@ export class NamespaceAccounts {
   readonly #worker: KeyedWorker;
   readonly #ca: () => string;
 
-  /** @param ca The certificate of the authority, as PEM. */
+  /** @param ca The CA certificate, as PEM. */
   constructor(core: ApiCore, worker: KeyedWorker, ca: () => string) {
     this.#core = core;
     this.#worker = worker;
@@ -40,7 +40,7 @@ export class NamespaceAccounts {
         if (type !== 'ADDED' && metadata.name === name) this.#enqueue(metadata.namespace ?? '');
       };
     registry.builtin('serviceaccounts').collection.subscribe(restore(accountName));
-    registry.builtin('configmaps').collection.subscribe(restore(authorityName));
+    registry.builtin('configmaps').collection.subscribe(restore(rootCaName));
     this.resync();
   }
 
@@ -63,9 +63,9 @@ export class NamespaceAccounts {
     }
     const maps = registry.builtin('configmaps');
     const data = { 'ca.crt': this.#ca() };
-    const current = maps.collection.get(`${namespace}/${authorityName}`);
+    const current = maps.collection.get(`${namespace}/${rootCaName}`);
     if (current === undefined) {
-      const map = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: authorityName }, data };
+      const map = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: rootCaName }, data };
       createObject(this.#core, maps, namespace, map, asPublisher);
     } else if (objectAt(current.object, 'data')['ca.crt'] !== data['ca.crt']) {
       replaceObject(this.#core, maps, current, { ...current.object, data }, asPublisher, 'precondition');

@@ -1,13 +1,13 @@
 /**
- * Deletes what terminating namespaces hold, and then the namespaces. Objects that finalizers keep are named in the
- * namespace's conditions.
+ * Deletes the contents of terminating namespaces, and then the namespaces. The namespace's conditions list the objects
+ * that finalizers block.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import { admitDeletion } from '../admission/admit-deletion.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';
 import type { ServedResource } from '../rest/resource/served-resource.ts';
-import { deleteObject, readyToVanish } from '../rest/write/delete-object.ts';
+import { deleteObject, isRemovable } from '../rest/write/delete-object.ts';
 import { type DeleteOptions, plainDelete } from '../rest/write/delete-options.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
 import { controllerWrite } from '../rest/write/write-context.ts';
@@ -19,12 +19,12 @@ import type { StoreEntry } from '../store/store-entry.ts';
 import { type Condition, conditionAt } from './condition.ts';
 import type { KeyedWorker } from './keyed-worker.ts';
 
-interface Remains {
+interface Remaining {
   /** `configmaps.` or `deployments.apps` → how many are left. */
   readonly resources: Map<string, number>;
   readonly finalizers: Map<string, number>;
-  /** Why an object may not be deleted, as a webhook says. */
-  refusal?: StatusError;
+  /** A webhook's denial of a deletion. */
+  denial?: StatusError;
 }
 
 const options: DeleteOptions = { ...plainDelete, propagation: 'Background' };
@@ -70,14 +70,14 @@ export class NamespaceController {
     const entry = this.#served.collection.get(name);
     if (entry?.object.metadata.deletionTimestamp === undefined) return;
     this.#terminating.add(name);
-    const remains = this.#deleteContents(name);
-    const described = this.#describe(entry, remains);
-    if (remains.resources.size === 0) this.#release(described);
-    if (remains.refusal !== undefined) throw remains.refusal; // tried again later
+    const remaining = this.#deleteContents(name);
+    const described = this.#describe(entry, remaining);
+    if (remaining.resources.size === 0) this.#release(described);
+    if (remaining.denial !== undefined) throw remaining.denial; // retried later
   }
 
-  #deleteContents(namespace: string): Remains {
-    const remains: Remains = { resources: new Map(), finalizers: new Map() };
+  #deleteContents(namespace: string): Remaining {
+    const remaining: Remaining = { resources: new Map(), finalizers: new Map() };
     const seen = new Set<Collection>();
     for (const served of this.#core.registry.all()) {
       if (!served.info.namespaced || seen.has(served.collection)) continue;
@@ -88,23 +88,23 @@ export class NamespaceController {
         admitDeletion(this.#core, served, object, options, asController),
       );
       for (const entry of entries) {
-        const left = this.#delete(served, entry, remains);
+        const left = this.#delete(served, entry, remaining);
         if (left === undefined) continue;
-        count(remains.resources, `${served.info.plural}.${served.info.group}`);
-        for (const finalizer of left.object.metadata.finalizers ?? []) count(remains.finalizers, finalizer);
+        count(remaining.resources, `${served.info.plural}.${served.info.group}`);
+        for (const finalizer of left.object.metadata.finalizers ?? []) count(remaining.finalizers, finalizer);
       }
     }
-    return remains;
+    return remaining;
   }
 
-  /** What is left of the object for now. */
-  #delete(served: ServedResource, entry: StoreEntry, remains: Remains): StoreEntry | undefined {
+  /** Returns the entry if the object still exists. */
+  #delete(served: ServedResource, entry: StoreEntry, remaining: Remaining): StoreEntry | undefined {
     try {
       const deletion = deleteObject(this.#core, served, entry, options, asController);
       return deletion.gone ? undefined : deletion.entry;
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
-      remains.refusal ??= error;
+      remaining.denial ??= error;
       return entry;
     }
   }
@@ -114,15 +114,15 @@ export class NamespaceController {
     const finalizers = textsAt(objectAt(entry.object, 'spec'), 'finalizers');
     const left = finalizers.filter((finalizer) => finalizer !== 'kubernetes');
     const released: KubeObject = { ...entry.object, spec: left.length === 0 ? rest : { ...rest, finalizers: left } };
-    if (readyToVanish(this.#served, released)) this.#served.collection.delete(entry);
+    if (isRemovable(this.#served, released)) this.#served.collection.delete(entry);
     else if (left.length !== finalizers.length) this.#served.collection.update(entry, released);
   }
 
-  #describe(entry: StoreEntry, remains: Remains): StoreEntry {
+  #describe(entry: StoreEntry, remaining: Remaining): StoreEntry {
     const status = objectAt(entry.object, 'status');
     const before = objectsAt(status, 'conditions');
     const now = timestamp(this.#core.clock.nowMs());
-    const conditions = conditionsOf(remains).map((condition) => conditionAt(now, before, condition));
+    const conditions = conditionsOf(remaining).map((condition) => conditionAt(now, before, condition));
     if (sameJson(before, conditions)) return entry;
     const next: KubeObject = { ...entry.object, status: { ...status, conditions } };
     const context = { ...asController, subresource: 'status' };
@@ -134,7 +134,7 @@ export class NamespaceController {
   }
 }
 
-function conditionsOf({ resources, finalizers, refusal }: Remains): readonly Condition[] {
+function conditionsOf({ resources, finalizers, denial }: Remaining): readonly Condition[] {
   const content = [...resources].map(([resource, n]) => `${resource} has ${n} resource instances`).toSorted();
   const held = [...finalizers].map(([name, n]) => `${name} in ${n} resource instances`).toSorted();
   return [
@@ -152,7 +152,7 @@ function conditionsOf({ resources, finalizers, refusal }: Remains): readonly Con
     },
     {
       type: 'NamespaceDeletionContentFailure',
-      ...(refusal === undefined
+      ...(denial === undefined
         ? {
             holds: false,
             reason: 'ContentDeleted',
@@ -161,7 +161,7 @@ function conditionsOf({ resources, finalizers, refusal }: Remains): readonly Con
         : {
             holds: true,
             reason: 'ContentDeletionFailed',
-            message: `Failed to delete all resource types, 1 remaining: ${refusal.message}`,
+            message: `Failed to delete all resource types, 1 remaining: ${denial.message}`,
           }),
     },
     content.length === 0

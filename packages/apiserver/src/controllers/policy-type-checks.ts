@@ -1,6 +1,6 @@
 /**
- * Tells in the status of each ValidatingAdmissionPolicy which of its expressions can't work for the kinds that it names, such
- * as one with a misspelt field.
+ * Type-checks each ValidatingAdmissionPolicy, and reports in its status the expressions that can't work for the kinds
+ * that it matches, such as one with a misspelt field.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/#type-checking
  */
@@ -14,7 +14,7 @@ import type { JsonObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt } from '../store/read-member.ts';
 import type { KeyedWorker } from './keyed-worker.ts';
 
-/** Of one policy, as in Kubernetes. */
+/** Per policy, as in Kubernetes. */
 const maxKinds = 10;
 
 export class PolicyTypeChecks {

@@ -1,6 +1,6 @@
-/** Tells in the status of each ResourceQuota what its namespace uses. What is created, admission counts by itself. */
+/** Reports the usage of each ResourceQuota in its status. Creates are charged by the admission plugin. */
 import { sameJson } from '@k8sop/builders/syntax';
-import { isAbout, isInScope, usageOf } from '../admission/quota-usage.ts';
+import { coversResource, isInScope, usageOf } from '../admission/quota-usage.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { trackFields } from '../rest/write/track-fields.ts';
 import { controllerWrite } from '../rest/write/write-context.ts';
@@ -60,7 +60,7 @@ export class QuotaStatus {
     let total: Amounts = new Map(names.map((name) => [name, quantityOf('0')]));
     const seen = new Set<Collection>();
     for (const { info, qualifiedName, collection } of this.#core.registry.all()) {
-      const counted = names.filter((name) => isAbout(qualifiedName, name));
+      const counted = names.filter((name) => coversResource(qualifiedName, name));
       if (!info.namespaced || seen.has(collection) || counted.length === 0) continue;
       seen.add(collection);
       collection.forEach(quota.metadata.namespace, ({ object }) => {

@@ -18,8 +18,8 @@ export class RoleAggregation {
   readonly #core: ApiCore;
   readonly #worker: KeyedWorker;
   readonly #roles: ServedResource;
-  /** Names of the roles that are sums of others. */
-  readonly #sums = new Set<string>();
+  /** Names of the aggregated ClusterRoles. */
+  readonly #aggregated = new Set<string>();
 
   constructor(core: ApiCore, worker: KeyedWorker) {
     this.#core = core;
@@ -29,37 +29,37 @@ export class RoleAggregation {
 
   start(): void {
     this.#roles.collection.subscribe(({ type, entry, previous }) => {
-      if (type !== 'DELETED' && isSum(entry.object)) {
-        this.#sums.add(entry.key);
+      if (type !== 'DELETED' && isAggregated(entry.object)) {
+        this.#aggregated.add(entry.key);
         this.#enqueue(entry.key);
-      } else this.#sums.delete(entry.key);
-      for (const name of this.#sums) {
-        const sum = this.#roles.collection.get(name)?.object;
+      } else this.#aggregated.delete(entry.key);
+      for (const name of this.#aggregated) {
+        const aggregatedRole = this.#roles.collection.get(name)?.object;
         const selects = (part: KubeObject | undefined): boolean =>
-          sum !== undefined && part !== undefined && isSelected(sum, part);
+          aggregatedRole !== undefined && part !== undefined && isSelected(aggregatedRole, part);
         if (name !== entry.key && (selects(entry.object) || selects(previous?.object))) this.#enqueue(name);
       }
     });
     this.resync();
   }
 
-  /** Looks at all roles, after the store has taken another state. */
+  /** Requeues all aggregated roles after the store was restored. */
   resync(): void {
-    this.#sums.clear();
+    this.#aggregated.clear();
     this.#roles.collection.forEach(undefined, ({ key, object }) => {
-      if (!isSum(object)) return;
-      this.#sums.add(key);
+      if (!isAggregated(object)) return;
+      this.#aggregated.add(key);
       this.#enqueue(key);
     });
   }
 
   #enqueue(name: string): void {
-    this.#worker.add(`cluster-role/${name}`, () => this.#sumUp(name));
+    this.#worker.add(`cluster-role/${name}`, () => this.#aggregate(name));
   }
 
-  #sumUp(name: string): void {
+  #aggregate(name: string): void {
     const entry = this.#roles.collection.get(name);
-    if (entry === undefined || !isSum(entry.object)) return;
+    if (entry === undefined || !isAggregated(entry.object)) return;
     const rules: JsonObject[] = [];
     for (const selector of objectsAt(objectAt(entry.object, 'aggregationRule'), 'clusterRoleSelectors')) {
       this.#roles.collection.forEach(undefined, ({ key, object }) => {
@@ -74,11 +74,11 @@ export class RoleAggregation {
   }
 }
 
-function isSum(role: KubeObject): boolean {
+function isAggregated(role: KubeObject): boolean {
   return isJsonObject(role['aggregationRule']);
 }
 
-function isSelected(sum: KubeObject, part: KubeObject): boolean {
-  const selectors = objectsAt(objectAt(sum, 'aggregationRule'), 'clusterRoleSelectors');
+function isSelected(aggregatedRole: KubeObject, part: KubeObject): boolean {
+  const selectors = objectsAt(objectAt(aggregatedRole, 'aggregationRule'), 'clusterRoleSelectors');
   return selectors.some((selector) => selectorMatches(selector, part.metadata.labels ?? {}));
 }

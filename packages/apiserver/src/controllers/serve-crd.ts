@@ -1,4 +1,4 @@
-/** From a CustomResourceDefinition to the resources it serves. */
+/** Builds the served resources of a CustomResourceDefinition. */
 import { conversionOf } from '../conversion/conversion-webhook.ts';
 import { ConvertedCollection } from '../conversion/converted-collection.ts';
 import type { ApiCore } from '../rest/api-core.ts';

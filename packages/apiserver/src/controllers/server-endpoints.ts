@@ -10,7 +10,7 @@ const name = 'kubernetes';
 const namespace = 'default';
 const everywhere = new Set(['0.0.0.0', '::']);
 
-/** Stores the endpoints, also over those of a snapshot. Neither webhooks nor policies are asked. */
+/** Stores the endpoints, replacing those of a snapshot. Admission doesn't run. */
 export function publishEndpoints(core: ApiCore, host: string, port: number): void {
   const ip = isIP(host) === 0 || everywhere.has(host) ? '127.0.0.1' : host;
   const ports = [{ name: 'https', port, protocol: 'TCP' }];

@@ -1,9 +1,9 @@
 /**
- * Lifts the finalizers that keep claims, volumes and their classes for as long as something uses them. Part of the server
- * itself: it runs even with controllers off, since the server puts these finalizers on every such object.
+ * Removes the protection finalizers of PVCs, PVs and VolumeAttributesClasses once nothing uses them. It's part of the
+ * API server: it runs even with controllers off, since the server puts these finalizers on every such object.
  */
 import type { ApiCore } from '../rest/api-core.ts';
-import { readyToVanish } from '../rest/write/delete-object.ts';
+import { isRemovable } from '../rest/write/delete-object.ts';
 import type { Collection } from '../store/collection.ts';
 import { canonicalMetadata, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
@@ -48,7 +48,7 @@ const protections: Readonly<Record<string, Protection>> = {
 export class VolumeProtection {
   readonly #core: ApiCore;
   readonly #worker: KeyedWorker;
-  /** Deleted objects that are still in use, by the collections of those who may use them. */
+  /** Terminating objects that are still in use, by the collections that may use them. */
   readonly #held = new Map<string, Map<string, () => void>>();
 
   constructor(core: ApiCore, worker: KeyedWorker) {
@@ -69,7 +69,7 @@ export class VolumeProtection {
     });
   }
 
-  /** Looks at every deleted object, after the store has been replaced as a whole. */
+  /** Requeues every terminating object after the store was restored. */
   resync(): void {
     this.#held.clear();
     for (const name of Object.keys(protections)) {
@@ -98,7 +98,7 @@ export class VolumeProtection {
     }
     const finalizers = metadata.finalizers.filter((name) => name !== finalizer);
     const released: KubeObject = { ...entry.object, metadata: canonicalMetadata({ ...metadata, finalizers }) };
-    if (readyToVanish(served, released)) collection.delete(entry);
+    if (isRemovable(served, released)) collection.delete(entry);
     else collection.update(entry, released);
   }
 
@@ -109,7 +109,7 @@ export class VolumeProtection {
   }
 }
 
-/** Only pods that have a node matter: others can't start with a claim that is going. */
+/** Only scheduled pods matter: others can't start with a terminating claim. */
 function mountsClaim(pod: JsonObject, claim: string): boolean {
   const spec = objectAt(pod, 'spec');
   if (textAt(spec, 'nodeName') === '') return false;

@@ -15,7 +15,7 @@ export const scalarDefinitions: Readonly<Record<string, string>> = {
 export const rawExtensionDefinition = 'io.k8s.apimachinery.pkg.runtime.RawExtension';
 export const patchDefinition: string = `${metaPackage}.Patch`;
 
-/** Of a definition of the bundle, `package.Type`. */
+/** The OpenAPI name of a bundled definition, `package.Type`. */
 export function openApiName(definition: string): string {
   const dot = definition.lastIndexOf('.');
   const [label = '', version = 'v1'] = definition.slice(0, dot).split('/');
@@ -34,7 +34,7 @@ export function openApiName(definition: string): string {
 
 let groups: ReadonlyMap<string, string> | undefined;
 
-/** Where the public reference describes a definition of the bundle. */
+/** The URL of a bundled definition in the Kubernetes API reference. */
 export function referenceUrl(definition: string): string {
   groups ??= new Map(builtinResources().map(({ group, version }) => [packageOf(group, version), group]));
   const dot = definition.lastIndexOf('.');
@@ -45,7 +45,7 @@ export function referenceUrl(definition: string): string {
   return `https://kubernetes.io/docs/reference/generated/kubernetes-api/v${kubernetesMinor}/#${anchor}`;
 }
 
-/** Of a custom resource: the group's labels backwards, as in `com.example.g.v1.Widget`. */
+/** The OpenAPI name of a custom resource: the group's labels reversed, as in `com.example.g.v1.Widget`. */
 export function customResourceName(group: string, version: string, kind: string): string {
   return `${group.split('.').toReversed().join('.')}.${version}.${kind}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The OpenAPI v2 document in protobuf, the only form in which kubectl asks for it. Written is what kubectl reads: schemas
- * with their types and references, and for each path the kind and the query parameters of a patch.
+ * The OpenAPI v2 document in protobuf, the only form in which kubectl requests it. Only the parts that kubectl reads
+ * are written: schemas with their types and references, and for each path the kind and the query parameters of a patch.
  *
  * Source of the field numbers: `openapiv2/OpenAPIv2.proto` of github.com/google/gnostic-models.
  */
@@ -8,7 +8,7 @@ import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 
-/** kubectl asks with an `@` for the second dot, which it would not understand in an answer. */
+/** kubectl's Accept header has an `@` for the second dot, but it can't parse that in a response. */
 export const swaggerProtobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
 export function encodeSwagger(swagger: JsonObject): Uint8Array {
@@ -51,7 +51,7 @@ function entries(field: number, value: Write): Write {
   };
 }
 
-/** Extensions (`x-…`) are sent as YAML, of which JSON is a part. */
+/** Extensions (`x-…`) are sent as YAML, which is a superset of JSON. */
 function struct(fields: Readonly<Record<string, Write>>, extensionField?: number): Write {
   const extension = extensionField === undefined ? undefined : entries(extensionField, yaml);
   return (writer, value) => {

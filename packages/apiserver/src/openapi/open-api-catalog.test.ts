@@ -90,7 +90,7 @@ describe('OpenAPI v3', () => {
     expect(texts.filter((text) => /"(?!default)\w+":\{\}/.test(String(text)))).toEqual([]);
   });
 
-  it('describes types and fields in the words of Kubernetes', () => {
+  it('uses the descriptions of Kubernetes for types and fields', () => {
     expect(document('apis/autoscaling/v2').components.schemas).toMatchObject({
       'io.k8s.api.autoscaling.v2.MetricSpec': {
         description: expect.stringMatching(/^MetricSpec specifies how to scale/),
@@ -131,7 +131,7 @@ describe('OpenAPI v3', () => {
     expect(after?.body).toContain('"spec":{"type":"string"}');
   });
 
-  it('has nothing for a group that is not served', () => {
+  it('has no document for a group that is not served', () => {
     expect(catalog(builtins).document('apis/none/v1')).toBeUndefined();
   });
 });
@@ -145,7 +145,7 @@ describe('OpenAPI v2', () => {
     });
   });
 
-  it('leaves out what v2 cannot say', () => {
+  it('omits what v2 cannot express', () => {
     const properties = {
       size: { type: 'integer' },
       maybe: { type: 'string', nullable: true, description: 'Or nothing.' },
@@ -165,7 +165,7 @@ describe('OpenAPI v2', () => {
     expect(JSON.stringify(swagger)).not.toMatch(/allOf|oneOf|anyOf|components/);
   });
 
-  it('names kind and parameters of a patch, by which kubectl knows that it may try a dry run', () => {
+  it('lists the kind and parameters of a patch, from which kubectl detects dry-run support', () => {
     const swagger = JSON.parse(catalog(builtins).swagger()) as Swagger;
     expect(swagger.paths['/api/v1/namespaces/{namespace}/configmaps/{name}']?.['patch']).toMatchObject({
       'x-kubernetes-group-version-kind': { group: '', version: 'v1', kind: 'ConfigMap' },
@@ -173,7 +173,7 @@ describe('OpenAPI v2', () => {
     });
   });
 
-  it('says the same in protobuf', () => {
+  it('is also served in protobuf', () => {
     const wire = catalog(builtins).swaggerProtobuf().toString('latin1');
     expect(wire.startsWith('\n\u00032.0\u0012\u0012\n\nKubernetes\u0012\u00041.36')).toBe(true);
     expect(wire).toContain('#/definitions/io.k8s.api.core.v1.PodSpec');

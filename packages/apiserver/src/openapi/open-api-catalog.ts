@@ -1,6 +1,6 @@
 /**
  * The OpenAPI documents of everything that is served: the `/openapi/v3` index with content hashes, one document per
- * group-version, and `/openapi/v2`, which is large enough without descriptions. Documents are built when they are asked for.
+ * group-version, and `/openapi/v2`, which is large enough without descriptions. Documents are built on demand.
  */
 import { kubernetesMinor } from '@k8sop/builders/schema';
 import { createHash } from 'node:crypto';

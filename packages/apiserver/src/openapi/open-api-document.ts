@@ -37,7 +37,7 @@ export function openApiDocument(
   };
 }
 
-/** Adds the kind of a resource and its list; answers the kind's name. */
+/** Adds the kind of a resource and its list; returns the kind's name. */
 function addKind(collector: SchemaCollector, { info, customSchema }: OpenApiResource): string {
   const { group, version, kind } = info;
   const name =

@@ -8,7 +8,7 @@ import type { TypeDocs } from '../schema/type-docs.ts';
 import type { JsonObject } from '../store/kube-object.ts';
 import { openApiName, rawExtensionDefinition, referenceUrl, scalarDefinitions } from './definition-names.ts';
 
-/** What may be anything. An empty schema would say the same, but `kubectl explain` fails on one. */
+/** The schema of an arbitrary value. An empty schema means the same, but `kubectl explain` fails on one. */
 const anything: JsonObject = { 'x-kubernetes-preserve-unknown-fields': true };
 
 /** Collects schemas and everything they refer to. */
@@ -20,12 +20,12 @@ export class SchemaCollector {
     this.#docsOf = docsOf;
   }
 
-  /** Adds a definition of the bundle with all it needs; answers its OpenAPI name. */
+  /** Adds a definition of the bundle with all it needs; returns its OpenAPI name. */
   addDefinition(definition: string): string {
     const name = openApiName(definition);
     if (this.schemas.has(name)) return name;
     const node = definitionSchema(definition);
-    this.schemas.set(name, {}); // reserves the place: types refer to each other in circles
+    this.schemas.set(name, {}); // a placeholder, because types have circular references
     if (node === undefined) return name;
     const docs = this.#docsOf(definition);
     const description = docs?.text || `See ${referenceUrl(definition)}`;
@@ -41,7 +41,7 @@ export class SchemaCollector {
     return { $ref: `#/components/schemas/${name}` };
   }
 
-  /** What every object has: its type and its metadata. */
+  /** The fields of every object: apiVersion, kind and metadata. */
   commonFields(): JsonObject {
     const docs = this.#docsOf('core.ConfigMap');
     return {
@@ -68,7 +68,7 @@ export class SchemaCollector {
     const reference = this.#named(node);
     const extensions = fieldExtensions(node);
     if (reference === undefined) return { ...this.#plain(node), ...extensions };
-    // siblings of $ref are ignored, so a reference with more to say goes into allOf
+    // siblings of $ref are ignored, so a reference with other keywords goes into allOf
     const isDefaulted = node.typeName !== undefined && node.emission === 'write-zero';
     return { ...(isDefaulted ? { default: {} } : {}), allOf: [reference], ...extensions };
   }

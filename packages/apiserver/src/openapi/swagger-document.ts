@@ -1,6 +1,6 @@
 /**
- * The OpenAPI v2 document of everything that is served, which kubectl before 1.28 explains and validates by: the schemas and
- * paths of v3, without what v2 can't say.
+ * The OpenAPI v2 document of everything that is served, which kubectl before 1.28 explains and validates by: the
+ * schemas and paths of v3, without what v2 can't express.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
@@ -39,7 +39,7 @@ function swaggerOperation(operation: JsonValue): JsonObject {
   };
 }
 
-/** What v2 lacks: types that are optional or one of several, and references with anything beside them. */
+/** Removes what v2 lacks: types that are optional or one of several, and references with sibling keywords. */
 function swaggerSchema(schema: JsonValue): JsonObject {
   if (!isJsonObject(schema)) return {};
   const { $ref, allOf, oneOf, anyOf: _a, not: _n, nullable, ...rest } = schema;
@@ -50,7 +50,7 @@ function swaggerSchema(schema: JsonValue): JsonObject {
   if (typeof target === 'string') {
     return { ...described, $ref: target.replace('#/components/schemas/', '#/definitions/') };
   }
-  // kubectl can't validate what may be null or hold unknown fields: it has to look like anything
+  // kubectl can't validate a value that is nullable or preserves unknown fields, so it gets no type
   if (nullable === true || rest['x-kubernetes-preserve-unknown-fields'] === true) return described;
   const swagger: JsonObject = { ...rest, ...(oneOf === undefined ? {} : { type: 'string' }) };
   if ('properties' in rest) swagger['properties'] = mapMembers(rest['properties'], swaggerSchema);

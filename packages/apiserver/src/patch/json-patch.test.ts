@@ -19,7 +19,7 @@ describe('JSON patch (RFC 6902)', () => {
       value: [1, 2, 3, 9],
     },
     {
-      why: 'remove takes out of a list',
+      why: 'remove deletes a list item',
       operations: [{ op: 'remove', path: '/a/b/0' }],
       path: ['a', 'b'],
       value: [2, 3],
@@ -60,7 +60,7 @@ describe('JSON patch (RFC 6902)', () => {
       value: [1, 2, 3],
     },
     {
-      why: 'move takes away',
+      why: 'move removes the source',
       operations: [{ op: 'move', from: '/a/b', path: '/a/d' }],
       path: ['a', 'd'],
       value: [1, 2, 3],
@@ -82,9 +82,9 @@ describe('JSON patch (RFC 6902)', () => {
   });
 
   it.each<{ why: string; operations: JsonPatchOperation[]; operation: number }>([
-    { why: 'removing what is not there', operations: [{ op: 'remove', path: '/zz' }], operation: 0 },
+    { why: 'removing a missing member', operations: [{ op: 'remove', path: '/zz' }], operation: 0 },
     {
-      why: 'replacing below what is not there',
+      why: 'replacing below a missing member',
       operations: [{ op: 'replace', path: '/zz/a', value: 1 }],
       operation: 0,
     },
@@ -94,7 +94,7 @@ describe('JSON patch (RFC 6902)', () => {
       operation: 0,
     },
     { why: 'an index before the list', operations: [{ op: 'remove', path: '/a/b/-4' }], operation: 0 },
-    { why: 'adding below what is not there', operations: [{ op: 'add', path: '/zz/a', value: 1 }], operation: 0 },
+    { why: 'adding below a missing member', operations: [{ op: 'add', path: '/zz/a', value: 1 }], operation: 0 },
     { why: 'an index beyond the list', operations: [{ op: 'add', path: '/a/b/4', value: 1 }], operation: 0 },
     { why: 'an index with a leading zero', operations: [{ op: 'remove', path: '/a/b/01' }], operation: 0 },
     { why: 'a path without slash', operations: [{ op: 'remove', path: 'a' }], operation: 0 },
@@ -108,11 +108,11 @@ describe('JSON patch (RFC 6902)', () => {
     },
     { why: 'an unknown operation', operations: [{ op: 'frob', path: '/a' }], operation: 0 },
     { why: 'inherited names', operations: [{ op: 'remove', path: '/constructor' }], operation: 0 },
-  ])('refuses $why', ({ operations, operation }) => {
+  ])('rejects $why', ({ operations, operation }) => {
     expect(applyJsonPatch(document, operations)).toMatchObject({ ok: false, operation });
   });
 
-  it('keeps copied containers apart from their source', () => {
+  it('does not alias copied containers with their source', () => {
     const operations = [
       { op: 'add', path: '/x', value: { a: 1 } },
       { op: 'add', path: '/x/b', value: 2 },
@@ -123,13 +123,13 @@ describe('JSON patch (RFC 6902)', () => {
     expect(operations[0]?.value).toEqual({ a: 1 });
   });
 
-  it('refuses copies that double until memory is full', () => {
+  it('rejects copies that double until memory is full', () => {
     const doubling = Array.from({ length: 40 }, (_, index) => ({ op: 'copy', from: '/a', path: `/a/${index}` }));
     expect(applyJsonPatch({ a: { text: 'x'.repeat(100) } }, doubling)).toMatchObject({ ok: false });
   });
 });
 
-it('takes an absent value for null', () => {
+it('treats an absent value as null', () => {
   expect(applyJsonPatch({ a: 1 }, [{ op: 'add', path: '/b' }])).toEqual({ ok: true, value: { a: 1, b: null } });
   expect(applyJsonPatch({ a: 1 }, [{ op: 'replace', path: '/a' }])).toEqual({ ok: true, value: { a: null } });
 });

@@ -2,11 +2,11 @@
  * Whether a CustomResourceDefinition may be stored: names and group, versions, what an update may not change.
  *
  * Not here: the rules of a version's schema (`structural-schema-validation.ts`) and whether its CEL rules compile
- * (`cel/definition-rule-errors.ts`).
+ * (`cel/crd-rule-errors.ts`).
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/
  */
 import { sameJson } from '@k8sop/builders/syntax';
-import { definitionRuleErrors } from '../cel/definition-rule-errors.ts';
+import { crdRuleErrors } from '../cel/crd-rule-errors.ts';
 import { resolveFieldPath } from '../cel/field-path.ts';
 import { ruleErrors } from '../cel/rule-errors.ts';
 import { compileRuleTree } from '../cel/rule-tree.ts';
@@ -172,7 +172,7 @@ function schemaErrors(
 ): FieldError[] {
   const errors = structuralErrors(schema, path, hasStatus);
   if (errors.length > 0 || isKnown) return errors;
-  const problems = definitionRuleErrors(schema, path);
+  const problems = crdRuleErrors(schema, path);
   return problems.length > 0 ? problems : defaultRuleErrors(schema, path);
 }
 

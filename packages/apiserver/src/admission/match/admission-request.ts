@@ -1,10 +1,10 @@
-/** What admission is asked about: one write, as the policies and webhooks of a cluster see it. */
+/** The input of admission: one write request, as policies and webhooks see it. */
 import type { ApiCore } from '../../rest/api-core.ts';
 import type { UserInfo } from '../../rest/auth/user-info.ts';
 import type { ServedResource } from '../../rest/resource/served-resource.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 
-/** What decisions about requests are made from. */
+/** The parts of the server that admission reads. */
 export type Cluster = Pick<ApiCore, 'store' | 'registry' | 'authorizer'>;
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
@@ -14,13 +14,13 @@ export interface AdmissionRequest {
   /** The resource in the version that the client used. */
   readonly served: ServedResource;
   readonly subresource: string | undefined;
-  /** '' as long as the name is to be generated. */
+  /** '' while the name is yet to be generated. */
   readonly name: string;
-  /** '' outside of namespaces; the name of a Namespace itself. */
+  /** '' for cluster-scoped objects; for a Namespace, its name. */
   readonly namespace: string;
   /** In the served version; absent in a DELETE. */
   readonly object: KubeObject | undefined;
-  /** What is changed or deleted. */
+  /** The stored object, in an UPDATE or DELETE. */
   readonly old: KubeObject | undefined;
   readonly user: UserInfo;
   readonly dryRun: boolean;
@@ -37,15 +37,18 @@ const configurations = new Set([
   'validatingadmissionpolicybindings',
 ]);
 
-/** Neither webhooks nor policies are asked about policies, so that none can lock itself in. Only policies are asked about webhooks. */
+/**
+ * Requests for policies and bindings skip policies and webhooks, so that a broken policy can be removed. Requests for
+ * webhook configurations skip webhooks only.
+ */
 export function isExempt({ served: { info } }: AdmissionRequest, from: 'policies' | 'webhooks'): boolean {
   if (from === 'policies' && info.plural.endsWith('webhookconfigurations')) return false;
   return info.group === 'admissionregistration.k8s.io' && configurations.has(info.plural);
 }
 
 /**
- * The request in the words of admission/v1 AdmissionRequest, without uid and objects.
- * @param matched The version in which it's shown, as `matchRequest` found it.
+ * The request as an admission/v1 AdmissionRequest, without uid and objects.
+ * @param matched The version in which it's sent, as `matchRequest` found it.
  */
 export function describeRequest(request: AdmissionRequest, matched: ServedResource): JsonObject {
   const { served, subresource, name, namespace, operation, user, dryRun, options } = request;

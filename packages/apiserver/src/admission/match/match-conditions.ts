@@ -1,7 +1,8 @@
 /**
- * The `matchConditions` of webhooks and policies: the last word on whether they're asked.
+ * The `matchConditions` of webhooks and policies: the last filter before they're invoked.
  *
- * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-matchconditions
+ * @see
+ * https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-matchconditions
  */
 import { boolType } from '../../cel/cel-type.ts';
 import type { CelValue } from '../../cel/cel-value.ts';
@@ -14,12 +15,12 @@ import {
 } from '../../cel/request-expression.ts';
 import { objectsAt, textAt } from '../../store/read-member.ts';
 
-/** A quarter of what the expressions of a policy may cost. */
+/** A quarter of a policy's cost budget. */
 const conditionBudget = 2_500_000;
 
 const compiled = new WeakMap<JsonObject, readonly RequestExpression[]>();
 
-/** `owner` is a webhook, or the spec of a policy. The conditions of a policy may ask for its parameters. */
+/** `owner` is a webhook, or the spec of a policy. The conditions of a policy may use `params`. */
 export function conditionsOf(owner: JsonObject): readonly RequestExpression[] {
   let conditions = compiled.get(owner);
   if (conditions === undefined) {

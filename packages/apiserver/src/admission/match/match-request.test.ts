@@ -50,7 +50,7 @@ const rule = (more = {}): JsonObject => ({
 
 describe('a request matches', () => {
   it.each([
-    { rules: [], yes: false, why: 'a webhook without rules is never asked' },
+    { rules: [], yes: false, why: 'a webhook without rules is never called' },
     { rules: [rule()], yes: true },
     { rules: [rule({ operations: ['UPDATE', 'DELETE'] })], yes: false },
     { rules: [rule({ apiGroups: ['apps'] }), rule({ apiGroups: [''] })], yes: true, why: 'one rule is enough' },
@@ -126,12 +126,12 @@ describe('match conditions', () => {
     expect(check('object.missing == 1', 'false')).toEqual({ matches: false });
   });
 
-  it('failures are told when none is false', () => {
+  it('reports errors when no condition is false', () => {
     const problem = "expression 'object.missing == 1' resulted in error: no such key: missing";
     expect(check('true', 'object.missing == 1')).toEqual({ matches: false, problem });
   });
 
-  it('may ask about rights twice, not three times', () => {
+  it('may call the authorizer twice, not three times', () => {
     const asked = "authorizer.path('/x').check('get').allowed()";
     expect(check(`!${asked} && !${asked}`)).toEqual({ matches: true });
     expect(check(`!${asked} && !${asked} && !${asked}`).problem).toContain('actual cost limit exceeded');

@@ -1,10 +1,11 @@
 /**
- * Whether a webhook, a policy or a binding is about a request: its selectors, its rules, and with `matchPolicy: Equivalent`
- * other versions of the same objects.
+ * Whether a webhook, a policy or a binding matches a request: its selectors, its rules, and with `matchPolicy:
+ * Equivalent` other versions of the same objects.
  *
- * Not here: conditions in CEL (`match-conditions.ts`), which are asked last.
+ * Not here: conditions in CEL (`match-conditions.ts`), which are evaluated last.
  *
- * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-rules
+ * @see
+ * https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-rules
  */
 import type { ServedResource } from '../../rest/resource/served-resource.ts';
 import { isEmptySelector, selectorMatches } from '../../schema/builtin/selector-rules.ts';
@@ -14,7 +15,7 @@ import { objectAt, objectsAt, textOf } from '../../store/read-member.ts';
 import type { AdmissionRequest, Cluster } from './admission-request.ts';
 
 export interface RequestCriteria {
-  /** Rules of which one must match; `undefined` stands for every resource. */
+  /** Rules of which one must match; `undefined` matches every resource. */
   readonly rules: readonly JsonObject[] | undefined;
   readonly excluded: readonly JsonObject[];
   readonly matchPolicy: JsonValue | undefined;
@@ -36,7 +37,9 @@ export function criteriaOfPolicy(matched: JsonObject): RequestCriteria {
   return { rules: rules.length === 0 ? undefined : rules, excluded, matchPolicy, namespaceSelector, objectSelector };
 }
 
-/** @returns The version in which the request matches, which is how the objects are shown; `undefined` when it doesn't. */
+/**
+ * @returns The version in which the request matches, to which the objects are converted; `undefined` when it doesn't.
+ */
 export function matchRequest(
   core: Cluster,
   request: AdmissionRequest,
@@ -49,11 +52,11 @@ export function matchRequest(
   return rules === undefined ? request.served : findVersion(core, request, rules, matchPolicy);
 }
 
-/** Objects outside of namespaces are never exempted by a selector for namespaces. */
+/** Cluster-scoped objects are never exempted by a namespace selector. */
 function namespaceMatches(core: Cluster, request: AdmissionRequest, selector: JsonValue | undefined): boolean {
   const { served, subresource, namespace, object } = request;
   if (selector === undefined || isEmptySelector(selector) || namespace === '') return true;
-  // what is written now counts, not what the namespace was
+  // a Namespace is matched by its new labels
   const isWritten = served.qualifiedName === 'namespaces' && subresource === undefined;
   const subject = isWritten && object !== undefined ? object : namespaceObject(core, namespace);
   return selectorMatches(selector, subject?.metadata.labels ?? {});
@@ -63,7 +66,7 @@ export function namespaceObject(core: Cluster, name: string): KubeObject | undef
   return core.store.collection('namespaces').get(name)?.object;
 }
 
-/** Removing the label that a policy looks for doesn't get an object around it. */
+/** The old object counts too, so removing a label doesn't bypass a policy. */
 function objectMatches({ object, old }: AdmissionRequest, selector: JsonValue | undefined): boolean {
   if (selector === undefined || isEmptySelector(selector)) return true;
   return [object, old].some((subject) => subject !== undefined && selectorMatches(selector, labelsOf(subject)));

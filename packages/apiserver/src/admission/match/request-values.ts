@@ -1,10 +1,10 @@
-/** The values that expressions about a request see. */
+/** The values of the CEL variables for a request. */
 import {
-  type Authority,
+  type CelAuthorizer,
   authorizerValue,
-  type ResourceQuestion,
+  type ResourceAttributes,
   resourceCheckValue,
-  type Ruling,
+  type CelDecision,
 } from '../../cel/authorizer-library.ts';
 import type { CelValue } from '../../cel/cel-value.ts';
 import { SchemaValues } from '../../cel/schema-value.ts';
@@ -25,14 +25,14 @@ export function requestValues(
   matched: ServedResource,
   namespace?: JsonObject,
 ): Map<string, CelValue> {
-  const authority = new UserAuthority(core.authorizer, request.user);
+  const userAuthorizer = new UserAuthorizer(core.authorizer, request.user);
   return new Map<string, CelValue>([
     ['object', celValue(inVersion(request, request.object, matched))],
     ['oldObject', celValue(inVersion(request, request.old, matched))],
     ['request', celValue(describeRequest(request, matched))],
     ['namespaceObject', celValue(namespace)],
-    ['authorizer', authorizerValue(authority)],
-    ['authorizer.requestResource', resourceCheckValue(authority, questionOf(request))],
+    ['authorizer', authorizerValue(userAuthorizer)],
+    ['authorizer.requestResource', resourceCheckValue(userAuthorizer, attributesOf(request))],
   ]);
 }
 
@@ -41,7 +41,7 @@ export function celValue(value: JsonValue | undefined): CelValue {
   return value === undefined ? null : new SchemaValues().convert(value, {}, false);
 }
 
-/** An object of the request in the version that a webhook or policy asked for. */
+/** An object of the request in the version that a webhook or policy matched. */
 export function inVersion(
   { served }: AdmissionRequest,
   object: KubeObject | undefined,
@@ -52,11 +52,11 @@ export function inVersion(
   return inServedVersion(matched, inStorageVersion(served, object));
 }
 
-function questionOf({ served: { info }, subresource = '', namespace, name }: AdmissionRequest): ResourceQuestion {
+function attributesOf({ served: { info }, subresource = '', namespace, name }: AdmissionRequest): ResourceAttributes {
   return { group: info.group, resource: info.plural, subresource, namespace, name };
 }
 
-class UserAuthority implements Authority {
+class UserAuthorizer implements CelAuthorizer {
   readonly #authorizer: Authorizer;
   readonly #user: UserInfo;
 
@@ -65,22 +65,22 @@ class UserAuthority implements Authority {
     this.#user = user;
   }
 
-  mayUse(verb: string, { group, resource, ...object }: ResourceQuestion): Ruling {
+  checkResource(verb: string, { group, resource, ...object }: ResourceAttributes): CelDecision {
     const set = Object.fromEntries(Object.entries(object).filter(([, text]) => text !== ''));
-    return rulingOf(this.#authorizer.decide(this.#user, resourceAccess(verb, group, resource, set)));
+    return decisionOf(this.#authorizer.decide(this.#user, resourceAccess(verb, group, resource, set)));
   }
 
-  mayVisit(verb: string, path: string): Ruling {
+  checkPath(verb: string, path: string): CelDecision {
     const access = { ...resourceAccess(verb, '', '', {}), isResource: false, path };
-    return rulingOf(this.#authorizer.decide(this.#user, access));
+    return decisionOf(this.#authorizer.decide(this.#user, access));
   }
 
-  ofAccount(namespace: string, name: string): Authority {
+  ofAccount(namespace: string, name: string): CelAuthorizer {
     const groups = [...accountGroups(namespace), 'system:authenticated'];
-    return new UserAuthority(this.#authorizer, { name: accountUserName(namespace, name), groups });
+    return new UserAuthorizer(this.#authorizer, { name: accountUserName(namespace, name), groups });
   }
 }
 
-function rulingOf({ allowed, reason }: AccessDecision): Ruling {
+function decisionOf({ allowed, reason }: AccessDecision): CelDecision {
   return { allowed, reason: reason?.() ?? '' };
 }

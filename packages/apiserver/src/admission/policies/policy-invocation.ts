@@ -1,4 +1,4 @@
-/** Which policies a request meets: each with a binding that is about the request, and one of its parameters. */
+/** Finds the policies to evaluate for a request: one invocation per matching binding and parameter. */
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { ServedResource } from '../../rest/resource/served-resource.ts';
 import { objectAt, textAt } from '../../store/read-member.ts';
@@ -14,7 +14,7 @@ export interface PolicyInvocation {
   readonly parameter: KubeObject | undefined;
 }
 
-/** Why a policy can't be asked that should be. */
+/** Why a matching policy can't be evaluated. */
 export interface PolicyFailure {
   readonly policy: KubeObject;
   readonly binding: KubeObject | undefined;
@@ -48,7 +48,7 @@ export function planPolicies(cluster: Cluster, request: AdmissionRequest, type: 
   return { invocations, failures };
 }
 
-/** Whether what goes wrong with a policy refuses the request. */
+/** Whether an error in the policy denies the request. */
 export function isStrict(policy: KubeObject): boolean {
   return objectAt(policy, 'spec')['failurePolicy'] !== 'Ignore';
 }

@@ -1,4 +1,4 @@
-/** The objects that a binding hands to its policy as `params`: it is asked once for each. */
+/** The objects that a binding passes to its policy as `params`. The policy is evaluated once for each. */
 import { selectorMatches } from '../../schema/builtin/selector-rules.ts';
 import { inServedVersion, type ServedResource, storeKey } from '../../rest/resource/served-resource.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
@@ -21,7 +21,7 @@ export function parameterResource(cluster: Cluster, policy: JsonObject): ServedR
 
 /**
  * @param namespace Where a parameter is looked for when the binding names no namespace.
- * @returns `undefined` in place of a parameter that the binding doesn't give; nothing when the policy isn't to be asked.
+ * @returns `undefined` in place of a parameter that the binding doesn't set; an empty list when the policy is skipped.
  * @throws MisconfiguredPolicy
  */
 export function parametersOf(

@@ -1,4 +1,4 @@
-/** What a mutation of a policy makes of an object: a configuration that is merged into it, or a JSON patch. */
+/** Applies one mutation of a policy: an apply configuration or a JSON patch. */
 import { CelError } from '../../cel/cel-error.ts';
 import { CelStruct, type CelValue, isCelList } from '../../cel/cel-value.ts';
 import { toJson } from '../../cel/to-json.ts';
@@ -13,10 +13,10 @@ import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 /** @throws CelError when the configuration can't be merged into the object. */
 export function applyConfiguration(
   object: JsonObject,
-  answer: CelValue,
+  evaluated: CelValue,
   { schema }: Pick<ServedResource, 'schema'>,
 ): JsonObject {
-  const applied = toJson(answer);
+  const applied = toJson(evaluated);
   if (!isJsonObject(applied) || schema === undefined) throw new CelError('invalid return type');
   const problem = describeTypeErrors(applied, schema);
   if (problem !== undefined) {
@@ -30,7 +30,7 @@ export function applyConfiguration(
   return merge(object, applied, schema) as JsonObject;
 }
 
-/** What would be replaced as a whole, where its author may only have thought of some fields. */
+/** The paths of atomic lists, maps and structs, which an apply configuration would replace as a whole. */
 function atomicsIn(value: JsonValue, node: SchemaNode, path: string): string[] {
   const [map, list] = [asMap(value), asList(value)];
   const isAtomic = map === undefined ? list !== undefined && node.listType === 'atomic' : node.mapType === 'atomic';
@@ -46,10 +46,10 @@ function atomicsIn(value: JsonValue, node: SchemaNode, path: string): string[] {
 }
 
 /** A patch whose test fails changes nothing. @throws CelError when the patch doesn't fit the object. */
-export function applyPatchOperations(object: JsonObject, answer: CelValue): JsonObject {
-  if (answer === null || !isCelList(answer))
+export function applyPatchOperations(object: JsonObject, evaluated: CelValue): JsonObject {
+  if (evaluated === null || !isCelList(evaluated))
     throw new CelError('type mismatch: the expression should evaluate to array');
-  const operations = answer.map(operationOf);
+  const operations = evaluated.map(operationOf);
   const result = applyJsonPatch(object, operations);
   if (!result.ok && operations[result.operation]?.op === 'test') return object;
   if (!result.ok) throw new CelError(`JSON Patch: ${result.message}`);

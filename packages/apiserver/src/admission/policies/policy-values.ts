@@ -1,4 +1,4 @@
-/** What the expressions of a policy see: the request, the namespace around it, the parameter, and the policy's variables. */
+/** The CEL variables of a policy: the request, its namespace, the parameter, and the policy's own variables. */
 import { CelCostError, CelError } from '../../cel/cel-error.ts';
 import type { CelKey, CelValue } from '../../cel/cel-value.ts';
 import type { PolicyVariable } from '../../cel/policy-expressions.ts';
@@ -8,7 +8,7 @@ import type { AdmissionRequest, Cluster } from '../match/admission-request.ts';
 import { namespaceObject } from '../match/match-request.ts';
 import { celValue } from '../match/request-values.ts';
 
-/** `values` of the request alone, as match conditions see them, and all that follows them. */
+/** Adds `namespaceObject` and `variables` to the `values` that match conditions see. */
 export function policyValues(
   cluster: Cluster,
   { served, namespace }: AdmissionRequest,
@@ -27,7 +27,7 @@ export function withParameter(values: Map<string, CelValue>, parameter: KubeObje
   return values.set('params', celValue(parameter));
 }
 
-/** Each variable is evaluated when an expression asks for it first, and never again. */
+/** Each variable is evaluated once, on first use. */
 class LazyVariables extends Map<CelKey, CelValue> {
   readonly #variables: ReadonlyMap<CelKey, PolicyVariable>;
   readonly #values: ReadonlyMap<string, CelValue>;

@@ -1,5 +1,5 @@
 /**
- * One webhook is asked about one request: the AdmissionReview that it gets, and whether its answer is one.
+ * Calls one webhook for one request: builds the AdmissionReview and validates the response.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#request
  */
@@ -13,14 +13,14 @@ import { inVersion } from '../match/request-values.ts';
 
 /** A webhook of a configuration. */
 export interface Webhook {
-  /** Another one after every change of the configuration. */
+  /** Changes whenever the configuration changes. */
   readonly id: string;
   readonly name: string;
   readonly settings: JsonObject;
   readonly isMutating: boolean;
 }
 
-/** The webhook could not be asked, or its answer isn't one: `failurePolicy` decides. */
+/** The call failed or the response is invalid: `failurePolicy` decides. */
 export class CallFailure extends Error {
   constructor(name: string, reason: string, options?: ErrorOptions) {
     super(`failed calling webhook ${JSON.stringify(name)}: ${reason}`, options);
@@ -28,11 +28,11 @@ export class CallFailure extends Error {
 }
 
 /**
- * The `response` of the webhook, in a step.
- * @param matched The version in which it wants to see the objects.
+ * Returns the webhook's `response`. Must run inside an atomic step.
+ * @param matched The version in which it receives the objects.
  * @throws CallFailure
  */
-export function askWebhook(
+export function callWebhook(
   core: ApiCore,
   webhook: Webhook,
   request: AdmissionRequest,
@@ -69,7 +69,7 @@ interface Expected {
   readonly isMutating: boolean;
 }
 
-/** v1beta1 takes every answer that has a response. */
+/** v1beta1 accepts any review that has a response. */
 function problemOf(review: JsonObject, { uid, apiVersion, isMutating }: Expected): string | undefined {
   const { response } = review;
   if (!isJsonObject(response)) return 'webhook response was absent';

@@ -1,4 +1,4 @@
-/** Why a webhook could not be asked, in the words of Go's HTTP client and of client-go. */
+/** Why a webhook call failed, in the wording of Go's HTTP client and of client-go. */
 
 const untrusted = 'tls: failed to verify certificate: x509: certificate signed by unknown authority';
 
@@ -52,14 +52,14 @@ const statuses: Readonly<Record<number, string>> = {
 
 const shownBytes = 2048;
 
-/** An answer that isn't 2xx. */
+/** Describes a non-2xx response. */
 export function describeStatus(status: number, contentType: string, body: Buffer): string {
   const isText = contentType === '' || contentType.startsWith('text/');
-  const said = isText ? body.toString('utf8', 0, shownBytes).trim() : 'unknown';
-  if (status === 403) return said;
+  const text = isText ? body.toString('utf8', 0, shownBytes).trim() : 'unknown';
+  if (status === 403) return text;
   const known = statuses[status];
   if (known !== undefined) return known;
   if (status >= 500)
-    return `an error on the server (${JSON.stringify(said)}) has prevented the request from succeeding`;
+    return `an error on the server (${JSON.stringify(text)}) has prevented the request from succeeding`;
   return `the server responded with the status code ${status} but did not return more information`;
 }

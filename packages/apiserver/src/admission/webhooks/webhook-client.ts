@@ -1,8 +1,8 @@
 /**
- * Calls webhooks: a POST over HTTPS to the server that the `caBundle` vouches for, with bounds in time and size. Why a call
- * fails is told in the words of Go's client, which people search for.
+ * The HTTP client for webhooks: a POST over HTTPS, verified against `caBundle`, with time and size limits. Errors use
+ * the wording of Go's client, which people search for.
  *
- * Not here: what is asked, and what the answer means.
+ * Not here: building the request and interpreting the response.
  */
 import { isIP } from 'node:net';
 import type { IncomingMessage } from 'node:http';
@@ -15,7 +15,7 @@ import { describeFailure, describeStatus } from './call-failure.ts';
 
 export interface WebhookClientOptions {
   readonly clock: Clock;
-  /** Where Services are: `namespace/name` → `https://127.0.0.1:9443`. */
+  /** The addresses of Services: `namespace/name` → `https://127.0.0.1:9443`. */
   readonly services: Readonly<Record<string, string>>;
   readonly hasService: (key: string) => boolean;
 }
@@ -33,7 +33,7 @@ interface Answer {
   readonly body: Buffer;
 }
 
-/** Beyond four times what it was sent, so that it can answer with the objects that it got. */
+/** A response may have this many bytes plus four times the request, so that it can return the objects that it got. */
 const roomBytes = 16 * 1024 * 1024;
 
 export class WebhookClient {
@@ -45,8 +45,8 @@ export class WebhookClient {
   }
 
   /**
-   * The object that the webhook of a `clientConfig` answers.
-   * @throws Error that says why there is none.
+   * Posts `body` to the webhook of a `clientConfig` and returns the decoded response.
+   * @throws Error that describes the failure.
    */
   async post(clientConfig: JsonObject, body: string, timeoutSeconds: number): Promise<JsonObject> {
     const ca = Buffer.from(textAt(clientConfig, 'caBundle'), 'base64').toString();
@@ -74,7 +74,7 @@ export class WebhookClient {
     }
   }
 
-  /** Ends the calls that are under way. */
+  /** Aborts the calls in progress. */
   close(): void {
     this.#agent.destroy();
   }
@@ -111,7 +111,7 @@ export class WebhookClient {
       });
       call.once('response', done);
       call.on('error', (error: NodeJS.ErrnoException) => {
-        // an idle connection may end just when it is used again
+        // an idle connection may close just as it is reused
         if (call.reusedSocket && error.code === 'ECONNRESET') done(this.#send({ url, address }, ca, body, signal));
         else fail(error);
       });
@@ -131,7 +131,7 @@ function urlOf(clientConfig: JsonObject): URL {
   return url;
 }
 
-/** The port of a Service is always named. */
+/** The port of a Service is always shown, even 443. */
 function hostOf({ host, port }: URL, clientConfig: JsonObject): string {
   return port === '' && clientConfig['service'] !== undefined ? `${host}:443` : host;
 }
@@ -141,7 +141,7 @@ async function readResponse(response: IncomingMessage, maxBytes: number): Promis
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > maxBytes) throw new Error(`the response is longer than ${maxBytes} bytes`); // ends the connection
+    if (size > maxBytes) throw new Error(`the response is longer than ${maxBytes} bytes`); // closes the connection
     chunks.push(chunk);
   }
   const contentType = response.headers['content-type'] ?? '';

@@ -1,6 +1,6 @@
 /** Admission of what is sent to a subresource with a kind of its own, such as a Binding. */
 import { admitObject } from '../../admission/admit-object.ts';
-import { completeObject } from '../../admission/complete-object.ts';
+import { mutateObject } from '../../admission/mutate-object.ts';
 import { objectAt } from '../../store/read-member.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import type { ApiCore } from '../api-core.ts';
@@ -28,7 +28,7 @@ export function admitPart(
   const inPlace = inRequestNamespace(whole, namespace);
   const asked = admissionOf(served, inPlace, undefined, contextOf(request, options));
   const placed = { ...asked, name, namespace };
-  const object = completeObject(core, placed, request.warnings);
+  const object = mutateObject(core, placed, request.warnings);
   admitObject(core, { ...placed, object }, request.warnings);
   return object;
 }

@@ -5,8 +5,8 @@
  * Guarantees: admission, validation and the commit happen in one synchronous step.
  */
 import { admitObject } from '../../admission/admit-object.ts';
-import { completeObject } from '../../admission/complete-object.ts';
-import { admitCustomCreation } from '../../admission/definition-lifecycle.ts';
+import { mutateObject } from '../../admission/mutate-object.ts';
+import { admitCustomCreation } from '../../admission/crd-lifecycle.ts';
 import { admitCreation } from '../../admission/namespace-lifecycle.ts';
 import { checkGrant } from '../../authorization/escalation.ts';
 import { resourceAccess } from '../../authorization/policy-rule.ts';
@@ -67,7 +67,7 @@ export function createObject(
 function createOnce(core: ApiCore, served: ServedResource, asked: KubeObject, context: WriteContext): StoreEntry {
   admit(core, served, asked, context);
   const seeded = seedNew(core, served, asked, context);
-  const changed = completeObject(core, admissionOf(served, seeded, undefined, context), context.warnings);
+  const changed = mutateObject(core, admissionOf(served, seeded, undefined, context), context.warnings);
   const placed = inRequestNamespace(changed, asked.metadata.namespace); // a webhook may have moved it
   const complete = completeNew(core, served, withGeneratedName(core, placed), context);
   const errors = validateCreate(served, complete);

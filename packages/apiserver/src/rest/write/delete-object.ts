@@ -89,7 +89,7 @@ export function deletionWarnings(served: ServedResource, { propagation }: Delete
 }
 
 /** Whether a terminating object can be removed: it has no finalizers and its grace period is over. */
-export function readyToVanish(served: ServedResource, object: KubeObject): boolean {
+export function isRemovable(served: ServedResource, object: KubeObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined || finalizers.length > 0) return false;
   return deletionGracePeriodSeconds === 0 && specFinalizers(served, object).length === 0;

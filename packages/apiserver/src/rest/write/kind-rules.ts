@@ -4,7 +4,7 @@
  * Not here: defaults and validation of fields (schema).
  */
 import { sameJson } from '@k8sop/builders/syntax';
-import { withSender } from '../../admission/certificate-signers.ts';
+import { withRequester } from '../../admission/certificate-signers.ts';
 import { fill } from '../../schema/builtin/fill.ts';
 import { withStoredVersions } from '../../schema/crd-defaults.ts';
 import { timestamp } from '../../store/clock.ts';
@@ -32,7 +32,7 @@ export function prepareCreate(
     case 'pods':
       return { ...prepared, status: { ...statusOf(prepared), phase: 'Pending' } };
     case 'certificatesigningrequests.certificates.k8s.io':
-      return withSender(prepared, user);
+      return withRequester(prepared, user);
     case 'services':
       if (subresource === 'status') return prepared; // gets no address, either
       return completeService(prepared, undefined, { services: served.collection, random: core.random, dryRun });

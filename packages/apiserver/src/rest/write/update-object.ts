@@ -8,7 +8,7 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import { admitObject } from '../../admission/admit-object.ts';
 import { checkSigner } from '../../admission/certificate-signers.ts';
-import { completeObject } from '../../admission/complete-object.ts';
+import { mutateObject } from '../../admission/mutate-object.ts';
 import { checkGrant } from '../../authorization/escalation.ts';
 import { withReplicas } from '../../projection/scale.ts';
 import { objectAt } from '../../store/read-member.ts';
@@ -24,7 +24,7 @@ import {
   type ServedResource,
   validationSubject,
 } from '../resource/served-resource.ts';
-import { readyToVanish } from './delete-object.ts';
+import { isRemovable } from './delete-object.ts';
 import { allowsUnconditionalUpdate, prepareUpdate } from './kind-rules.ts';
 import { objectWarnings } from './object-warnings.ts';
 import { inRequestNamespace, updatedMetadata, withDistinctOwners } from './object-metadata.ts';
@@ -80,7 +80,7 @@ export function commitUpdate(
   if (isSame && isStoredAs(served, current, stored)) return current;
   const unsaved: StoreEntry = { key: current.key, object: stored, revision: current.revision, json: undefined };
   if (context.dryRun) return unsaved;
-  if (readyToVanish(served, complete)) {
+  if (isRemovable(served, complete)) {
     if (!served.collection.delete(current).ok) throw conflict(served.info, old.metadata.name ?? '', staleObject);
     return unsaved;
   }
@@ -98,7 +98,7 @@ function changed(
   old: KubeObject,
   context: WriteContext,
 ): KubeObject {
-  const next = completeObject(core, shownTo(served, object, old, context), context.warnings);
+  const next = mutateObject(core, shownTo(served, object, old, context), context.warnings);
   if (context.subresource !== 'scale') return next;
   return withReplicas(object, scalePaths(served), Number(objectAt(next, 'spec')['replicas'] ?? 0));
 }

@@ -1,4 +1,7 @@
-/** Custom resources can't be created while their definition is being deleted, which waits until the last one is gone. */
+/**
+ * Custom resources can't be created while their CRD is terminating. The CRD's deletion waits until the last one is
+ * gone.
+ */
 import { forbidden, qualified, type ResourceName } from '../rest/reply/status-error.ts';
 import type { Collection } from '../store/collection.ts';
 

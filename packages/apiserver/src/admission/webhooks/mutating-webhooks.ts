@@ -1,4 +1,4 @@
-/** Mutating webhooks: one after another, in the order of their names, each on what the former have left. */
+/** Calls mutating webhooks sequentially, ordered by name. Each receives the previous one's result. */
 import { sameJson } from '@k8sop/builders/syntax';
 import { decodeJson } from '../../codec/decode-body.ts';
 import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
@@ -13,13 +13,13 @@ import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube
 import type { AdmissionRequest } from '../match/admission-request.ts';
 import { inVersion } from '../match/request-values.ts';
 import type { Reinvocation } from '../reinvocation.ts';
-import { consultWebhook, versionFor, webhooksOf } from './consult-webhook.ts';
+import { invokeWebhook, versionFor, webhooksOf } from './invoke-webhook.ts';
 
 /**
- * The object of the request as the webhooks leave it; a DELETE has none.
- * @throws StatusError when a webhook refuses the request, can't be asked, or answers a patch that doesn't fit.
+ * Returns the mutated object; a DELETE has none.
+ * @throws StatusError when a webhook denies the request, can't be called, or returns a patch that doesn't apply.
  */
-export function changeByWebhooks<Request extends AdmissionRequest>(
+export function runMutatingWebhooks<Request extends AdmissionRequest>(
   core: ApiCore,
   request: Request,
   reinvocation: Reinvocation,
@@ -29,12 +29,12 @@ export function changeByWebhooks<Request extends AdmissionRequest>(
   for (const webhook of webhooksOf(core, 'mutating')) {
     const current = { ...request, object };
     const matched = versionFor(core, current, webhook);
-    if (matched === undefined || !reinvocation.mayAsk(webhook.id)) continue;
-    const response = consultWebhook(core, current, webhook, matched, warnings);
+    if (matched === undefined || !reinvocation.mayInvoke(webhook.id)) continue;
+    const response = invokeWebhook(core, current, webhook, matched, warnings);
     const patch = textAt(response ?? {}, 'patch');
     const next = patch === '' ? object : patched(current, matched, patch, webhook.name);
     const changed = !sameJson(next, object);
-    reinvocation.asked(webhook.id, { changed, policy: webhook.settings['reinvocationPolicy'] });
+    reinvocation.invoked(webhook.id, { changed, policy: webhook.settings['reinvocationPolicy'] });
     if (changed) object = next;
   }
   return object;

@@ -1,4 +1,4 @@
-/** Whether a cluster has policies or webhooks. Most have none, and their writes must not pay for those of others. */
+/** Whether the cluster has admission policies or webhooks. Most have none, and their writes skip that work. */
 import type { Collection } from '../store/collection.ts';
 import type { ObjectStore } from '../store/object-store.ts';
 
@@ -10,7 +10,7 @@ const kinds = [
 ];
 const known = new WeakMap<ObjectStore, readonly Collection[]>();
 
-export function hasReviewers(store: ObjectStore): boolean {
+export function hasDynamicAdmission(store: ObjectStore): boolean {
   let collections = known.get(store);
   if (collections === undefined) {
     collections = kinds.map((kind) => store.collection(`${kind}.admissionregistration.k8s.io`));

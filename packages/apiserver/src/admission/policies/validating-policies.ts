@@ -1,5 +1,5 @@
 /**
- * ValidatingAdmissionPolicies: whether a complete and valid object may be written as it is, or deleted.
+ * ValidatingAdmissionPolicies: policies admit or deny the write of a valid object, or its deletion.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
  */
@@ -17,24 +17,28 @@ import { policyValues, withParameter } from './policy-values.ts';
 
 interface Denial {
   readonly message: string;
-  /** Of the status; without one, the object counts as invalid. */
+  /** The Status reason. @default 'Invalid' */
   readonly reason?: string;
 }
 
-/** What the expressions of one policy may cost together for one request and parameter. */
+/** The cost budget of one policy for one request and parameter. */
 const policyBudget = 10_000_000;
 const maxMessageBytes = 5 * 1024;
 
-/** @throws StatusError 422, or what the reason of the first refusal stands for. */
-export function checkPolicies(cluster: Cluster, request: AdmissionRequest, warnings: string[] | undefined): void {
+/** @throws StatusError 422, or the code for the reason of the first denial. */
+export function runValidatingPolicies(
+  cluster: Cluster,
+  request: AdmissionRequest,
+  warnings: string[] | undefined,
+): void {
   const { invocations, failures } = planPolicies(cluster, request, 'validating');
   const denials: Denial[] = failures.map(({ policy, binding, problem }) => denialBy(policy, binding, problem));
   for (const invocation of invocations) {
     const { policy, binding } = invocation;
     const { validationActions } = objectAt(binding, 'spec');
     const actions = Array.isArray(validationActions) ? validationActions : [];
-    const { refusals, annotationProblems } = ask(cluster, request, invocation);
-    for (const { message, reason } of refusals) {
+    const { failures, annotationProblems } = evaluatePolicy(cluster, request, invocation);
+    for (const { message, reason } of failures) {
       if (actions.includes('Deny')) denials.push({ ...denialBy(policy, binding, message), ...(reason && { reason }) });
       if (!actions.includes('Warn')) continue;
       const names = `'${policy.metadata.name}' with binding '${binding.metadata.name}'`;
@@ -43,7 +47,7 @@ export function checkPolicies(cluster: Cluster, request: AdmissionRequest, warni
     denials.push(...annotationProblems.map((problem) => denialBy(policy, binding, problem)));
   }
   const [first] = denials;
-  if (first !== undefined) throw refusal(request, first);
+  if (first !== undefined) throw denialError(request, first);
 }
 
 function denialBy(policy: KubeObject, binding: KubeObject | undefined, problem: string): Denial {
@@ -53,33 +57,39 @@ function denialBy(policy: KubeObject, binding: KubeObject | undefined, problem: 
 
 const codes: Readonly<Record<string, number>> = { Forbidden: 403, RequestEntityTooLarge: 413 };
 
-function refusal({ served, object, name }: AdmissionRequest, { message, reason = 'Invalid' }: Denial): StatusError {
+function denialError({ served, object, name }: AdmissionRequest, { message, reason = 'Invalid' }: Denial): StatusError {
   const shown = name || object?.metadata.generateName || 'Unknown';
   const error = forbidden(served.info, shown, message, [{ message }]);
   return new StatusError(codes[reason] ?? 422, reason, error.message, error.details);
 }
 
 interface Verdict {
-  readonly refusals: readonly Denial[];
+  readonly failures: readonly Denial[];
   readonly annotationProblems: readonly string[];
 }
 
-const silence: Verdict = { refusals: [], annotationProblems: [] };
+const noFailures: Verdict = { failures: [], annotationProblems: [] };
 
-function ask(cluster: Cluster, request: AdmissionRequest, { policy, matched, parameter }: PolicyInvocation): Verdict {
+function evaluatePolicy(
+  cluster: Cluster,
+  request: AdmissionRequest,
+  { policy, matched, parameter }: PolicyInvocation,
+): Verdict {
   const spec = objectAt(policy, 'spec');
   const failed = (message: string): Verdict =>
-    isStrict(policy) ? { refusals: [{ message }], annotationProblems: [] } : silence;
+    isStrict(policy) ? { failures: [{ message }], annotationProblems: [] } : noFailures;
   const values = withParameter(requestValues(cluster, request, matched), parameter);
   const conditions = checkConditions(conditionsOf(spec), values);
   if (conditions.problem !== undefined) return failed(conditions.problem);
-  if (!conditions.matches) return silence;
+  if (!conditions.matches) return noFailures;
   const compiled = compile(spec);
   const budget = new ExpressionBudget(policyBudget);
   const all = policyValues(cluster, request, values, compiled.variables, budget);
   try {
     return {
-      refusals: compiled.validations.flatMap((validation) => judge(validation, all, budget, isStrict(policy))),
+      failures: compiled.validations.flatMap((validation) =>
+        evaluateValidation(validation, all, budget, isStrict(policy)),
+      ),
       annotationProblems: isStrict(policy) ? annotate(compiled.annotations, all) : [],
     };
   } catch (error) {
@@ -88,7 +98,7 @@ function ask(cluster: Cluster, request: AdmissionRequest, { policy, matched, par
   }
 }
 
-function judge(
+function evaluateValidation(
   { condition, message, text }: Validation,
   values: ReadonlyMap<string, CelValue>,
   budget: ExpressionBudget,
@@ -102,13 +112,13 @@ function judge(
   return [{ message: shown, reason: textAt(text, 'reason') || 'Invalid' }];
 }
 
-/** A message that fails, is too long or has several lines gives way to the next best. */
+/** A message that fails, is too long or has several lines is replaced by the fallback. */
 function messageFrom(outcome: ReturnType<ExpressionBudget['evaluate']>): string {
   const text = 'value' in outcome && typeof outcome.value === 'string' ? outcome.value.trim() : '';
   return text.includes('\n') || Buffer.byteLength(text) > maxMessageBytes ? '' : text;
 }
 
-/** There is no audit log to write to, but annotations that fail refuse the request. */
+/** There is no audit log to write to, but annotations that fail deny the request. */
 function annotate(annotations: readonly RequestExpression[], values: ReadonlyMap<string, CelValue>): string[] {
   const budget = new ExpressionBudget(policyBudget);
   return annotations.flatMap((annotation) => {

@@ -1,4 +1,4 @@
-/** Whether a webhook is about a request, and what follows from its answer: a refusal, or leave to go on. */
+/** Matches a webhook against a request, calls it, and turns its response into an allow or a denial. */
 import type { ApiCore } from '../../rest/api-core.ts';
 import { forbidden, internalFailure, type StatusDetails, StatusError } from '../../rest/reply/status-error.ts';
 import type { ServedResource } from '../../rest/resource/served-resource.ts';
@@ -8,7 +8,7 @@ import { type AdmissionRequest, isExempt } from '../match/admission-request.ts';
 import { checkConditions, conditionsOf } from '../match/match-conditions.ts';
 import { criteriaOfWebhook, matchRequest } from '../match/match-request.ts';
 import { requestValues } from '../match/request-values.ts';
-import { askWebhook, CallFailure, type Webhook } from './admission-review.ts';
+import { callWebhook, CallFailure, type Webhook } from './admission-review.ts';
 
 /** The webhooks of all configurations of a kind, in the order of their names. */
 export function webhooksOf({ store }: ApiCore, kind: 'mutating' | 'validating'): Webhook[] {
@@ -25,8 +25,8 @@ export function webhooksOf({ store }: ApiCore, kind: 'mutating' | 'validating'):
 }
 
 /**
- * The version in which the webhook wants to see the request; `undefined` when it isn't about it.
- * @throws StatusError 403 when its conditions can't tell and its failure policy is Fail.
+ * The version in which the webhook receives the request; `undefined` when it doesn't match.
+ * @throws StatusError 403 when its conditions fail to evaluate and its failure policy is Fail.
  */
 export function versionFor(core: ApiCore, request: AdmissionRequest, webhook: Webhook): ServedResource | undefined {
   if (isExempt(request, 'webhooks')) return undefined;
@@ -42,10 +42,10 @@ export function versionFor(core: ApiCore, request: AdmissionRequest, webhook: We
 }
 
 /**
- * The answer of a webhook that lets the request pass; `undefined` when it could not be asked and that doesn't matter.
- * @throws StatusError as the webhook says, or 500 when it could not be asked.
+ * The response of a webhook that allows the request; `undefined` when the call failed and `failurePolicy` is Ignore.
+ * @throws StatusError with the webhook's denial, or 500 when the call failed.
  */
-export function consultWebhook(
+export function invokeWebhook(
   core: ApiCore,
   request: AdmissionRequest,
   webhook: Webhook,
@@ -54,7 +54,7 @@ export function consultWebhook(
 ): JsonObject | undefined {
   let response: JsonObject;
   try {
-    response = askWebhook(core, webhook, request, matched);
+    response = callWebhook(core, webhook, request, matched);
   } catch (error) {
     if (!(error instanceof CallFailure)) throw error;
     if (webhook.settings['failurePolicy'] === 'Ignore') return undefined;
@@ -62,16 +62,16 @@ export function consultWebhook(
   }
   for (const warning of textsAt(response, 'warnings')) warnings?.push(warning);
   if (response['allowed'] === true) return response;
-  throw refusalOf(webhook.name, objectAt(response, 'status'));
+  throw denialOf(webhook.name, objectAt(response, 'status'));
 }
 
-function refusalOf(name: string, status: JsonObject): StatusError {
+function denialOf(name: string, status: JsonObject): StatusError {
   const [message, reason] = [textAt(status, 'message'), textAt(status, 'reason')];
   const why = message || reason;
-  const said = `admission webhook ${JSON.stringify(name)} denied the request${why === '' ? ' without explanation' : `: ${why}`}`;
+  const text = `admission webhook ${JSON.stringify(name)} denied the request${why === '' ? ' without explanation' : `: ${why}`}`;
   const code = Number(status['code']);
   const isError = Number.isInteger(code) && code >= 400 && code < 600;
-  return new StatusError(isError ? code : 400, reason === '' ? undefined : reason, said, detailsIn(status));
+  return new StatusError(isError ? code : 400, reason === '' ? undefined : reason, text, detailsIn(status));
 }
 
 function detailsIn(status: JsonObject): StatusDetails | undefined {

@@ -1,6 +1,6 @@
 /**
- * MutatingAdmissionPolicies: what the cluster's policies make of an object before it's completed and validated. Each sees
- * what those before it have done. The fields that they set have no manager.
+ * MutatingAdmissionPolicies: policies mutate an object before it's validated. Each sees the result of the previous
+ * ones. The fields that they set have no manager.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy/
  */
@@ -28,8 +28,8 @@ interface Failure {
   readonly reason: 'Invalid' | 'Forbidden';
 }
 
-/** @throws StatusError 403 when a policy fails that must not. */
-export function changeByPolicies(cluster: Cluster, request: ObjectRequest, rounds: Reinvocation): KubeObject {
+/** @throws StatusError 403 when a policy fails and its `failurePolicy` is Fail. */
+export function runMutatingPolicies(cluster: Cluster, request: ObjectRequest, reinvocation: Reinvocation): KubeObject {
   const { invocations, failures: unusable } = planPolicies(cluster, request, 'mutating');
   const failures: Failure[] = unusable.map(({ policy, binding, problem }) => ({
     message: denial(policy, binding, problem),
@@ -40,7 +40,7 @@ export function changeByPolicies(cluster: Cluster, request: ObjectRequest, round
     const { policy, binding, parameter } = invocation;
     const { namespace = '', name = '' } = parameter?.metadata ?? {};
     const id = ['policy', policy.metadata.name, binding.metadata.name, namespace, name].join('/');
-    if (!rounds.mayAsk(id)) continue;
+    if (!reinvocation.mayInvoke(id)) continue;
     const outcome = change(cluster, { ...request, object }, invocation);
     if (outcome === undefined) continue;
     const problems = isStrict(policy) ? outcome.problems : [];
@@ -48,10 +48,10 @@ export function changeByPolicies(cluster: Cluster, request: ObjectRequest, round
       ...problems.map((problem) => ({ message: denial(policy, binding, problem), reason: 'Invalid' as const })),
     );
     const changed = !sameJson(outcome.object, object);
-    rounds.asked(id, { changed, policy: objectAt(policy, 'spec')['reinvocationPolicy'] });
+    reinvocation.invoked(id, { changed, policy: objectAt(policy, 'spec')['reinvocationPolicy'] });
     if (changed) object = outcome.object;
   }
-  if (failures.length > 0) throw refusal(request, failures);
+  if (failures.length > 0) throw denialError(request, failures);
   return object;
 }
 
@@ -61,7 +61,7 @@ function denial(policy: KubeObject, binding: KubeObject | undefined, problem: st
   return `${by} denied request: ${problem}`;
 }
 
-function refusal({ served, name }: ObjectRequest, failures: readonly Failure[]): StatusError {
+function denialError({ served, name }: ObjectRequest, failures: readonly Failure[]): StatusError {
   const causes = failures.map(({ message }) => ({ message }));
   const { details } = forbidden(served.info, name, '', causes);
   const [first] = failures;
@@ -73,7 +73,7 @@ interface Outcome {
   readonly problems: readonly string[];
 }
 
-/** `undefined` when the policy's conditions leave the request alone. */
+/** `undefined` when the policy's match conditions don't match. */
 function change(
   cluster: Cluster,
   request: ObjectRequest,
@@ -109,7 +109,7 @@ function shownAs({ subresource }: ObjectRequest, matched: ServedResource): Pick<
   return { rules: undefined, schema: builtinSchema('autoscaling', 'v1', 'Scale') };
 }
 
-/** What the expressions of one mutation may cost together. */
+/** The cost budget of one mutation. */
 const policyBudget = 10_000_000;
 
 /** @throws CelError, OutOfBudget */
@@ -126,11 +126,11 @@ function mutate(
     patchType === 'JSONPatch'
       ? applyPatchOperations(object, outcome.value)
       : applyConfiguration(object, outcome.value, kind);
-  // whatever a policy says, the object stays of its kind
+  // a policy cannot change apiVersion or kind
   return conformed({ ...changed, apiVersion: object.apiVersion, kind: object.kind }, kind);
 }
 
-/** Patches may bring what the kind doesn't have, and leave out what has a default. */
+/** Prunes unknown fields and applies defaults after a patch. */
 function conformed(object: JsonObject, { rules }: Pick<ServedResource, 'rules'>): KubeObject {
   const decoded = rules?.decode(object);
   if (decoded?.ok === false) throw new CelError(decoded.message);

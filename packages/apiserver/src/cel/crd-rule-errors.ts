@@ -1,8 +1,9 @@
 /**
- * Whether the rules of a definition compile, and what they could cost at most: a rule on an item of a list counts as often
- * as the list can have items.
+ * Whether the rules of a CRD compile, and what they could cost at most: a rule on an item of a list counts as often as
+ * the list can have items.
  *
- * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#resource-use-by-validation-functions
+ * @see
+ * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#resource-use-by-validation-functions
  */
 import type { FieldError } from '../schema/field-error.ts';
 import { forbidden, internalProblem, invalidValue } from '../schema/field-errors.ts';
@@ -12,11 +13,11 @@ import { compileRuleTree, type RuleTree } from './rule-tree.ts';
 import { maxRequestBytes } from './schema-type.ts';
 
 const ruleLimit = 10_000_000;
-const definitionLimit = 100_000_000;
+const crdLimit = 100_000_000;
 const shownRules = 4;
 
-/** Problems of all rules of an `openAPIV3Schema` that lies at `path`. Its structure is sound. */
-export function definitionRuleErrors(schema: JsonObject, path: string): FieldError[] {
+/** Problems of all rules of an `openAPIV3Schema` at `path`. The schema must be structural. */
+export function crdRuleErrors(schema: JsonObject, path: string): FieldError[] {
   const tree = compileRuleTree(schema);
   if (tree === undefined) return [];
   const survey = new RuleSurvey();
@@ -28,7 +29,7 @@ interface Place {
   readonly path: string;
   /** How many values of this schema one object can have; `undefined` without bound. */
   readonly times: number | undefined;
-  /** The list above whose items have no stored counterparts. */
+  /** The enclosing list whose items can't be correlated with stored ones. */
   readonly uncorrelated: string | undefined;
 }
 
@@ -96,20 +97,17 @@ class RuleSurvey {
     }
   }
 
-  /** All rules together: the dearest are named, then the total. */
+  /** Checks the total cost of all rules: reports the most expensive ones, then the total. */
   totalErrors(path: string): FieldError[] {
     const total = this.#costs.reduce((sum, { cost }) => sum + cost, 0);
-    if (total <= definitionLimit) return [];
-    const dearest = this.#costs
-      .filter(({ cost }) => cost >= definitionLimit / 100)
+    if (total <= crdLimit) return [];
+    const costliest = this.#costs
+      .filter(({ cost }) => cost >= crdLimit / 100)
       .toSorted((a, b) => b.cost - a.cost)
       .slice(0, shownRules);
     const share = 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema';
     const what = 'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema';
-    return [
-      ...dearest.map((rule) => forbidden(rule.path, share)),
-      forbidden(path, excess(what, total / definitionLimit)),
-    ];
+    return [...costliest.map((rule) => forbidden(rule.path, share)), forbidden(path, excess(what, total / crdLimit))];
   }
 }
 
@@ -124,7 +122,7 @@ function excess(what: string, factor: number): string {
   return `${what} exceeds budget by factor of ${shown} (${advice})`;
 }
 
-/** A rule as kube-apiserver's internal type shows itself in messages. */
+/** A rule as kube-apiserver's internal type is printed in messages. */
 function goRule(text: RuleText): JsonObject {
   return {
     Rule: text.rule,
