@@ -3,7 +3,7 @@
  * `name.example.com`, and its objects are in the namespace `name-objects`. So scenarios can run concurrently.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtemp } from 'node:fs/promises';
+import { glob, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Build, Cluster } from './cluster.ts';
@@ -20,6 +20,11 @@ export interface Pod {
 export function isReady({ metadata, status }: Pod): boolean {
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
+}
+
+/** The only edit of the generated manifests: the pods of all concurrent scenarios must fit on one small node. */
+function withLowCpuRequest(yaml: string): string {
+  return yaml.replaceAll(/(?<=\bcpu\W{1,6})(100|250)m\b/g, '10m');
 }
 
 export class Install implements AsyncDisposable {
@@ -57,9 +62,11 @@ export class Install implements AsyncDisposable {
     return this.cluster.run(['node_modules/.bin/k8sop', command, module, ...args], options);
   }
 
-  manifests(...flags: readonly string[]): Promise<string> {
+  async manifests(...flags: readonly string[]): Promise<string> {
     const env = Object.entries(this.env).map(([name, value]) => `--env=${name}=${value}`);
-    return this.k8sop('manifests', '--image', this.build.image, ...env, ...this.flags, ...flags);
+    return withLowCpuRequest(
+      await this.k8sop('manifests', '--image', this.build.image, ...env, ...this.flags, ...flags),
+    );
   }
 
   /** Adds `env` to the environment, and applies the manifests with kubectl. */
@@ -72,6 +79,8 @@ export class Install implements AsyncDisposable {
   async chart(): Promise<string> {
     const folder = await mkdtemp(join(this.cluster.scratch, 'chart-'));
     await this.manifests('--helm', folder);
+    for await (const file of glob(join(folder, '**/*.{yaml,tpl}')))
+      await writeFile(file, withLowCpuRequest(await readFile(file, 'utf8')));
     return folder;
   }
 
@@ -132,9 +141,13 @@ export class Install implements AsyncDisposable {
     const commands = [
       ['get', 'pods,persistentvolumeclaims'],
       ['get', 'events', '--field-selector=type=Warning'],
-      ['logs', `--selector=app=${this.name}`, '--prefix', '--tail=25', '--max-log-requests=10'],
+      ['logs', `--selector=app=${this.name}`, '--prefix', '--tail=15', '--max-log-requests=10'],
     ];
-    return (await Promise.all(commands.map((args) => this.kubectl(...args).catch(String)))).join('\n');
+    const outputs = await Promise.all(commands.map((args) => this.kubectl(...args).catch(String)));
+    return outputs
+      .join('\n')
+      .replaceAll(`${this.name}-`, '')
+      .replaceAll(/(?<=^.{400}).+/gm, '…');
   }
 
   /** Removes everything, also after a failure or Ctrl-C. */

@@ -21,7 +21,12 @@ export function run([program = '', ...args]: readonly string[], options: RunOpti
     child.stdin.on('error', () => {}).end(input); // the exit code reports it
     child.on('error', reject).on('close', (code) => {
       if (code === 0) resolve(stdout);
-      else reject(new Error(`${program} ${args.join(' ')} exited with ${code}:\n${stdout}${stderr}`));
+      else
+        reject(
+          new Error(
+            `${[program, ...args].join(' ').replace(/ PATH=\S+/, '')} exited with ${code}:\n${stdout}${stderr}`,
+          ),
+        );
     });
   });
 }
