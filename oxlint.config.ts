@@ -43,7 +43,7 @@ const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/builders/src/syntax/**', [], ['check', 'crd', 'lint', 'meta', 'values']],
   ['packages/builders/src/crd/**', ['typebox']],
   ['packages/builders/src/bin/**', ['node:*']],
-  ['packages/builders/src/bin/{read-documents,yaml-problem}.ts', ['node:*', 'yaml']],
+  ['packages/builders/src/bin/{line-separators,read-documents,yaml-problem}.ts', ['node:*', 'yaml']],
   ['packages/builders/src/render/write-manifests.ts', ['node:*']],
   ['packages/raft-core/src/**', [], ['node']],
   ['packages/raft-core/src/core/**', [], ['driver', 'ports', 'inspect', 'testing', 'node']],

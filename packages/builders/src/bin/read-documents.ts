@@ -8,6 +8,7 @@ import { listItem } from '../kinds/list-item.ts';
 import { decodeYamlText } from '../values/file-text.ts';
 import { kubectlYaml } from '../values/kubectl-yaml.ts';
 import { splitJsonStream } from './json-stream.ts';
+import { parseDocuments } from './line-separators.ts';
 import { takeRepeatedKeys, type YamlProblem, yamlProblem } from './yaml-problem.ts';
 
 /**
@@ -27,7 +28,7 @@ export async function readDocuments(file: string, warn?: (message: string) => vo
   for (const text of splitJsonStream(whole)) {
     const located = ({ offset, message }: YamlProblem): string =>
       `${name}:${whole.slice(0, start + offset).split('\n').length}: ${message}`;
-    for (const document of yaml.parseAllDocuments(text, options)) {
+    for (const document of parseDocuments(yaml, text, options)) {
       if (warn !== undefined) takeRepeatedKeys(document, text).map(located).forEach(warn);
       const problem = yamlProblem(yaml, document, text);
       if (problem !== undefined) throw new DocumentError(located(problem));

@@ -117,3 +117,14 @@ it.each([
   expect(error).toMatchObject({ code: 'SNAPSHOT_INVALID', message: expect.stringContaining(message) });
   expect(String(error)).not.toContain('aHVudGVyMg');
 });
+
+it.each([
+  ["'one\u2028      two'\n", 'one\u2028two'],
+  ["'one\u2029\u2028      two\u2028'\n", 'one\u2029\u2028two\u2028'],
+  ['|\n      one\u2028        two\n\u2029      three\n', 'one\u2028  two\n\u2029three\n'],
+  ['|\n      one\n      two\u2028', 'one\ntwo\u2028'],
+  ['"one\u2028two"\n', 'one\u2028two'],
+])('reads the line separators of YAML 1.1 in %j as kubectl writes them', async (scalar, password) => {
+  const file = await fileWith('separators.yaml', kubectl.replace('aHVudGVyMg==\n', scalar));
+  expect((await readSnapshot(file)).objects).toEqual([{ ...secret, data: { password } }]);
+});
