@@ -1,5 +1,6 @@
 /**
- * Replaces the values of Secrets in any text: plain, in base64 at any offset, URL-encoded and JSON-escaped.
+ * Replaces the values of Secrets in any text: plain, in base64 at any offset, and with any of their characters percent-encoded or
+ * JSON-escaped. Encoders escape different characters, so the text is decoded, and the value is masked where its decoded form appears.
  *
  * Secrets also hold values such as `1` and `5432`, and replacing those everywhere would make a plan unreadable. So a value of fewer
  * than 8 characters is masked only as a whole word, and a value of fewer than 4 only as a whole string.
@@ -13,13 +14,34 @@ const AS_WORD_FROM = 4;
 /** Longer values, such as Helm releases, are not embedded in URLs or other encodings. */
 const ENCODED_UP_TO = 4_096;
 const wordCharacter = /[A-Za-z0-9]/;
+/** Such as a URL in a parameter of a URL, in JSON. */
+const MAX_NESTED_ENCODINGS = 3;
+
+type Range = readonly [start: number, end: number];
+
+const jsonEscapes: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
+/** Each pattern matches one escaped character. */
+const decoders: readonly (readonly [escape: RegExp, decode: (escape: string) => string])[] = [
+  [
+    /%[cd][\da-f]%[89ab][\da-f]|%e[\da-f](?:%[89ab][\da-f]){2}|%f[0-4](?:%[89ab][\da-f]){3}|%[\da-f]{2}/gi,
+    (escape) => Buffer.from(escape.replaceAll('%', ''), 'hex').toString(escape.length === 3 ? 'latin1' : 'utf8'),
+  ],
+  [
+    /\\(?:u[\da-fA-F]{4}|["\\/bfnrt])/g,
+    (escape) =>
+      escape.length === 6
+        ? String.fromCharCode(Number.parseInt(escape.slice(2), 16))
+        : (jsonEscapes[escape.charAt(1)] ?? escape.charAt(1)),
+  ],
+];
 
 export class SecretMask {
   /** In base64, as Secrets hold them. */
   readonly #values = new Set<string>();
   readonly #tiny = new Set<string>();
-  /** By their first characters, so that the time to mask a text does not grow with the number of Secrets. */
-  readonly #byPrefix = new Map<string, Set<string>>();
+  readonly #forms = new Set<string>();
+  /** The lengths of the forms by their first characters. Many values begin alike, so a look-up must not compare with each. */
+  readonly #lengths = new Map<string, Set<number>>();
 
   /** Ignores objects other than Secrets. */
   addObject(object: KubeObject): void {
@@ -37,8 +59,10 @@ export class SecretMask {
         if (form !== '') this.#tiny.add(form);
         continue;
       }
-      const prefix = form.slice(0, AS_WORD_FROM);
-      this.#byPrefix.set(prefix, (this.#byPrefix.get(prefix) ?? new Set()).add(form));
+      const key = withPlus(form);
+      const prefix = key.slice(0, AS_WORD_FROM);
+      this.#forms.add(key);
+      this.#lengths.set(prefix, (this.#lengths.get(prefix) ?? new Set()).add(key.length));
     }
   }
 
@@ -48,19 +72,7 @@ export class SecretMask {
   }
 
   text(text: string): string {
-    if (this.#tiny.has(text)) return MASKED;
-    if (this.#byPrefix.size === 0) return text;
-    let masked = '';
-    /** Everything before this index has been copied or masked. */
-    let done = 0;
-    for (let at = 0; at + AS_WORD_FROM <= text.length; at++) {
-      for (const form of this.#byPrefix.get(text.slice(at, at + AS_WORD_FROM)) ?? []) {
-        if (at + form.length <= done || !isAt(text, at, form)) continue;
-        if (at >= done) masked += text.slice(done, at) + MASKED;
-        done = at + form.length;
-      }
-    }
-    return masked + text.slice(done);
+    return this.#tiny.has(text) ? MASKED : this.#masked(text, AS_WORD_FROM);
   }
 
   /** Masks every string in a JSON value, including keys. */
@@ -77,19 +89,65 @@ export class SecretMask {
 
   /** For field names and paths. A short value such as `name` or `port` is not masked there. */
   name(name: string): string {
-    const hasLongValue = (at: number): boolean =>
-      [...(this.#byPrefix.get(name.slice(at, at + AS_WORD_FROM)) ?? [])].some(
-        (form) => form.length >= ANYWHERE_FROM && name.startsWith(form, at),
-      );
-    for (let at = 0; at + ANYWHERE_FROM <= name.length; at++) if (hasLongValue(at)) return this.text(name);
-    return name;
+    return this.#masked(name, ANYWHERE_FROM);
+  }
+
+  #masked(text: string, shortest: number): string {
+    if (this.#forms.size === 0) return text;
+    let masked = '';
+    /** Everything before this index has been copied or masked. */
+    let done = 0;
+    for (const [start, end] of this.#rangesIn(text, shortest, MAX_NESTED_ENCODINGS).sort(
+      ([a, aEnd], [b, bEnd]) => a - b || bEnd - aEnd,
+    )) {
+      if (start >= done) masked += text.slice(done, start) + MASKED;
+      done = Math.max(done, end);
+    }
+    return masked + text.slice(done);
+  }
+
+  /** Where the values are in `text`, and in what it decodes to. */
+  #rangesIn(text: string, shortest: number, encodings: number): Range[] {
+    const ranges: Range[] = [];
+    const searched = withPlus(text);
+    for (let at = 0; at + shortest <= text.length; at++) {
+      for (const length of this.#lengths.get(searched.slice(at, at + AS_WORD_FROM)) ?? []) {
+        if (length < shortest || at + length > text.length || !this.#forms.has(searched.slice(at, at + length)))
+          continue;
+        const neighbours = `${text[at - 1] ?? ''}${text[at + length] ?? ''}`;
+        if (length >= ANYWHERE_FROM || !wordCharacter.test(neighbours)) ranges.push([at, at + length]);
+      }
+    }
+    for (const [escape, decode] of encodings === 0 ? [] : decoders) {
+      const decoded = text.replaceAll(escape, decode);
+      if (decoded === text) continue;
+      const found = this.#tiny.has(decoded)
+        ? [[0, decoded.length] as const]
+        : this.#rangesIn(decoded, shortest, encodings - 1);
+      if (found.length === 0) continue;
+      const origins = originsOf(text, escape, decode);
+      for (const [start, end] of found) ranges.push([origins[start] ?? 0, origins[end] ?? text.length]);
+    }
+    return ranges;
   }
 }
 
-function isAt(text: string, at: number, form: string): boolean {
-  if (!text.startsWith(form, at)) return false;
-  const neighbours = `${text[at - 1] ?? ''}${text[at + form.length] ?? ''}`;
-  return form.length >= ANYWHERE_FROM || !wordCharacter.test(neighbours);
+/** Forms and query strings write a space as `+`. */
+function withPlus(text: string): string {
+  return text.replaceAll(' ', '+');
+}
+
+/** For each index of the decoded text, and for its end, the index in `text`. */
+function originsOf(text: string, escape: RegExp, decode: (escape: string) => string): Uint32Array {
+  const origins = new Uint32Array(text.length + 1);
+  let [from, to] = [0, 0];
+  for (const { 0: escaped, index } of text.matchAll(escape)) {
+    while (from < index) origins[to++] = from++;
+    origins.fill(index, to, (to += decode(escaped).length));
+    from += escaped.length;
+  }
+  while (from <= text.length) origins[to++] = from++;
+  return origins;
 }
 
 function formsOf(base64: string): readonly string[] {
@@ -104,6 +162,7 @@ function formsOf(base64: string): readonly string[] {
     const wholeGroups = Math.max(0, Math.floor((bytes.length - skip) / 3));
     return bytes.subarray(skip, skip + 3 * wholeGroups).toString('base64');
   });
-  const escaped = [encodeURIComponent(plain), JSON.stringify(plain).slice(1, -1)];
-  return [...forms, ...escaped, ...embedded.filter((form) => form.length >= ANYWHERE_FROM)];
+  // `URL` leaves a `%` as it is, so decoding also changes what looks like an escape in the value itself.
+  const decoded = decoders.map(([escape, decode]) => plain.replaceAll(escape, decode));
+  return [...forms, ...decoded, ...embedded.filter((form) => form.length >= ANYWHERE_FROM)];
 }
