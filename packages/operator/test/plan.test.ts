@@ -27,7 +27,7 @@ const job = (ctx: Ctx, image: string): Job<never> => new Job(ctx.name).container
 /** The installed version. */
 async function installed(ctx: Ctx): Promise<void> {
   await ctx.apply(deployment(ctx));
-  await ctx.apply(service(ctx).label('version', '1.4'));
+  await ctx.apply(service(ctx).label('app.kubernetes.io/version', '1.4'));
   await ctx.apply(job(ctx, 'migrate:1'));
   await ctx.apply(new Secret(ctx.name).stringData('password', `hunter2-of-${ctx.name}`));
 }
@@ -67,7 +67,7 @@ async function inThreeSteps(ctx: Ctx): Promise<void> {
   const { metadata, status } = await ctx.apply(deployment(ctx, new Container('app', 'shop:2')));
   if (status?.observedGeneration !== metadata.generation || status?.updatedReplicas !== 2) return;
   const migration = await ctx.apply(new Job('a-after').container(new Container('migrate', 'migrate:2')));
-  if (migration.status?.succeeded === 1) await ctx.apply(service(ctx).label('version', '2'));
+  if (migration.status?.succeeded === 1) await ctx.apply(service(ctx).label('app.kubernetes.io/version', '2'));
 }
 
 async function anHourAfterCreation(ctx: Ctx): Promise<Action> {
@@ -83,7 +83,7 @@ async function countForever(ctx: Ctx): Promise<Action> {
 }
 
 async function dependOnSecret(ctx: Ctx): Promise<void> {
-  await ctx.apply(service(ctx).label('version', '1.5'));
+  await ctx.apply(service(ctx).label('app.kubernetes.io/version', '1.5'));
   const secret = await ctx.get(Secret, ctx.name);
   await ctx.apply(deployment(ctx, new Container('app', secret === undefined ? 'setup:1' : 'shop:1')));
 }
@@ -119,7 +119,7 @@ describe('objects', () => {
     expect(seen).toEqual([{ planning: true, service: await t.get(Service, 'a') }]);
   });
 
-  it('reports a new pod template as a restart, unless the workload has no pods', async () => {
+  it('reports a new pod template as a restart, or as unknown if the workload has no pods', async () => {
     const container = new Container('app', 'shop:1').env('REGISTRY_URL', 'registry.example.com');
     const plan = await planUpdate(
       version(async (ctx) => void (await ctx.apply(deployment(ctx, container)))),
@@ -127,7 +127,7 @@ describe('objects', () => {
     );
     expect(lines(plan)).toEqual([
       'restarts Deployment a env REGISTRY_URL added',
-      'changes Deployment b env REGISTRY_URL added',
+      'unknown Deployment b not known to be harmless: env REGISTRY_URL added',
     ]);
     expect(plan.findings[0]?.fields).toEqual([
       {
@@ -139,8 +139,14 @@ describe('objects', () => {
   });
 
   it.each<[string, (ctx: Ctx) => Promise<unknown>]>([
-    ['changes Service a label version: 1.4 → 1.5', (ctx) => ctx.apply(service(ctx).label('version', '1.5'))],
-    ['changes Service a label version removed', (ctx) => ctx.apply(service(ctx))],
+    [
+      'changes Service a label app.kubernetes.io/version: 1.4 → 1.5',
+      (ctx) => ctx.apply(service(ctx).label('app.kubernetes.io/version', '1.5')),
+    ],
+    [
+      'unknown Service a not known to be harmless: label app.kubernetes.io/version removed',
+      (ctx) => ctx.apply(service(ctx)),
+    ],
     ['creates ConfigMap a', (ctx) => ctx.apply(new ConfigMap(ctx.name).data('mode', 'fast'))],
     ['deletes Service a', (ctx) => ctx.prune(Service)],
     ['scales-down Deployment a spec.replicas: 2 → 1', (ctx) => ctx.apply(deployment(ctx).replicas(1))],
@@ -206,7 +212,7 @@ describe('time', () => {
     expect(found).toEqual([
       'restarts Deployment a image: shop:1 → shop:2',
       'creates Job a-after',
-      'changes Service a label version: 1.4 → 2',
+      'changes Service a label app.kubernetes.io/version: 1.4 → 2',
     ]);
   });
 
@@ -307,8 +313,12 @@ describe('versions', () => {
         await ctx.client.mergePatch(Converted, ctx, { spec: { size: 4 } }, { signal: ctx.signal });
       });
     expect(lines(await planUpdate(next, { from: t }))).toEqual([
+      expect.stringMatching(/^rejects Shop a .validate\(\) denies its next edit: spec.size: 2 is too large; fix/),
       'rejects Shop b cannot convert Shop from v1 to example.com/v2: Division by zero',
       expect.stringMatching(/^fails Shop a .*spec.size: 4 is too large/),
+      expect.stringMatching(
+        /^creates ValidatingWebhookConfiguration shop-operator can deny writes to shops.example.com/,
+      ),
       expect.stringMatching(/^changes CustomResourceDefinition shops.example.com spec.conversion: None → Webhook/),
       'status Shop a status.count added',
     ]);
@@ -340,7 +350,7 @@ describe('what cannot be predicted', () => {
     cluster.api.deny('tester', [{ resources: ['secrets'] }]);
     const next = version(dependOnSecret);
     expect(lines(await planUpdate(next, { from: cluster }))).toEqual([
-      'changes Service a label version: 1.4 → 1.5',
+      'changes Service a label app.kubernetes.io/version: 1.4 → 1.5',
       'unknown cannot list secrets (forbidden)',
       'unknown Deployment a may restart pods: image: shop:1 → setup:1',
       'unknown Shop a reads Secrets, which were not copied',
@@ -364,11 +374,11 @@ describe('what cannot be predicted', () => {
       .owns(Service, ConfigMap)
       .reconcile(async (ctx) => void (await ctx.apply(service(ctx))));
     expect(lines(await planUpdate(next, { from: folder }))).toEqual([
-      'changes Service a label version removed',
-      'changes Service b label version removed',
       'unknown the input has no ConfigMaps; the plan assumes the cluster has none',
       'unknown the input has no admission webhooks or policies; the plan assumes the cluster has none',
       'unknown the input lacks CRD shops.example.com, so its stored versions were not checked',
+      'unknown Service a not known to be harmless: label app.kubernetes.io/version removed',
+      'unknown Service b not known to be harmless: label app.kubernetes.io/version removed',
     ]);
   });
 
@@ -396,9 +406,9 @@ describe('what cannot be predicted', () => {
     ];
     const next = version(async (ctx) => void (await ctx.apply(new ConfigMap(ctx.name))));
     expect(lines(await planUpdate(next, { from }))).toEqual([
-      'creates ConfigMap a',
-      'creates ConfigMap b',
-      'unknown ValidatingWebhookConfiguration maps may deny the writes to ConfigMaps',
+      'unknown ConfigMap a may create; ValidatingWebhookConfiguration maps may deny it; check with --server-dry-run',
+      'unknown ConfigMap b may create; ValidatingWebhookConfiguration maps may deny it; check with --server-dry-run',
+      'unknown ValidatingWebhookConfiguration maps may deny the writes to ConfigMaps; check with --server-dry-run',
     ]);
   });
 });

@@ -1,11 +1,14 @@
 /** Entry `@k8sop/operator/plan`: the parts of the command `k8sop plan`. Tests use `planUpdate` of `@k8sop/operator/testing`. */
 export { openDefaultLogger } from '../default-logger.ts';
 export { readEnvironment } from '../env.ts';
+export { withoutBaseline } from './baseline.ts';
 export { describeFields } from './findings/field-changes.ts';
+export { assertHarmlessEntries } from './findings/harmless.ts';
 export { SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';
-export { type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
+export { needsOfBoth, type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
 export { type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
+export { type DryRun, type DryRunResult, serverDryRun, type WriteRequest } from './input/server-dry-run.ts';
 export { distinct, readSnapshot, saveSnapshot } from './input/snapshot-file.ts';
 export type { Snapshot } from './input/snapshot.ts';
 export { type FieldChange, type Finding, isDisruptive, note, type Plan, type PlanAction, pluralOf } from './plan.ts';

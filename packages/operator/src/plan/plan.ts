@@ -2,18 +2,18 @@
 import type { KubeObject } from '@k8sop/runtime';
 
 export type PlanAction =
-  /** The pod template of a Deployment, StatefulSet or DaemonSet changes. */
+  /** The pod template of a Deployment, StatefulSet or DaemonSet changes, or a rollout that was held continues. */
   | 'restarts'
   /** The object is deleted and created again. */
   | 'replaces'
   | 'deletes'
   /** A workload gets fewer replicas. */
   | 'scales-down'
-  /** The new CRD rejects a stored object, or the API server rejects the new CRD. */
+  /** The new CRD or `.validate()` rejects a stored object, or the API server rejects the new CRD. */
   | 'rejects'
   /** The new CRD prunes fields of a stored object. */
   | 'drops'
-  /** The object's last reconcile failed. */
+  /** The object's last reconcile failed, the cluster denies the write, or the release leaves the object broken. */
   | 'fails'
   /** The object's reconciles write again and again without time passing. */
   | 'loops'
@@ -21,7 +21,7 @@ export type PlanAction =
   | 'changes'
   /** Only the status changes. */
   | 'status'
-  /** The plan cannot predict this. */
+  /** The plan cannot predict this, or does not know it to be harmless. */
   | 'unknown';
 
 /** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
@@ -69,6 +69,8 @@ export interface Plan {
   readonly disruptive: boolean;
   /** Whether a finding has the action `unknown`. */
   readonly unknown: boolean;
+  /** With a baseline: how many findings were left out because the installed release has them too. */
+  readonly inBaseline?: number;
 }
 
 const disruptiveActions: readonly PlanAction[] = [
@@ -87,7 +89,7 @@ export function isDisruptive(action: PlanAction): boolean {
   return disruptiveActions.includes(action);
 }
 
-/** Sorts the findings, so that two plans of one snapshot can be compared line by line. */
+/** Drops repeated notes, and sorts the findings, so that two plans of one snapshot can be compared line by line. */
 export function planOf(facts: Pick<Plan, 'source' | 'read' | 'horizonMs'>, findings: readonly Finding[]): Plan {
   const sorted = findings
     .map((finding) => {
@@ -96,6 +98,7 @@ export function planOf(facts: Pick<Plan, 'source' | 'read' | 'horizonMs'>, findi
       return { finding, key: [rank, subject?.kind, subject?.namespace, subject?.name, summary].join(' ') };
     })
     .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .filter(({ key }, index, all) => key !== all[index - 1]?.key || all[index]?.finding.fields.length !== 0)
     .map(({ finding }) => finding);
   return {
     ...facts,

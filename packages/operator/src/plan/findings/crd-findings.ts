@@ -7,6 +7,7 @@ import { type FieldChange, type Finding, note, type PlanAction, pluralOf, subjec
 import type { OwnVersions } from '../simulation/own-versions.ts';
 import type { DraftFinding } from './draft-finding.ts';
 import { fieldChanges } from './field-changes.ts';
+import type { Harmless } from './harmless.ts';
 
 export interface CrdUpdate {
   /** Undefined if it is not installed or could not be read. */
@@ -19,6 +20,7 @@ export interface CrdUpdate {
   /** The version that the operator reads. */
   readonly apiVersion: string;
   readonly versions: OwnVersions;
+  readonly harmless: Harmless;
 }
 
 /** The fields in which two CRDs differ. The address and CA of a conversion webhook belong to the installation and are left out. */
@@ -36,6 +38,7 @@ export function crdFindings({
   objects,
   apiVersion,
   versions,
+  harmless,
 }: CrdUpdate): readonly DraftFinding[] {
   const subject = subjectOf(applied);
   const plural = pluralOf(applied.spec.names.kind);
@@ -44,47 +47,67 @@ export function crdFindings({
   const isUnchanged = installed !== undefined && fields.length === 0;
   const readBefore = installed === undefined ? undefined : schemaReader(installed);
   const readAfter = schemaReader(applied);
+  const asInstalled = installed && versions.withSchemasOf(installed);
+  const served = applied.spec.versions.filter((one) => one.served).map(({ name }) => `${applied.spec.group}/${name}`);
 
+  /** How the new release shows a stored object in another version, compared with the installed release. */
+  const findingsIn = (
+    version: string,
+    stored: KubeObject,
+    after: KubeObject,
+    known: readonly string[],
+  ): DraftFinding[] => {
+    // Without `up` and `down`, the API server only changes `apiVersion`.
+    const converted = { ...versions.convert(after, version), apiVersion: version };
+    const failure = conversionFailureOf(converted);
+    if (failure !== undefined) return [note('rejects', failure, subjectOf(stored))];
+    const now = readAfter(converted) ?? { object: converted, errors: [] };
+    // Fields that only this version has are in the conversion annotation, and a conversion omits what its schema does not allow.
+    const shown = asInstalled?.(stored, version);
+    const wasInvalid = [...known, ...((shown && readBefore?.(shown)?.errors) ?? [])];
+    const ofShown = ((shown && readAfter(shown)?.errors) ?? []).filter((error) => !error.includes('Required value'));
+    const errors = [...new Set([...now.errors, ...ofShown])].filter((error) => !wasInvalid.includes(error));
+    if (shown !== undefined && errors.length > 0) return rejection(stored, errors);
+    const lost = fieldChanges(shown ?? converted, now.object).filter(
+      (field) => losesData(field) && !field.path.startsWith('metadata'),
+    );
+    const why =
+      shown === undefined ? `in ${version}, for lack of a conversion` : `in ${version}, from the conversion annotation`;
+    return [...rejection(stored, errors), ...withFields('drops', stored, lost, why)];
+  };
   const findingsOf = (stored: KubeObject): DraftFinding[] => {
     const before = readBefore?.(stored) ?? { object: stored, errors: [] };
     const after = readAfter(stored);
     if (after === undefined) return [];
     const errors = after.errors.filter((error) => !before.errors.includes(error));
     const changes = fieldChanges(before.object, after.object);
-    const findings = [
-      ...withFields('drops', stored, removed(changes), 'on the next write'),
-      ...withFields(
-        'changes',
-        stored,
-        changes.filter((field) => 'after' in field),
-        'by a new default',
-      ),
-    ];
-    if (stored.apiVersion === apiVersion || errors.length > 0) return [...rejection(stored, errors), ...findings];
-    // Without `up` and `down`, the API server only changes `apiVersion`.
-    const converted = { ...versions.convert(after.object), apiVersion };
-    const failure = conversionFailureOf(converted);
-    if (failure !== undefined) return [note('rejects', failure, subjectOf(stored)), ...findings];
-    const own = readAfter(converted) ?? { object: converted, errors: [] };
-    const lost = removed(fieldChanges(converted, own.object));
+    const defaults = changes.filter((field) => !losesData(field));
+    const written = (stored.metadata.managedFields ?? []).map((entry) => entry.apiVersion ?? '');
+    const others = new Set([apiVersion, ...written.filter((version) => served.includes(version))]);
+    others.delete(stored.apiVersion);
     return [
-      ...rejection(
-        stored,
-        own.errors.filter((error) => !before.errors.includes(error)),
+      ...rejection(stored, errors),
+      ...[...(errors.length > 0 ? [] : others)].flatMap((version) =>
+        findingsIn(version, stored, after.object, before.errors),
       ),
-      ...withFields('drops', stored, lost, `in ${apiVersion}, for lack of a conversion`),
-      ...findings,
+      ...withFields('drops', stored, changes.filter(losesData), 'on the next write'),
+      ...withFields('changes', stored, defaults, 'by a new default'),
     ];
   };
   // The conversion may have changed even if the CRD has not.
   const findings = objects.filter((one) => !isUnchanged || one.apiVersion !== apiVersion).flatMap(findingsOf);
   return fields.length === 0
     ? findings
-    : [{ action: 'changes', subject, summary: (text) => text, fields }, ...findings];
+    : [harmless.judge({ action: 'changes', subject, summary: (text) => text, fields }), ...findings];
 }
 
-function removed(fields: readonly FieldChange[]): readonly FieldChange[] {
-  return fields.filter((field) => !('after' in field));
+/** A list whose items have no keys changes as a whole, so its items are compared by position. */
+function losesData({ before, after }: Omit<FieldChange, 'path'>): boolean {
+  if (typeof before !== 'object' || before === null) return before !== undefined && after === undefined;
+  return (
+    after === undefined ||
+    Object.entries(before).some(([key, member]) => losesData({ before: member, after: Object(after)[key] }))
+  );
 }
 
 function withFields(

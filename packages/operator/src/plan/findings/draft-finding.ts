@@ -5,31 +5,38 @@ import type { FieldChange, Finding } from '../plan.ts';
 import { describeFields } from './field-changes.ts';
 import { MASKED, type SecretMask } from './secret-mask.ts';
 
+/** Stands for the description of the fields while the rest of a summary is masked. */
+const FIELDS = '\0\uffff';
+
 /** A finding whose values are not masked yet. */
 export interface DraftFinding extends Omit<Finding, 'summary'> {
   /** A function receives the description of the fields. */
   readonly summary: string | ((fields: string) => string);
+  /** How many of the fields that description covers. @default all */
+  readonly describedFields?: number;
 }
 
-/** Moves a finding to `unknown`, because the reconcile that caused it cannot be predicted. */
-export function uncertain(draft: DraftFinding): DraftFinding {
+/** Moves a finding to `unknown`. Without `reason`, another finding explains why its cause cannot be predicted. */
+export function uncertain(draft: DraftFinding, reason?: string): DraftFinding {
   const verb = { status: 'change status', 'scales-down': 'scale down', restarts: 'restart pods' }[
     draft.action as string
   ];
   const summary = (fields: string): string =>
-    [`may ${verb ?? draft.action.slice(0, -1)}`, summaryOf(draft, fields)].filter(Boolean).join(': ');
+    [`may ${verb ?? draft.action.slice(0, -1)}`, summaryOf(draft, fields)].filter(Boolean).join(': ') +
+    (reason === undefined ? '' : `; ${reason}`);
   return { ...draft, action: 'unknown', summary };
 }
 
 export function maskedFinding(draft: DraftFinding, mask: SecretMask): Finding {
-  const { object, ...rest } = draft;
+  const { object, describedFields, ...rest } = draft;
   const holdsSecrets = draft.subject !== undefined && isSecret({ ...draft.subject, metadata: {} });
   const fields = draft.fields.map(({ path, ...values }): FieldChange => {
     const isData = holdsSecrets && /^data\b|last-applied-configuration/.test(path);
     const masked = Object.entries(values).map(([side, value]) => [side, isData ? MASKED : mask.json(value)]);
     return { path: mask.name(path), ...Object.fromEntries(masked) };
   });
-  const summary = typeof draft.summary === 'string' ? mask.text(draft.summary) : draft.summary(describeFields(fields));
+  const description = (): string => describeFields(fields.slice(0, describedFields));
+  const summary = mask.text(summaryOf(draft, FIELDS)).replace(FIELDS, description);
   return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
 }
 

@@ -5,7 +5,7 @@ import { groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
 import type { Coverage, Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf } from '../plan.ts';
-import { isAdmissionKind } from './foreign-admission.ts';
+import { isAdmissionKind } from './admission-gates.ts';
 
 const CRD = 'CustomResourceDefinition.apiextensions.k8s.io';
 

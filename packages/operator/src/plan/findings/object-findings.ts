@@ -1,5 +1,5 @@
 /** Classifies what happened to one object during a plan. */
-import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
+import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import type { KubeObject } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import { LAST_APPLIED } from '../input/snapshot.ts';
@@ -51,7 +51,7 @@ export function objectFinding(history: ObjectHistory, written: WrittenObject | u
     );
   }
   // The status of a built-in kind belongs to its own controller.
-  const ownsStatus = [...written.resources].some((resource) => resource.endsWith('/status')) || isCustom(last);
+  const ownsStatus = [...written.requests.keys()].some((resource) => resource.endsWith('/status')) || isCustom(last);
   const status = ownsStatus ? statusChanges(before, last) : [];
   const all = [...fields, ...status];
   if (restartsPods(history)) {
@@ -64,6 +64,7 @@ export function objectFinding(history: ObjectHistory, written: WrittenObject | u
       all.toSorted((a, b) => inTemplate(b) - inTemplate(a)),
     );
   }
+  if (releasesPods(before, last)) return finding('restarts', (text) => `a held rollout continues: ${text}`, all);
   const [replicas = 0, finalReplicas] = [before, last].map((object) => (object as V1Deployment).spec?.replicas);
   if (rolling.has(groupKind(last)) && history.fewestReplicas < replicas) {
     const isTemporary = history.fewestReplicas !== finalReplicas;
@@ -78,10 +79,22 @@ function isCustom({ apiVersion }: KubeObject): boolean {
 }
 
 function restartsPods({ before, last, templateChanges }: ObjectHistory): boolean {
-  const { spec } = last as V1Deployment | V1StatefulSet;
-  const isHeld = Object(spec).paused === true || Object(spec).updateStrategy?.type === 'OnDelete';
-  const hasPods = (before as V1Deployment).spec?.replicas !== 0 && spec?.replicas !== 0;
-  return rolling.has(groupKind(last)) && templateChanges > 0 && hasPods && !isHeld;
+  const hasPods = (before as V1Deployment).spec?.replicas !== 0 && (last as V1Deployment).spec?.replicas !== 0;
+  return rolling.has(groupKind(last)) && templateChanges > 0 && hasPods && heldPods(last) < Number.POSITIVE_INFINITY;
+}
+
+/** How many pods a workload keeps from being updated. */
+function heldPods(workload: KubeObject): number {
+  const { paused, updateStrategy } = Object(workload).spec ?? {};
+  if (paused === true || updateStrategy?.type === 'OnDelete') return Number.POSITIVE_INFINITY;
+  return updateStrategy?.rollingUpdate?.partition ?? 0;
+}
+
+/** Whether pods of an older revision were held, and no longer are. */
+function releasesPods(before: KubeObject, last: KubeObject): boolean {
+  if (!rolling.has(groupKind(last)) || heldPods(last) >= heldPods(before)) return false;
+  const { replicas, currentNumberScheduled, updatedReplicas, updatedNumberScheduled } = Object(before).status ?? {};
+  return (updatedReplicas ?? updatedNumberScheduled ?? 0) < (replicas ?? currentNumberScheduled ?? 0);
 }
 
 function contentChanges(before: Partial<KubeObject>, after: KubeObject): readonly FieldChange[] {

@@ -4,6 +4,7 @@ import { groupKind } from '../identity.ts';
 import { type Finding, note, type PlanSubject, pluralOf } from '../plan.ts';
 import type { ObjectRecord } from '../simulation/reconcile-monitor.ts';
 import type { Unknowns } from '../simulation/unknowns.ts';
+import { type DraftFinding, uncertain } from './draft-finding.ts';
 
 export interface Reconciles {
   readonly specs: readonly ControllerSpec[];
@@ -17,23 +18,26 @@ export interface Reconciles {
 /** The embedded server has its own address families and ranges, which the real cluster may not share. */
 const ofNetwork = /not configured (on this cluster|for dual-stack)|is not in the valid range/;
 
-export function reconcileFindings({ specs, objects, records, unknowns }: Reconciles): readonly Finding[] {
+export function reconcileFindings({ specs, objects, records, unknowns }: Reconciles): readonly DraftFinding[] {
   const subjectOf = (id: string): PlanSubject | undefined => {
     const [controller, key = ''] = id.split(' ');
     const kind = specs.find(({ name }) => name === controller)?.kind;
     const [name = '', namespace] = key.split('/').reverse();
     return kind && { apiVersion: kind.apiVersion, kind: kind.kind, ...(namespace ? { namespace } : {}), name };
   };
-  const findings = [...unknowns.entries()].flatMap(([id, reasons]) =>
+  // A call that was blocked while the module loaded, or in a webhook, may be the only cause.
+  const failure = (finding: Finding): DraftFinding => (unknowns.has('') ? uncertain(finding) : finding);
+  const findings: DraftFinding[] = [...unknowns.entries()].flatMap(([id, reasons]) =>
     [...reasons].map((reason) => note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id))),
   );
   for (const [id, { error, stopped, hasWritten }] of records) {
+    if (unknowns.has(id)) continue;
     if (stopped === 'loops') findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
-    if (error === undefined || stopped !== undefined || unknowns.has(id)) continue;
+    if (error === undefined || stopped !== undefined) continue;
     const message = error instanceof Error ? error.message : String(error as string);
     if (ofNetwork.test(message))
       findings.push(note('unknown', `depends on the cluster's network: ${message}`, subjectOf(id)));
-    else if (!(error instanceof RequeueError)) findings.push(note('fails', message, subjectOf(id)));
+    else if (!(error instanceof RequeueError)) findings.push(failure(note('fails', message, subjectOf(id))));
     else if (hasWritten) findings.push(note('unknown', `still waiting at the horizon: ${message}`, subjectOf(id)));
   }
   // A controller that could not start must not look like one that changes nothing.

@@ -1,10 +1,10 @@
-/** Copies what an operator needs from a cluster. This is the only code of a plan that talks to the cluster, and it can only list. */
+/** Copies what an operator needs from a cluster. It can only read. */
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import { CustomResourceDefinition, kindOf, Namespace } from '@k8sop/builders/kinds';
+import { CustomResourceDefinition, Deployment, kindOf, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
 import { isStatusError, type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
-import { admissionKinds } from '../findings/foreign-admission.ts';
+import { gateKinds } from '../findings/admission-gates.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
-import type { NeededKind, OperatorNeeds } from './operator-needs.ts';
+import { electionRoles, type NeededKind, type OperatorNeeds } from './operator-needs.ts';
 import type { Finder } from './pod-environment.ts';
 import { distinct } from './snapshot-file.ts';
 import type { Coverage, Snapshot } from './snapshot.ts';
@@ -46,7 +46,7 @@ export class ClusterReader {
    * Records the kinds that it may not read, and continues.
    * @throws RuntimeError `PLAN_FAILED` if it may read none of the kinds that the operator reconciles.
    */
-  async snapshot({ kinds }: OperatorNeeds): Promise<Snapshot> {
+  async snapshot({ kinds, workload }: OperatorNeeds): Promise<Snapshot> {
     const { source } = this.#options;
     const custom = kinds.filter(({ apiVersion, kind }) => kindOf(apiVersion, kind) === undefined);
     const copies: Copy[] = [];
@@ -70,12 +70,27 @@ export class ClusterReader {
       );
     }
     for (const kind of kinds) if (!kind.primary) await copyKind(kind);
-    for (const kind of [Namespace, ...admissionKinds]) copies.push(await this.#copy(kind, everything));
+    const watched = kinds.filter(({ namespaced }) => namespaced).map(({ namespaces }) => namespaces);
+    const namespaces = watched.some(({ length }) => length === 0) ? [] : [...new Set(watched.flat())];
+    for (const kind of gateKinds) copies.push(await this.#copyGates(kind, kind.namespaced ? namespaces : []));
+    copies.push(await this.#copy(Namespace, everything));
+    for (const kind of [Deployment, StatefulSet, Role]) {
+      const names = kind === Role ? electionRoles(workload.name) : [workload.name];
+      copies.push(await this.#copy(kind, { namespaces: [workload.namespace], names }));
+    }
     return {
       source,
       objects: distinct(copies.flatMap(({ objects }) => objects)),
       coverage: copies.map(({ coverage }) => coverage),
     };
+  }
+
+  /** Older clusters serve MutatingAdmissionPolicies in a beta or alpha version. */
+  async #copyGates(kind: ResourceKind, namespaces: readonly string[]): Promise<Copy> {
+    const copy = await this.#copy(kind, { namespaces, names: [] });
+    if (copy.coverage.result !== 'absent') return copy;
+    const [apiVersion] = (await this.#client.servedVersions?.(kind, this.#options)) ?? [];
+    return apiVersion === undefined ? copy : this.#copy({ ...kind, apiVersion }, { namespaces, names: [] });
   }
 
   /** The operator's own kinds are read as they are stored, so that the new version's conversion runs on them. */

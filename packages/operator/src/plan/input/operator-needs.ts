@@ -31,6 +31,11 @@ export interface OperatorNeeds {
   readonly workload: { readonly name: string; readonly namespace: string };
 }
 
+/** The names that the Role of a workload's leader election can have. */
+export function electionRoles(workload: string): readonly string[] {
+  return [`${workload}-lease`, `${workload}-raft`];
+}
+
 /** Requests that look like objects, but are not stored. Events are stored, but do not affect a plan. */
 const neverCopied = /^Event$|Review$|^Binding$|^Eviction$|^TokenRequest$/;
 
@@ -46,6 +51,12 @@ export async function operatorNeeds(operator: PlannedOperator, options: DeployOp
     kinds: kinds.map((kind) => ({ ...kind, ownCrd: crds.includes(resourceName(kind)) })),
     workload: { name, namespace },
   };
+}
+
+/** What to copy for a plan of `next`, and for one of its baseline. */
+export function needsOfBoth(next: OperatorNeeds, baseline: OperatorNeeds | undefined): OperatorNeeds {
+  const kinds = Map.groupBy([...next.kinds, ...(baseline?.kinds ?? [])], groupKind);
+  return { ...next, kinds: [...kinds.values()].map((same) => same.reduce(merged)) };
 }
 
 function isNeverCopied({ apiVersion, kind }: ResourceKind): boolean {

@@ -1,8 +1,10 @@
 /** The history of each object that changes during a plan: its first and last state, and what happened in between. */
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
+import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { objectId } from '../identity.ts';
+import type { WriteRequest } from '../input/server-dry-run.ts';
 import type { SentWrite } from './observed-access.ts';
 
 export interface ObjectHistory {
@@ -18,8 +20,8 @@ export interface ObjectHistory {
 }
 
 export interface WrittenObject {
-  /** Such as `webapps` and `webapps/status`. */
-  readonly resources: Set<string>;
+  /** By resource, such as `webapps` and `webapps/status`: the first two writes that differ. Empty lists without a server dry run. */
+  readonly requests: Map<string, WriteRequest[]>;
   /** The first write came from a reconcile that the plan cannot predict. */
   readonly isUncertain: boolean;
 }
@@ -29,6 +31,11 @@ export class ChangeLog {
   /** The objects for which the operator sent a write. Other objects change only by garbage collection and simulated rollouts. */
   readonly written: Map<string, WrittenObject> = new Map();
   commits = 0;
+  readonly #keepsRequests: boolean;
+
+  constructor({ keepsRequests }: { readonly keepsRequests: boolean }) {
+    this.#keepsRequests = keepsRequests;
+  }
 
   commit(before: KubeObject | undefined, after: KubeObject | undefined): void {
     const last = after ?? before;
@@ -45,15 +52,26 @@ export class ChangeLog {
     history.last = last;
     history.exists = after !== undefined;
     if (before === undefined || after === undefined) return;
-    const [from, to] = [before, after].map((object) => (object as Partial<V1Deployment>).spec);
-    if (!sameJson(from?.template, to?.template)) history.templateChanges++;
-    history.fewestReplicas = Math.min(history.fewestReplicas, to?.replicas ?? Number.POSITIVE_INFINITY);
+    if (!sameJson(podTemplateOf(before), podTemplateOf(after))) history.templateChanges++;
+    const replicas = (after as Partial<V1Deployment>).spec?.replicas;
+    history.fewestReplicas = Math.min(history.fewestReplicas, replicas ?? Number.POSITIVE_INFINITY);
   }
 
-  write({ kind, key, subresource }: SentWrite, isUncertain: boolean): void {
+  write({ kind, key, subresource, request }: SentWrite, isUncertain: boolean): void {
     const id = objectId({ apiVersion: kind.apiVersion, kind: kind.kind, metadata: key });
-    const written = this.written.get(id) ?? { resources: new Set(), isUncertain };
+    const written = this.written.get(id) ?? { requests: new Map<string, WriteRequest[]>(), isUncertain };
     this.written.set(id, written);
-    written.resources.add(subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`);
+    const resource = subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`;
+    const requests = written.requests.get(resource) ?? [];
+    written.requests.set(resource, requests);
+    // Without a history, the write has changed nothing.
+    if (!this.#keepsRequests || requests.length === 2 || !this.histories.has(id)) return;
+    const sent = request();
+    if (!sameJson(sent, requests[0])) requests.push(sent);
   }
+}
+
+export function podTemplateOf(workload: KubeObject | undefined): V1PodTemplateSpec | undefined {
+  const { template, jobTemplate } = Object(workload).spec ?? {};
+  return template ?? jobTemplate?.spec?.template;
 }

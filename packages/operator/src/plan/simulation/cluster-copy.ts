@@ -11,10 +11,12 @@ import {
   type KubeObject,
   type ResourceKind,
 } from '@k8sop/runtime';
+import { isAdmissionKind } from '../findings/admission-gates.ts';
 import { crdFindings, crdRejection } from '../findings/crd-findings.ts';
 import type { DraftFinding } from '../findings/draft-finding.ts';
-import { isAdmissionKind } from '../findings/foreign-admission.ts';
+import type { Harmless } from '../findings/harmless.ts';
 import type { InputGaps } from '../findings/input-gaps.ts';
+import { versionFindings } from '../findings/version-findings.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
 import { withPlaceholders } from '../input/snapshot.ts';
@@ -30,6 +32,7 @@ export interface ClusterCopyOptions {
   /** The CRDs and admission configurations that lead to the operator's webhooks in this process. */
   readonly webhooks: readonly KubeObject[];
   readonly versions: OwnVersions;
+  readonly harmless: Harmless;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onChange: (before: KubeObject | undefined, after: KubeObject | undefined) => void;
@@ -92,7 +95,7 @@ export class ClusterCopy implements AsyncDisposable {
   }
 
   async #installCrd(manifest: Crd): Promise<readonly DraftFinding[]> {
-    const { objects, kinds, gaps, versions } = this.#options;
+    const { objects, kinds, gaps, versions, harmless } = this.#options;
     const installed = objects.filter(isCrd).find(({ metadata }) => metadata.name === manifest.metadata.name);
     const kind = kinds.find((one) => resourceName(one) === manifest.metadata.name);
     if (kind === undefined) return [];
@@ -100,7 +103,10 @@ export class ClusterCopy implements AsyncDisposable {
       const applied = await this.#apply(manifest);
       const stored = objects.filter((object) => groupKind(object) === groupKind(kind));
       const [isNew, { apiVersion }] = [gaps.isAbsent(kind), kind];
-      const findings = crdFindings({ installed, applied, isNew, objects: stored, apiVersion, versions });
+      const findings = [
+        ...crdFindings({ installed, applied, isNew, objects: stored, apiVersion, versions, harmless }),
+        ...versionFindings(installed, applied, objects),
+      ];
       const losesConversion = convertsByWebhook(installed) && !convertsByWebhook(manifest);
       if (!losesConversion || manifest.spec.versions.length === 1) return findings;
       return [...findings, note('unknown', 'the installed conversion webhook did not run', subjectOf(manifest))];

@@ -8,17 +8,20 @@ import {
   type ObjectKey,
   type ResourceKind,
 } from '@k8sop/runtime';
+import { type WriteRequest, writeVerbs } from '../input/server-dry-run.ts';
 
 export interface SentWrite {
   readonly kind: ResourceKind;
   readonly key: ObjectKey;
   readonly subresource: string | undefined;
+  /** Call it before the write returns: its caller may change the arguments afterwards. */
+  readonly request: () => WriteRequest;
 }
 
 /** Returns a client class that calls `onWrite` after each successful write, in the context of the reconcile that sent it. */
 export function reportingClient(onWrite: (write: SentWrite) => void): typeof HttpKubeClient {
   class ReportingClient extends HttpKubeClient {}
-  for (const verb of ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const) {
+  for (const verb of writeVerbs) {
     // Each of these methods has the arguments (kind, object or key, …, options).
     async function write(this: HttpKubeClient, ...args: [ResourceKind, KubeObject | ObjectKey, ...object[]]) {
       const result = await Reflect.apply(HttpKubeClient.prototype[verb], this, args);
@@ -27,7 +30,18 @@ export function reportingClient(onWrite: (write: SentWrite) => void): typeof Htt
       const [kind, target] = args;
       const named = 'metadata' in target ? target.metadata : target;
       const key = { ...named, name: named.name ?? object?.metadata.name ?? '' };
-      if (dryRun !== true && outcome !== 'absent' && kind.kind !== 'Event') onWrite({ kind, key, subresource });
+      const request = (): WriteRequest => {
+        const { signal: _, fence: __, ...options } = args.at(-1) as Readonly<Record<string, unknown>>;
+        const { apiVersion, plural, namespaced } = kind;
+        const plain = { apiVersion, kind: kind.kind, plural, namespaced };
+        const rest =
+          verb === 'create' || verb === 'apply'
+            ? [target]
+            : [{ name: key.name, namespace: key.namespace }, ...args.slice(2, -1)];
+        return JSON.parse(JSON.stringify({ verb, kind: plain, args: rest, options })) as WriteRequest;
+      };
+      if (dryRun !== true && outcome !== 'absent' && kind.kind !== 'Event')
+        onWrite({ kind, key, subresource, request });
       return result;
     }
     Object.defineProperty(ReportingClient.prototype, verb, { value: write });

@@ -4,7 +4,6 @@
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import {
-  type ControllerSpec,
   currentReconcile,
   type KubeObject,
   type Logger,
@@ -14,17 +13,22 @@ import {
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import type { DeployOptions } from '../../deploy/deploy-options.ts';
-import { partsOf } from '../../operator-settings.ts';
+import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
 import type { LocalWebhooks } from '../../webhooks/local-webhooks.ts';
 import { hasWebhooks } from '../../webhooks/webhook-needs.ts';
+import { AdmissionGates } from '../findings/admission-gates.ts';
 import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-finding.ts';
-import { foreignAdmission, type PlannedWrite } from '../findings/foreign-admission.ts';
+import { Harmless } from '../findings/harmless.ts';
 import { InputGaps } from '../findings/input-gaps.ts';
+import { installationFindings, ownConfigurations } from '../findings/installation-findings.ts';
+import { nextEditFindings } from '../findings/next-edits.ts';
 import { objectFinding } from '../findings/object-findings.ts';
 import { reconcileFindings } from '../findings/reconcile-findings.ts';
 import { SecretMask } from '../findings/secret-mask.ts';
-import { groupKind, objectId } from '../identity.ts';
-import { type NeededKind, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
+import { type ChangedObject, writeFindings } from '../findings/write-findings.ts';
+import { apiGroup, groupKind, objectId } from '../identity.ts';
+import { type NeededKind, type OperatorNeeds, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
+import type { DryRun } from '../input/server-dry-run.ts';
 import { lacksSecretData, OMITTED_VALUE, type Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, type Plan, planOf, pluralOf } from '../plan.ts';
 import { ChangeLog } from './change-log.ts';
@@ -39,9 +43,17 @@ import { scopeId, Unknowns } from './unknowns.ts';
 
 const HUNG_AFTER_MS = 10_000;
 const RECONCILES_PER_OBJECT = 50;
+/** Two plans with one `startMs` begin to reconcile at a multiple of this, however long their caches took to sync. */
+const START_GRID_MS = 10_000;
 
 export interface SimulateOptions {
   readonly horizonMs: number;
+  /** The simulated time at the start, for two plans that are compared. @default now */
+  readonly startMs?: number | undefined;
+  /** The project's additions to the allow-list. */
+  readonly harmless?: readonly string[] | undefined;
+  /** Sends the predicted writes to the real cluster. */
+  readonly dryRun?: DryRun | undefined;
   /** The name and namespace of the installation. */
   readonly deploy?: DeployOptions;
   /** What is known before the simulation, such as an unresolved environment variable. */
@@ -58,14 +70,13 @@ export async function simulate(operator: PlannedOperator, snapshot: Snapshot, op
   const { kinds, workload } = await operatorNeeds(operator, options.deploy);
   const { objects: manifests } = await operator.manifests(options.deploy);
   const specs = partsOf(operator).controllers.map(({ spec }) => spec);
-  return new Simulation({ operator, specs, snapshot, kinds, manifests, name: workload.name }, options).run();
+  return new Simulation({ operator, specs, snapshot, kinds, manifests, workload }, options).run();
 }
 
 interface Subject {
   readonly operator: PlannedOperator;
-  /** Of its installation. */
-  readonly name: string;
-  readonly specs: readonly ControllerSpec[];
+  readonly workload: OperatorNeeds['workload'];
+  readonly specs: readonly DeployedSpec[];
   readonly snapshot: Snapshot;
   readonly kinds: readonly NeededKind[];
   readonly manifests: readonly KubeObject[];
@@ -78,9 +89,10 @@ interface OperatorStart extends Pick<OperatorRunOptions, 'webhooks' | 'onSynced'
 class Simulation {
   readonly #subject: Subject;
   readonly #options: SimulateOptions;
-  readonly #clock = new ManualClock(Date.now());
-  readonly #changes = new ChangeLog();
-  readonly #rollouts = new Rollouts(this.#clock);
+  readonly #clock: ManualClock;
+  readonly #changes: ChangeLog;
+  readonly #rollouts: Rollouts;
+  readonly #harmless: Harmless;
   readonly #unknowns: Unknowns;
   readonly #mask: SecretMask;
   readonly #monitor: ReconcileMonitor;
@@ -92,9 +104,17 @@ class Simulation {
   #elapsedMs = 0;
 
   constructor(subject: Subject, options: SimulateOptions) {
-    const { snapshot, kinds } = subject;
+    const { snapshot, kinds, specs } = subject;
     this.#subject = subject;
     this.#options = options;
+    this.#clock = new ManualClock(options.startMs ?? Date.now());
+    this.#changes = new ChangeLog({ keepsRequests: options.dryRun !== undefined });
+    this.#rollouts = new Rollouts(this.#clock);
+    this.#harmless = new Harmless({
+      entries: options.harmless ?? [],
+      finalizers: specs.flatMap(({ finalizer, earlier }) => [finalizer ?? [], earlier?.finalizers ?? []].flat()),
+      ownKinds: kinds.filter((kind) => kind.primary && !isBuiltIn(kind)).map(groupKind),
+    });
     this.#unknowns = options.unknowns ?? new Unknowns();
     this.#mask = options.mask ?? new SecretMask();
     this.#monitor = new ReconcileMonitor(this.#unknowns);
@@ -116,6 +136,7 @@ class Simulation {
       manifests,
       webhooks: webhooks?.manifests ?? [],
       versions: this.#versions,
+      harmless: this.#harmless,
       clock: this.#clock,
       signal: stop.signal,
       onChange: (before, after) => this.#commit(before, after),
@@ -128,24 +149,22 @@ class Simulation {
     try {
       await inRealTime(this.#clock, Promise.race([synced.promise, running]));
       const endedEarly = await this.#runToHorizon(copy, stop.signal);
+      this.#isRecording = false;
+      const changed = this.#changedObjects();
+      const { records } = this.#monitor;
       const drafts = [
         ...known,
         ...this.#gaps.findings,
         ...ofCrds,
-        ...this.#objectFindings(),
-        ...reconcileFindings({
-          specs,
-          objects: snapshot.objects,
-          records: this.#monitor.records,
-          unknowns: this.#unknowns,
-        }),
+        ...installationFindings(this.#subject),
+        ...(await this.#nextEdits(copy, stop.signal)),
+        ...reconcileFindings({ specs, objects: snapshot.objects, records, unknowns: this.#unknowns }),
+        ...(await this.#writeFindings(changed, ofCrds)),
         ...(endedEarly === undefined ? [] : [note('unknown', `the plan ended early: ${endedEarly}`)]),
       ];
       const facts = { source: snapshot.source, read: countObjects(snapshot.objects, kinds), horizonMs };
-      return planOf(
-        facts,
-        drafts.map((draft) => maskedFinding(draft, this.#mask)),
-      );
+      const masked = drafts.map((draft) => maskedFinding(draft, this.#mask));
+      return planOf(facts, masked);
     } finally {
       this.#isRecording = false;
       stop.abort(new Error('the plan has ended'));
@@ -189,6 +208,9 @@ class Simulation {
           this.#monitor.guard(lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler),
         webhooks,
         onSynced: () => {
+          const { startMs } = this.#options;
+          if (startMs !== undefined)
+            this.#clock.advance(START_GRID_MS - ((this.#clock.wallMs() - startMs) % START_GRID_MS));
           this.#isRecording = true;
           onSynced();
         },
@@ -226,36 +248,79 @@ class Simulation {
     this.#options.onProgress?.({ reconciles: this.#monitor.total, elapsedMs: this.#elapsedMs });
   }
 
-  #objectFindings(): readonly DraftFinding[] {
-    const { snapshot, kinds, name } = this.#subject;
-    const findings: DraftFinding[] = [];
-    const writes: PlannedWrite[] = [];
-    const foreignKinds = new Set<string>();
-    for (const [id, history] of this.#changes.histories) {
+  #changedObjects(): readonly ChangedObject[] {
+    return [...this.#changes.histories].flatMap(([id, recorded]) => {
       const written = this.#changes.written.get(id);
-      const { exists } = history;
-      const [before, last] = [
-        history.before && this.#versions.convert(history.before),
-        this.#versions.convert(history.last),
-      ];
-      const finding = objectFinding({ ...history, before, last }, written);
-      if (finding === undefined) continue;
+      const before = recorded.before && this.#versions.convert(recorded.before);
+      let last = this.#versions.convert(recorded.last);
+      // The status of an object that cannot be predicted may only report the blocked call, as the Degraded condition does.
+      if (before !== undefined && this.#isUnpredictable(last))
+        last = Object.assign({}, last, { status: Object(before).status });
+      const history = { ...recorded, before, last };
+      const finding = objectFinding(history, written);
+      if (finding === undefined) return [];
       const lacksData = this.#gaps.isUnread(last) || this.#omitted.has(id) || hasPlaceholder(finding);
-      findings.push(lacksData || written?.isUncertain === true ? uncertain(finding) : finding);
-      const isReplaced = before !== undefined && before.metadata.uid !== last.metadata.uid;
-      const operation = before === undefined || isReplaced ? 'CREATE' : exists ? 'UPDATE' : 'DELETE';
-      for (const resource of written?.resources ?? []) writes.push({ object: last, resource, operation });
-      const isOwn = kinds.some((kind) => kind.primary && groupKind(kind) === groupKind(last));
-      if (!isOwn && kindOf(last.apiVersion, last.kind) === undefined) foreignKinds.add(pluralOf(last.kind));
+      return [{ history, written, finding, isUncertain: lacksData || written?.isUncertain === true }];
+    });
+  }
+
+  #isUnpredictable(object: KubeObject): boolean {
+    const key = [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/');
+    return this.#subject.specs.some(
+      ({ name, kind }) =>
+        groupKind(kind) === groupKind(object) && this.#unknowns.has(scopeId({ controller: name, key })),
+    );
+  }
+
+  async #nextEdits(copy: ClusterCopy, signal: AbortSignal): Promise<readonly DraftFinding[]> {
+    const { specs, snapshot } = this.#subject;
+    const validated = specs.filter(({ validators }) => validators !== undefined).map(({ kind }) => kind);
+    const findings: Finding[] = [];
+    for (const kind of new Map(validated.map((one) => [groupKind(one), one])).values()) {
+      const objects = snapshot.objects.filter((object) => groupKind(object) === groupKind(kind));
+      for (const finding of await nextEditFindings(copy.admin, kind, objects, signal)) findings.push(finding);
     }
+    // A blocked call may be the only cause.
+    return findings.map((one) => (this.#unknowns.has('') && one.action !== 'unknown' ? uncertain(one) : one));
+  }
+
+  async #writeFindings(changed: readonly ChangedObject[], ofCrds: readonly DraftFinding[]): Promise<DraftFinding[]> {
+    const { snapshot, kinds, workload } = this.#subject;
+    const { dryRun } = this.#options;
+    const isCrd = (typed: { readonly kind: string } | undefined): boolean => typed?.kind === 'CustomResourceDefinition';
+    const installed = new Set(snapshot.objects.filter(isCrd).map(({ metadata }) => metadata.name));
+    const upgraded = new Set(ofCrds.flatMap(({ subject }) => (isCrd(subject) ? [subject?.name] : [])));
+    const obstacleTo = (object: KubeObject): string | undefined => {
+      if (isBuiltIn(object)) return undefined;
+      const crd = `${kinds.find((kind) => groupKind(kind) === groupKind(object))?.plural}.${apiGroup(object)}`;
+      if (upgraded.has(crd)) return 'it depends on the new CRD';
+      return installed.has(crd) ? undefined : 'its kind may belong to an aggregated API, which can ignore dryRun';
+    };
+    const findings = await writeFindings(changed, {
+      harmless: this.#harmless,
+      gates: new AdmissionGates(snapshot, workload.name),
+      dryRun:
+        dryRun &&
+        (async (requests) => {
+          const results = await dryRun(requests);
+          for (const result of results) if ('object' in result && result.object) this.#mask.addObject(result.object);
+          return results;
+        }),
+      obstacleTo,
+      ownWebhooks: ownConfigurations(snapshot.objects, workload.name).flatMap(({ webhooks = [] }) =>
+        webhooks.map(({ name }) => name),
+      ),
+    });
     const readsPods = this.#rollouts.hasChangedPods && kinds.some((kind) => groupKind(kind) === 'Pod');
     return [
       ...findings,
-      ...foreignAdmission(snapshot, name, writes),
-      ...[...foreignKinds].map((plural) => note('unknown', `how the controller of ${plural} reacts; it does not run`)),
       ...(readsPods ? [note('unknown', 'how the operator reacts to new Pods; they are not simulated')] : []),
     ];
   }
+}
+
+function isBuiltIn({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean {
+  return kindOf(apiVersion, kind) !== undefined;
 }
 
 /** An environment variable from an omitted Secret has reached the object. */

@@ -1,0 +1,116 @@
+/** What the operator's own manifests leave behind or break. `kubectl apply` deletes nothing. Each summary ends with the step that avoids it. */
+import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
+import type { V1Role } from '@k8sop/builders/k8s/rbac.authorization.k8s.io/v1';
+import { Role, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
+import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
+import { apiGroup, groupKind } from '../identity.ts';
+import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
+import type { Snapshot } from '../input/snapshot.ts';
+import { type Finding, note, subjectOf } from '../plan.ts';
+import { isOwnConfiguration } from './admission-gates.ts';
+
+export interface Installation {
+  readonly snapshot: Snapshot;
+  /** Of the new release. */
+  readonly manifests: readonly KubeObject[];
+  readonly specs: readonly ControllerSpec[];
+  readonly workload: OperatorNeeds['workload'];
+}
+
+export function installationFindings(installation: Installation): readonly Finding[] {
+  return [...webhookFindings(installation), ...electionFindings(installation), ...finalizerFindings(installation)];
+}
+
+export function ownConfigurations(objects: readonly KubeObject[], name: string): readonly Configuration[] {
+  return objects.filter((object) => isOwnConfiguration(object, name)) as Configuration[];
+}
+
+function webhookFindings({ snapshot, manifests, workload }: Installation): readonly Finding[] {
+  const installed = ownConfigurations(snapshot.objects, workload.name);
+  const wanted = ownConfigurations(manifests, workload.name);
+  const rulesOf = (all: readonly Configuration[]) =>
+    all.flatMap(({ webhooks = [] }) => webhooks).flatMap(({ rules = [] }) => rules);
+  const resourcesOf = (all: readonly Configuration[]): string[] =>
+    rulesOf(all).flatMap(({ resources = [], apiGroups: [group] = [] }) =>
+      resources.filter((name) => !name.includes('/')).map((name) => (group ? `${name}.${group}` : name)),
+    );
+  const listed = (resources: readonly string[]): string => [...new Set(resources)].join(', ');
+  const left = installed
+    .filter(({ kind }) => !wanted.some((one) => one.kind === kind))
+    .map((configuration) => {
+      const command = `kubectl delete ${configuration.kind.toLowerCase()} ${configuration.metadata.name}`;
+      // Pods that serve any webhook allow the requests for a handler that they do not have.
+      if (wanted.length > 0)
+        return note('changes', `stays, and allows every write; run ${command}`, subjectOf(configuration));
+      const problem = `no pod will serve it, so writes to ${listed(resourcesOf([configuration]))} fail`;
+      return note('fails', `${problem}; before the rollout, run ${command}`, subjectOf(configuration));
+    });
+  const coverage = snapshot.coverage?.find(({ kind }) => kind === groupKind(ValidatingWebhookConfiguration));
+  if (coverage?.result !== 'copied' && installed.length === 0) {
+    const hasOthers = snapshot.objects.some((one) => apiGroup(one) === apiGroup(ValidatingWebhookConfiguration));
+    const summary = 'the input has no admission webhooks or policies; the plan assumes the cluster has none';
+    if (coverage === undefined) return hasOthers ? [] : [note('unknown', summary)];
+    return [
+      note('unknown', 'cannot list ValidatingWebhookConfigurations (forbidden); the release may leave one behind'),
+    ];
+  }
+  const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ metadata }) => metadata.name);
+  const added = wanted.flatMap((configuration) => {
+    const known = resourcesOf(installed.filter(({ kind }) => kind === configuration.kind));
+    const resources = resourcesOf([configuration]).filter((resource) => !known.includes(resource));
+    const action = resources.every((resource) => crds.includes(resource)) ? 'creates' : 'unknown';
+    const summary = `can deny writes to ${listed(resources)}, also until the new pods are ready; apply it after them`;
+    return resources.length === 0 ? [] : [note(action, summary, subjectOf(configuration))];
+  });
+  return [...left, ...added];
+}
+
+/** An election is known by its Role, which names the Lease or the membership ConfigMap. */
+function electionFindings({ snapshot, manifests, workload: { name, namespace } }: Installation): readonly Finding[] {
+  const named = (objects: readonly KubeObject[], kinds: RegExp, names: readonly string[]): readonly KubeObject[] =>
+    objects.filter(
+      (one) =>
+        one.metadata.namespace === namespace && names.includes(one.metadata.name ?? '') && kinds.test(groupKind(one)),
+    );
+  const workloads = /^(Deployment|StatefulSet)\.apps$/;
+  const [wanted] = named(manifests, workloads, [name]);
+  const [role] = named(manifests, /^Role\.rbac/, electionRoles(name));
+  const [installedRole] = named(snapshot.objects, /^Role\.rbac/, [role?.metadata.name ?? '']);
+  const lockOf = (granted: KubeObject | undefined): string | undefined =>
+    (granted as V1Role | undefined)?.rules?.flatMap(({ resourceNames = [] }) => resourceNames)[0];
+  const isCovered = snapshot.coverage?.some(({ kind, result }) => kind === groupKind(Role) && result === 'copied');
+  return named(snapshot.objects, workloads, [name]).flatMap((installed) => {
+    // Without an election, the strategy is `Recreate`, which stops the old pods first.
+    if (installed.kind === wanted?.kind && (role === undefined || lockOf(role) === lockOf(installedRole))) return [];
+    const command = `kubectl delete ${installed.kind.toLowerCase()} ${name} --namespace ${namespace} --cascade=foreground`;
+    if (installed.kind === wanted?.kind && installedRole === undefined && isCovered !== true) {
+      const summary = `the input lacks Role ${role?.metadata.name}; if the leader election changes, first run ${command}`;
+      return [note('unknown', summary, subjectOf(installed))];
+    }
+    const summary = `the leader election changes, so old and new pods both reconcile; before the rollout, run ${command}`;
+    return [note('fails', summary, subjectOf(installed))];
+  });
+}
+
+/** A finalizer that the operator's field manager has added, and that no controller of the new release removes. */
+function finalizerFindings({ snapshot, specs }: Installation): readonly Finding[] {
+  const known = new Set(specs.flatMap(({ finalizer, earlier }) => [finalizer, ...(earlier?.finalizers ?? [])]));
+  const managers = new Set(
+    specs.flatMap(({ fieldManager, earlier }) => [fieldManager, ...(earlier?.fieldManagers ?? [])]),
+  );
+  const kinds = new Set(specs.map(({ kind }) => groupKind(kind)));
+  return snapshot.objects.flatMap((object) => {
+    const { finalizers = [], managedFields = [] } = object.metadata;
+    const isOurs = (name: string): boolean =>
+      managedFields.some(
+        ({ manager = '', fieldsV1 }) =>
+          managers.has(manager) && Object(fieldsV1)['f:metadata']?.['f:finalizers']?.[`v:"${name}"`] !== undefined,
+      );
+    return finalizers
+      .filter((name) => !known.has(name) && kinds.has(groupKind(object)) && isOurs(name))
+      .map((name) => {
+        const summary = `nothing removes the finalizer ${name}, so a deletion hangs; list it in .adoptFrom({ finalizers })`;
+        return note('fails', summary, subjectOf(object));
+      });
+  });
+}

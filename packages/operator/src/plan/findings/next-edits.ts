@@ -1,0 +1,42 @@
+/** The stored objects that the new release's `.validate()` would deny on their next edit. The API server does not check them before. */
+import { isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
+import { remainderAnnotation } from '../../webhooks/conversion/conversion-marks.ts';
+import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
+
+const BATCH_SIZE = 32;
+
+/** Edits each object of the copy in a dry run, so that selectors and `.defaults()` apply as in a cluster. */
+export async function nextEditFindings(
+  client: KubeClient,
+  kind: ResourceKind,
+  objects: readonly KubeObject[],
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  const edit = async (object: KubeObject): Promise<void> => {
+    const { annotations, deletionTimestamp, name = '', namespace } = object.metadata;
+    if (deletionTimestamp !== undefined) return;
+    // Webhooks are called only for a change of the spec or of this annotation, in which a space changes no field.
+    const patch = {
+      metadata: { annotations: { [remainderAnnotation]: `${annotations?.[remainderAnnotation] ?? '{}'} ` } },
+    };
+    const key = namespace === undefined ? { name } : { name, namespace };
+    try {
+      await client.mergePatch({ ...kind, apiVersion: object.apiVersion }, key, patch, { dryRun: true, signal });
+    } catch (error) {
+      if (!isStatusError(error)) throw error;
+      const [, reason] = /admission webhook "[^"]*" denied the request: (.*)/s.exec(error.message) ?? [];
+      // crd-findings.ts reports what the schema or the conversion rejects.
+      if (reason === undefined || reason.startsWith('cannot convert')) return;
+      const summary = `.validate() denies its next edit: ${reason}; fix the object first, or allow values that \`previous\` has`;
+      findings.push(note('rejects', summary, subjectOf(object)));
+    }
+  };
+  for (let start = 0; start < objects.length; start += BATCH_SIZE) {
+    if (findings.some(({ summary }) => summary.includes('the webhook failed: timed out'))) {
+      return [...findings, note('unknown', `.validate() timed out, so not all ${pluralOf(kind.kind)} were checked`)];
+    }
+    await Promise.all(objects.slice(start, start + BATCH_SIZE).map(edit));
+  }
+  return findings;
+}

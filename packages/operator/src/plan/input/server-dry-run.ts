@@ -1,0 +1,83 @@
+/** Sends the writes that a plan predicts to the real cluster, with `dryRun=All`. This is the only code of a plan that sends writes there. */
+import { type ClusterAuth, HttpKubeClient, isStatusError, type KubeObject, type ResourceKind } from '@k8sop/runtime';
+import type { OperatorNeeds } from './operator-needs.ts';
+
+export const writeVerbs = ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const;
+
+/** A call of a `KubeClient`, as plain data that can cross a process boundary. */
+export interface WriteRequest {
+  readonly verb: (typeof writeVerbs)[number];
+  readonly kind: ResourceKind;
+  /** The arguments between the kind and the options. */
+  readonly args: readonly unknown[];
+  readonly options: { readonly subresource?: string };
+}
+
+export type DryRunResult =
+  /** `asUser`: it was not sent as the operator's service account. */
+  | { readonly outcome: 'accepted'; readonly object?: KubeObject | undefined; readonly asUser: boolean }
+  | { readonly outcome: 'denied' | 'unchecked'; readonly reason: string };
+
+/** Resolves with one result for each request. */
+export type DryRun = (requests: readonly WriteRequest[]) => Promise<readonly DryRunResult[]>;
+
+const CONCURRENCY = 8;
+/** Others, such as `proxy` and `exec`, ignore `dryRun`. */
+const subresources = new Set([undefined, 'status', 'scale', 'eviction']);
+const byRbac = /cannot \w+ resource|attempting to grant RBAC permissions|you can't (delete|set finalizers on)/;
+const byAdmission = /denied (the )?request\b|failed calling webhook/;
+
+/**
+ * Each request is sent as the service account of `workload`. If the user may not impersonate it, or it lacks a permission that only the
+ * new release grants, the request is sent as the user.
+ */
+export function serverDryRun(auth: ClusterAuth, workload: OperatorNeeds['workload'], signal: AbortSignal): DryRun {
+  return async (requests) => {
+    const account = impersonating(auth, `system:serviceaccount:${workload.namespace}:${workload.name}`);
+    await using operator = new HttpKubeClient({ auth: account, userAgent: 'k8sop-plan' });
+    await using user = new HttpKubeClient({ auth, userAgent: 'k8sop-plan' });
+    const send = async (client: HttpKubeClient, request: WriteRequest): Promise<DryRunResult> => {
+      const { verb, kind, args, options } = request;
+      const isPatch = verb === 'jsonPatch' || verb === 'mergePatch';
+      if (!writeVerbs.includes(verb) || !subresources.has(options.subresource)) {
+        return { outcome: 'unchecked', reason: `${options.subresource ?? verb} has no dry run` };
+      }
+      try {
+        const all = [kind, args[0], ...(isPatch ? [args[1]] : []), { ...options, dryRun: true, signal }];
+        const { object } = (await Reflect.apply(client[verb], client, all)) as { readonly object?: KubeObject };
+        return { outcome: 'accepted', object, asUser: client === user };
+      } catch (error) {
+        signal.throwIfAborted();
+        const reason = (error as Error).message;
+        if (client === operator && isStatusError(error, 403) && byRbac.test(reason)) return send(user, request);
+        return { outcome: isDenial(error, request) ? 'denied' : 'unchecked', reason };
+      }
+    };
+    const results: DryRunResult[] = [];
+    const queue = requests.entries();
+    const work = async (): Promise<void> => {
+      for (const [index, request] of queue) results[index] = await send(operator, request);
+    };
+    await Promise.all(Array.from({ length: CONCURRENCY }, work));
+    return results;
+  };
+}
+
+/** False if the object has changed since it was copied, or if the request needs an object that an earlier write would create. */
+function isDenial(error: unknown, { verb }: WriteRequest): boolean {
+  if (!isStatusError(error) || /not found|does not support dry run/.test(error.message)) return false;
+  if (byAdmission.test(error.message)) return true;
+  if (error.code === 403) return !byRbac.test(error.message);
+  return (error.code === 400 || error.code === 422) && (verb !== 'jsonPatch' || /is invalid/.test(error.message));
+}
+
+function impersonating(auth: ClusterAuth, user: string): ClusterAuth {
+  return {
+    async credentials(options) {
+      const { server, tls, headers } = await auth.credentials(options);
+      const { 'impersonate-uid': _, ...rest } = headers;
+      return { server, tls, headers: { ...rest, 'impersonate-user': user } };
+    },
+    refresh: async (_, options) => auth.refresh(await auth.credentials(options), options),
+  };
+}
