@@ -77,3 +77,26 @@ it('keeps text from the cluster inside code in Markdown', () => {
     '',
   ]);
 });
+
+it.each<[string, (n: number) => Finding, RegExp]>([
+  [
+    'diffs',
+    (n) =>
+      finding('restarts', 'Deployment', `shop-${n}`, {
+        path: 'spec.image',
+        before: 'shop:1',
+        after: '`'.repeat(n % 50),
+      }),
+    /<\/details>\n\nLeft out to fit into a comment: [\d,]+ of 2,000 diffs/,
+  ],
+  [
+    'rows',
+    (n) => ({ action: 'unknown', summary: `${n} ${'|'.repeat(n)}`, fields: [] }),
+    /\|\n\nLeft out to fit into a comment: [\d,]+ of 2,000 rows/,
+  ],
+])('fits Markdown into a GitHub comment, and counts the %s that it leaves out', (_, findingOf, note) => {
+  const markdown = planMarkdown(planOf(...Array.from({ length: 2_000 }, (_, n) => findingOf(n))), { diff: true });
+  expect(markdown.length).toBeGreaterThan(60_000);
+  expect(markdown.length).toBeLessThanOrEqual(65_536);
+  expect(markdown).toMatch(note);
+});

@@ -89,9 +89,9 @@ No changes in 10 min of simulated time.
     const env = ['--env=IMAGE=registry.example.com/db:2', '--env=VERSION=1.5', '--env=FAILS=users'];
     const { code, out, err } = await plan(database, '--name=database-operator', ...env, '--exit-code', '--logs');
     expect(out.split('\n').slice(2)).toEqual([
-      '  restarts pods  1 StatefulSet  image: …/db:1 → …/db:2       default/orders',
-      '  fails          1 Database     <b>|`***` is wrong\\u{1b}[2J  default/users',
-      '  changes        2 Services     label version: 1.4 → 1.5     default/orders, default/users',
+      '  restarts pods  1 StatefulSet  image: …/db:1 → …/db:2                      default/orders',
+      '  fails          1 Database     <b>|`***` is wrong\\u{1b}[2J                 default/users',
+      '  changes        2 Services     label app.kubernetes.io/version: 1.4 → 1.5  default/orders, default/users',
       '',
       'Plan: 2 disruptive, 2 other, 0 unknown, in 10 min of simulated time. Details: --diff, --json',
       '',
@@ -99,6 +99,20 @@ No changes in 10 min of simulated time.
     expect(err).toContain('url=postgres://app:***@orders');
     expect(['horse', '\x1b'].filter((text) => err.includes(text))).toEqual([]);
     expect(code).toBe(3);
+  });
+
+  it('asks the server in a dry run, and runs the baseline without the values of --env', async () => {
+    t.api.trace.clear();
+    const args = ['--name=database-operator', '--env=IMAGE=db:2', '--server-dry-run', '--json'];
+    const { out } = await plan(database, ...args, `--baseline=${database}`);
+    expect(summaries(out)).toEqual(
+      ['orders', 'users'].map((name) => `restarts ${name}: image: registry.example.com/db:1 → db:2`),
+    );
+    const writes = t.api.trace.requests().filter(({ method }) => method !== 'GET');
+    expect(writes.map(({ query }) => query)).toEqual([
+      expect.stringContaining('dryRun=All'),
+      expect.stringContaining('dryRun=All'),
+    ]);
   });
 
   it('plans from a saved snapshot, in which what depends on Secret data is unknown', async () => {
@@ -111,8 +125,8 @@ No changes in 10 min of simulated time.
     const args = ['--name=database-operator', '--from=saved.json', '--env=VERSION=1.5', '--json', '--exit-code'];
     const { code, out } = await plan(database, ...args);
     expect(summaries(out)).toEqual([
-      'changes orders: label version: 1.4 → 1.5',
-      'changes users: label version: 1.4 → 1.5',
+      'changes orders: label app.kubernetes.io/version: 1.4 → 1.5',
+      'changes users: label app.kubernetes.io/version: 1.4 → 1.5',
       'unknown -: env TOKEN of the operator: the snapshot omits the data of Secret ops/api; set it with --env',
       'unknown orders: reads a Secret whose data the snapshot omits',
       'unknown users: reads a Secret whose data the snapshot omits',
@@ -142,6 +156,7 @@ No changes in 10 min of simulated time.
       `unknown orders: blocked: fetch http://127.0.0.1:${port}`,
       `unknown orders: blocked: socket ${folder}/socket`,
       'unknown users: blocked: a worker thread',
+      'unknown users: blocked: node:sqlite',
       `unknown users: blocked: reading ${folder}/kubeconfig`,
       `unknown users: blocked: starting ${process.execPath}`,
       `unknown users: blocked: writing ${folder}/written`,
@@ -196,6 +211,8 @@ describe('k8sop plan, before it loads the operator', () => {
     [['--json', '--markdown'], '--json and --markdown exclude each other'],
     [['--from=a', '--context=b'], '--from reads no cluster; leave out --kubeconfig and --context'],
     [['--env', 'hunter2'], '--env number 1 must be NAME=VALUE'],
+    [['--from=a', '--server-dry-run'], '--server-dry-run needs a cluster'],
+    [['--harmless', 'a=b'], '--harmless: "a=b" must be'],
     [['--for', 'soon'], '--for: "soon"'],
   ])('rejects %j', async (args, message) => {
     expect(await run(...args)).toEqual({ code: 2, err: expect.stringContaining(message) });

@@ -1,10 +1,12 @@
 /** The program of the guarded process: loads the user's module, reports what it needs, and simulates the objects that it receives. */
-import { subscribe } from 'node:diagnostics_channel';
 import { on } from 'node:events';
 import { loadOperator, stopInterceptingRuns } from '@k8sop/builders/command';
 import type { DeployOptions } from '@k8sop/operator';
 import {
+  type DryRun,
+  type DryRunResult,
   type Finding,
+  note,
   openDefaultLogger,
   type OperatorNeeds,
   operatorNeeds,
@@ -13,10 +15,12 @@ import {
   simulate,
   type Snapshot,
   Unknowns,
+  type WriteRequest,
 } from '@k8sop/operator/plan';
 import type { KubeObject } from '@k8sop/runtime';
 import type { Command } from '../command.ts';
 import { guardNetwork, isBlockedCall } from './network-guard.ts';
+import { guardPermissions, reportsDenials } from './permission-guard.ts';
 
 export interface LoadRequest {
   readonly file: string;
@@ -27,6 +31,10 @@ export interface LoadRequest {
 export interface SimulateRequest extends Omit<Snapshot, 'objects'> {
   readonly horizonMs: number;
   readonly findings: readonly Finding[];
+  readonly harmless: readonly string[];
+  readonly startMs?: number;
+  /** The command sends dry runs for this process. */
+  readonly asksServer: boolean;
   readonly logs: boolean;
 }
 
@@ -39,7 +47,8 @@ export interface Progress {
 export type Request =
   | { readonly load: LoadRequest }
   | { readonly objects: readonly KubeObject[] }
-  | { readonly simulate: SimulateRequest };
+  | { readonly simulate: SimulateRequest }
+  | { readonly results: readonly DryRunResult[] };
 
 export type Reply =
   | { readonly needs: OperatorNeeds }
@@ -47,18 +56,12 @@ export type Reply =
   | { readonly progress: Progress }
   /** The values of the Secrets that the operator wrote, in base64. */
   | { readonly secrets: readonly string[] }
+  /** For the server dry run. */
+  | { readonly writes: readonly WriteRequest[] }
   | { readonly plan: Plan }
   | { readonly failed: string };
 
 const PROGRESS_EVERY_MS = 100;
-const deniedCalls: Readonly<Record<string, string>> = {
-  FileSystemWrite: 'writing',
-  FileSystemRead: 'reading',
-  ChildProcess: 'starting',
-  WorkerThreads: 'a worker thread',
-};
-/** Module resolution and k8sop itself look for these files and do without them. */
-const optionalFile = /node_modules|package\.json$|^\/etc\/resolv\.conf$|serviceaccount\/namespace$/;
 
 export const planHandlersCommand: Command = {
   usage: 'A part of k8sop plan.\n',
@@ -67,7 +70,14 @@ export const planHandlersCommand: Command = {
     const next = async (): Promise<Request> => (await requests.next()).value?.[0] as Request;
     const reply = (message: Reply): void => void process.send?.(message);
     process.once('disconnect', () => process.exit(1)); // the command was killed
-    const unknowns = guardProcess();
+    const blind = `Node ${process.version} does not report blocked files, processes and workers; use the latest Node 24`;
+    const ofGuard = reportsDenials() ? [] : [note('unknown', blind)];
+    const unknowns = new Unknowns();
+    for (const guard of [guardNetwork, guardPermissions]) guard((call) => unknowns.add(`blocked: ${call}`));
+    const dryRun: DryRun = async (writes) => {
+      reply({ writes });
+      return ((await next()) as { readonly results: readonly DryRunResult[] }).results;
+    };
     const mask = new SecretMask();
     try {
       const { load } = (await next()) as { readonly load: LoadRequest };
@@ -83,15 +93,17 @@ export const planHandlersCommand: Command = {
       const objects: KubeObject[] = [];
       let request = await next();
       for (; 'objects' in request; request = await next()) objects.push(...request.objects);
-      const { source, coverage, horizonMs, findings, logs } = (request as { simulate: SimulateRequest }).simulate;
+      const { source, coverage, findings, asksServer, logs, ...settings } = (request as { simulate: SimulateRequest })
+        .simulate;
       for (const object of objects) mask.addObject(object);
       const knownSecrets = mask.values.length;
       const plan = await simulate(
         operator,
         { source, coverage, objects },
         {
-          horizonMs,
-          findings,
+          ...settings,
+          findings: [...findings, ...ofGuard],
+          dryRun: asksServer ? dryRun : undefined,
           unknowns,
           mask,
           deploy: load.deploy,
@@ -107,22 +119,6 @@ export const planHandlersCommand: Command = {
     await next(); // the command ends this process when it has received everything
   },
 };
-
-function guardProcess(): Unknowns {
-  const unknowns = new Unknowns();
-  guardNetwork((call) => unknowns.add(`blocked: ${call}`));
-  for (const scope of ['fs', 'child', 'worker', 'addon']) {
-    subscribe(`node:permission-model:${scope}`, (message) => {
-      const { permission = '', resource = '' } = message as {
-        readonly permission?: string;
-        readonly resource?: string;
-      };
-      if (permission === 'FileSystemRead' && optionalFile.test(resource)) return;
-      unknowns.add(`blocked: ${deniedCalls[permission] ?? permission} ${resource}`.trim());
-    });
-  }
-  return unknowns;
-}
 
 function throttled(report: (progress: Progress) => void): (progress: Progress) => void {
   let nextMs = 0;

@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { on, once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { OperatorNeeds, Plan, SecretMask } from '@k8sop/operator/plan';
+import type { DryRun, OperatorNeeds, Plan, SecretMask } from '@k8sop/operator/plan';
 import type { KubeObject } from '@k8sop/runtime';
 import type { LoadRequest, Progress, Reply, Request, SimulateRequest } from './handler-process-main.ts';
 import { readablePaths } from './readable-paths.ts';
@@ -67,12 +67,21 @@ export class HandlerProcess implements AsyncDisposable {
   }
 
   /** Empties `objects`, so that only one process holds them. */
-  async simulate(objects: KubeObject[], request: SimulateRequest): Promise<Plan> {
+  async simulate(
+    objects: KubeObject[],
+    request: Omit<SimulateRequest, 'asksServer'>,
+    dryRun: DryRun | undefined,
+  ): Promise<Plan> {
     while (objects.length > 0 && !this.#options.signal.aborted) {
       await this.#send({ objects: objects.splice(0, OBJECTS_PER_MESSAGE) });
     }
-    await this.#send({ simulate: request });
-    return ((await this.#result()) as { readonly plan: Plan }).plan;
+    await this.#send({ simulate: { ...request, asksServer: dryRun !== undefined } });
+    let reply = await this.#result();
+    if ('writes' in reply && dryRun !== undefined) {
+      await this.#send({ results: await dryRun(reply.writes) });
+      reply = await this.#result();
+    }
+    return (reply as { readonly plan: Plan }).plan;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -12,6 +12,10 @@ const CODE = 'ERR_K8SOP_PLAN_BLOCKED';
 
 type Method = (this: never, ...args: unknown[]) => unknown;
 
+export function blockedCall(call: string): Error {
+  return Object.assign(new Error(`k8sop plan blocks ${call}; skip the call if ctx.planning is true`), { code: CODE });
+}
+
 export function isBlockedCall(error: unknown): boolean {
   return Object(error).code === CODE;
 }
@@ -20,7 +24,7 @@ export function isBlockedCall(error: unknown): boolean {
 export function guardNetwork(onBlocked: (call: string) => void): void {
   const block = (call: string): Error => {
     onBlocked(call);
-    return Object.assign(new Error(`k8sop plan blocks ${call}; skip the call if ctx.planning is true`), { code: CODE });
+    return blockedCall(call);
   };
   const ownPorts = new Set<number>();
   const isOwn = (host: unknown, port: unknown): boolean => host === LOOPBACK && ownPorts.has(Number(port));

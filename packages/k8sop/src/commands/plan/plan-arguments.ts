@@ -1,12 +1,13 @@
 /** The command line of `k8sop plan`. */
 import type { DeployOptions } from '@k8sop/operator';
+import { assertHarmlessEntries } from '@k8sop/operator/plan';
 import { type Duration, parseDuration } from '@k8sop/runtime';
 import { onlyOne, pairsOf, readArguments, UsageError } from '../command.ts';
 
 export const planUsage = `Usage: k8sop plan FILE [options]
 
 Shows what the operator in FILE would do to the cluster if you deployed it now. The command copies the objects that the
-operator reads into an embedded API server, runs the operator there, and prints what it wrote. It only reads the cluster.
+operator reads into an embedded API server, runs the operator there, and prints what it wrote. It changes nothing in the cluster.
 
 The handlers run without your kubeconfig, shell environment and network. That prevents accidents; it is not a sandbox.
 
@@ -16,6 +17,7 @@ Input
   --from FILE|DIR     read a snapshot, or the output of kubectl get -o yaml --show-managed-fields, and not a cluster
   --save FILE         also write a snapshot, without the data of Secrets
   --save-secrets      keep the data of Secrets in that snapshot
+  --server-dry-run    send the predicted writes to the cluster with dryRun=All; needs write permissions and calls webhooks
 
 The operator
   --name NAME         its installed Deployment or StatefulSet, whose environment variables the handlers get
@@ -23,6 +25,8 @@ The operator
   --env NAME=VALUE    add or replace an environment variable; repeatable
   --allow-read PATH   let the handlers read a file or directory outside the project; repeatable
   --for DURATION      how much time to simulate (default: 10m)
+  --baseline FILE     also run the installed release, and leave out the findings that it has too
+  --harmless ENTRY    count as harmless: a label or annotation key, KIND:FIELD or KIND:create; * matches anything; repeatable
 
 Output
   --diff              also print each changed field
@@ -32,7 +36,8 @@ Output
   --exit-code         exit with 3 if something is disruptive, 4 if something is unknown, and 5 if both
 `;
 
-export interface PlanArguments {
+/** What decides a plan. */
+export interface PlanOptions {
   readonly file: string;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
@@ -43,9 +48,15 @@ export interface PlanArguments {
   readonly env: Readonly<Record<string, string>>;
   readonly allowRead: readonly string[];
   readonly horizonMs: number;
+  readonly baseline: string | undefined;
+  readonly harmless: readonly string[];
+  readonly serverDryRun: boolean;
+  readonly logs: boolean;
+}
+
+export interface PlanArguments extends PlanOptions {
   readonly format: 'text' | 'json' | 'markdown';
   readonly diff: boolean;
-  readonly logs: boolean;
   readonly exitCode: boolean;
 }
 
@@ -65,17 +76,23 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
     env: list,
     'allow-read': list,
     for: string,
+    baseline: string,
+    harmless: list,
+    'server-dry-run': flag,
     diff: flag,
     json: flag,
     markdown: flag,
     logs: flag,
     'exit-code': flag,
   });
-  const { kubeconfig, context, from, save, name, namespace, json, markdown, diff, logs } = values;
+  const { kubeconfig, context, from, save, name, namespace, json, markdown, diff, logs, harmless = [] } = values;
+  asUsage(() => assertHarmlessEntries(harmless, '--harmless'));
   if (json && markdown) throw new UsageError('--json and --markdown exclude each other');
   if (from !== undefined && (kubeconfig ?? context) !== undefined) {
     throw new UsageError('--from reads no cluster; leave out --kubeconfig and --context');
   }
+  if (from !== undefined && values['server-dry-run'])
+    throw new UsageError('--server-dry-run needs a cluster; leave out --from');
   if (values['save-secrets'] && save === undefined) throw new UsageError('--save-secrets needs --save FILE');
   return {
     file: onlyOne(positionals, 'the FILE of the new version of the operator, such as src/operator.ts'),
@@ -87,7 +104,10 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
     deploy: { ...(name === undefined ? {} : { name }), ...(namespace === undefined ? {} : { namespace }) },
     env: pairsOf(values.env ?? [], '--env', 'LOG_FORMAT=json'),
     allowRead: values['allow-read'] ?? [],
-    horizonMs: horizonOf(values.for ?? '10m'),
+    horizonMs: asUsage(() => parseDuration((values.for ?? '10m') as Duration, '--for')),
+    baseline: values.baseline,
+    harmless,
+    serverDryRun: values['server-dry-run'],
     format: json ? 'json' : markdown ? 'markdown' : 'text',
     diff,
     logs,
@@ -95,9 +115,9 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
   };
 }
 
-function horizonOf(duration: string): number {
+function asUsage<T>(read: () => T): T {
   try {
-    return parseDuration(duration as Duration, '--for');
+    return read();
   } catch (error) {
     throw new UsageError((error as Error).message);
   }

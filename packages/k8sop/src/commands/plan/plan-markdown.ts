@@ -2,24 +2,49 @@
 import { isDisruptive, type Plan } from '@k8sop/operator/plan';
 import { actionWords, diffLines, headline, namesText, numberText, planRows, printable, verdict } from './plan-rows.ts';
 
+/** GitHub rejects a comment of more than 65,536 characters. The rest is for the notes below, and for what a CI job adds. */
+const MAX_CHARACTERS = 64_000;
+const MAX_SUMMARY_CHARACTERS = 1_000;
+
 export function planMarkdown(plan: Plan, { diff }: { readonly diff: boolean }): string {
   const rows = planRows(plan).map(({ action, count, kind, summary, names }) => {
     const words = isDisruptive(action) ? `**${actionWords[action]}**` : actionWords[action];
     const objects = count === undefined ? '' : `${numberText(count)} ${cell(kind)}`;
-    return `| ${words} | ${objects} | ${cell(summary)} | ${namesText(names, cell)} |`;
+    const what = summary.length > MAX_SUMMARY_CHARACTERS ? `${summary.slice(0, MAX_SUMMARY_CHARACTERS)}…` : summary;
+    return `| ${words} | ${objects} | ${cell(what)} | ${namesText(names, cell)} |`;
   });
-  const lines = diffLines(plan).slice(1).map(printable).join('\n');
-  const fence = fenceFor(lines, 3);
-  return `${[
-    `**${verdict(plan)}**`,
-    headline(plan, code),
-    ...(rows.length === 0
+  const parts = [`**${verdict(plan)}**`, headline(plan, code)];
+  const room = (): number => MAX_CHARACTERS - parts.join('\n\n').length;
+  const leftOut = (all: readonly unknown[], shown: readonly unknown[], what: string): string[] => {
+    const counts = `${numberText(all.length - shown.length)} of ${numberText(all.length)}`;
+    return all.length === shown.length
       ? []
-      : [['| Action | Objects | What | Which |', '| --- | --- | --- | --- |', ...rows].join('\n')]),
-    ...(diff && rows.length > 0
-      ? ['<details><summary>Diff</summary>', `${fence}diff\n${lines}\n${fence}`, '</details>']
-      : []),
-  ].join('\n\n')}\n`;
+      : [`Left out to fit into a comment: ${counts} ${what}. \`--json\` has everything.`];
+  };
+  if (rows.length > 0) {
+    const shown = fitting(rows, room());
+    const table = ['| Action | Objects | What | Which |', '| --- | --- | --- | --- |', ...shown].join('\n');
+    parts.push(table, ...leftOut(rows, shown, 'rows'));
+  }
+  if (diff && rows.length > 0) {
+    const diffs = plan.findings.map((finding) =>
+      diffLines({ findings: [finding] })
+        .map(printable)
+        .join('\n'),
+    );
+    const shown = fitting(diffs, room() - 2 * fenceFor(diffs.join('\n'), 3).length);
+    const lines = shown.join('\n').slice(1);
+    const fence = fenceFor(lines, 3);
+    parts.push('<details><summary>Diff</summary>', `${fence}diff\n${lines}\n${fence}`, '</details>');
+    parts.push(...leftOut(diffs, shown, 'diffs'));
+  }
+  return `${parts.join('\n\n')}\n`;
+}
+
+/** The texts that fit, one to a line. A long text does not displace the shorter ones after it. */
+function fitting(texts: readonly string[], characters: number): readonly string[] {
+  let left = characters;
+  return texts.filter((text) => text.length < left && (left -= text.length + 1) >= 0);
 }
 
 function code(text: string): string {

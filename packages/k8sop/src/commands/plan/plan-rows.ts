@@ -98,19 +98,20 @@ export function headline({ read, source }: Plan, quote: (text: string) => string
   return `Read ${list} from ${quote(source)}. Nothing there was changed.`;
 }
 
-export function verdict({ findings, horizonMs }: Plan): string {
+export function verdict({ findings, horizonMs, inBaseline = 0 }: Plan): string {
   const minutes = horizonMs / 60_000;
   const time = Number.isInteger(minutes) ? `${minutes} min` : `${horizonMs / 1000} s`;
-  if (findings.length === 0) return `No changes in ${time} of simulated time.`;
+  const routine = inBaseline === 0 ? '' : ` Left out: ${numberText(inBaseline)} that the baseline has too.`;
+  if (findings.length === 0) return `No changes in ${time} of simulated time.${routine}`;
   const disruptive = findings.filter(({ action }) => isDisruptive(action)).length;
   const unknown = findings.filter(({ action }) => action === 'unknown').length;
   const counts = { disruptive, other: findings.length - disruptive - unknown, unknown };
   const parts = Object.entries(counts).map(([name, count]) => `${numberText(count)} ${name}`);
-  return `Plan: ${parts.join(', ')}, in ${time} of simulated time.`;
+  return `Plan: ${parts.join(', ')}, in ${time} of simulated time.${routine}`;
 }
 
 /** Each line starts with `#` for a finding, or with `-`, `+` or a space. Findings are separated by an empty line. */
-export function diffLines({ findings }: Plan): readonly string[] {
+export function diffLines({ findings }: Pick<Plan, 'findings'>): readonly string[] {
   return findings.flatMap((finding) => {
     const { action, subject, summary, fields } = finding;
     const title = [actionWords[action], subject?.kind, nameOf(finding)].filter(Boolean).join(' ');

@@ -8,9 +8,11 @@ import {
   readSnapshot,
   type Snapshot,
 } from '@k8sop/operator/plan';
-import { HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { type ClusterAuth, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
 
 export interface PlanSource extends AsyncDisposable {
+  /** Absent for a snapshot. */
+  readonly auth?: ClusterAuth;
   readonly find: Finder;
   snapshot(needs: OperatorNeeds): Promise<Snapshot>;
 }
@@ -38,6 +40,7 @@ export async function openSource({ from, kubeconfig, context, onPage, signal }: 
   const client = new HttpKubeClient({ auth, userAgent: 'k8sop-plan' });
   const reader = new ClusterReader(client, { source, onPage, signal });
   return {
+    auth,
     find: reader.find,
     snapshot: (needs) => reader.snapshot(needs),
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
