@@ -114,3 +114,17 @@ it('continues past objects that a policy denies, and lists them all', async () =
   expect(String(message).match(/(?<=Database default\/)\S+(?=:.*is frozen)/g)).toEqual(frozen);
   expect(t.api.trace.requests({ verb: 'patch' }).at(-1)).toMatchObject({ name: 'other', code: 200 });
 });
+
+it('keeps managedFields while the conversion webhook is down', async () => {
+  await using t = await testOperator(
+    new Operator(convertedDatabase()).reconcile(async () => {}),
+    { within },
+  );
+  await t.apply({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'db' }, spec: { size: '1Gi' } });
+  await using client = new ApiClient({ url: t.api.url, ca: t.api.ca, token: 'tester' });
+  const clientConfig = { url: null, service: { namespace: 'default', name: 'no-endpoints' } };
+  await client.patch(crd, { spec: { conversion: { webhook: { clientConfig } } } });
+
+  await expect(migrated(t, operator)).rejects.toThrow('default/db: a write would wipe its managedFields');
+  expect((await t.get(DatabaseV2, 'db'))?.metadata.managedFields).toMatchObject([{ manager: 'test' }]);
+});

@@ -68,6 +68,8 @@ export function trackUpdate(options: TrackUpdateOptions): { readonly object: Kub
     if (view === undefined || options.old === undefined) return comparison;
     return compareObjects(view.convert(options.old), view.convert(options.new), view.schema, isIgnored);
   };
+  // Kubernetes converts even for an update that changes nothing, and a failure wipes the entries.
+  if (comparison === undefined) for (const { apiVersion } of before.values()) comparisonIn(apiVersion);
   const after =
     comparison === undefined || (options.subresource === 'scale' && !isOwned(before, comparison))
       ? before
