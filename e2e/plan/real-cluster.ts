@@ -73,14 +73,16 @@ export class Installation implements AsyncDisposable {
   async rollOut(release: Release): Promise<RunningRelease> {
     const name = this.#namespace;
     const settled = Promise.withResolvers<ReconcileFailure>();
-    let failures = 0;
+    const failures: ReconcileFailure[] = [];
     const operator = siteOperator(name, release, (failure) => {
-      if (failure === undefined || ++failures === FAILURES) settled.resolve(failure);
+      if (failure === undefined || failures.push(failure) === FAILURES) settled.resolve(failure);
     });
     const { controllers, settings } = partsOf(operator);
     const specs = controllers.map(({ spec }) => spec);
     await using resources = new AsyncDisposableStack();
-    const webhooks = hasWebhooks(specs) ? resources.use(await serveWebhooksLocally(specs)) : undefined;
+    const webhooks = hasWebhooks(specs)
+      ? resources.use(await serveWebhooksLocally(specs, { namespace: name }))
+      : undefined;
     const local = (webhooks?.manifests ?? []).map((object) =>
       object.kind === CustomResourceDefinition.kind ? object : { ...object, metadata: { name } },
     );
@@ -104,8 +106,8 @@ export class Installation implements AsyncDisposable {
         running = runControllers(controllers, all, { signal }, undefined, connection);
         // The runtime retries an invalid manifest only after minutes, and calls no handler if its own write fails.
         const patience = delay(15 * PROPAGATION_MS, undefined, { signal }).then(async () => {
-          if (failures === 0) await delay(60 * PROPAGATION_MS, undefined, { signal });
-          return { error: new Error('no reconcile succeeded'), writing: '' };
+          if (failures.length === 0) await delay(60 * PROPAGATION_MS, undefined, { signal });
+          return failures.at(-1) ?? { error: new Error('no handler was called'), writing: '' };
         });
         const collector = setInterval(() => void this.#finishJobDeletion().catch(() => undefined), 300);
         return await Promise.race([settled.promise, patience]).finally(() => clearInterval(collector));

@@ -109,10 +109,8 @@ No changes in 10 min of simulated time.
       ['orders', 'users'].map((name) => `restarts ${name}: image: registry.example.com/db:1 → db:2`),
     );
     const writes = t.api.trace.requests().filter(({ method }) => method !== 'GET');
-    expect(writes.map(({ query }) => query)).toEqual([
-      expect.stringContaining('dryRun=All'),
-      expect.stringContaining('dryRun=All'),
-    ]);
+    const write = { user: 'system:serviceaccount:ops:database-operator', query: expect.stringContaining('dryRun=All') };
+    expect(writes).toMatchObject([write, write]);
   });
 
   it('plans from a saved snapshot, in which what depends on Secret data is unknown', async () => {

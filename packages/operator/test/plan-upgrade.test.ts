@@ -1,6 +1,6 @@
 /** What `planUpdate` reports beyond the writes of handlers: the operator's own manifests, the server dry run, and the baseline. */
 import { ConfigMap, Container, Job } from '@k8sop/builders';
-import { Secret } from '@k8sop/builders/kinds';
+import { Pod, Secret } from '@k8sop/builders/kinds';
 import {
   Conditions,
   type Context,
@@ -69,6 +69,19 @@ describe("the operator's own manifests", () => {
     expect(await planOf(installed, next, site())).toEqual(expected.map((line) => expect.stringMatching(line)));
   });
 
+  it('reports webhooks for other kinds as unknown, also with a baseline, unless the project lists them', async () => {
+    const injector = new Operator(Pod).mutate(Pod, { on: ['CREATE'] }, () => {});
+    const options = { from: [], for: '1s' } as const;
+    expect(lines(await planUpdate(injector, { ...options, baseline: injector }))).toEqual([
+      expect.stringMatching(
+        /^unknown MutatingWebhookConfiguration pod-operator: .* requests for Pods are not simulated/,
+      ),
+    ]);
+    expect(
+      lines(await planUpdate(injector, { ...options, harmless: ['MutatingWebhookConfiguration:webhooks'] })),
+    ).toEqual([]);
+  });
+
   it('reports a finalizer that the new release no longer removes', async () => {
     const fieldsV1 = { 'f:metadata': { 'f:finalizers': { 'v:"site.example.com/finalizer"': {} } } };
     const managedFields = [
@@ -118,7 +131,7 @@ describe('versions', () => {
     ['has no version for', Site, /^drops Site shop: fields that only v2 has, .* keep v2 and its conversion/],
   ])('reports a field in the conversion annotation that the new CRD %s', async (_, next, line) => {
     const found = await planOf(idle(overV1(keepDays(365))), idle(next), inV1);
-    expect(found.filter((one) => one.includes(' Site shop'))).toEqual([expect.stringMatching(line)]);
+    expect(found.filter((one) => /^(rejects|drops)/.test(one))).toEqual([expect.stringMatching(line)]);
   });
 
   it('reports managedFields and owner references that name a removed version', async () => {

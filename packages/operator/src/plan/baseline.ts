@@ -1,5 +1,5 @@
 /** Tells what an upgrade causes from what the installed release would do anyway. */
-import { gateKinds } from './findings/admission-gates.ts';
+import { GATE_SUMMARY } from './findings/write-findings.ts';
 import { type Finding, note, type Plan, planOf } from './plan.ts';
 
 /** UIDs and times, which differ between two simulations of one release. */
@@ -17,8 +17,8 @@ export function withoutBaseline(plan: Plan, baseline: Plan): Plan {
     const summary = 'the baseline has another CRD than the cluster, so it was ignored; pass the installed release';
     return planOf(facts, [...findings, note('unknown', summary, crd.subject)]);
   }
-  const isAboutWrite = ({ action, object, subject }: Finding): boolean =>
-    action !== 'unknown' || object !== undefined || gateKinds.some(({ kind }) => kind === subject?.kind);
+  const isAboutWrite = ({ action, object, summary }: Finding): boolean =>
+    action !== 'unknown' || object !== undefined || GATE_SUMMARY.test(summary);
   const routine = new Set(baseline.findings.filter(isAboutWrite).map(keyOf));
   const rest = findings.filter((finding) => !routine.has(keyOf(finding)));
   return { ...planOf(facts, rest), inBaseline: findings.length - rest.length };

@@ -30,6 +30,8 @@ export const gateKinds: readonly ResourceKind[] = [
   LimitRange,
 ];
 
+export const NO_ADMISSION = 'the input has no admission webhooks or policies; the plan assumes the cluster has none';
+
 export function isAdmissionKind(typed: Pick<KubeObject, 'apiVersion'>): boolean {
   return apiGroup(typed) === 'admissionregistration.k8s.io';
 }
@@ -136,13 +138,12 @@ export class AdmissionGates {
         .join(', ');
     const lacks = (isWanted: (typed: Pick<KubeObject, 'apiVersion' | 'kind'>) => boolean): boolean =>
       kinds.some(isWanted) && !objects.some(isWanted);
-    const assumption = 'the plan assumes the cluster has none';
     const summaries =
       coverage === undefined
         ? [
-            lacks(isAdmissionKind) && `the input has no admission webhooks or policies; ${assumption}`,
+            lacks(isAdmissionKind) && NO_ADMISSION,
             lacks(({ kind }) => kind === 'ResourceQuota' || kind === 'LimitRange') &&
-              `the input has no ResourceQuotas or LimitRanges; ${assumption}`,
+              'the input has no ResourceQuotas or LimitRanges; the plan assumes the cluster has none',
           ]
         : [
             having('forbidden') && `cannot list ${having('forbidden')} (forbidden); they may deny writes`,

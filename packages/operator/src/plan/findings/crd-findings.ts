@@ -96,9 +96,11 @@ export function crdFindings({
   };
   // The conversion may have changed even if the CRD has not.
   const findings = objects.filter((one) => !isUnchanged || one.apiVersion !== apiVersion).flatMap(findingsOf);
-  return fields.length === 0
-    ? findings
-    : [harmless.judge({ action: 'changes', subject, summary: (text) => text, fields }), ...findings];
+  if (fields.length === 0) return findings;
+  const change = harmless.judge({ action: 'changes', subject, summary: (text) => text, fields });
+  const summary = 'its next write may fail, because of a change of the CRD that the plan cannot check';
+  const doubts = change.action === 'unknown' ? objects.map((one) => note('unknown', summary, subjectOf(one))) : [];
+  return [change, ...findings, ...doubts];
 }
 
 /** A list whose items have no keys changes as a whole, so its items are compared by position. */

@@ -9,7 +9,7 @@ type When = (field: FieldChange) => boolean;
 const always: When = () => true;
 const added: When = ({ before }) => before === undefined;
 const set: When = ({ after }) => after !== undefined;
-const larger: When = ({ before, after }) => Number(after) > Number(before);
+const larger: When = ({ before, after }) => Number(after) > Number(before ?? 0);
 
 /** Creating one of these affects no object that exists. */
 const creatable = [
@@ -86,7 +86,7 @@ export class Harmless {
     if (action === 'creates') {
       const kind = groupKind(subject);
       const isListed = creatable.some((kinds) => kinds.test(kind)) || this.#options.ownKinds.includes(kind);
-      if (isListed || this.#isEntry(`${subject.kind}:create`)) return draft;
+      if (isListed || this.hasEntry(`${subject.kind}:create`)) return draft;
       return uncertain(draft, 'a new object of this kind can affect others');
     }
     if (action !== 'changes' && action !== 'status') return draft;
@@ -113,12 +113,13 @@ export class Harmless {
       (/^status\b/.test(path) && ownKinds.includes(kind)) ||
       // A controller with a selector keeps it in an annotation named like its finalizer.
       ((map === 'finalizers' || map === 'annotations') && finalizers.includes(key)) ||
-      ((map === 'labels' || map === 'annotations') && this.#isEntry(key)) ||
-      this.#isEntry(`${subject.kind}:${path}`)
+      ((map === 'labels' || map === 'annotations') && this.hasEntry(key)) ||
+      this.hasEntry(`${subject.kind}:${path}`)
     );
   }
 
-  #isEntry(name: string): boolean {
+  /** Whether the project has listed `name`. */
+  hasEntry(name: string): boolean {
     return this.#entries.some((entry) => entry.test(name));
   }
 }

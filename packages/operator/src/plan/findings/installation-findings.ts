@@ -1,13 +1,15 @@
 /** What the operator's own manifests leave behind or break. `kubectl apply` deletes nothing. Each summary ends with the step that avoids it. */
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1Role } from '@k8sop/builders/k8s/rbac.authorization.k8s.io/v1';
-import { Role, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
+import { Role } from '@k8sop/builders/kinds';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
-import { apiGroup, groupKind } from '../identity.ts';
+import { ruleWebhooks } from '../../webhooks/rule-webhooks.ts';
+import { groupKind } from '../identity.ts';
 import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';
-import { type Finding, note, subjectOf } from '../plan.ts';
-import { isOwnConfiguration } from './admission-gates.ts';
+import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
+import { isAdmissionKind, isOwnConfiguration, NO_ADMISSION } from './admission-gates.ts';
+import type { Harmless } from './harmless.ts';
 
 export interface Installation {
   readonly snapshot: Snapshot;
@@ -17,52 +19,72 @@ export interface Installation {
   readonly workload: OperatorNeeds['workload'];
 }
 
-export function installationFindings(installation: Installation): readonly Finding[] {
-  return [...webhookFindings(installation), ...electionFindings(installation), ...finalizerFindings(installation)];
+export function installationFindings(installation: Installation, harmless: Harmless): readonly Finding[] {
+  return [
+    ...webhookFindings(installation, harmless),
+    ...electionFindings(installation),
+    ...finalizerFindings(installation),
+  ];
 }
 
 export function ownConfigurations(objects: readonly KubeObject[], name: string): readonly Configuration[] {
   return objects.filter((object) => isOwnConfiguration(object, name)) as Configuration[];
 }
 
-function webhookFindings({ snapshot, manifests, workload }: Installation): readonly Finding[] {
+function webhookFindings(
+  { snapshot, manifests, specs, workload }: Installation,
+  harmless: Harmless,
+): readonly Finding[] {
   const installed = ownConfigurations(snapshot.objects, workload.name);
   const wanted = ownConfigurations(manifests, workload.name);
-  const rulesOf = (all: readonly Configuration[]) =>
-    all.flatMap(({ webhooks = [] }) => webhooks).flatMap(({ rules = [] }) => rules);
-  const resourcesOf = (all: readonly Configuration[]): string[] =>
-    rulesOf(all).flatMap(({ resources = [], apiGroups: [group] = [] }) =>
-      resources.filter((name) => !name.includes('/')).map((name) => (group ? `${name}.${group}` : name)),
-    );
-  const listed = (resources: readonly string[]): string => [...new Set(resources)].join(', ');
+  /** The resources whose writes fail while no pod responds. */
+  const guarded = ({ webhooks = [] }: Configuration): string[] =>
+    webhooks
+      .flatMap(({ rules = [], failurePolicy }) => (failurePolicy === 'Ignore' ? [] : rules))
+      .flatMap(({ resources = [], apiGroups: [group] = [] }) =>
+        resources.filter((name) => !name.includes('/')).map((name) => (group ? `${name}.${group}` : name)),
+      );
+  const listed = (names: readonly string[]): string => [...new Set(names)].join(', ');
   const left = installed
     .filter(({ kind }) => !wanted.some((one) => one.kind === kind))
     .map((configuration) => {
-      const command = `kubectl delete ${configuration.kind.toLowerCase()} ${configuration.metadata.name}`;
+      const [subject, resources] = [subjectOf(configuration), listed(guarded(configuration))];
+      const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}`;
       // Pods that serve any webhook allow the requests for a handler that they do not have.
-      if (wanted.length > 0)
-        return note('changes', `stays, and allows every write; run ${command}`, subjectOf(configuration));
-      const problem = `no pod will serve it, so writes to ${listed(resourcesOf([configuration]))} fail`;
-      return note('fails', `${problem}; before the rollout, run ${command}`, subjectOf(configuration));
+      return wanted.length > 0 || resources === ''
+        ? note('changes', `stays, and allows every write; run ${command}`, subject)
+        : note(
+            'fails',
+            `no pod will serve it, so writes to ${resources} fail; before the rollout, run ${command}`,
+            subject,
+          );
     });
-  const coverage = snapshot.coverage?.find(({ kind }) => kind === groupKind(ValidatingWebhookConfiguration));
-  if (coverage?.result !== 'copied' && installed.length === 0) {
-    const hasOthers = snapshot.objects.some((one) => apiGroup(one) === apiGroup(ValidatingWebhookConfiguration));
-    const summary = 'the input has no admission webhooks or policies; the plan assumes the cluster has none';
-    if (coverage === undefined) return hasOthers ? [] : [note('unknown', summary)];
-    return [
-      note('unknown', 'cannot list ValidatingWebhookConfigurations (forbidden); the release may leave one behind'),
-    ];
-  }
-  const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ metadata }) => metadata.name);
+  const isRead = (kind: string): boolean =>
+    snapshot.coverage?.some((one) => one.kind.startsWith(`${kind}.`) && one.result !== 'forbidden') ??
+    snapshot.objects.some(isAdmissionKind);
+  const unread = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration']
+    .filter((kind) => !isRead(kind) && !wanted.some((one) => one.kind === kind))
+    .map((kind) =>
+      snapshot.coverage === undefined
+        ? note('unknown', NO_ADMISSION)
+        : note('unknown', `cannot list ${pluralOf(kind)} (forbidden); the release may leave one behind`),
+    );
   const added = wanted.flatMap((configuration) => {
-    const known = resourcesOf(installed.filter(({ kind }) => kind === configuration.kind));
-    const resources = resourcesOf([configuration]).filter((resource) => !known.includes(resource));
-    const action = resources.every((resource) => crds.includes(resource)) ? 'creates' : 'unknown';
-    const summary = `can deny writes to ${listed(resources)}, also until the new pods are ready; apply it after them`;
-    return resources.length === 0 ? [] : [note(action, summary, subjectOf(configuration))];
+    const subject = subjectOf(configuration);
+    const known = installed.filter(({ kind }) => kind === subject.kind).flatMap(guarded);
+    const resources = listed(guarded(configuration).filter((resource) => !known.includes(resource)));
+    const summary = `can deny writes to ${resources}, also until the new pods are ready; apply it after them`;
+    const rules = specs
+      .flatMap(ruleWebhooks)
+      .filter(({ name }) => configuration.webhooks?.some((one) => one.name === name));
+    const [kinds, entry] = [listed(rules.map(({ kind }) => pluralOf(kind.kind))), `${subject.kind}:webhooks`];
+    const doubt = `other people's requests for ${kinds} are not simulated; test the handlers, then pass --harmless ${entry}`;
+    return [
+      ...(resources === '' || !isRead(subject.kind) ? [] : [note('creates', summary, subject)]),
+      ...(kinds === '' || harmless.hasEntry(entry) ? [] : [note('unknown', doubt, subject)]),
+    ];
   });
-  return [...left, ...added];
+  return [...left, ...unread, ...added];
 }
 
 /** An election is known by its Role, which names the Lease or the membership ConfigMap. */
@@ -77,7 +99,9 @@ function electionFindings({ snapshot, manifests, workload: { name, namespace } }
   const [role] = named(manifests, /^Role\.rbac/, electionRoles(name));
   const [installedRole] = named(snapshot.objects, /^Role\.rbac/, [role?.metadata.name ?? '']);
   const lockOf = (granted: KubeObject | undefined): string | undefined =>
-    (granted as V1Role | undefined)?.rules?.flatMap(({ resourceNames = [] }) => resourceNames)[0];
+    (granted as V1Role | undefined)?.rules?.find(
+      ({ resources = [], resourceNames }) => resourceNames && /leases|configmaps/.test(resources.join()),
+    )?.resourceNames?.[0];
   const isCovered = snapshot.coverage?.some(({ kind, result }) => kind === groupKind(Role) && result === 'copied');
   return named(snapshot.objects, workloads, [name]).flatMap((installed) => {
     // Without an election, the strategy is `Recreate`, which stops the old pods first.

@@ -37,6 +37,8 @@ interface Check {
   result?: DryRunResult | undefined;
 }
 
+/** Begins the finding of a gate. Each write that the gate may deny has a finding of its own. */
+export const GATE_SUMMARY: RegExp = /^may (change or )?deny the writes to /;
 const DEPENDS = 'it depends on an earlier write, which a dry run does not store';
 
 export async function writeFindings(changed: readonly ChangedObject[], judges: Judges): Promise<DraftFinding[]> {

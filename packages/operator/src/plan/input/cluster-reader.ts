@@ -62,7 +62,7 @@ export class ClusterReader {
     };
     const primaries = kinds.filter(({ primary }) => primary);
     const own = await Promise.all(primaries.map(copyKind));
-    if (own.every(({ coverage }) => coverage.result === 'forbidden')) {
+    if (own.length > 0 && own.every(({ coverage }) => coverage.result === 'forbidden')) {
       const resources = primaries.map(resourceName).join(', ');
       throw new RuntimeError(
         'PLAN_FAILED',

@@ -4,6 +4,7 @@ import { Namespace } from '@k8sop/builders/kinds';
 import type { AnyKind, ResourceKind } from '@k8sop/runtime';
 import type { DeployOptions } from '../../deploy/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
+import { isDefinedKind, reconciles } from '../../webhooks/webhook-needs.ts';
 import { groupKind, resourceName } from '../identity.ts';
 
 /** An `Operator` with a reconcile function, or a `Manager`. */
@@ -80,7 +81,7 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
     ...more,
   });
   return [
-    need(spec.kind, { primary: true, required: true }),
+    ...(reconciles(spec) || isDefinedKind(spec.kind) ? [need(spec.kind, { primary: true, required: true })] : []),
     ...[...owns, ...watches].map(({ kind, optional }) => need(kind, { required: optional !== true })),
     ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
     ...uses.map(({ kind, names = [] }) => need(kind, { names })),

@@ -10,7 +10,7 @@ import {
 } from '@k8sop/runtime';
 import { partsOf } from '../../operator-settings.ts';
 import { type Connection, runControllers } from '../../run-controllers.ts';
-import type { RunningWebhooks } from '../../webhooks/webhook-needs.ts';
+import { type OperatorAccess, reconciles, type RunningWebhooks } from '../../webhooks/webhook-needs.ts';
 import type { PlannedOperator } from '../input/operator-needs.ts';
 
 export interface OperatorRunOptions {
@@ -43,9 +43,13 @@ export function runPlanned(operator: PlannedOperator, options: OperatorRunOption
       await openGate.run(lead, stop);
     },
   };
+  // Without a controller, the manager never runs its election.
+  const served = controllers.some(({ spec }) => reconciles(spec))
+    ? webhooks
+    : webhooks && { ...webhooks, attach: (access: OperatorAccess) => (webhooks.attach(access), onSynced()) };
   return runControllers(
     controllers.map(({ spec }) => ({ spec: planned(spec) })),
-    { name: settings.name, election, logger, webhooks, probes: false, drainTimeoutMs: 0 },
+    { name: settings.name, election, logger, webhooks: served, probes: false, drainTimeoutMs: 0 },
     { signal },
     clock,
     connection,

@@ -15,7 +15,8 @@ import { ManualClock } from '@k8sop/runtime/testing';
 import type { DeployOptions } from '../../deploy/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
 import type { LocalWebhooks } from '../../webhooks/local-webhooks.ts';
-import { hasWebhooks } from '../../webhooks/webhook-needs.ts';
+import { ruleWebhooks } from '../../webhooks/rule-webhooks.ts';
+import { hasWebhooks, reconciles } from '../../webhooks/webhook-needs.ts';
 import { AdmissionGates } from '../findings/admission-gates.ts';
 import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-finding.ts';
 import { Harmless } from '../findings/harmless.ts';
@@ -156,9 +157,14 @@ class Simulation {
         ...known,
         ...this.#gaps.findings,
         ...ofCrds,
-        ...installationFindings(this.#subject),
+        ...installationFindings(this.#subject, this.#harmless),
         ...(await this.#nextEdits(copy, stop.signal)),
-        ...reconcileFindings({ specs, objects: snapshot.objects, records, unknowns: this.#unknowns }),
+        ...reconcileFindings({
+          specs: specs.filter(reconciles),
+          objects: snapshot.objects,
+          records,
+          unknowns: this.#unknowns,
+        }),
         ...(await this.#writeFindings(changed, ofCrds)),
         ...(endedEarly === undefined ? [] : [note('unknown', `the plan ended early: ${endedEarly}`)]),
       ];
@@ -181,7 +187,7 @@ class Simulation {
   }
 
   async #serveWebhooks(): Promise<LocalWebhooks | undefined> {
-    const { specs } = this.#subject;
+    const { specs, workload } = this.#subject;
     if (!hasWebhooks(specs)) return undefined;
     const { serveWebhooksLocally } = await import('../../webhooks/local-webhooks.ts');
     const inc = (): void => {
@@ -189,7 +195,11 @@ class Simulation {
       this.#reportProgress();
     };
     const metrics = { ...noMetrics, counter: () => ({ inc }) };
-    return serveWebhooksLocally(specs, { logger: this.#options.logger ?? silentLogger, metrics });
+    return serveWebhooksLocally(specs, {
+      logger: this.#options.logger ?? silentLogger,
+      metrics,
+      namespace: workload.namespace,
+    });
   }
 
   #runOperator({ copy, webhooks, onSynced, signal }: OperatorStart): Promise<void> {
@@ -274,7 +284,10 @@ class Simulation {
 
   async #nextEdits(copy: ClusterCopy, signal: AbortSignal): Promise<readonly DraftFinding[]> {
     const { specs, snapshot } = this.#subject;
-    const validated = specs.filter(({ validators }) => validators !== undefined).map(({ kind }) => kind);
+    const validated = [
+      ...specs.filter(({ validators }) => validators !== undefined),
+      ...specs.flatMap(ruleWebhooks).filter(({ type, on }) => type === 'validate' && on.includes('UPDATE')),
+    ].map(({ kind }) => kind);
     const findings: Finding[] = [];
     for (const kind of new Map(validated.map((one) => [groupKind(one), one])).values()) {
       const objects = snapshot.objects.filter((object) => groupKind(object) === groupKind(kind));
