@@ -10,12 +10,23 @@ import { run } from './shell.ts';
 const previousRelease = '6cd28aca';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
+/** Samples that the current project also has, under their names. */
+const samples = { 'sidecar-injector.ts': join(root, 'apps/sidecar-injector/src/operator.ts') } as Record<
+  string,
+  string
+>;
 const selector = "export const { operator } = await import(`./operators/${process.env['OPERATOR']}.ts`);\n";
 
 /** Packs the working tree, and writes the project `folder/current`. */
 export async function writeCurrentProject(folder: string, signal: AbortSignal): Promise<void> {
   const packed = await run([process.execPath, 'scripts/pack.ts', '--out', folder], { cwd: root, signal });
-  await writeProject(folder, 'current', resolve(root, packed.trim()), await readdir(operators), signal);
+  await writeProject(
+    folder,
+    'current',
+    resolve(root, packed.trim()),
+    [...(await readdir(operators)), ...Object.keys(samples)],
+    signal,
+  );
 }
 
 /** Writes the project `folder/previous`. It builds that release from the history, unless `packed` is its packed file. */
@@ -53,7 +64,7 @@ async function writeProject(
   await mkdir(join(project, 'src/operators'));
   await writeFile(join(project, 'src/operator.ts'), selector);
   for (const module of modules) {
-    const source = await readFile(join(operators, module), 'utf8');
+    const source = await readFile(samples[module] ?? join(operators, module), 'utf8');
     const adapted = source.replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop');
     await writeFile(join(project, 'src/operators', module), adapted.replaceAll("from '@k8sop/", "from 'k8sop/"));
   }
