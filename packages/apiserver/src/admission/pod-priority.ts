@@ -5,7 +5,7 @@
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
-import { nameSoFar } from '../rest/write/object-metadata.ts';
+import { nameOrGenerateName } from '../rest/write/object-metadata.ts';
 import type { Collection } from '../store/collection.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, textAt, textOf } from '../store/read-member.ts';
@@ -19,7 +19,7 @@ export function withPriority(pod: KubeObject, { store }: ApiCore): KubeObject {
   const classes = store.collection('priorityclasses.scheduling.k8s.io');
   const className = textAt(spec, 'priorityClassName');
   const found = className === '' ? defaultClass(classes) : classes.get(className)?.object;
-  const deny = (detail: string): Error => forbidden(pods, nameSoFar(pod.metadata), detail);
+  const deny = (detail: string): Error => forbidden(pods, nameOrGenerateName(pod.metadata), detail);
   if (className !== '' && found === undefined) throw deny(`no PriorityClass with name ${className} was found`);
   const { value: priority = 0, preemptionPolicy = 'PreemptLowerPriority' }: JsonObject = found ?? {};
   const computed = 'must not be provided in pod spec; priority admission controller computed';

@@ -7,7 +7,7 @@ import { sameQuantity } from '@k8sop/builders/quantity';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
-import { nameSoFar } from '../rest/write/object-metadata.ts';
+import { nameOrGenerateName } from '../rest/write/object-metadata.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 
@@ -15,7 +15,8 @@ import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 export function withRuntimeClass(pod: KubeObject, { store }: ApiCore): KubeObject {
   const spec = objectAt(pod, 'spec');
   const name = textAt(spec, 'runtimeClassName');
-  const deny = (detail: string): Error => forbidden({ group: '', plural: 'pods' }, nameSoFar(pod.metadata), detail);
+  const deny = (detail: string): Error =>
+    forbidden({ group: '', plural: 'pods' }, nameOrGenerateName(pod.metadata), detail);
   const runtimeClass = name === '' ? {} : store.collection('runtimeclasses.node.k8s.io').get(name)?.object;
   if (runtimeClass === undefined) throw deny(`pod rejected: RuntimeClass "${name}" not found`);
   const overhead = objectAt(runtimeClass, 'overhead', 'podFixed');

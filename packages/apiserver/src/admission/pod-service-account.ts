@@ -7,7 +7,7 @@
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
-import { nameSoFar } from '../rest/write/object-metadata.ts';
+import { nameOrGenerateName } from '../rest/write/object-metadata.ts';
 import { storeKey } from '../rest/resource/served-resource.ts';
 import { changeEach } from '../schema/builtin/fill.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
@@ -28,7 +28,7 @@ export function withAccount(pod: KubeObject, { store, random, requiresAccounts }
   if (account === undefined) {
     if (!requiresAccounts) return hasTokens(given) ? { ...pod, spec: { ...given, ...named(name) } } : pod;
     const detail = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
-    throw forbidden({ group: '', plural: 'pods' }, nameSoFar(pod.metadata), detail);
+    throw forbidden({ group: '', plural: 'pods' }, nameOrGenerateName(pod.metadata), detail);
   }
   let spec: JsonObject = { ...given, ...named(name) };
   const wantsToken = spec['automountServiceAccountToken'] ?? account['automountServiceAccountToken'] ?? true;

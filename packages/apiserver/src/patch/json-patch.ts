@@ -1,10 +1,10 @@
 /**
- * JSON patch (RFC 6902). The input isn't touched; containers on the way to a change are copied, each once per patch, so
- * that the cost grows with the patch and not with patch times object.
+ * JSON patch (RFC 6902). The input isn't modified; containers on the path to a change are copied, each once per patch,
+ * so that the cost grows with the patch and not with patch times object.
  *
- * As in Kubernetes' implementation, `add` to a list takes `-` and an index, a removal of a missing path fails, `replace`
- * sets a missing member, and negative indices count from the end: -1 is the last item, or the place behind it for `add`.
- * Messages are in its words, too.
+ * As in Kubernetes' implementation, `add` to a list accepts `-` and an index, a removal of a missing path fails,
+ * `replace` sets a missing member, and negative indices count from the end: -1 is the last item, or the position after
+ * it for `add`. Messages use its wording, too.
  *
  * @see https://github.com/evanphx/json-patch/tree/v4.13.0
  */
@@ -24,12 +24,15 @@ export type JsonPatchResult =
   | { readonly ok: true; readonly value: JsonValue }
   | { readonly ok: false; readonly operation: number; readonly message: string };
 
-/** What all `copy` operations of a patch may add up to as JSON text, as in Kubernetes: doubling must not fill memory. */
+/**
+ * The maximum total JSON size of a patch's `copy` operations, as in Kubernetes. Repeated doubling must not exhaust
+ * memory.
+ */
 const copyLimit = 3 * 1024 * 1024;
 
-/** What one patch has copied so far. */
+/** The state of one patch application. */
 interface Progress {
-  /** Containers that only this patch knows, which it may therefore change in place. */
+  /** Containers that this patch created, and may therefore change in place. */
   own: WeakSet<object>;
   copied: number;
 }

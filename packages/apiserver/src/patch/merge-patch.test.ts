@@ -17,7 +17,7 @@ it.each([
   expect(mergePatch(target, patch)).toEqual(result);
 });
 
-it('shares what it does not touch, and treats __proto__ as a name', () => {
+it('shares unchanged subtrees, and treats __proto__ as an ordinary key', () => {
   const target = { kept: { deep: [1] }, changed: 1 };
   const result = mergePatch(target, JSON.parse('{"changed":2,"__proto__":{"x":1}}'));
   expect(result).toHaveProperty('kept', target.kept);

@@ -19,7 +19,7 @@ describe('lists with a merge key', () => {
       result: { containers: [a, { name: 'b', image: 'b:2' }] },
     },
     {
-      what: 'take new items first where no order is given',
+      what: 'put new items first where no order is given',
       target: { containers: [a] },
       patch: { containers: [b] },
       result: { containers: [b, a] },
@@ -37,7 +37,7 @@ describe('lists with a merge key', () => {
       result: { containers: [b, a] },
     },
     {
-      what: 'lose an item that the patch deletes, and ignore one that is not there',
+      what: 'drop an item that the patch deletes, and ignore a missing one',
       target: { containers: [a, b] },
       patch: {
         containers: [
@@ -48,7 +48,7 @@ describe('lists with a merge key', () => {
       result: { containers: [b] },
     },
     {
-      what: 'are replaced whole on demand',
+      what: 'are replaced by $patch: replace',
       target: { containers: [a, b] },
       patch: { containers: [{ $patch: 'replace' }, { name: 'c' }] },
       result: { containers: [{ name: 'c' }] },
@@ -66,7 +66,7 @@ describe('lists with a merge key', () => {
       result: { containers: [{ name: 'a', env: [{ name: 'X', valueFrom: {} }] }] },
     },
     {
-      what: 'keep of an item only what retainKeys names',
+      what: 'keep only the fields of an item that retainKeys lists',
       target: { volumes: [{ name: 'v', emptyDir: {} }] },
       patch: { volumes: [{ $retainKeys: ['name', 'secret'], name: 'v', secret: { secretName: 's' } }] },
       result: { volumes: [{ name: 'v', secret: { secretName: 's' } }] },
@@ -76,7 +76,7 @@ describe('lists with a merge key', () => {
   });
 });
 
-describe('what the object lacks is taken from the patch as it is', () => {
+describe('values that the object lacks are copied from the patch', () => {
   const ports = [
     { containerPort: 53, protocol: 'UDP' },
     { containerPort: 53, protocol: 'TCP' },
@@ -126,13 +126,13 @@ describe('maps, plain values and other lists', () => {
       result: { nodeSelector: { a: '1', b: '2' } },
     },
     {
-      what: 'a map is replaced on demand',
+      what: 'a map is replaced by $patch: replace',
       target: { nodeSelector: { a: '1' } },
       patch: { nodeSelector: { $patch: 'replace', b: '2' } },
       result: { nodeSelector: { b: '2' } },
     },
     {
-      what: 'a map is deleted on demand',
+      what: 'a map is deleted by $patch: delete',
       target: { nodeSelector: { a: '1' }, nodeName: 'n' },
       patch: { nodeSelector: { $patch: 'delete' } },
       result: { nodeName: 'n', nodeSelector: {} },
@@ -141,7 +141,7 @@ describe('maps, plain values and other lists', () => {
     expect(strategicMerge(target, patch, podSpec)).toEqual({ ok: true, value: result });
   });
 
-  it('adds to a list of plain values, and removes what the patch names', () => {
+  it('merges a primitive list, and deletes the values that the patch lists', () => {
     const target = { finalizers: ['x', 'y'] };
     expect(strategicMerge(target, { finalizers: ['z', 'x'] }, objectMeta)).toEqual({
       ok: true,
@@ -188,7 +188,7 @@ it.each<{ what: string; patch: JsonObject; problem: string; message: string }>([
     problem: 'format',
     message: 'invalid patch format of retainKeys',
   },
-])('refuses $what', ({ patch, problem, message }) => {
+])('rejects $what', ({ patch, problem, message }) => {
   const target = { containers: [a], volumes: [{ name: 'v' }], securityContext: {} };
   expect(strategicMerge(target, patch, podSpec)).toEqual({
     ok: false,
@@ -197,7 +197,7 @@ it.each<{ what: string; patch: JsonObject; problem: string; message: string }>([
   });
 });
 
-it('leaves its inputs as they are', () => {
+it('does not modify its inputs', () => {
   const target = { containers: [a, b] };
   const patch = {
     '$setElementOrder/containers': [{ name: 'b' }, { name: 'a' }],

@@ -1,9 +1,9 @@
-/** Cells for what administrators look at: quotas, certificate requests, admission policies, revisions, API services. */
+/** Table cells for administrative kinds: quotas, certificate requests, admission policies, revisions, API services. */
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 import { humanDuration } from './human-duration.ts';
 
-/** `pods: 1/10, cpu: 0/4`: what is used of each limit. @param part Those of `limits.`, or all others. */
+/** `pods: 1/10, cpu: 0/4`: the usage of each limit. @param part The names that start with `limits.`, or all others. */
 export function quotaText(quota: KubeObject, part: 'requests' | 'limits'): string {
   const status = objectAt(quota, 'status');
   const used = objectAt(status, 'used');

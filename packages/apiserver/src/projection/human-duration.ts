@@ -1,6 +1,6 @@
 /** Ages as kubectl shows them: two units at most, fewer as they grow. */
 
-/** `nowMs - thenMs` in words such as `5m10s`, `3d4h`, `2y20d`. */
+/** Formats a duration as `5m10s`, `3d4h`, `2y20d`. */
 export function humanDuration(elapsedMs: number): string {
   const seconds = Math.trunc(elapsedMs / 1000);
   if (seconds < -1) return '<invalid>';

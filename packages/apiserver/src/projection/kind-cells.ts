@@ -1,4 +1,4 @@
-/** What the columns of built-in kinds show of an object; longer ones are in `pod-cells.ts` and `admin-cells.ts`. */
+/** Table cells of built-in kinds; longer ones are in `pod-cells.ts` and `admin-cells.ts`. */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt } from '../store/read-member.ts';
@@ -187,7 +187,7 @@ export function metricsText(object: KubeObject): string {
   return parts.length > 2 ? `${few} + ${parts.length - 2} more...` : few;
 }
 
-/** `cpu: <unknown>/80%` for resources, `<unknown>/5` for what other sources measure. */
+/** `cpu: <unknown>/80%` for resources, `<unknown>/5` for other metric sources. */
 function metricText(metric: JsonObject): string {
   const type = textAt(metric, 'type');
   const source = objectAt(metric, type.charAt(0).toLowerCase() + type.slice(1));

@@ -61,7 +61,7 @@ const policyBindingColumns: readonly Column[] = [
   age,
 ];
 
-/** By `group/Kind`, or `Kind` of the core group; the name comes first unless a kind names its own place for it. */
+/** By `group/Kind`, or `Kind` of the core group; the name comes first unless a kind places it elsewhere. */
 const columnsOf: Readonly<Record<string, readonly Column[]>> = {
   Pod: [
     ['Ready', readyText],

@@ -1,4 +1,4 @@
-/** How a pod is summed up in a table: ready containers, one word of status, restarts. */
+/** The table cells of a pod: ready containers, status and restarts. */
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 import { ageOf } from './human-duration.ts';
@@ -13,7 +13,7 @@ function isRunning(container: JsonObject): boolean {
   return 'running' in objectAt(container, 'state');
 }
 
-/** The most telling word: a failing init container, a waiting or ended container, else the phase. */
+/** The Status column: a failing init container, a waiting or terminated container, or else the phase. */
 export function statusWord(pod: KubeObject): string {
   const status = objectAt(pod, 'status');
   const initial = initWord(pod, status);

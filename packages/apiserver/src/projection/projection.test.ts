@@ -72,7 +72,7 @@ describe('JSON paths', () => {
   });
 });
 
-describe('label selectors as text', () => {
+describe('label selectors as strings', () => {
   const expressions = [
     { key: 'tier', operator: 'In', values: ['b', 'a'] },
     { key: 'old', operator: 'DoesNotExist' },
@@ -335,7 +335,7 @@ describe('scale', () => {
     });
   });
 
-  it('follows the paths of a custom resource both ways', () => {
+  it('reads and writes the scale paths of a custom resource', () => {
     const paths = {
       specReplicasPath: '.spec.crew.size',
       statusReplicasPath: '.status.n',

@@ -1,17 +1,17 @@
-/** The `/scale` view of an object: `autoscaling/v1 Scale` out of its paths, and back into its spec. */
+/** The `/scale` view of an object: `autoscaling/v1 Scale` read from its scale paths and written back to its spec. */
 import type { ScalePaths } from '../schema/validate-custom-resource.ts';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 import { valueAt } from '../store/read-member.ts';
 
-/** Where built-in workloads keep what `/scale` shows; their selector is an object and shown as text. */
+/** The scale paths of built-in workloads. Their selector is an object, which `/scale` shows as a string. */
 export const builtinScalePaths: ScalePaths = {
   specReplicasPath: '.spec.replicas',
   statusReplicasPath: '.status.replicas',
   labelSelectorPath: undefined,
 };
 
-/** `selector` is the selector's text for built-in kinds; custom resources keep theirs at `labelSelectorPath`. */
+/** `selector` is the selector string for built-in kinds; custom resources keep theirs at `labelSelectorPath`. */
 export function scaleOf(object: KubeObject, paths: ScalePaths, selector?: string): JsonObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
   const spec = valueAt(object, steps(paths.specReplicasPath));
@@ -37,7 +37,7 @@ export function withReplicas(object: KubeObject, paths: ScalePaths, replicas: nu
   return write(object, steps(paths.specReplicasPath), replicas) as KubeObject;
 }
 
-/** What the object keeps at `specReplicasPath`. */
+/** The value at `specReplicasPath`. */
 export function replicasIn(object: KubeObject, paths: ScalePaths): JsonValue | undefined {
   return valueAt(object, steps(paths.specReplicasPath));
 }

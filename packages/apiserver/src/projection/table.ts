@@ -28,7 +28,7 @@ export interface TablePrinter {
 
 export interface TableOptions {
   readonly nowMs: number;
-  /** What accompanies the cells: metadata alone, the whole object, or nothing. @default 'Metadata' */
+  /** The `object` of each row: metadata alone, the whole object, or nothing. @default 'Metadata' */
   readonly includeObject?: 'Metadata' | 'Object' | 'None';
   /** Watch events after the first leave the columns out. @default true */
   readonly includeColumns?: boolean;
@@ -59,7 +59,7 @@ export function nameColumn(): TableColumn {
   return { name: 'Name', type: 'string', format: 'name', description, priority: 0 };
 }
 
-/** The printer of a custom resource: its name and the columns of its definition. */
+/** The printer of a custom resource: its name and the additional printer columns of its CRD. */
 export function customPrinter(columns: readonly PrinterColumn[]): TablePrinter {
   return {
     columns: [

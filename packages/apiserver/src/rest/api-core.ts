@@ -1,4 +1,4 @@
-/** What every operation of the server works on; one per running server. */
+/** The state that every operation of the server works on; one per running server. */
 import type { Clock } from '../store/clock.ts';
 import type { ObjectStore } from '../store/object-store.ts';
 import type { RandomSource } from '../store/random-source.ts';
@@ -17,10 +17,10 @@ export interface ApiCore {
   readonly tokens: AccountTokens;
   /** Pods must name a ServiceAccount that exists. */
   readonly requiresAccounts: boolean;
-  /** What may need answers from outside runs in one of these. */
+  /** Work that may call a webhook runs in one of these steps. */
   readonly steps: AtomicSteps;
   readonly webhooks: WebhookClient;
-  /** Stands still in a step. */
+  /** Frozen during a step. */
   readonly clock: Clock;
   readonly random: RandomSource;
 }

@@ -1,6 +1,6 @@
 /**
- * The whole request path behind a transport: authentication, authorization, dispatch, and errors as `Status`. Each request
- * is one atomic step, which is done again when it had to wait for an answer from outside.
+ * The whole request path behind a transport: authentication, authorization, dispatch, and errors as `Status`. Each
+ * request is one atomic step, which is rerun if it had to wait for a webhook.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ApiCore } from './api-core.ts';
@@ -26,7 +26,7 @@ export interface IncomingRequest {
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
   readonly certificate: Credentials['certificate'];
-  /** The client has left: nothing more is done for it. */
+  /** The client has disconnected, so no more work is done for it. */
   readonly isGone?: () => boolean;
 }
 
@@ -49,13 +49,13 @@ export class ApiHandler {
   }
 
   /**
-   * Never throws or rejects for anything a client can cause; a defect of the server answers 500. A promise only when the
-   * request needs an answer from outside.
+   * Never throws or rejects for anything a client can cause; a server bug returns 500. The result is a promise only
+   * when the request waits for a webhook.
    */
   handle(incoming: IncomingRequest): HandledRequest | Promise<HandledRequest> {
     return this.#core.steps.run(() => {
       const handled = this.#attempt(incoming);
-      return isForPeople(incoming) ? { ...handled, reply: indented(handled.reply) } : handled;
+      return wantsPretty(incoming) ? { ...handled, reply: indented(handled.reply) } : handled;
     });
   }
 
@@ -96,13 +96,13 @@ export class ApiHandler {
   }
 }
 
-const viewers = /^(?:curl|Wget|Mozilla\/5\.0)/;
+const prettyAgents = /^(?:curl|Wget|Mozilla\/5\.0)/;
 
-/** Answers to programs that show them as they are get line breaks, unless the request says otherwise. */
-function isForPeople({ info, headers }: IncomingRequest): boolean {
+/** Pretty-prints responses for curl, wget and browsers, unless the `pretty` parameter says otherwise. */
+function wantsPretty({ info, headers }: IncomingRequest): boolean {
   if (info.verb === 'watch') return false;
   const pretty = info.query.get('pretty');
-  return pretty === null ? viewers.test(headers['user-agent'] ?? '') : isTrue(pretty);
+  return pretty === null ? prettyAgents.test(headers['user-agent'] ?? '') : isTrue(pretty);
 }
 
 function indented(reply: ApiReply): ApiReply {
@@ -111,23 +111,23 @@ function indented(reply: ApiReply): ApiReply {
 }
 
 function readFormat(info: RequestInfo, accept: string | undefined, { clock, registry }: ApiCore): ReplyFormat {
-  const representation = negotiate(accept, info.verb === 'watch', () => hasMessage(info, registry));
+  const representation = negotiate(accept, info.verb === 'watch', () => hasProtobuf(info, registry));
   const includeObject = representation.as === 'Table' ? readIncludeObject(info.query) : 'Metadata';
   return { representation, table: { nowMs: clock.nowMs(), includeObject } };
 }
 
-/** What can't be shown as asked is refused in the next best form. */
+/** The format of a 406 error: the next best one that the client accepts. */
 function errorFormat(info: RequestInfo, accept: string | undefined, { registry }: ApiCore): ReplyFormat {
   try {
-    const representation = negotiate(accept, false, () => hasMessage(info, registry));
+    const representation = negotiate(accept, false, () => hasProtobuf(info, registry));
     return { ...plainFormat, representation: { ...representation, as: 'object' } };
   } catch {
     return plainFormat;
   }
 }
 
-/** Custom resources have no form in protobuf. */
-function hasMessage({ group, version, resource }: RequestInfo, registry: ResourceRegistry): boolean {
+/** Custom resources have no protobuf encoding. */
+function hasProtobuf({ group, version, resource }: RequestInfo, registry: ResourceRegistry): boolean {
   return registry.find(group, version, resource)?.custom === undefined;
 }
 
@@ -136,7 +136,7 @@ function asStatusError(error: unknown): StatusError {
   return internalFailure(error instanceof Error ? error.message : String(error));
 }
 
-/** A stream of one ERROR event, which is how watches learn that their start is gone. */
+/** A stream of one ERROR event, which is how watches learn that their resourceVersion has expired. */
 function streamedError(error: StatusError): BodyReply | WatchReply {
   return {
     type: 'body',

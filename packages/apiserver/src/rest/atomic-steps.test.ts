@@ -10,12 +10,12 @@ beforeEach(() => {
 });
 
 describe('a step', () => {
-  it('that asks nothing is done at once', () => {
+  it('without external calls completes synchronously', () => {
     expect(steps.run(() => 1)).toBe(1);
     expect(() => steps.run(() => JSON.parse('{'))).toThrow(SyntaxError);
   });
 
-  it('is done again from its beginning when its answer has come, and asks once', async () => {
+  it('is rerun from the start once its call returns, and makes each call once', async () => {
     const asked: string[] = [];
     const answer = (text: string): Promise<string> => Promise.resolve(`${text}!`).finally(() => asked.push(text));
     let tries = 0;
@@ -28,12 +28,12 @@ describe('a step', () => {
     expect({ asked, tries }).toEqual({ asked: ['a', 'a!'], tries: 3 });
   });
 
-  it('hears why a question has no answer', async () => {
+  it('receives the error of a failed call', async () => {
     const done = steps.run(() => steps.ask('a', () => Promise.reject(new RangeError('far'))));
     await expect(done).rejects.toThrow('far');
   });
 
-  it('is done again even if it took the missing answer for a failure', async () => {
+  it('is rerun even if it caught the pending call as a failure', async () => {
     const done = steps.run(() => {
       try {
         return steps.ask('a', () => Promise.resolve('answered'));
@@ -44,7 +44,7 @@ describe('a step', () => {
     expect(await done).toBe('answered');
   });
 
-  it('asks at once what does not depend on each other', async () => {
+  it('makes independent calls concurrently', async () => {
     const asked: number[] = [];
     let tries = 0;
     const double = (n: number): number => steps.ask(`${n}`, () => Promise.resolve(2 * n).finally(() => asked.push(n)));
@@ -57,7 +57,7 @@ describe('a step', () => {
     expect({ asked, tries }).toEqual({ asked: [1, 2, 3], tries: 2 });
   });
 
-  it('keeps its time and its random values when it is done again', async () => {
+  it('keeps its time and its random values when it is rerun', async () => {
     const seen: unknown[] = [];
     const done = steps.run(() => {
       seen.push([steps.clock.nowMs(), steps.random.uuid(), steps.random.below(100)]);
@@ -81,7 +81,7 @@ describe('a step', () => {
     expect(new Set(stored).size).toBe(3);
   });
 
-  it('gives up after 34 seconds, and when its questions have no end', async () => {
+  it('times out after 34 seconds, or when it keeps making new calls', async () => {
     const slow = steps.run(() => steps.ask(`${Math.random()}`, () => clock.advance('20s')));
     await expect(slow).rejects.toMatchObject({ code: 504, message: expect.stringContaining('deadline exceeded') });
     const endless = steps.run(() => steps.ask(`${Math.random()}`, () => Promise.resolve()));
@@ -89,6 +89,6 @@ describe('a step', () => {
   });
 });
 
-it('outside of a step nothing can be asked', () => {
+it('an external call outside of a step throws', () => {
   expect(() => steps.ask('a', () => Promise.resolve())).toThrow(TypeError);
 });

@@ -1,38 +1,38 @@
 /**
- * Requests and controllers work in synchronous steps, so what a step reads and what it commits belong together. A step that
- * needs an answer from outside, such as a webhook's, ends there. It is done again from its beginning, on the state of that
- * moment, once the answer has come.
+ * Requests and controllers work in synchronous steps, so a step's reads and commits are atomic. A step that needs an
+ * external call, such as a webhook, is aborted there. Once the call returns, the step is rerun from the start on the
+ * current state, with the result cached.
  *
- * Guarantees: a step asks the same question once. Its time stands still, and what it draws at random stays the same until
- * something is committed, so that doing it again asks about the same objects.
- * Assumptions: a step that answers a client asks everything before it commits anything.
+ * Guarantees: a step makes the same call once. Its clock is frozen, and its random values repeat until something is
+ * committed, so a rerun sends the same objects.
+ * Assumptions: a step that serves a client makes all its calls before it commits anything.
  */
 import type { Clock } from '../store/clock.ts';
 import type { RandomSource } from '../store/random-source.ts';
 import { StatusError } from './reply/status-error.ts';
 
-/** Ends a step whose question has no answer yet. Let it pass; what is done instead is done again. */
+/** Aborts a step whose call is still pending. Don't catch it; the step is rerun regardless. */
 export class Unanswered extends Error {}
 
-type Answer = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: unknown };
+type CallResult = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: unknown };
 
-interface Questions {
-  readonly answers: Map<string, Answer>;
-  /** Those that wait for their answers. */
-  readonly asked: Map<string, Promise<void>>;
+interface Calls {
+  readonly results: Map<string, CallResult>;
+  /** The calls in progress. */
+  readonly pending: Map<string, Promise<void>>;
 }
 
 interface Step {
   readonly startedMs: number;
-  /** Made for the first question: most steps have none. */
-  questions: Questions | undefined;
+  /** Created for the first call: most steps make none. */
+  calls: Calls | undefined;
   draws: { readonly limit: number; readonly value: string | number }[];
   drawn: number;
   tries: number;
 }
 
 /** As in Kubernetes, longer than the slowest webhook may take. */
-const longestMs = 34_000;
+const timeoutMs = 34_000;
 const maxTries = 1_000;
 
 export class AtomicSteps {
@@ -54,51 +54,53 @@ export class AtomicSteps {
     };
   }
 
-  /** Does `work` as one step. The result is a promise only if the step had to wait. */
+  /** Runs `work` as one step. The result is a promise only if the step had to wait. */
   run<Result>(work: () => Result): Result | Promise<Result> {
     const startedMs = this.#clock.nowMs();
-    const step: Step = { startedMs, questions: undefined, draws: [], drawn: 0, tries: 1 };
+    const step: Step = { startedMs, calls: undefined, draws: [], drawn: 0, tries: 1 };
     const done = this.#try(step, work);
-    return done === undefined ? this.#again(step, step.questions?.asked ?? new Map(), work) : done.result;
+    return done === undefined ? this.#rerun(step, step.calls?.pending ?? new Map(), work) : done.result;
   }
 
   /**
-   * The answer to a question, by a text that says all that it depends on.
-   * @throws What `find` rejects with; StatusError 504 when the step has taken too long.
+   * Returns the result of an external call. `key` must identify all of the call's inputs.
+   * @throws The error that `start` rejects with; StatusError 504 when the step has taken too long.
    */
-  ask<Value>(question: string, find: () => Promise<Value>): Value {
+  ask<Value>(key: string, start: () => Promise<Value>): Value {
     const step = this.#current;
     if (step === undefined) throw new TypeError('only a step can wait for a response');
-    const { answers, asked } = (step.questions ??= { answers: new Map(), asked: new Map() });
-    const answer = answers.get(question);
-    if (answer?.ok === true) return answer.value as Value;
-    if (answer !== undefined) throw answer.error;
-    if (asked.has(question)) throw new Unanswered(question);
-    if (step.tries === maxTries || this.#clock.nowMs() - step.startedMs > longestMs) throw tooSlow();
-    asked.set(
-      question,
-      find().then(
-        (value) => void answers.set(question, { ok: true, value }),
-        (error: unknown) => void answers.set(question, { ok: false, error }),
+    const { results, pending } = (step.calls ??= { results: new Map(), pending: new Map() });
+    const cached = results.get(key);
+    if (cached?.ok === true) return cached.value as Value;
+    if (cached !== undefined) throw cached.error;
+    if (pending.has(key)) throw new Unanswered(key);
+    if (step.tries === maxTries || this.#clock.nowMs() - step.startedMs > timeoutMs) throw tooSlow();
+    pending.set(
+      key,
+      start().then(
+        (value) => void results.set(key, { ok: true, value }),
+        (error: unknown) => void results.set(key, { ok: false, error }),
       ),
     );
-    throw new Unanswered(question);
+    throw new Unanswered(key);
   }
 
-  /** Asks at once what `work` will ask about each of the items. Its results and other errors don't count yet. */
+  /**
+   * Starts the calls that `work` makes for each of the items concurrently. Its results and other errors are discarded.
+   */
   askAhead<Item>(items: Iterable<Item>, work: (item: Item) => unknown): void {
-    let unanswered: Unanswered | undefined;
+    let pendingCall: Unanswered | undefined;
     for (const item of items) {
       try {
         work(item);
       } catch (error) {
-        if (error instanceof Unanswered) unanswered = error;
+        if (error instanceof Unanswered) pendingCall = error;
       }
     }
-    if (unanswered !== undefined) throw unanswered;
+    if (pendingCall !== undefined) throw pendingCall;
   }
 
-  /** Something has been stored: the next object gets a uid of its own. */
+  /** Records a commit, so that the next object gets a new uid. */
   committed(): void {
     const step = this.#current;
     if (step === undefined || step.drawn === 0) return;
@@ -106,10 +108,10 @@ export class AtomicSteps {
     step.drawn = 0;
   }
 
-  async #again<Result>(step: Step, asked: Questions['asked'], work: () => Result): Promise<Result> {
+  async #rerun<Result>(step: Step, pending: Calls['pending'], work: () => Result): Promise<Result> {
     for (;;) {
-      await Promise.all(asked.values());
-      asked.clear();
+      await Promise.all(pending.values());
+      pending.clear();
       step.drawn = 0;
       step.tries++;
       const done = this.#try(step, work);
@@ -117,7 +119,7 @@ export class AtomicSteps {
     }
   }
 
-  /** `undefined` when questions are left, whatever `work` made of that. */
+  /** `undefined` when calls are pending, whatever `work` returned or threw. */
   #try<Result>(step: Step, work: () => Result): { readonly result: Result } | undefined {
     const outer = this.#current;
     this.#current = step;
@@ -137,15 +139,15 @@ export class AtomicSteps {
     if (step === undefined) return draw();
     const known = step.draws[step.drawn];
     if (known?.limit !== limit) {
-      step.draws.length = step.drawn; // this time the step has taken another way
+      step.draws.length = step.drawn; // this run has taken another path
       step.draws.push({ limit, value: draw() });
     }
     return step.draws[step.drawn++]?.value as Value;
   }
 }
 
-function isWaiting({ questions }: Step): boolean {
-  return questions !== undefined && questions.asked.size > 0;
+function isWaiting({ calls }: Step): boolean {
+  return calls !== undefined && calls.pending.size > 0;
 }
 
 function tooSlow(): StatusError {

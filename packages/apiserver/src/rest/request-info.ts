@@ -1,6 +1,6 @@
 /**
- * What a request asks for, read from method and path alone: verb, resource, object. Authorization, fault matching,
- * tracing and routing all work on this.
+ * The attributes of a request, parsed from method and path alone: verb, resource, object. Authorization, fault
+ * matching, tracing and routing all work on this.
  */
 export interface RequestInfo {
   readonly method: string;
@@ -52,8 +52,8 @@ export function parseRequest(method: string, url: string): RequestInfo {
 const namedCollection = /(?:^|,)metadata\.name==?(?<name>[^,=!]+)(?:$|,)/;
 
 /**
- * What a request needs rights for. A list or watch of the one object that a field selector names is about that object, so
- * that rules for single names allow it.
+ * The attributes that a request is authorized with. A list or watch whose field selector names one object counts as a
+ * request for that object, so that rules with `resourceNames` allow it.
  */
 export function accessTo(info: RequestInfo): RequestInfo {
   if (info.name !== undefined || info.query === noQuery) return info;

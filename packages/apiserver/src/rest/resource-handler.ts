@@ -1,4 +1,4 @@
-/** Requests on resources: finds the resource, checks the verb, and hands over to the operation. */
+/** Requests on resources: finds the resource, checks the verb, and dispatches to the operation. */
 import type { ApiCore } from './api-core.ts';
 import { handleGet } from './read/get-handler.ts';
 import { handleList } from './read/list-handler.ts';
@@ -30,8 +30,8 @@ const objectVerbs: Readonly<Record<string, 'object' | 'collection'>> = {
 export function handleResource(core: ApiCore, incoming: ApiRequest, format: ReplyFormat): ApiReply {
   const { info } = incoming;
   const served = core.registry.find(info.group, info.version, info.resource);
-  if (served === undefined) return refuseUnknown(core, info.group);
-  checkPlace(served, incoming);
+  if (served === undefined) return unknownResourceReply(core, info.group);
+  checkScope(served, incoming);
   const request = served.info.namespaced ? incoming : { ...incoming, info: { ...info, namespace: undefined } };
   if (info.subresource === undefined) checkVerb(served, request);
   if (served.deprecation !== undefined) request.warnings.push(served.deprecation);
@@ -40,7 +40,7 @@ export function handleResource(core: ApiCore, incoming: ApiRequest, format: Repl
     : handleSubresource(core, served, request, format);
 }
 
-function refuseUnknown(core: ApiCore, group: string): BodyReply {
+function unknownResourceReply(core: ApiCore, group: string): BodyReply {
   for (const served of core.registry.all()) {
     if (served.info.group === group && served.custom === undefined) throw unknownResource();
   }
@@ -48,7 +48,7 @@ function refuseUnknown(core: ApiCore, group: string): BodyReply {
 }
 
 /** Namespaced objects are addressed in a namespace, cluster-scoped ones outside of any. */
-function checkPlace(served: ServedResource, { info }: ApiRequest): void {
+function checkScope(served: ServedResource, { info }: ApiRequest): void {
   const { namespaced } = served.info;
   if (!namespaced && info.namespace !== undefined && info.resource !== 'namespaces') throw unknownResource();
   if (namespaced && info.namespace === undefined && info.name !== undefined) throw unknownResource();
@@ -91,8 +91,8 @@ function dispatch(core: ApiCore, served: ServedResource, request: ApiRequest, fo
   }
 }
 
-/** Parts of the object itself, each with a say over some of its fields. */
-const written = new Set(['status', 'approval', 'finalize', 'ephemeralcontainers', 'resize']);
+/** Subresources that read and write the object itself, each limited to some of its fields. */
+const objectSubresources = new Set(['status', 'approval', 'finalize', 'ephemeralcontainers', 'resize']);
 
 function handleSubresource(core: ApiCore, served: ServedResource, request: ApiRequest, format: ReplyFormat): ApiReply {
   const { subresource, verb } = request.info;
@@ -104,7 +104,7 @@ function handleSubresource(core: ApiCore, served: ServedResource, request: ApiRe
   if (subresource === 'eviction') return handleEviction(core, served, request, format);
   if (subresource === 'token') return handleToken(core, served, request, format);
   if (podConnections.has(known.name)) return handlePodConnection(served, request);
-  if (!written.has(known.name)) {
+  if (!objectSubresources.has(known.name)) {
     throw new StatusError(501, 'NotImplemented', `the subresource ${served.info.plural}/${subresource} is not served`);
   }
   if (verb === 'get') return handleGet(core, served, request, format);

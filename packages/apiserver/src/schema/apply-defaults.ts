@@ -41,7 +41,7 @@ function defaultItems(value: JsonValue[], node: SchemaNode, keepsNulls: boolean)
   if (items === undefined) return value;
   let changed = false;
   const out = value.map((item) => {
-    // a null item without a default stays for validation to refuse
+    // a null item without a default stays for validation to reject
     const next = defaultMember(item, items, keepsNulls) ?? item;
     changed ||= next !== item;
     return next;

@@ -2,8 +2,8 @@
  * The resources that Kubernetes 1.36 serves by default, as discovery shows them: 22 group-versions, in the order in
  * which discovery lists them (groups) and alphabetically (resources).
  *
- * One line per resource: plural, kind, scope (`N`amespaced or `C`luster), verbs (`all`, `review` = create only, `read` =
- * get and list, `-deletecollection` takes one away), then `short=`, `cat=` and subresources as
+ * One line per resource: plural, kind, scope (`N`amespaced or `C`luster), verbs (`all`, `review` = create only, `read`
+ * = get and list, `-deletecollection` removes one), then `short=`, `cat=` and subresources as
  * `/name:verbs[:group/version/Kind]`. The singular is the lower-case kind, the list kind is the kind plus `List`.
  *
  * Not here: how the lines become `ResourceInfo`; see `bundle.ts`.

@@ -13,7 +13,7 @@ import { unqualifiedFinalizerErrors, validateMetadata } from './object-meta-vali
 import type { ResourceInfo } from './resource-info.ts';
 import type { ResourceSchema, ValidationContext } from './resource-schema.ts';
 
-/** Groups that take any finalizer, as custom resources do. */
+/** Groups that accept any finalizer, as custom resources do. */
 const freeFinalizers = new Set([
   'admissionregistration.k8s.io',
   'apiextensions.k8s.io',

@@ -16,11 +16,11 @@ describe('built-in resources', () => {
     { plural: 'pods', kind: 'Pod', shortNames: ['po'], categories: ['all'], namespaced: true, hasStatus: true },
     { plural: 'endpoints', kind: 'Endpoints', shortNames: ['ep'], categories: [], namespaced: true, hasStatus: false },
     { plural: 'namespaces', kind: 'Namespace', shortNames: ['ns'], categories: [], namespaced: false, hasStatus: true },
-  ])('know $plural', (expected) => {
+  ])('include $plural', (expected) => {
     expect(builtinResources().find(({ plural }) => plural === expected.plural)).toMatchObject(expected);
   });
 
-  it('cannot delete all namespaces at once', () => {
+  it('do not support deletecollection on namespaces', () => {
     expect(builtinResources().find(({ plural }) => plural === 'namespaces')?.verbs).not.toContain('deletecollection');
   });
 
@@ -79,7 +79,7 @@ describe('built-in schemas', () => {
     expect(at(schema, 'not', 'not')?.typeName).toBe('apiextensions.JSONSchemaProps');
   });
 
-  it('give an unknown kind nothing', () => {
+  it('are undefined for an unknown kind', () => {
     expect(builtinSchema('apps', 'v1', 'Gadget')).toBeUndefined();
     expect(builtinSchema('apps', 'v1beta1', 'Deployment')).toBeUndefined();
   });
@@ -105,7 +105,7 @@ function markerCounts(): Record<string, number> {
 
 const recordings = new URL('../../../../../shared/conformance/kube-apiserver-1.36.2/', import.meta.url);
 
-/** Aggregated discovery of a real server, where the recordings lie beside the project. */
+/** Aggregated discovery of a real server, if the recordings are present beside the project. */
 function recordedDiscovery(): unknown[] {
   return ['047-aggregated-api', '048-aggregated-apis'].flatMap((name) => {
     const text = readFileSync(new URL(`${name}.json`, recordings), 'utf8');

@@ -1,6 +1,6 @@
 /**
- * Compiles one line of the generated bundle into a `SchemaNode`, when it is first looked at. The grammar is described beside
- * the text: `packages/builders/src/schema/definitions.ts`.
+ * Compiles one line of the generated bundle into a `SchemaNode`, on first use. The grammar is described beside the
+ * text: `packages/builders/src/schema/definitions.ts`.
  *
  * Not here: which definitions exist and how they're found; see `bundle.ts`.
  */
@@ -14,7 +14,7 @@ export interface DefinitionText {
   readonly fields: string;
 }
 
-/** Everything a node can say; the compiled nodes of fields differ from this in a few places. */
+/** The defaults of a node; the compiled nodes of fields override a few of them. */
 export const plainNode: SchemaNode = Object.freeze({
   type: 'any',
   nullable: true,

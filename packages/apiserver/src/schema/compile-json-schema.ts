@@ -54,7 +54,7 @@ function compileProperties(properties: JsonObject): ReadonlyMap<string, SchemaNo
 
 function compileAdditional(schema: JsonValue | undefined): SchemaNode | undefined {
   if (isJsonObject(schema)) return compileJsonSchema(schema);
-  return schema === true ? plainNode : undefined; // any value, but objects in it lose their fields
+  return schema === true ? plainNode : undefined; // any value, but objects in it are pruned
 }
 
 function withObjectFields(properties: ReadonlyMap<string, SchemaNode> | undefined): ReadonlyMap<string, SchemaNode> {

@@ -1,4 +1,4 @@
-/** What a CustomResourceDefinition gets when its author leaves it out, and the versions it remembers having stored. */
+/** The defaults of a CustomResourceDefinition, and its `status.storedVersions`. */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt } from '../store/read-member.ts';
 import { changeAt, fill } from './builtin/fill.ts';
@@ -16,8 +16,8 @@ export function defaultCrd(crd: JsonObject): JsonObject {
 }
 
 /**
- * The CRD with its storage version among `status.storedVersions`; `old` is what an update replaces. Only a status write
- * takes versions away.
+ * The CRD with its storage version among `status.storedVersions`; `old` is the stored CRD in an update. Only a status
+ * write removes versions.
  */
 export function withStoredVersions(crd: JsonObject, old?: JsonObject): JsonObject {
   const storage = objectsAt(objectAt(crd, 'spec'), 'versions').find((version) => version['storage'] === true)?.['name'];

@@ -95,18 +95,18 @@ function boat(spec: JsonValue, metadata: JsonObject = {}): JsonObject {
   };
 }
 
-/** Errors as people read them. */
+/** Formats errors for comparison. */
 function shown(errors: readonly FieldError[]): string[] {
   return errors.map(({ path, type, value, detail }) => `${path}: ${type} ${JSON.stringify(value)} ${detail}`.trim());
 }
 
 describe('a compiled CRD', () => {
-  it('lists versions by priority and knows the storage version', () => {
+  it('lists versions by priority and has the storage version', () => {
     expect(boats().versions.map(({ name }) => name)).toEqual(['v1', 'v1beta1']);
     expect(boats()).toMatchObject({ group: 'sea.example.com', kind: 'Boat', namespaced: true, storageVersion: 'v1' });
   });
 
-  it('shows itself as discovery does', () => {
+  it('has the resource info for discovery', () => {
     expect(boats().versions[0]?.info).toMatchObject({
       plural: 'boats',
       singular: 'boat',
@@ -120,7 +120,7 @@ describe('a compiled CRD', () => {
     });
   });
 
-  it('warns of deprecated versions and names the better one', () => {
+  it('warns about deprecated versions and names the replacement', () => {
     expect(boats().versions.map(({ deprecationWarning }) => deprecationWarning)).toEqual([
       undefined,
       'sea.example.com/v1beta1 Boat is deprecated; use sea.example.com/v1 Boat',
@@ -131,7 +131,7 @@ describe('a compiled CRD', () => {
     expect(boats().versions.map(({ columns }) => columns.map(({ name }) => name))).toEqual([['Hull'], ['Age']]);
   });
 
-  it('remembers every version it stored', () => {
+  it('records every storage version in storedVersions', () => {
     const created = withStoredVersions(boatCrd());
     expect(created['status']).toEqual({ storedVersions: ['v1'] });
     const moved = structuredClone(created) as { spec: { versions: { storage: boolean }[] } };
@@ -143,7 +143,7 @@ describe('a compiled CRD', () => {
 });
 
 describe('decoding a custom resource', () => {
-  it('prunes what the schema does not declare and lists it sorted', () => {
+  it('prunes undeclared fields and lists them sorted', () => {
     const body = {
       ...boat(
         {
@@ -179,14 +179,14 @@ describe('decoding a custom resource', () => {
     });
   });
 
-  it('refuses metadata of a wrong type in the words of Go', () => {
+  it("rejects metadata of a wrong type in Go's wording", () => {
     expect(boatSchema().decode(boat({}, { labels: { a: 5 } }))).toEqual({
       ok: false,
       message: 'json: cannot unmarshal number into Go struct field ObjectMeta.labels of type string',
     });
   });
 
-  it('shares what it leaves alone', () => {
+  it('shares unchanged subtrees', () => {
     const body = boat({ title: 'ann' });
     const decoded = boatSchema().decode(body);
     expect(decoded).toMatchObject({ ok: true });
@@ -200,7 +200,7 @@ describe('defaults of a custom resource', () => {
     {
       given: { hull: null, captain: null, title: null },
       becomes: { hull: 'wood', captain: null, oars: 2, engine: { fuel: 'none' } },
-      why: 'null becomes the default, stays where nullable, else goes',
+      why: 'null becomes the default, stays where nullable, or is dropped',
     },
     {
       given: { oars: 0, engine: { fuel: 'gas' }, hull: 'steel', crew: [{ name: 'a' }] },
@@ -323,19 +323,19 @@ describe('validation of a custom resource', () => {
     );
   });
 
-  it('does not blame an update for what was wrong before (ratcheting)', () => {
+  it('accepts unchanged invalid values in an update (ratcheting)', () => {
     const old = boat({ title: 'A', hull: 'tin' });
     expect(shown(boatSchema().validate(boat({ title: 'A', hull: 'iron' }), { old }))).toEqual([
       'spec.hull: FieldValueNotSupported "iron" supported values: "steel", "wood"',
     ]);
   });
 
-  it('lets duplicates stay that were stored before', () => {
+  it('accepts duplicates that were already stored', () => {
     const old = boat({ title: 'ann', flags: ['a', 'a'] });
     expect(boatSchema().validate(boat({ title: 'bob', flags: ['a', 'a'] }), { old })).toEqual([]);
   });
 
-  it('checks the paths of scale in the part that is written', () => {
+  it('checks the scale paths in the part that is written', () => {
     const broken = { ...boat({ title: 'ann', oars: 1 }), status: { oars: -1 } };
     expect(shown(boatSchema().validate(broken))).toEqual([]);
     expect(shown(boatSchema().validate(broken, { subresource: 'status' }))).toEqual([

@@ -2,7 +2,7 @@
  * A CustomResourceDefinition, read for serving: per version the resource that discovery shows, its schema, columns and
  * subresources.
  *
- * Not here: whether the definition is sound (`crd-validation.ts`), its names' acceptance and conditions (a controller's).
+ * Not here: whether the CRD is valid (`crd-validation.ts`), its names' acceptance and conditions (the CRD controller).
  */
 import { ruleErrors } from '../cel/rule-errors.ts';
 import { compileRuleTree, type RuleTree } from '../cel/rule-tree.ts';
@@ -40,7 +40,7 @@ export interface CompiledCrd {
 
 export interface CrdVersion {
   readonly name: string;
-  /** The `apiVersion`s of all versions that the definition has, served or not. */
+  /** The `apiVersion`s of all versions that the CRD has, served or not. */
   readonly siblings: ReadonlySet<string>;
   /** The schemas of all versions, by `apiVersion`. */
   readonly schemas: ReadonlyMap<string, ResourceSchema>;
@@ -48,7 +48,7 @@ export interface CrdVersion {
   readonly storage: boolean;
   readonly info: ResourceInfo;
   readonly schema: ResourceSchema;
-  /** The schema as the CRD states it, for OpenAPI documents. */
+  /** The schema as written in the CRD, for OpenAPI documents. */
   readonly openApiSchema: JsonObject;
   readonly columns: readonly PrinterColumn[];
   /** JSON paths such as `.spec.color`; field selectors name them without the leading dot. */
@@ -242,7 +242,7 @@ function checkObject(object: JsonObject, schema: SchemaJson, old: JsonObject | u
   return checkSchema(withoutObjectFields(object), schema, { old: old && withoutObjectFields(old) });
 }
 
-/** A write of the status answers for nothing else. */
+/** A status write validates only the status. */
 function checkStatus(object: JsonObject, schema: SchemaJson, old: JsonObject | undefined): FieldError[] {
   const status = object['status'];
   const { properties } = schema;
@@ -257,7 +257,7 @@ function newDuplicates(object: JsonObject, node: SchemaNode, old: JsonObject | u
   return listTypeErrors(object, node);
 }
 
-/** A schema may restrict metadata's name only; apiVersion and kind are checked before it is asked. */
+/** A schema may restrict metadata's name only; apiVersion and kind are checked before the schema is applied. */
 function withoutObjectFields(object: JsonObject): JsonObject {
   const { name, generateName } = objectAt(object, 'metadata');
   const metadata: JsonObject = {};

@@ -28,8 +28,8 @@ function crd({ spec, names, version, schema, metadata }: Parts = {}): JsonObject
   };
 }
 
-function problems(definition: JsonObject, old?: JsonObject): string[] {
-  const ready = withStoredVersions(defaultCrd(definition));
+function problems(given: JsonObject, old?: JsonObject): string[] {
+  const ready = withStoredVersions(defaultCrd(given));
   return validateCrd(ready, old).map(({ path, type, detail }) => `${path}: ${type} ${detail}`.trim());
 }
 
@@ -37,7 +37,7 @@ const at = 'spec.validation.openAPIV3Schema';
 const properties = (members: JsonObject): Parts => ({ schema: { properties: members } });
 
 describe('validating a CRD', () => {
-  it('refuses patterns that would take long to compile', () => {
+  it('rejects patterns that would take long to compile', () => {
     const pattern = 'a{900}'.repeat(15);
     const members = Array.from({ length: 10 }, (_, index) => [`p${index}`, { type: 'string', pattern }] as const);
     expect(problems(crd(properties(Object.fromEntries(members))))).toEqual([
@@ -45,7 +45,7 @@ describe('validating a CRD', () => {
     ]);
   });
 
-  it('accepts a sound one, also with CEL rules', () => {
+  it('accepts a valid CRD, also with CEL rules', () => {
     const schema = { 'x-kubernetes-validations': [{ rule: 'self.a > 1' }], properties: { a: { type: 'integer' } } };
     expect(problems(crd({ schema }))).toEqual([]);
   });
@@ -83,10 +83,10 @@ describe('validating a CRD', () => {
     },
   );
 
-  it.each<{ why: string; definition: JsonObject; found: string[] }>([
+  it.each<{ why: string; given: JsonObject; found: string[] }>([
     {
       why: 'conversions need a webhook that can be called',
-      definition: crd({
+      given: crd({
         spec: { conversion: { strategy: 'Webhook', webhook: { clientConfig: { url: 'http://x' } } } },
       }),
       found: [
@@ -96,14 +96,14 @@ describe('validating a CRD', () => {
     },
     {
       why: 'items of a set are atomic',
-      definition: crd(properties({ a: { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'object' } } })),
+      given: crd(properties({ a: { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'object' } } })),
       found: [
         `${at}.properties[a].items.x-kubernetes-map-type: FieldValueInvalid must be atomic as item of a list with x-kubernetes-list-type=set`,
       ],
     },
     {
       why: 'items of a set and keys of a list are never null',
-      definition: crd(
+      given: crd(
         properties({
           a: { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'string', nullable: true } },
           b: {
@@ -121,7 +121,7 @@ describe('validating a CRD', () => {
     },
     {
       why: 'keys of a list are scalars',
-      definition: crd(
+      given: crd(
         properties({
           a: {
             type: 'array',
@@ -137,14 +137,14 @@ describe('validating a CRD', () => {
     },
     {
       why: 'defaults satisfy the rules',
-      definition: crd(
+      given: crd(
         properties({ a: { type: 'integer', default: 1, 'x-kubernetes-validations': [{ rule: 'self > 5' }] } }),
       ),
       found: [`${at}.properties[a].default: FieldValueInvalid failed rule: self > 5`],
     },
     {
-      why: 'columns and selectable fields lead to something',
-      definition: crd({
+      why: 'columns and selectable fields refer to fields',
+      given: crd({
         version: {
           additionalPrinterColumns: [{ name: 'A', type: 'string', format: 'odd', jsonPath: 'a' }],
           selectableFields: [{ jsonPath: '.missing' }, { jsonPath: '.spec' }],
@@ -160,12 +160,12 @@ describe('validating a CRD', () => {
     },
     {
       why: 'the name is plural and group',
-      definition: crd({ metadata: { name: 'x.sea.example.com' } }),
+      given: crd({ metadata: { name: 'x.sea.example.com' } }),
       found: ['metadata.name: FieldValueInvalid must be spec.names.plural+"."+spec.group'],
     },
     {
       why: 'scope and kind',
-      definition: crd({ spec: { scope: 'Galaxy', names: { plural: 'boats' } } }),
+      given: crd({ spec: { scope: 'Galaxy', names: { plural: 'boats' } } }),
       found: [
         'spec.scope: FieldValueNotSupported supported values: "Cluster", "Namespaced"',
         'spec.names.singular: FieldValueRequired',
@@ -175,19 +175,19 @@ describe('validating a CRD', () => {
     },
     {
       why: 'kinds are names in mixed case',
-      definition: crd({ names: { kind: 'Big boat', singular: 'boat', listKind: 'BoatList' } }),
+      given: crd({ names: { kind: 'Big boat', singular: 'boat', listKind: 'BoatList' } }),
       found: [
         `spec.names.kind: FieldValueInvalid may have mixed case, but should otherwise match: ${dns1035Label('big boat').join()}`,
       ],
     },
     {
       why: 'a schema is needed',
-      definition: crd({ version: { schema: null } }),
+      given: crd({ version: { schema: null } }),
       found: ['spec.versions[0].schema.openAPIV3Schema: FieldValueRequired'],
     },
     {
       why: 'one storage version',
-      definition: crd({ version: { storage: false } }),
+      given: crd({ version: { storage: false } }),
       found: [
         'spec.versions: FieldValueInvalid must have exactly one version marked as storage version',
         'status.storedVersions: FieldValueInvalid must have at least one stored version',
@@ -195,48 +195,48 @@ describe('validating a CRD', () => {
     },
     {
       why: 'unknown fields are kept by schema only',
-      definition: crd({ spec: { preserveUnknownFields: true } }),
+      given: crd({ spec: { preserveUnknownFields: true } }),
       found: [
         'spec.preserveUnknownFields: FieldValueInvalid cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead',
       ],
     },
     {
       why: 'protected groups need approval',
-      definition: crd({ spec: { group: 'sea.k8s.io' }, metadata: { name: 'boats.sea.k8s.io' } }),
+      given: crd({ spec: { group: 'sea.k8s.io' }, metadata: { name: 'boats.sea.k8s.io' } }),
       found: [
         'metadata.annotations[api-approved.kubernetes.io]: FieldValueRequired protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
       ],
     },
     {
       why: 'fields have types',
-      definition: crd(properties({ a: { properties: { b: { type: 'string' } } } })),
+      given: crd(properties({ a: { properties: { b: { type: 'string' } } } })),
       found: [`${at}.properties[a].type: FieldValueRequired must not be empty for specified object fields`],
     },
     {
       why: 'the root is an object',
-      definition: crd({ schema: { type: '' } }),
+      given: crd({ schema: { type: '' } }),
       found: [`${at}.type: FieldValueRequired must not be empty at the root`],
     },
     {
       why: 'the root needs no type where it keeps unknown fields',
-      definition: crd({ schema: { type: '', 'x-kubernetes-preserve-unknown-fields': true } }),
+      given: crd({ schema: { type: '', 'x-kubernetes-preserve-unknown-fields': true } }),
       found: [],
     },
     {
       why: 'the root lists its fields',
-      definition: crd({ schema: { additionalProperties: { type: 'string' } } }),
+      given: crd({ schema: { additionalProperties: { type: 'string' } } }),
       found: [`${at}.additionalProperties: FieldValueForbidden must not be used at the root`],
     },
     {
-      why: 'beside a status, the root has no constraints that a status would escape',
-      definition: crd({ version: { subresources: { status: {} } }, schema: { minProperties: 1 } }),
+      why: 'with a status subresource, the root has no value constraints',
+      given: crd({ version: { subresources: { status: {} } }, schema: { minProperties: 1 } }),
       found: [
         `${at}: FieldValueInvalid only [Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations] fields are allowed at the root of the schema if the status subresource is enabled`,
       ],
     },
     {
-      why: 'beside a status, the root may describe, require and have rules',
-      definition: crd({
+      why: 'with a status subresource, the root may describe, require and have rules',
+      given: crd({
         version: { subresources: { status: {} } },
         schema: {
           description: 'A boat.',
@@ -251,7 +251,7 @@ describe('validating a CRD', () => {
     },
     {
       why: 'metadata is restricted by its names only',
-      definition: crd(
+      given: crd(
         properties({
           metadata: { type: 'object', required: ['name'], properties: { name: { type: 'string', maxLength: 9 } } },
         }),
@@ -261,8 +261,8 @@ describe('validating a CRD', () => {
       ],
     },
     {
-      why: 'what every object has keeps its types, also in an embedded one',
-      definition: crd(
+      why: 'apiVersion, kind and metadata keep their types, also when embedded',
+      given: crd(
         properties({
           apiVersion: { type: 'integer' },
           metadata: { type: 'string' },
@@ -276,8 +276,8 @@ describe('validating a CRD', () => {
       ],
     },
     {
-      why: 'what every object has gets no defaults',
-      definition: crd(
+      why: 'apiVersion, kind and metadata get no defaults',
+      given: crd(
         properties({
           kind: { type: 'string', default: 'Boat' },
           metadata: { type: 'object', default: {}, properties: { name: { type: 'string', default: 'a' } } },
@@ -291,17 +291,17 @@ describe('validating a CRD', () => {
     },
     {
       why: 'defaults fit',
-      definition: crd(properties({ a: { type: 'string', default: 5 } })),
+      given: crd(properties({ a: { type: 'string', default: 5 } })),
       found: [`${at}.properties[a].default: FieldValueTypeInvalid  in body must be of type string: "integer"`],
     },
     {
       why: 'lists have items',
-      definition: crd(properties({ a: { type: 'array' } })),
+      given: crd(properties({ a: { type: 'array' } })),
       found: [`${at}.properties[a].items: FieldValueRequired must be specified`],
     },
     {
       why: 'list keys are required or defaulted',
-      definition: crd(
+      given: crd(
         properties({
           a: {
             type: 'array',
@@ -317,7 +317,7 @@ describe('validating a CRD', () => {
     },
     {
       why: 'properties exclude additionalProperties',
-      definition: crd(
+      given: crd(
         properties({
           a: { type: 'object', properties: { b: { type: 'string' } }, additionalProperties: { type: 'string' } },
         }),
@@ -327,20 +327,20 @@ describe('validating a CRD', () => {
       ],
     },
     {
-      why: 'properties may stand beside any others',
-      definition: crd(
+      why: 'properties allow additionalProperties: true',
+      given: crd(
         properties({ a: { type: 'object', properties: { b: { type: 'string' } }, additionalProperties: true } }),
       ),
       found: [],
     },
     {
       why: 'allOf only constrains',
-      definition: crd(properties({ a: { type: 'object', allOf: [{ type: 'object' }] } })),
+      given: crd(properties({ a: { type: 'object', allOf: [{ type: 'object' }] } })),
       found: [`${at}.properties[a].allOf[0].type: FieldValueForbidden must be empty to be structural`],
     },
     {
-      why: 'constraints say neither how a value is kept nor what metadata is',
-      definition: crd(
+      why: 'constraints may set neither extensions nor metadata',
+      given: crd(
         properties({
           a: {
             type: 'object',
@@ -355,7 +355,7 @@ describe('validating a CRD', () => {
     },
     {
       why: 'an embedded object is no map, and an int-or-string no object',
-      definition: crd(
+      given: crd(
         properties({
           a: {
             type: 'object',
@@ -373,17 +373,17 @@ describe('validating a CRD', () => {
     },
     {
       why: 'items have types',
-      definition: crd(properties({ a: { type: 'array', items: { minLength: 1 } } })),
+      given: crd(properties({ a: { type: 'array', items: { minLength: 1 } } })),
       found: [`${at}.properties[a].items.type: FieldValueRequired must not be empty for specified array items`],
     },
     {
       why: 'constraints within constraints only constrain',
-      definition: crd(properties({ a: { type: 'string', allOf: [{ anyOf: [{ type: 'string' }] }] } })),
+      given: crd(properties({ a: { type: 'string', allOf: [{ anyOf: [{ type: 'string' }] }] } })),
       found: [`${at}.properties[a].allOf[0].anyOf[0].type: FieldValueForbidden must be empty to be structural`],
     },
     {
       why: 'int-or-string names its types in one order',
-      definition: crd(
+      given: crd(
         properties({
           a: { 'x-kubernetes-int-or-string': true, anyOf: [{ type: 'integer' }, { type: 'string' }] },
           b: { 'x-kubernetes-int-or-string': true, type: 'string', anyOf: [{ type: 'string' }] },
@@ -393,7 +393,7 @@ describe('validating a CRD', () => {
     },
     {
       why: 'constraints of the root need the properties that they name',
-      definition: crd({
+      given: crd({
         schema: {
           oneOf: [{ properties: { c: { minLength: 1 } } }],
           properties: { a: { type: 'object', oneOf: [{ properties: { c: { minLength: 1 } } }] } },
@@ -403,35 +403,35 @@ describe('validating a CRD', () => {
     },
     {
       why: 'lists are compared by their type only',
-      definition: crd(properties({ a: { type: 'object', allOf: [{ uniqueItems: true }] } })),
+      given: crd(properties({ a: { type: 'object', allOf: [{ uniqueItems: true }] } })),
       found: [
         `${at}.properties[a].allOf[0].uniqueItems: FieldValueForbidden uniqueItems cannot be set to true since the runtime complexity becomes quadratic`,
       ],
     },
     {
       why: 'a format without rules may have any name',
-      definition: crd(properties({ a: { type: 'string', format: '__proto__', default: 'b' } })),
+      given: crd(properties({ a: { type: 'string', format: '__proto__', default: 'b' } })),
       found: [],
     },
     {
       why: 'scale paths',
-      definition: crd({
+      given: crd({
         version: { subresources: { scale: { specReplicasPath: '.foo', statusReplicasPath: '.status.n' } } },
       }),
       found: ['spec.subresources.scale.specReplicasPath: FieldValueInvalid should be a json path under .spec'],
     },
-  ])('$why', ({ definition, found }) => {
-    expect(problems(definition)).toEqual(found);
+  ])('$why', ({ given, found }) => {
+    expect(problems(given)).toEqual(found);
   });
 
-  it('keeps scope and group once established', () => {
+  it('makes scope and group immutable once established', () => {
     const old = { ...defaultCrd(crd()), status: { conditions: [{ type: 'Established', status: 'True' }] } };
     expect(problems(crd({ spec: { scope: 'Cluster' } }), old)).toEqual([
       'spec.scope: FieldValueInvalid field is immutable',
     ]);
   });
 
-  it('keeps versions that objects are stored in', () => {
+  it('rejects the removal of a stored version', () => {
     const next = { ...defaultCrd(crd()), status: { storedVersions: ['v0', 'v1'] } };
     expect(validateCrd(next).map(({ path }) => path)).toEqual(['status.storedVersions[0]']);
   });

@@ -1,5 +1,5 @@
 /**
- * Whether a CustomResourceDefinition may be stored: names and group, versions, what an update may not change.
+ * Validates a CustomResourceDefinition: names and group, versions, and immutable fields.
  *
  * Not here: the rules of a version's schema (`structural-schema-validation.ts`) and whether its CEL rules compile
  * (`cel/crd-rule-errors.ts`).
@@ -80,7 +80,7 @@ function versionErrors(spec: JsonObject, old: JsonObject | undefined): FieldErro
     // a schema that all versions share must suit each of them
     const hasStatus = (shared.has('schema') ? versions : [version]).some(hasStatusPart);
     errors.push(...servingErrors(version, index, { shared, known, hasStatus }));
-    // the first version is also the one that older definitions had alone
+    // the first version is also the legacy `spec.version`
     if (index === 0 && problems.length > 0) errors.push(invalidValue('spec.version', name, problems.join(',')));
   });
   if (seen.size < versions.length) {
@@ -94,7 +94,7 @@ function versionErrors(spec: JsonObject, old: JsonObject | undefined): FieldErro
   return errors;
 }
 
-/** A version as kube-apiserver's internal type shows itself in messages. */
+/** A version as kube-apiserver's internal type is printed in messages. */
 function goVersion(version: JsonObject): JsonObject {
   return {
     Name: textAt(version, 'name'),
@@ -109,7 +109,7 @@ function goVersion(version: JsonObject): JsonObject {
   };
 }
 
-/** What kube-apiserver keeps once where all versions agree, in the place that older API versions had for it. */
+/** The fields that kube-apiserver moves to the top level of the spec, as in v1beta1, when all versions agree. */
 const sharable = ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'];
 
 function hasStatusPart(version: JsonObject): boolean {
@@ -164,7 +164,7 @@ function strayFieldErrors(version: JsonObject, place: string): FieldError[] {
   return [invalidValue(place, '', detail)];
 }
 
-/** Rules are compiled once the structure is sound; those of a schema that is already stored were compiled then. */
+/** Rules are compiled once the schema is structural; those of a stored schema were compiled before. */
 function schemaErrors(
   schema: JsonObject,
   path: string,
@@ -382,6 +382,6 @@ function immutableErrors(crd: JsonObject, old: JsonObject): FieldError[] {
   fields.push(['spec.names.plural', objectAt(spec, 'names')['plural'], objectAt(before, 'names')['plural']]);
   if (established) fields.push(['spec.names.kind', objectAt(spec, 'names')['kind'], objectAt(before, 'names')['kind']]);
   const changed = fields.filter(([, now, then]) => !sameJson(now, then));
-  // a new group or plural also breaks the name, which an update can't change: one complaint is enough
+  // a new group or plural also breaks the name, which an update can't change: one error is enough
   return changed.map(([path, now]) => invalidValue(path, now, 'field is immutable'));
 }

@@ -12,7 +12,7 @@ function decode(group: string, kind: string, body: JsonValue): TypedResult {
 }
 
 describe('decoding a built-in object', () => {
-  it('writes what Go writes: empty parts appear or vanish as their type demands', () => {
+  it('encodes as Go does: empty fields are kept or omitted by their type', () => {
     expect(
       decode('apps', 'Deployment', {
         apiVersion: 'apps/v1',
@@ -115,7 +115,7 @@ describe('decoding a built-in object', () => {
       body: { spec: { template: { spec: { containers: [{ resources: { limits: { cpu: 'abc' } } }] } } } },
       message: "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     },
-  ])('refuses $body in the words of Go', ({ body, message }) => {
+  ])("rejects $body in Go's wording", ({ body, message }) => {
     expect(decode('apps', 'Deployment', body)).toEqual({ ok: false, message });
   });
 
@@ -137,11 +137,11 @@ describe('decoding a built-in object', () => {
         message: `json: cannot unmarshal bool into ${place}.additionalProperties of type []string`,
       },
       { schema: { additionalProperties: 'yes' }, message: 'boolean or JSON schema expected' },
-    ])('refuses $schema', ({ schema: inner, message }) => {
+    ])('rejects $schema', ({ schema: inner, message }) => {
       expect(decoded(inner)).toEqual({ ok: false, message });
     });
 
-    it('drops what it does not know without a word', () => {
+    it('drops unknown fields without a warning', () => {
       const known = { items: { type: 'string' }, additionalProperties: true, default: { items: { odd: 1 } } };
       expect(decoded({ ...known, items: { type: 'string', odd: 1, nullable: false } })).toMatchObject({
         unknownFields: [],
@@ -150,7 +150,7 @@ describe('decoding a built-in object', () => {
     });
   });
 
-  it('refuses broken base64 by position', () => {
+  it('rejects broken base64 by position', () => {
     expect(decode('', 'Secret', { data: { a: 'a*b=' } })).toEqual({
       ok: false,
       message: 'illegal base64 data at input byte 1',

@@ -1,7 +1,7 @@
 /**
- * Reads a client's JSON as a typed Kubernetes object, the way Go decodes and encodes it: unknown fields go and are
- * listed, `null` and empty values vanish or appear as the type demands, quantities and timestamps become canonical, and a
- * value of the wrong type is refused in Go's words. Never changes its input; unchanged subtrees are shared.
+ * Reads a client's JSON as a typed Kubernetes object, the way Go decodes and encodes it: unknown fields are dropped and
+ * listed, `null` and empty values are kept or omitted by their type, quantities and timestamps become canonical, and a
+ * value of the wrong type is rejected in Go's wording. Never changes its input; unchanged subtrees are shared.
  *
  * Not here: custom resources below their metadata (`prune.ts`), defaults and validation.
  */
@@ -29,13 +29,13 @@ export function decodeTyped(value: JsonValue, node: SchemaNode, at: string = '')
     if (decoder.mismatch !== undefined) return { ok: false, message: decoder.mismatch };
     return { ok: true, value: isJsonObject(decoded) ? decoded : {}, unknownFields: decoder.unknownFields };
   } catch (error) {
-    if (error instanceof Unreadable) return { ok: false, message: error.message };
+    if (error instanceof DecodeError) return { ok: false, message: error.message };
     throw error;
   }
 }
 
-/** A value whose own decoder gave up; unlike a type mismatch it ends decoding at once. */
-class Unreadable extends Error {}
+/** A custom unmarshaler failed. Unlike a type mismatch, this stops decoding immediately. */
+class DecodeError extends Error {}
 
 interface Place {
   /** With list indexes, for unknown fields. */
@@ -64,16 +64,16 @@ class Decoder {
       case 'integer':
         return this.integer(value, node, place);
       case 'number':
-        return typeof value === 'number' ? omitZero(value, 0, node) : this.refuse(value, node, place);
+        return typeof value === 'number' ? omitZero(value, 0, node) : this.typeMismatch(value, node, place);
       case 'boolean':
-        return typeof value === 'boolean' ? omitZero(value, false, node) : this.refuse(value, node, place);
+        return typeof value === 'boolean' ? omitZero(value, false, node) : this.typeMismatch(value, node, place);
       case 'any':
         return node.intOrString ? intOrString(value, node) : value;
     }
   }
 
   private struct(value: JsonValue, node: SchemaNode, place: Place): JsonValue | undefined {
-    if (!isJsonObject(value)) return this.refuse(value, node, place);
+    if (!isJsonObject(value)) return this.typeMismatch(value, node, place);
     const properties = node.properties ?? new Map<string, SchemaNode>();
     const owner = goName(node);
     const out: JsonObject = {};
@@ -99,7 +99,7 @@ class Decoder {
   }
 
   private map(value: JsonValue, node: SchemaNode, place: Place): JsonValue | undefined {
-    if (!isJsonObject(value)) return this.refuse(value, node, place);
+    if (!isJsonObject(value)) return this.typeMismatch(value, node, place);
     const element = node.additionalProperties;
     const out: JsonObject = {};
     for (const [key, member] of Object.entries(value)) {
@@ -112,7 +112,7 @@ class Decoder {
   }
 
   private list(value: JsonValue, node: SchemaNode, place: Place): JsonValue | undefined {
-    if (!Array.isArray(value)) return this.refuse(value, node, place);
+    if (!Array.isArray(value)) return this.typeMismatch(value, node, place);
     const items = node.items;
     if (value.length === 0 && place.owner === 'HPAScalingRules') return value; // only absent policies have a default
     if (value.length === 0) return absent(node) === undefined ? undefined : keepsEmptyLists(place.owner) ? value : null;
@@ -125,10 +125,10 @@ class Decoder {
   private text(value: JsonValue, node: SchemaNode, place: Place): JsonValue | undefined {
     const { format } = node;
     if (format === 'quantity') return quantity(value);
-    if (typeof value !== 'string') return this.refuse(value, node, place);
+    if (typeof value !== 'string') return this.typeMismatch(value, node, place);
     if (format === 'date-time' || format === 'date-time-micro') {
       const stored = canonicalTimestamp(value, format);
-      if (stored === undefined) throw new Unreadable(timestampProblem(value, format));
+      if (stored === undefined) throw new DecodeError(timestampProblem(value, format));
       return stored;
     }
     if (format === 'byte') return omitZero(base64(value), '', node);
@@ -136,13 +136,14 @@ class Decoder {
   }
 
   private integer(value: JsonValue, node: SchemaNode, place: Place): JsonValue | undefined {
-    if (typeof value !== 'number') return this.refuse(value, node, place);
+    if (typeof value !== 'number') return this.typeMismatch(value, node, place);
     const limit = node.format === 'int32' ? 2 ** 31 : 2 ** 63;
-    if (!Number.isInteger(value) || value < -limit || value >= limit) return this.refuse(value, node, place, true);
+    if (!Number.isInteger(value) || value < -limit || value >= limit)
+      return this.typeMismatch(value, node, place, true);
     return omitZero(value, 0, node);
   }
 
-  private refuse(value: JsonValue, node: SchemaNode, place: Place, showNumber = false): undefined {
+  private typeMismatch(value: JsonValue, node: SchemaNode, place: Place, showNumber = false): undefined {
     const found = showNumber ? `number ${JSON.stringify(value)}` : jsonType(value);
     const target = place.owner === '' ? 'Go value' : `Go struct field ${place.owner}.${place.goPath}`;
     this.mismatch ??= `json: cannot unmarshal ${found} into ${target} of type ${goType(node)}`;
@@ -153,23 +154,25 @@ class Decoder {
 /** Fields of a JSON schema that may hold one, a list of them, or a boolean. */
 const innerSchemas = new Set(['items', 'additionalProperties', 'additionalItems']);
 
-/** Go reads these apart from the rest: it tells no unknown fields, and a mismatch has only the place of the whole. */
+/**
+ * Go unmarshals these separately: it reports no unknown fields, and a mismatch has only the path of the outer field.
+ */
 function innerSchema(value: JsonValue | undefined, node: SchemaNode, place: Place): JsonValue | undefined {
   if (value === undefined || value === null) return undefined;
   const isList = place.goPath.endsWith('.items');
   if (isList && Array.isArray(value)) return value.map((item) => innerSchema(item, node, place) ?? {});
   if (!isJsonObject(value)) {
     if (isList) return undefined;
-    if (typeof value !== 'boolean') throw new Unreadable('boolean or JSON schema expected');
+    if (typeof value !== 'boolean') throw new DecodeError('boolean or JSON schema expected');
     return value;
   }
   const decoded = decodeTyped(value, node);
   if (decoded.ok) return decoded.value;
   const target = `Go struct field ${place.owner}.${place.goPath}`;
-  throw new Unreadable(decoded.message.replace(/Go (?:struct field \S+|value) of type/, `${target} of type`));
+  throw new DecodeError(decoded.message.replace(/Go (?:struct field \S+|value) of type/, `${target} of type`));
 }
 
-/** Definitions are stored as JSON; what is stored as protobuf forgets whether a list was empty or absent. */
+/** CRDs are stored as JSON. Protobuf storage doesn't distinguish an empty list from an absent one. */
 function keepsEmptyLists(owner: string): boolean {
   return owner.startsWith('CustomResource') || owner === 'WebhookConversion';
 }
@@ -186,7 +189,7 @@ function alwaysWritten(properties: ReadonlyMap<string, SchemaNode>): readonly (r
   return written;
 }
 
-/** What an absent field is written as. */
+/** The encoding of an absent field. */
 function absent(node: SchemaNode): JsonValue | undefined {
   if (node.emission === 'write-null') return null;
   return node.emission === 'write-zero' ? zero(node) : undefined;
@@ -221,20 +224,20 @@ function omitZero(value: JsonValue, zeroValue: JsonValue, node: SchemaNode): Jso
 }
 
 function quantity(value: JsonValue): JsonValue {
-  if (typeof value !== 'string' && typeof value !== 'number') throw new Unreadable(quantityProblem);
+  if (typeof value !== 'string' && typeof value !== 'number') throw new DecodeError(quantityProblem);
   const text = String(value).replaceAll(/^ +| +$/g, '');
   const stored = canonicalQuantity(text);
-  if (stored === undefined) throw new Unreadable(whyNoQuantity(text));
+  if (stored === undefined) throw new DecodeError(whyNoQuantity(text));
   return stored;
 }
 
 function intOrString(value: JsonValue, node: SchemaNode): JsonValue | undefined {
   if (typeof value === 'string') return value;
   if (typeof value !== 'number') {
-    throw new Unreadable(`json: cannot unmarshal ${jsonType(value)} into Go value of type int32`);
+    throw new DecodeError(`json: cannot unmarshal ${jsonType(value)} into Go value of type int32`);
   }
   if (!Number.isInteger(value) || Math.abs(value) > 2 ** 31 - 1) {
-    throw new Unreadable(`json: cannot unmarshal number ${value} into Go value of type int32`);
+    throw new DecodeError(`json: cannot unmarshal number ${value} into Go value of type int32`);
   }
   return omitZero(value, 0, node);
 }
@@ -242,7 +245,7 @@ function intOrString(value: JsonValue, node: SchemaNode): JsonValue | undefined 
 function base64(text: string): string {
   const stripped = text.replaceAll(/[\r\n]/g, '');
   const bad = /[^A-Za-z0-9+/=]/.exec(stripped)?.index ?? misplacedPadding(stripped);
-  if (bad !== undefined) throw new Unreadable(`illegal base64 data at input byte ${bad}`);
+  if (bad !== undefined) throw new DecodeError(`illegal base64 data at input byte ${bad}`);
   return Buffer.from(stripped, 'base64').toString('base64');
 }
 

@@ -18,7 +18,7 @@ export interface FieldError {
     | 'FieldValueTypeInvalid'
     | 'InternalError';
   readonly value: JsonValue | undefined;
-  /** The message shows no value: what's wrong isn't one. */
+  /** The message omits the value. */
   readonly omitsValue?: boolean;
   readonly detail: string;
 }

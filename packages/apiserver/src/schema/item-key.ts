@@ -1,4 +1,4 @@
-/** What tells the items of sets and associative lists apart, as `x-kubernetes-list-type` and `-list-map-keys` say. */
+/** The identity of the items of sets and associative lists, by `x-kubernetes-list-type` and `-list-map-keys`. */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import type { JsonValue } from './schema-node.ts';
 

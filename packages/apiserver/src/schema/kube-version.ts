@@ -11,7 +11,7 @@ interface ParsedVersion {
   readonly minor: number;
 }
 
-/** Negative when `a` has the higher priority, as `Array.sort` wants it. */
+/** Negative when `a` has the higher priority, as `Array.sort` expects. */
 export function compareVersionPriority(a: string, b: string): number {
   const [left, right] = [parse(a), parse(b)];
   if (left === undefined || right === undefined) {

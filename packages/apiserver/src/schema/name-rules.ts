@@ -1,5 +1,5 @@
 /**
- * The naming rules of Kubernetes. Each answers the problem in Kubernetes' words, or nothing when the name is fine.
+ * The naming rules of Kubernetes. Each returns the problems in Kubernetes' wording, or none for a valid name.
  *
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/names/
  */
@@ -13,37 +13,37 @@ const unanchored = ({ source }: RegExp): string => source.slice(1, -1);
 
 export const subdomainPattern: string = unanchored(subdomain);
 
-/** A format's description as Kubernetes puts it: what is allowed, examples, and the pattern. */
-export function complaint(text: string, pattern: string, ...examples: string[]): string {
+/** A format error in Kubernetes' wording: what is allowed, examples, and the pattern. */
+export function regexError(text: string, pattern: string, ...examples: string[]): string {
   const shown = examples.map((example, i) => `${i === 0 ? '' : ' or '}'${example}', `).join('');
   return `${text} (e.g. ${shown}regex used for validation is '${pattern}')`;
 }
 
-const labelComplaint = complaint(
+const labelError = regexError(
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
   unanchored(label),
   'my-name',
   '123-abc',
 );
-const subdomainComplaint = complaint(
+const subdomainError = regexError(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
   subdomainPattern,
   'example.com',
 );
-const label1035Complaint = complaint(
+const label1035Error = regexError(
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
   unanchored(label1035),
   'my-name',
   'abc-123',
 );
-const qualifiedComplaint = complaint(
+const qualifiedError = regexError(
   "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   unanchored(qualified),
   'MyName',
   'my.name',
   '123-abc',
 );
-const labelValueComplaint = complaint(
+const labelValueError = regexError(
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   `(${unanchored(qualified)})?`,
   'MyValue',
@@ -67,12 +67,12 @@ const tooLongLabel = 'must be no more than 63 bytes';
 /** One part of a host name, up to 63 characters: namespaces, containers, ports. */
 export const dns1123Label: NameRule = (name) => [
   ...(name.length > 63 ? [tooLongName(63)] : []),
-  ...(label.test(name) ? [] : [subdomain.test(name) ? 'must not contain dots' : labelComplaint]),
+  ...(label.test(name) ? [] : [subdomain.test(name) ? 'must not contain dots' : labelError]),
 ];
 /** A host name, up to 253 characters: most objects. */
-export const dns1123Subdomain: NameRule = rule(subdomain, subdomainComplaint, 253);
+export const dns1123Subdomain: NameRule = rule(subdomain, subdomainError, 253);
 /** Like a label, beginning with a letter: services. */
-export const dns1035Label: NameRule = rule(label1035, label1035Complaint, 63);
+export const dns1035Label: NameRule = rule(label1035, label1035Error, 63);
 
 /** A kind, such as `ConfigMap`. */
 export const kindName: NameRule = (name) => {
@@ -91,7 +91,7 @@ export const qualifiedName: NameRule = (key) => {
   const parts = key.split('/');
   if (parts.length > 2) {
     return [
-      `a valid label key ${qualifiedComplaint} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+      `a valid label key ${qualifiedError} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   }
   const name = parts.at(-1) ?? '';
@@ -103,13 +103,13 @@ export const qualifiedName: NameRule = (key) => {
   }
   if (name === '') problems.push('name part must be non-empty');
   else if (name.length > 63) problems.push(`name part ${tooLongLabel}`);
-  if (!qualified.test(name)) problems.push(`name part ${qualifiedComplaint}`);
+  if (!qualified.test(name)) problems.push(`name part ${qualifiedError}`);
   return problems;
 };
 
 export const labelValueRule: NameRule = (value) => [
   ...(value.length > 63 ? [tooLongLabel] : []),
-  ...(value === '' || qualified.test(value) ? [] : [labelValueComplaint]),
+  ...(value === '' || qualified.test(value) ? [] : [labelValueError]),
 ];
 
 /** A key of a ConfigMap or Secret, usable as a file name. */
@@ -119,7 +119,7 @@ export const configMapKey: NameRule = (key) => {
   const problems = key.length > 253 ? [tooLongName(253)] : [];
   if (!/^[-._a-zA-Z0-9]+$/.test(key)) {
     problems.push(
-      complaint(
+      regexError(
         "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
         '[-._a-zA-Z0-9]+',
         'key.name',

@@ -1,6 +1,6 @@
 /**
- * Rules about `metadata` that hold for every kind: names, labels, annotations, finalizers, owners, and what an update may
- * not change.
+ * Rules about `metadata` that hold for every kind: names, labels, annotations, finalizers, owners, and immutable
+ * fields.
  *
  * Not here: rules of one kind (`builtin/kind-rules.ts`).
  */
@@ -121,8 +121,8 @@ function finalizerErrors(finalizers: JsonValue | undefined): FieldError[] {
 const standardFinalizers = new Set(['kubernetes', 'orphan', 'foregroundDeletion']);
 
 /**
- * Finalizers that name neither a domain nor one of Kubernetes' own. Most built-in kinds refuse them; custom resources take
- * them with a warning.
+ * Finalizers that name neither a domain nor one of Kubernetes' own. Most built-in kinds reject them; custom resources
+ * accept them with a warning.
  */
 export function isUnqualifiedFinalizer(name: string): boolean {
   return !name.includes('/') && !standardFinalizers.has(name);
@@ -130,7 +130,7 @@ export function isUnqualifiedFinalizer(name: string): boolean {
 
 export const unqualifiedFinalizer = 'name is neither a standard finalizer name nor is it fully qualified';
 
-/** What most built-in kinds ask of finalizers beyond `validateMetadata`. */
+/** The finalizer rules of most built-in kinds, beyond `validateMetadata`. */
 export function unqualifiedFinalizerErrors(finalizers: JsonValue | undefined): FieldError[] {
   if (!Array.isArray(finalizers)) return [];
   return finalizers.flatMap((finalizer, index) => {
@@ -141,7 +141,7 @@ export function unqualifiedFinalizerErrors(finalizers: JsonValue | undefined): F
   });
 }
 
-/** Fields that the server keeps as they were where a client leaves them out. */
+/** Immutable fields. The server keeps their values if a client omits them. */
 const immutableFields = [
   'name',
   'namespace',

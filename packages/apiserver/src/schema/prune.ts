@@ -1,8 +1,8 @@
 /**
- * Pruning of custom resources: fields that the structural schema doesn't declare are removed and listed. Copies only what
- * changes.
+ * Pruning of custom resources: fields that the structural schema doesn't declare are removed and listed. Copies only
+ * what changes.
  *
- * Not here: built-in kinds, whose unknown fields go while they're decoded (`decode-typed.ts`).
+ * Not here: built-in kinds, whose unknown fields are dropped while they're decoded (`decode-typed.ts`).
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#field-pruning
  */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
@@ -18,7 +18,7 @@ export interface Pruned {
   readonly unknownFields: readonly string[];
 }
 
-/** `isResource`: the value is a whole object, whose apiVersion, kind and metadata are not the schema's to judge. */
+/** `isResource`: the value is a whole object, whose apiVersion, kind and metadata are not pruned by the schema. */
 export function prune(value: JsonValue, node: SchemaNode, isResource: boolean = false): Pruned {
   const unknown: string[] = [];
   const pruned = pruneValue(value, node, '', isResource, unknown);
@@ -68,7 +68,9 @@ function pruneList(value: JsonValue[], node: SchemaNode, path: string, unknown: 
   return changed ? pruned : value;
 }
 
-/** Metadata of an embedded object keeps only what ObjectMeta has; metadata of a wrong type is validation's matter. */
+/**
+ * Metadata of an embedded object keeps only the fields of ObjectMeta; metadata of a wrong type is left to validation.
+ */
 function pruneEmbeddedMetadata(value: JsonValue, path: string, unknown: string[]): JsonValue {
   const schema = definitionSchema('meta.ObjectMeta');
   if (schema === undefined) return value;

@@ -1,4 +1,4 @@
-/** Why a string is not a quantity, in the words of Kubernetes. */
+/** Why a string is not a quantity, in Kubernetes' wording. */
 import { quantityProblem } from '@k8sop/builders/quantity';
 
 /** @param text A string that `parseQuantity` rejects. */

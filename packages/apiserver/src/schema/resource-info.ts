@@ -1,4 +1,4 @@
-/** What discovery, routing and projection know of one served resource in one group-version. */
+/** One served resource in one group-version, for discovery, routing and projection. */
 export interface ResourceInfo {
   /** '' for the core group. */
   readonly group: string;

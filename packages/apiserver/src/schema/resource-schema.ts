@@ -1,6 +1,6 @@
 /**
- * Everything the request path asks of one kind in one version: read a client's object, fill in defaults, find what's
- * wrong. Built-in kinds and custom resources look alike from here.
+ * The operations on one kind in one version: decode, default and validate. Built-in kinds and custom resources share
+ * this interface.
  */
 import type { JsonObject } from '../store/kube-object.ts';
 import type { TypedResult } from './decode-typed.ts';
@@ -12,15 +12,15 @@ export interface ResourceSchema {
   readonly node: SchemaNode;
   /**
    * Reads a whole object from a client: prunes unknown fields and lists them, brings values to the form the server
-   * stores. `ok: false` is a 400 in Go's words (`json: cannot unmarshal …`). Never changes its input.
+   * stores. `ok: false` is a 400 in Go's wording (`json: cannot unmarshal …`). Never changes its input.
    */
   decode(object: JsonObject): TypedResult;
   /**
    * Fills in defaults, on write and (custom resources) on read. Shares what doesn't change. With `keepsNulls`, a `null`
-   * that a custom resource may not have stays for validation to refuse.
+   * that a custom resource may not have stays for validation to reject.
    */
   applyDefaults(object: JsonObject, keepsNulls?: boolean): JsonObject;
-  /** All problems of an object about to be stored; `old` is what an update replaces. */
+  /** All problems of an object about to be stored; `old` is the stored object in an update. */
   validate(object: JsonObject, context?: ValidationContext): FieldError[];
 }
 

@@ -35,7 +35,8 @@ export interface SchemaNode {
 
   /**
    * Built-in kinds: how the field is written when absent or zero. `omit-zero` drops `0`, `false` and `""`; `write-zero`
-   * writes the zero value (`{}` for objects); `write-null` writes `null`; without it, only empty lists and maps go.
+   * writes the zero value (`{}` for objects); `write-null` writes `null`; without it, only empty lists and maps are
+   * omitted.
    */
   readonly emission?: 'omit-zero' | 'write-zero' | 'write-null' | undefined;
   /** Built-in objects: the Go type as `package.Type`, such as `core.Container`. */

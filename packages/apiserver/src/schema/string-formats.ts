@@ -17,7 +17,7 @@ const fits =
   (text) =>
     pattern.test(text);
 
-/** One label, or several and a last one of letters alone: an address with numbers is none. */
+/** One label, or several whose last has only letters, so an IP address doesn't match. */
 const hostname =
   /^(?:(?=.{1,63}$)[\p{L}\p{S}0-9]-?[\p{L}\p{S}0-9]*|(?=.{1,255}$)(?:(?!-)[\p{L}\p{S}0-9-]{1,63}(?<!-)\.)+\p{L}{2,63})$/u;
 const mac =

@@ -18,7 +18,7 @@ import { checkSchema } from './validate-schema.ts';
 
 const typeNames = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
 
-/** Problems of a whole `openAPIV3Schema` that lies at `path`. `hasStatus`: a version with this schema has a status. */
+/** Problems of a whole `openAPIV3Schema` at `path`. `hasStatus`: a version with this schema has a status. */
 export function structuralErrors(schema: JsonObject, path: string, hasStatus: boolean): FieldError[] {
   if (patternWeight(schema) > maxPatternWeight) {
     return [
@@ -75,7 +75,7 @@ function statusErrors(schema: JsonObject, path: string): FieldError[] {
       'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
     return [invalidValue(`${path}.type`, type, detail)];
   }
-  if (statedKeywords(schema).every((keyword) => besideStatus.includes(keyword))) return [];
+  if (setKeywords(schema).every((keyword) => besideStatus.includes(keyword))) return [];
   const allowed = besideStatus.map(goField).join(' ');
   const detail = `only [${allowed}] fields are allowed at the root of the schema if the status subresource is enabled`;
   return [invalidValue(path, schema, detail)];
@@ -86,12 +86,12 @@ function goField(keyword: string): string {
   return keyword.replace('x-kubernetes-', 'x-').replaceAll(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Without those whose value is the same as none. */
-function statedKeywords(schema: JsonObject): string[] {
+/** The keywords with a value other than their zero value. */
+function setKeywords(schema: JsonObject): string[] {
   return Object.keys(schema).filter((keyword) => schema[keyword] !== false && schema[keyword] !== '');
 }
 
-/** Patterns are compiled when a definition is written; no definition may keep the server busy with that for long. */
+/** Patterns are compiled when a CRD is written; no CRD may keep the server busy with that for long. */
 const maxPatternWeight = 50_000;
 
 function patternWeight(schema: JsonValue | undefined): number {
@@ -116,7 +116,7 @@ function schemaErrors(schema: JsonObject, path: string, { isRoot }: { isRoot: bo
     ...listErrors(schema, path),
     ...extensionErrors(schema, path),
     ...(isRoot || schema['x-kubernetes-embedded-resource'] === true ? objectFieldErrors(schema, path) : []),
-    // only what constrains the root is held against the properties that there are
+    // only the constraints of the root are checked against the declared properties
     ...combinatorErrors(schema, path, { schema: isRoot ? schema : undefined, typed: typedParts(schema) }),
     ...defaultErrors(schema, path),
     ...forbiddenKeywords(schema, path),
@@ -133,7 +133,7 @@ function isFree(schema: JsonObject): boolean {
 function typeErrors(schema: JsonObject, path: string): FieldError[] {
   const type = textAt(schema, 'type');
   if (type === '') {
-    const isTyped = isFree(schema) || '$ref' in schema; // references are refused anyway
+    const isTyped = isFree(schema) || '$ref' in schema; // references are rejected anyway
     const place = path.endsWith('.items') ? 'array items' : 'object fields';
     return isTyped ? [] : [required(`${path}.type`, `must not be empty for specified ${place}`)];
   }
@@ -289,7 +289,7 @@ function forbiddenKeywords(schema: JsonObject, path: string): FieldError[] {
   return [...errors, forbidden(`${path}.uniqueItems`, detail)];
 }
 
-/** What constraints may not say, with what it has to be there. */
+/** The keywords that constraints may not set, with the value that messages require. */
 const descriptive: Readonly<Record<string, string>> = {
   description: 'empty',
   type: 'empty',
@@ -307,7 +307,7 @@ const descriptive: Readonly<Record<string, string>> = {
 };
 
 interface Constrained {
-  /** What describes the constrained value; `undefined` where nothing has to. */
+  /** The schema of the constrained value; `undefined` where none is required. */
   readonly schema: JsonObject | undefined;
   /** Constraints that may name types. */
   readonly typed: readonly JsonObject[];
@@ -331,7 +331,7 @@ function typedParts(schema: JsonObject): readonly JsonObject[] {
 }
 
 function constraintErrors(part: JsonObject, path: string, { schema, typed }: Constrained): FieldError[] {
-  const errors = statedKeywords(part)
+  const errors = setKeywords(part)
     .filter((name) => Object.hasOwn(descriptive, name))
     .map((name) => forbidden(`${path}.${name}`, `must be ${descriptive[name]} to be structural`));
   errors.push(...forbiddenKeywords(part, path));
@@ -360,7 +360,7 @@ function constraintErrors(part: JsonObject, path: string, { schema, typed }: Con
   return [...errors, ...combinatorErrors(part, path, { schema, typed })];
 }
 
-/** A default must be what it would default to: no unknown fields, and valid. */
+/** A default must be valid, and have no unknown fields. */
 function defaultErrors(schema: JsonObject, path: string): FieldError[] {
   const value = schema['default'];
   if (value === undefined) return [];
@@ -388,7 +388,7 @@ function childErrors(schema: JsonObject, path: string): FieldError[] {
   return errors;
 }
 
-/** What every object has keeps its types, in embedded objects as well. */
+/** apiVersion, kind and metadata must have their standard types, in embedded objects as well. */
 function objectFieldErrors(schema: JsonObject, path: string): FieldError[] {
   const properties = objectAt(schema, 'properties');
   const types = { kind: 'string', apiVersion: 'string', metadata: 'object' };
@@ -405,13 +405,13 @@ function metadataErrors(schema: JsonObject, path: string): FieldError[] {
   const described = Object.keys(objectAt(metadata, 'properties'));
   const onlyNames = described.every((name) => name === 'name' || name === 'generateName');
   // a default has an error of its own
-  const onlyKnown = statedKeywords(metadata).every((keyword) => ['type', 'properties', 'default'].includes(keyword));
+  const onlyKnown = setKeywords(metadata).every((keyword) => ['type', 'properties', 'default'].includes(keyword));
   if (onlyNames && onlyKnown) return [];
   const detail = 'must not specify anything other than name and generateName, but metadata is implicitly specified';
   return [forbidden(`${path}.properties[metadata]`, detail)];
 }
 
-/** Objects have no defaults for what identifies them. */
+/** apiVersion, kind and metadata can't have defaults. */
 function rootDefaultErrors(schema: JsonObject, path: string): FieldError[] {
   return ['kind', 'apiVersion', 'metadata'].flatMap((name) => {
     const property = objectAt(schema, 'properties', name);

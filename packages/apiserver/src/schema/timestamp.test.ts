@@ -25,9 +25,9 @@ describe('timestamps', () => {
     ['yesterday', 'cannot parse "yesterday" as "2006"'],
     ['2024-1-31', 'cannot parse "1-31" as "01"'],
     ['2024-01-31T10:00:00', 'cannot parse "" as "Z07:00"'],
-  ])('the complaint about %s names the misfit', (text, complaint) => {
+  ])('the error for %s names the part that does not parse', (text, regexError) => {
     expect(timestampProblem(text, 'date-time')).toBe(
-      `parsing time "${text}" as "2006-01-02T15:04:05Z07:00": ${complaint}`,
+      `parsing time "${text}" as "2006-01-02T15:04:05Z07:00": ${regexError}`,
     );
   });
 });

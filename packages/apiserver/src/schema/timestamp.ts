@@ -11,7 +11,7 @@ const layouts = {
 
 export type TimestampFormat = keyof typeof layouts;
 
-/** The text that a server stores for `text`, or `undefined` when it is not an RFC 3339 timestamp. */
+/** The string that a server stores for `text`, or `undefined` when it is not an RFC 3339 timestamp. */
 export function canonicalTimestamp(text: string, format: TimestampFormat): string | undefined {
   const match = pattern.exec(text);
   if (match === null) return undefined;
@@ -31,14 +31,14 @@ function inRange(year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0)
   return day <= new Date(Date.UTC(year, month, 0)).getUTCDate();
 }
 
-/** Go's error for text that is not a timestamp: it names the first part that doesn't fit its layout. */
+/** Go's error for a string that is not a timestamp: it names the first part that doesn't fit its layout. */
 export function timestampProblem(text: string, format: TimestampFormat): string {
   const layout = layouts[format];
-  const { rest, element } = firstMisfit(text, format);
+  const { rest, element } = firstMismatch(text, format);
   return `parsing time ${JSON.stringify(text)} as ${JSON.stringify(layout)}: cannot parse ${JSON.stringify(rest)} as ${JSON.stringify(element)}`;
 }
 
-function firstMisfit(text: string, format: TimestampFormat): { rest: string; element: string } {
+function firstMismatch(text: string, format: TimestampFormat): { rest: string; element: string } {
   const parts: [RegExp, string][] = [
     [/^\d{4}/, '2006'],
     [/^-/, '-'],

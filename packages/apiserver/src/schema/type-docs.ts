@@ -1,6 +1,6 @@
 /**
- * What Kubernetes says of its types and their fields. The sentences come from `@kubernetes/client-node`, which carries them beside
- * its models; where that package is not installed, there are none.
+ * The descriptions of Kubernetes' types and their fields. They come from `@kubernetes/client-node`, which carries them
+ * beside its models; where that package is not installed, there are none.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import nodeModule from 'node:module';
@@ -19,7 +19,7 @@ interface Models {
 let found: Models | undefined;
 const known = new Map<string, TypeDocs | undefined>();
 
-/** Of a definition of the bundle, such as `core.PodSpec`. */
+/** The docs of a bundled definition, such as `core.PodSpec`. */
 export function typeDocs(definition: string): TypeDocs | undefined {
   if (!known.has(definition)) known.set(definition, readDocs(definition));
   return known.get(definition);
@@ -74,7 +74,7 @@ function fieldName(name: string): string {
   return name.startsWith('x_') ? name.replaceAll('_', '-') : name.replace(/^_/, '');
 }
 
-/** Quotes are escaped there, and two spaces stand for the end of a paragraph. */
+/** Quotes are escaped there, and two spaces mark the end of a paragraph. */
 function plain(words: string): string {
   return words.replaceAll(/\\(.)/g, '$1').replaceAll('  ', '\n\n');
 }

@@ -43,7 +43,7 @@ function duplicates(list: JsonValue[], node: SchemaNode, path: string): FieldErr
   });
 }
 
-/** Objects embedded with `x-kubernetes-embedded-resource`: they need apiVersion and kind, and sound metadata. */
+/** Objects embedded with `x-kubernetes-embedded-resource`: they need apiVersion and kind, and valid metadata. */
 export function embeddedResourceErrors(
   value: JsonValue,
   node: SchemaNode,
@@ -72,7 +72,7 @@ function objectErrors(value: JsonObject, path: string): FieldError[] {
   return [...errors, ...embeddedMetadataErrors(value['metadata'], path)];
 }
 
-/** Nothing says which kind it is: any name that fits into a URL will do, and a namespace may be missing. */
+/** The kind is unknown, so any path segment is a valid name, and the namespace is optional. */
 function embeddedMetadataErrors(metadata: JsonValue | undefined, path: string): FieldError[] {
   const objectMeta = definitionSchema('meta.ObjectMeta');
   if (metadata === undefined || metadata === null || objectMeta === undefined) return [];
@@ -100,7 +100,7 @@ export interface ScalePaths {
   readonly labelSelectorPath: string | undefined;
 }
 
-/** The values that `/scale` reads must be what it can read. */
+/** The values at the scale paths must have the right types. */
 export function scaleErrors(object: JsonObject, paths: ScalePaths, part: 'spec' | 'status'): FieldError[] {
   if (part === 'spec') return replicaErrors(object, paths.specReplicasPath);
   const selector = paths.labelSelectorPath;
@@ -165,7 +165,7 @@ function goTypeOf(value: JsonValue): string {
   return typeof value === 'string' ? 'string' : 'map[string]interface {}';
 }
 
-/** The note that Kubernetes adds when problems keep it from evaluating a schema's CEL rules. */
+/** The note that Kubernetes adds when problems prevent it from evaluating a schema's CEL rules. */
 export function uncheckedRules(errors: readonly FieldError[]): FieldError[] {
   const blocking = new Set([
     'FieldValueNotSupported',

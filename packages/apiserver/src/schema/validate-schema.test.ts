@@ -38,7 +38,7 @@ it.each([
   ['uri', 'http://a/%zz', false],
   ['uri', 'http://a/b', true],
   ['password', '', true],
-])('%s takes "%s": %s', (format, text, expected) => {
+])('%s accepts "%s": %s', (format, text, expected) => {
   expect(valid(text, { type: 'string', format })).toBe(expected);
 });
 
@@ -54,7 +54,7 @@ it.each<[string, SchemaJson[], string[]]>([
     [{ required: ['c'] }, { properties: { e: { items: { minLength: 2 } } } }],
     ['e[0]', 'e[1]'],
   ],
-])('where no alternative fits, %s is explained', (_which, alternatives, paths) => {
+])('where no alternative matches, reports the errors of %s', (_which, alternatives, paths) => {
   for (const combinator of ['anyOf', 'oneOf']) {
     const found = checkSchema({ d: 1, e: ['x', 'y'] }, { type: 'object', [combinator]: alternatives });
     expect(found.slice(1).map(({ path }) => path)).toEqual(paths);

@@ -17,7 +17,7 @@ import { hasFormat, isKnownFormat } from './string-formats.ts';
 /** The part of a CRD's schema that this file reads; `JSONSchemaProps` as JSON. */
 export type SchemaJson = Readonly<Record<string, JsonValue>>;
 
-/** Findings of a run; `path` is the value's place inside the checked value, '' for the whole. */
+/** Collects findings. `path` is the value's path inside the checked value, '' for the whole. */
 type Check = (value: JsonValue, path: string, found: Finding[], old: JsonValue | undefined) => void;
 
 interface Finding {
@@ -28,9 +28,9 @@ interface Finding {
 }
 
 export interface SchemaCheckOptions {
-  /** Where the checked value lies in its object, in Kubernetes notation. @default nowhere: the value is the object */
+  /** The path of the checked value in its object, in Kubernetes notation. @default '': the value is the object */
   readonly at?: string;
-  /** The stored value: a part that didn't change isn't complained about again (ratcheting). */
+  /** The stored value: errors in unchanged parts aren't reported (ratcheting). */
   readonly old?: JsonValue | undefined;
 }
 
@@ -65,9 +65,9 @@ function checkOf(schema: SchemaJson): Check {
 }
 
 function compile(schema: SchemaJson): Check {
-  const asksNull = [typeCheck(schema), ...enumCheck(schema)].filter((check) => check !== undefined);
+  const nullChecks = [typeCheck(schema), ...enumCheck(schema)].filter((check) => check !== undefined);
   const checks = [
-    ...asksNull,
+    ...nullChecks,
     ...combinatorChecks(schema),
     ...stringChecks(schema),
     ...numberChecks(schema),
@@ -76,7 +76,7 @@ function compile(schema: SchemaJson): Check {
   ].filter((check) => check !== undefined);
   return (value, path, found, old) => {
     if (old !== undefined && sameJson(old, value)) return;
-    for (const check of value === null ? asksNull : checks) check(value, path, found, old);
+    for (const check of value === null ? nullChecks : checks) check(value, path, found, old);
   };
 }
 
@@ -101,7 +101,7 @@ function typeCheck(schema: SchemaJson): Check | undefined {
   };
 }
 
-/** go-openapi's order of questions: null, then formats of numbers, then the type itself. */
+/** go-openapi's order of checks: null, then formats of numbers, then the type itself. */
 function typeProblem(
   value: JsonValue,
   types: readonly string[],
@@ -223,7 +223,7 @@ function countChecks(schema: JsonValue | undefined, value: JsonValue): number {
 
 // --- scalars ----------------------------------------------------------------------------------------------------------
 
-/** Length before pattern, and only the first complaint. */
+/** Length before pattern, and only the first error. */
 function stringChecks(schema: SchemaJson): Check[] {
   const maxLength = numberAt(schema, 'maxLength');
   const minLength = numberAt(schema, 'minLength');
@@ -232,7 +232,7 @@ function stringChecks(schema: SchemaJson): Check[] {
   let compiled: CompiledExpression | undefined;
   const fitsPattern = (text: string): boolean => {
     compiled ??= compileExpression(pattern);
-    // a pattern that doesn't compile is the definition's mistake and holds for every text
+    // a pattern that doesn't compile is an error in the CRD, and matches every string
     return !compiled.ok || compiled.expression.test(text);
   };
   return [
@@ -362,7 +362,7 @@ function listChecks(schema: SchemaJson): (Check | undefined)[] {
   ];
 }
 
-/** Only items with keys are known again in the stored list, so that they needn't be complained about once more. */
+/** Only items with keys can be correlated with the stored list, so only they are ratcheted. */
 function itemsCheck(items: SchemaJson, schema: SchemaJson): Check {
   const keys = schema['x-kubernetes-list-type'] === 'map' ? textsAt(schema, 'x-kubernetes-list-map-keys') : [];
   const keyOf = (item: JsonValue): string => canonicalJson(keyFields(item, keys) ?? null);

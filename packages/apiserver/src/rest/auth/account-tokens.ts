@@ -1,6 +1,6 @@
 /**
- * Tokens of service accounts: JWTs that name an account and, if they are bound to one, a Pod, Node or Secret. They end
- * with their time, the account or that object.
+ * Tokens of service accounts: JWTs that name an account and, if they are bound to one, a Pod, Node or Secret. They are
+ * invalid once they expire or the account or that object is deleted.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#bound-service-account-tokens
  */
@@ -17,14 +17,14 @@ export const issuer = 'https://kubernetes.default.svc';
 const algorithm = 'ES256';
 const maxKnown = 1_000;
 
-/** What a token is bound to, by the claim that names it. */
+/** The resources that a token can be bound to, by claim. */
 const boundKinds: Readonly<Record<string, string>> = { pod: 'pods', node: 'nodes', secret: 'secrets' };
 
 export interface TokenRequest {
   readonly account: KubeObject;
   readonly audiences: readonly string[];
   readonly expirationSeconds: number;
-  /** `undefined` for a token that ends with its account. */
+  /** `undefined` for a token that is bound only to its account. */
   readonly boundTo: { readonly claim: string; readonly object: KubeObject } | undefined;
 }
 
@@ -44,7 +44,7 @@ export class AccountTokens {
   readonly #clock: Clock;
   readonly #random: RandomSource;
   #keys: SigningKeys | undefined;
-  /** Claims of tokens whose signature is known to be ours. */
+  /** A cache of the claims of tokens with a verified signature. */
   readonly #verified = new Map<string, JsonObject>();
 
   constructor(store: ObjectStore, clock: Clock, random: RandomSource) {
@@ -69,7 +69,10 @@ export class AccountTokens {
     });
   }
 
-  /** Who has this token; `undefined` unless it is ours, in time, and all that it names still exists. */
+  /**
+   * Authenticates a token; `undefined` unless this server signed it, it hasn't expired, and its account and bound
+   * object exist.
+   */
   owner(token: string): TokenOwner | undefined {
     const claims = this.#verified.get(token) ?? this.#verify(token);
     if (claims === undefined) return undefined;
@@ -96,7 +99,7 @@ export class AccountTokens {
     return { user: { name: textAt(claims, 'sub'), uid, groups, extra }, audiences: claims['aud'] as string[] };
   }
 
-  /** The public key, for those who check tokens by themselves. */
+  /** The JWKS, for clients that verify tokens themselves. */
   keySet(): JsonObject {
     const { publicKey, id } = this.#signingKeys();
     const key = publicKey.export({ format: 'jwk' }) as JsonObject;
@@ -140,7 +143,7 @@ export class AccountTokens {
     return claims;
   }
 
-  /** Made for the first token: most servers never issue one. */
+  /** Generated for the first token: most servers never issue one. */
   #signingKeys(): SigningKeys {
     if (this.#keys === undefined) {
       const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });

@@ -1,4 +1,4 @@
-/** Bearer tokens and client certificates in, a user out. */
+/** Authenticates a request by its bearer token or client certificate. */
 import { type AccountTokens, issuer, type TokenOwner } from './account-tokens.ts';
 import { StatusError } from '../reply/status-error.ts';
 import type { UserInfo } from './user-info.ts';
@@ -28,7 +28,7 @@ export class Authenticator {
     for (const [token, user] of this.#tokens) this.#authorized.set(`Bearer ${token}`, user);
   }
 
-  /** A certificate comes before a token, as in a cluster. @throws StatusError 401 for an unknown token. */
+  /** A certificate takes precedence over a token, as in a cluster. @throws StatusError 401 for an unknown token. */
   authenticate(credentials: Credentials): UserInfo {
     const { authorization, certificate } = credentials;
     if (certificate !== undefined) {
@@ -45,7 +45,7 @@ export class Authenticator {
     return anonymous;
   }
 
-  /** Who has the token, and who else may be shown it. */
+  /** The token's user and audiences. */
   owner(token: string): TokenOwner | undefined {
     const user = this.#tokens.get(token);
     return user === undefined ? this.#accounts.owner(token) : { user, audiences: [issuer] };

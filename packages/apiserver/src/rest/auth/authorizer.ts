@@ -1,6 +1,6 @@
 /**
- * Decides whether a user may do what a request asks. Without roles every authenticated user may do everything; with them,
- * what they allow. On top of both, each user can have rules that deny.
+ * Authorizes requests. Without RBAC every authenticated user may do everything. In both modes, each user can also have
+ * deny rules.
  */
 import type { AccessDecision } from '../../authorization/access-decision.ts';
 import type { AccessRequest } from '../../authorization/policy-rule.ts';
@@ -24,7 +24,7 @@ const noOpinion: AccessDecision = { allowed: false };
 const denied: AccessDecision = { allowed: false, denied: true };
 
 export class Authorizer {
-  /** Absent where every authenticated user may do everything. */
+  /** Undefined when RBAC is off. */
   readonly roles: RoleAuthorizer | undefined;
   readonly #denials = new Map<string, readonly DenyRule[]>();
 
@@ -32,7 +32,7 @@ export class Authorizer {
     this.roles = roles;
   }
 
-  /** Replaces the rules of a user; an empty list lifts them. */
+  /** Replaces the rules of a user; an empty list removes them. */
   setDenials(userName: string, rules: readonly DenyRule[]): void {
     if (rules.length === 0) this.#denials.delete(userName);
     else this.#denials.set(userName, rules);
@@ -42,10 +42,10 @@ export class Authorizer {
     return this.#denials.has(user.name);
   }
 
-  /** @throws StatusError 403 in Kubernetes' words. */
+  /** @throws StatusError 403 in Kubernetes' wording. */
   authorize(user: UserInfo, request: AccessRequest): void {
     const decision = this.decide(user, request);
-    if (!decision.allowed) throw refusal(user, request, decision.reason?.());
+    if (!decision.allowed) throw forbiddenError(user, request, decision.reason?.());
   }
 
   allows(user: UserInfo, request: AccessRequest): boolean {
@@ -77,8 +77,8 @@ function matches(accepted: readonly string[] | undefined, value: string): boolea
   return accepted === undefined || accepted.includes('*') || accepted.includes(value);
 }
 
-/** The answer to a request that isn't allowed. */
-export function refusal(user: UserInfo, request: AccessRequest, reason: string = ''): StatusError {
+/** The 403 for a request that isn't allowed. */
+export function forbiddenError(user: UserInfo, request: AccessRequest, reason: string = ''): StatusError {
   const because = reason === '' ? '' : `: ${reason}`;
   if (!request.isResource) {
     const detail = `User "${user.name}" cannot ${request.verb} path "${request.path}"${because}`;

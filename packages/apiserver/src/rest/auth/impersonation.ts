@@ -1,15 +1,16 @@
 /**
- * Requests on behalf of another user (`kubectl --as`): the headers `Impersonate-User`, `-Group`, `-Uid` and `-Extra-KEY`.
+ * Requests on behalf of another user (`kubectl --as`): the headers `Impersonate-User`, `-Group`, `-Uid` and
+ * `-Extra-KEY`.
  *
- * The verb `impersonate` allows it for all requests. Where roles decide, `impersonate:KIND` does, too, for requests whose
- * own verb is allowed as `impersonate-on:KIND:VERB`.
+ * The verb `impersonate` allows it for all requests. With RBAC, `impersonate:KIND` does, too, for requests whose own
+ * verb is allowed as `impersonate-on:KIND:VERB`.
  * @see https://kubernetes.io/docs/reference/access-authn-authz/user-impersonation/
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { type AccessRequest, resourceAccess } from '../../authorization/policy-rule.ts';
 import { accountGroups, accountOf } from '../../authorization/service-account-user.ts';
 import { badRequest } from '../reply/status-error.ts';
-import { type Authorizer, refusal } from './authorizer.ts';
+import { type Authorizer, forbiddenError } from './authorizer.ts';
 import { anonymous, type UserInfo } from './user-info.ts';
 
 const extraPrefix = 'impersonate-extra-';
@@ -17,40 +18,43 @@ const authentication = 'authentication.k8s.io';
 const nodePrefix = 'system:node:';
 
 /**
- * The user that a request is made as.
- * @throws StatusError 403 when its sender may not impersonate, 400 for parts of a user without a name.
+ * Returns the effective user of a request.
+ * @throws StatusError 403 when the authenticated user may not impersonate, 400 for groups or a uid without a user.
  */
 export function requester(
-  sender: UserInfo,
+  authenticated: UserInfo,
   headers: IncomingHttpHeaders,
   authorizer: Authorizer,
   request: AccessRequest,
 ): UserInfo {
   const { 'impersonate-user': user, 'impersonate-group': group, 'impersonate-uid': uid } = headers;
-  if (user === undefined && group === undefined && uid === undefined) return sender; // nearly every request
+  if (user === undefined && group === undefined && uid === undefined) return authenticated; // nearly every request
   const [name] = valuesOf(user);
   const groups = valuesOf(group);
   if (name === undefined) {
     throw badRequest(`requested ${groups.length > 0 ? 'groups' : 'a uid'} without impersonating a user`);
   }
-  const wanted = { name, groups, uid: valuesOf(uid)[0], extra: extraOf(headers) };
-  const legacy = firstRefused(sender, legacyChecks(wanted), authorizer);
+  const target = { name, groups, uid: valuesOf(uid)[0], extra: extraOf(headers) };
+  const legacy = firstDenied(authenticated, legacyChecks(target), authorizer);
   if (legacy !== undefined) {
-    const constrained = authorizer.roles !== undefined && authorizer.decide(sender, legacy).denied !== true;
-    const refused = constrained ? firstRefused(sender, constrainedChecks(wanted, request), authorizer) : legacy;
-    if (refused !== undefined) throw refusal(sender, refused, authorizer.decide(sender, refused).reason?.());
+    const constrained = authorizer.roles !== undefined && authorizer.decide(authenticated, legacy).denied !== true;
+    const deniedCheck = constrained
+      ? firstDenied(authenticated, constrainedChecks(target, request), authorizer)
+      : legacy;
+    if (deniedCheck !== undefined)
+      throw forbiddenError(authenticated, deniedCheck, authorizer.decide(authenticated, deniedCheck).reason?.());
   }
-  return complete(wanted);
+  return complete(target);
 }
 
-interface WantedUser {
+interface TargetUser {
   readonly name: string;
   readonly groups: readonly string[];
   readonly uid: string | undefined;
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Node joins repeated headers by a comma and a space, and takes each byte of a name for a character. */
+/** Node joins repeated headers by a comma and a space, and decodes header bytes as Latin-1. */
 function valuesOf(header: string | readonly string[] | undefined): readonly string[] {
   return [header ?? []].flat().flatMap((value) => Buffer.from(value, 'latin1').toString('utf8').split(', '));
 }
@@ -71,35 +75,35 @@ function unescaped(key: string): string {
   }
 }
 
-function firstRefused(
-  sender: UserInfo,
+function firstDenied(
+  authenticated: UserInfo,
   checks: readonly AccessRequest[],
   authorizer: Authorizer,
 ): AccessRequest | undefined {
-  return checks.find((check) => !authorizer.allows(sender, check));
+  return checks.find((check) => !authorizer.allows(authenticated, check));
 }
 
-function legacyChecks(wanted: WantedUser): AccessRequest[] {
-  return [userCheck('impersonate', '', wanted.name), ...partChecks('impersonate', '', wanted)];
+function legacyChecks(target: TargetUser): AccessRequest[] {
+  return [userCheck('impersonate', '', target.name), ...partChecks('impersonate', '', target)];
 }
 
-/** Nodes and accounts are kinds of their own, as long as nothing but their name is asked for. */
-function constrainedChecks(wanted: WantedUser, request: AccessRequest): AccessRequest[] {
-  const isPlain = wanted.groups.length === 0 && wanted.uid === undefined && Object.keys(wanted.extra).length === 0;
+/** Nodes and service accounts have verbs of their own, as long as only their name is impersonated. */
+function constrainedChecks(target: TargetUser, request: AccessRequest): AccessRequest[] {
+  const isPlain = target.groups.length === 0 && target.uid === undefined && Object.keys(target.extra).length === 0;
   const kind = !isPlain
     ? 'user-info'
-    : accountOf(wanted.name) !== undefined
+    : accountOf(target.name) !== undefined
       ? 'serviceaccount'
-      : wanted.name.startsWith(nodePrefix)
+      : target.name.startsWith(nodePrefix)
         ? 'arbitrary-node'
         : 'user-info';
   const verb = `impersonate:${kind}`;
   return [
     { ...request, verb: `impersonate-on:${kind}:${request.verb}` },
     kind === 'arbitrary-node'
-      ? resourceAccess(verb, authentication, 'nodes', { name: wanted.name.slice(nodePrefix.length) })
-      : userCheck(verb, authentication, wanted.name),
-    ...partChecks(verb, authentication, wanted),
+      ? resourceAccess(verb, authentication, 'nodes', { name: target.name.slice(nodePrefix.length) })
+      : userCheck(verb, authentication, target.name),
+    ...partChecks(verb, authentication, target),
   ];
 }
 
@@ -110,7 +114,7 @@ function userCheck(verb: string, group: string, name: string): AccessRequest {
     : resourceAccess(verb, group, 'serviceaccounts', account);
 }
 
-function partChecks(verb: string, group: string, { groups, uid, extra }: WantedUser): AccessRequest[] {
+function partChecks(verb: string, group: string, { groups, uid, extra }: TargetUser): AccessRequest[] {
   return [
     ...(uid === undefined ? [] : [resourceAccess(verb, authentication, 'uids', { name: uid })]),
     ...groups.map((name) => resourceAccess(verb, group, 'groups', { name })),
@@ -120,9 +124,10 @@ function partChecks(verb: string, group: string, { groups, uid, extra }: WantedU
   ];
 }
 
-function complete({ name, groups: asked, uid, extra }: WantedUser): UserInfo {
+function complete({ name, groups: requestedGroups, uid, extra }: TargetUser): UserInfo {
   const account = accountOf(name);
-  const given = asked.length === 0 && account !== undefined ? accountGroups(account.namespace) : asked;
+  const given =
+    requestedGroups.length === 0 && account !== undefined ? accountGroups(account.namespace) : requestedGroups;
   const [everyone = ''] = name === anonymous.name ? anonymous.groups : ['system:authenticated'];
   const groups = given.includes(everyone) || given.includes('system:unauthenticated') ? given : [...given, everyone];
   const hasExtra = Object.keys(extra).length > 0;

@@ -1,6 +1,6 @@
 /**
- * Questions about users and their rights (`kubectl auth whoami` and `can-i`, the checks of authorizing proxies): answered from
- * what this server itself goes by, and never stored.
+ * The review APIs (`kubectl auth whoami` and `can-i`, the checks of authorizing proxies). They use this server's
+ * authenticator and authorizer, and are never stored.
  */
 import type { AccessDecision } from '../../authorization/access-decision.ts';
 import type { AccessRequest, PolicyRule } from '../../authorization/policy-rule.ts';
@@ -24,7 +24,7 @@ import type { Authenticator } from './authenticator.ts';
 import type { Authorizer } from './authorizer.ts';
 import type { UserInfo } from './user-info.ts';
 
-/** Questions whose answer keeps nothing of what was asked. */
+/** Reviews whose response has no managedFields. */
 const untracked = new Set(['SelfSubjectReview', 'SelfSubjectRulesReview']);
 
 const groups = new Set(['authentication.k8s.io', 'authorization.k8s.io']);
@@ -44,25 +44,25 @@ export class ReviewHandler {
     return groups.has(group) && verb === 'create' && name === undefined;
   }
 
-  /** @throws StatusError 400 or 422 when the question is incomplete. */
+  /** @throws StatusError 400 or 422 when the review is incomplete. */
   handle(served: ServedResource, request: ApiRequest, format: ReplyFormat): BodyReply {
     const { info, headers, body, user } = request;
     const options = readWriteOptions('create', info.query, headers['user-agent']);
     const object = decodeObject(served, body, headers['content-type'], options, request.warnings);
     const spec = objectAt(object, 'spec');
-    const asked = textAt(objectAt(spec, 'resourceAttributes'), 'namespace');
-    if (served.info.namespaced && asked !== info.namespace)
+    const requested = textAt(objectAt(spec, 'resourceAttributes'), 'namespace');
+    if (served.info.namespaced && requested !== info.namespace)
       throw badRequest(`spec.resourceAttributes.namespace must match namespace: ${info.namespace}`);
     const { manager, dryRun } = options;
-    const { status: _, ...question } = object;
-    const asking = untracked.has(served.info.kind)
-      ? question
-      : trackFields(this.#core, served, undefined, question as KubeObject, { manager, dryRun, subresource: undefined });
-    return valueReply(201, { ...asking, ...this.#answer(served, spec, user) }, format);
+    const { status: _, ...review } = object;
+    const tracked = untracked.has(served.info.kind)
+      ? review
+      : trackFields(this.#core, served, undefined, review as KubeObject, { manager, dryRun, subresource: undefined });
+    return valueReply(201, { ...tracked, ...this.#evaluate(served, spec, user) }, format);
   }
 
-  /** What the answer says beyond the question. */
-  #answer(served: ServedResource, spec: JsonObject, user: UserInfo): JsonObject {
+  /** The fields that the response adds to the review. */
+  #evaluate(served: ServedResource, spec: JsonObject, user: UserInfo): JsonObject {
     switch (served.info.kind) {
       case 'SelfSubjectReview': {
         const metadata = { creationTimestamp: timestamp(this.#core.clock.nowMs()) };
@@ -74,15 +74,15 @@ export class ReviewHandler {
         return { status: this.#reviewToken(token, textsAt(spec, 'audiences')) };
       }
       case 'SelfSubjectAccessReview':
-        checkQuestion(served, spec, []);
-        return { status: statusOf(this.#authorizer.decide(user, questionIn(spec))) };
+        validateAttributes(served, spec, []);
+        return { status: statusOf(this.#authorizer.decide(user, attributesOf(spec))) };
       case 'SubjectAccessReview':
       case 'LocalSubjectAccessReview': {
         const subject = { name: textAt(spec, 'user'), groups: textsAt(spec, 'groups') };
         const unnamed = subject.name === '' && subject.groups.length === 0;
         const detail = 'at least one of user or group must be specified';
-        checkQuestion(served, spec, unnamed ? [invalidValue('spec.user', '', detail)] : []);
-        return { status: statusOf(this.#authorizer.decide(subject, questionIn(spec))) };
+        validateAttributes(served, spec, unnamed ? [invalidValue('spec.user', '', detail)] : []);
+        return { status: statusOf(this.#authorizer.decide(subject, attributesOf(spec))) };
       }
       case 'SelfSubjectRulesReview': {
         const namespace = textAt(spec, 'namespace');
@@ -94,11 +94,11 @@ export class ReviewHandler {
     }
   }
 
-  /** Whether the token is good for one of the audiences; without any, for this server. */
-  #reviewToken(token: string, asked: readonly string[]): JsonObject {
+  /** Whether the token is valid for one of the audiences; without any, for this server. */
+  #reviewToken(token: string, requested: readonly string[]): JsonObject {
     const owner = this.#authenticator.owner(token);
     if (owner === undefined) return { user: {}, error: 'invalid bearer token' };
-    const targets = asked.length === 0 ? [issuer] : asked;
+    const targets = requested.length === 0 ? [issuer] : requested;
     const audiences = owner.audiences.filter((audience) => targets.includes(audience));
     if (audiences.length > 0) return { authenticated: true, user: shown(owner.user), audiences };
     const [has, wants] = [owner.audiences, targets].map((list) => list.map((one) => JSON.stringify(one)).join(' '));
@@ -106,7 +106,7 @@ export class ReviewHandler {
     return { user: {}, error: `[invalid bearer token, ${detail}]` };
   }
 
-  /** All that a user may do in a namespace. Rules that deny have no place in this list, which is incomplete with them. */
+  /** The user's rules in a namespace. The list can't express deny rules, so it's marked incomplete if there are any. */
   #rules(user: UserInfo, namespace: string): JsonObject {
     const { roles } = this.#authorizer;
     const { rules, errors } = roles?.heldRules(user, namespace) ?? { rules: [everything], errors: [] };
@@ -152,8 +152,8 @@ function shown({ name, uid, groups, extra }: UserInfo): JsonObject {
   };
 }
 
-/** @throws StatusError 422 unless exactly one thing is asked about. */
-function checkQuestion({ info }: ServedResource, spec: JsonObject, errors: readonly FieldError[]): void {
+/** @throws StatusError 422 unless exactly one of `resourceAttributes` and `nonResourceAttributes` is set. */
+function validateAttributes({ info }: ServedResource, spec: JsonObject, errors: readonly FieldError[]): void {
   const [resource, path] = [spec['resourceAttributes'], spec['nonResourceAttributes']];
   const all = [...errors];
   if (isJsonObject(resource) && isJsonObject(path)) {
@@ -163,13 +163,13 @@ function checkQuestion({ info }: ServedResource, spec: JsonObject, errors: reado
     const detail = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
     all.unshift(invalidValue('spec.resourceAttributes', null, detail));
   }
-  if (all.length > 0) throw invalid({ group: info.group, kind: '' }, '', all); // Kubernetes has lost the kind by then
+  if (all.length > 0) throw invalid({ group: info.group, kind: '' }, '', all); // Kubernetes reports an empty kind here
 }
 
-/** The request that is asked about. */
-function questionIn({ resourceAttributes: resource, nonResourceAttributes: path }: JsonObject): AccessRequest {
-  const asked = isJsonObject(resource) ? resource : isJsonObject(path) ? path : {};
-  const part = (name: string): string | undefined => textAt(asked, name) || undefined;
+/** The request attributes in a review's spec. */
+function attributesOf({ resourceAttributes: resource, nonResourceAttributes: path }: JsonObject): AccessRequest {
+  const requested = isJsonObject(resource) ? resource : isJsonObject(path) ? path : {};
+  const part = (name: string): string | undefined => textAt(requested, name) || undefined;
   return {
     verb: part('verb') ?? '',
     isResource: isJsonObject(resource),

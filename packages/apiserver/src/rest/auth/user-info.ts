@@ -1,4 +1,4 @@
-/** The user that a request is made by. */
+/** The user that makes a request. */
 export interface UserInfo {
   readonly name: string;
   readonly uid?: string;

@@ -1,4 +1,4 @@
-/** Writes a response body, in full speed or with the defects a test has asked for: cut off, or in slow pieces. */
+/** Writes a response body, at full speed or with an injected fault: truncated, or in slow chunks. */
 import type { ServerResponse } from 'node:http';
 import type { Clock, Timer } from '../../store/clock.ts';
 
@@ -11,20 +11,20 @@ export class BodyWriter {
   readonly #response: ServerResponse;
   readonly #clock: Clock;
   readonly #slow: BodyDefects['slow'];
-  readonly #cut: () => void;
+  readonly #abort: () => void;
   #left: number;
   #queue: Buffer[] = [];
   #queuedBytes = 0;
   #timer: Timer | undefined;
   #ending = false;
 
-  /** `cut` breaks the connection. */
-  constructor(response: ServerResponse, clock: Clock, defects: BodyDefects | undefined, cut: () => void) {
+  /** `abort` breaks the connection. */
+  constructor(response: ServerResponse, clock: Clock, defects: BodyDefects | undefined, abort: () => void) {
     this.#response = response;
     this.#clock = clock;
     this.#slow = defects?.slow;
     this.#left = defects?.truncate ?? Infinity;
-    this.#cut = cut;
+    this.#abort = abort;
   }
 
   unsentBytes(): number {
@@ -46,7 +46,7 @@ export class BodyWriter {
     if (this.#queuedBytes === 0) this.#response.end();
   }
 
-  /** Forgets what is queued; the connection is gone. */
+  /** Drops the queue after the connection has closed. */
   stop(): void {
     this.#timer?.cancel();
     this.#queue = [];
@@ -62,7 +62,7 @@ export class BodyWriter {
     const last = chunk.subarray(0, this.#left);
     this.#left = 0;
     this.stop();
-    this.#response.write(last, () => this.#cut());
+    this.#response.write(last, () => this.#abort());
   }
 
   #schedule(): void {

@@ -20,14 +20,14 @@ const read = (change: Partial<typeof content>): X509Certificate =>
   new X509Certificate(signCertificate({ ...content, ...change }, privateKey));
 
 describe('a certificate, as Node reads it', () => {
-  it('names its owner and its issuer, and is signed', () => {
+  it('has its subject and issuer, and a valid signature', () => {
     const { subject, issuer: signer, ca, keyUsage } = read({});
     expect([subject, signer, ca]).toEqual([`O=système:masters\nO=${'g'.repeat(300)}\nCN=ann`, 'CN=root', false]);
     expect(keyUsage).toEqual(['1.3.6.1.5.5.7.3.2']);
     expect(read({}).verify(publicKey)).toBe(true);
   });
 
-  it('is valid in this century and in the next years', () => {
+  it('encodes validity dates before and after 2050', () => {
     const { validFrom, validTo } = read({});
     expect([validFrom, validTo]).toEqual(['Dec 31 23:59:59 2049 GMT', 'Jan  1 00:00:00 2050 GMT']);
   });
@@ -40,7 +40,7 @@ describe('a certificate, as Node reads it', () => {
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1']);
   });
 
-  it('of an authority signs others, which name its key', () => {
+  it('of a CA verifies the certificates that name its key', () => {
     const identified = (issuerKey: Uint8Array): X509Certificate =>
       read({ extensions: [...keyExtensions('client'), ...keyIdentifiers(content.publicKey, issuerKey)] });
     const identifiers = keyIdentifiers(content.publicKey, content.publicKey);

@@ -1,5 +1,5 @@
 /**
- * Writes certificates for ECDSA keys. Node reads certificates but makes none, and a library for all that they can hold takes
+ * Writes certificates for ECDSA keys. Node reads certificates but can't create them, and a full X.509 library takes
  * longer to load than this server takes to start.
  *
  * @see https://www.rfc-editor.org/rfc/rfc5280#section-4.1
@@ -28,7 +28,7 @@ const version3 = der(0xa0, der(0x02, [2]));
 export function signCertificate(content: CertificateContent, signingKey: KeyObject): string {
   const { issuer, subject, publicKey, notBefore, notAfter, extensions } = content;
   const serial = randomBytes(16);
-  serial[0] = 0x40 | ((serial[0] ?? 0) & 0x3f); // positive, and no shorter than it looks
+  serial[0] = 0x40 | ((serial[0] ?? 0) & 0x3f); // positive, and without a leading zero byte
   const validity = der(sequence, time(notBefore), time(notAfter));
   const signed = der(
     sequence,
@@ -56,18 +56,18 @@ export function distinguishedName(parts: readonly (readonly [type: keyof typeof 
   return der(sequence, ...named);
 }
 
-/** What the key of an authority, or of a server or client, is for. */
+/** The basic constraints and key usages of a CA, server or client certificate. */
 export function keyExtensions(owner: 'authority' | 'server' | 'client'): readonly Der[] {
   const isAuthority = owner === 'authority';
   const constraints = der(sequence, ...(isAuthority ? [yes] : []));
-  const usage = der(0x03, isAuthority ? [1, 0b0000_0110] : [7, 0b1000_0000]); // signs certificates and lists, or handshakes
+  const usage = der(0x03, isAuthority ? [1, 0b0000_0110] : [7, 0b1000_0000]); // keyCertSign and cRLSign, or digitalSignature
   const basic = [extension('2.5.29.19', constraints, true), extension('2.5.29.15', usage, true)];
   if (isAuthority) return basic;
   const purpose = identifier(owner === 'server' ? '1.3.6.1.5.5.7.3.1' : '1.3.6.1.5.5.7.3.2');
   return [...basic, extension('2.5.29.37', der(sequence, purpose))];
 }
 
-/** Names for the keys of a certificate and of its issuer: strict clients, such as those of Python 3.13, ask for them. */
+/** The subject and authority key identifiers, which strict clients such as Python 3.13 require. */
 export function keyIdentifiers(publicKey: Der, issuerKey: Der): readonly Der[] {
   const identify = (key: Der): Der => createHash('sha256').update(key).digest().subarray(0, 20);
   return [
@@ -76,7 +76,7 @@ export function keyIdentifiers(publicKey: Der, issuerKey: Der): readonly Der[] {
   ];
 }
 
-/** The host names and addresses that a server has. */
+/** The subject alternative names of a server. */
 export function alternativeNames(names: readonly string[]): Der {
   const general = names.map((name) =>
     isIP(name) === 0 ? der(0x82, Buffer.from(name)) : der(0x87, addressBytes(name)),
@@ -102,7 +102,7 @@ function identifier(text: string): Der {
   return der(0x06, [first * 40 + second, ...rest.flatMap((part) => base128(part))]);
 }
 
-/** Seven bits a byte; all but the last byte say that more follow. */
+/** Seven bits per byte; the high bit is set in all but the last. */
 function base128(value: number): number[] {
   const bytes = [value & 0x7f];
   for (let left = value >> 7; left > 0; left >>= 7) bytes.unshift((left & 0x7f) | 0x80);

@@ -1,6 +1,6 @@
 /**
- * Makes chosen requests fail: with a status, late, cut off, or dropped. Faults match before authentication, so that
- * storms of 401 and half-sent streams can be tested too. The newest matching fault wins.
+ * Makes chosen requests fail: with a status, delayed, truncated, or dropped. Faults match before authentication, so
+ * that storms of 401 and half-sent streams can be tested too. The newest matching fault wins.
  */
 import { qualified, StatusError } from '../reply/status-error.ts';
 import type { RequestInfo } from '../request-info.ts';
@@ -65,7 +65,7 @@ export class FaultInjector {
     };
   }
 
-  /** The action for one request; counts as a strike. */
+  /** Returns the action for one request, and counts it as a hit. */
   strike(request: RequestInfo): FaultAction | undefined {
     if (this.#faults.length === 0) return undefined;
     const fault = this.#faults.find(({ match, left }) => left > 0 && applies(match, request));
@@ -113,7 +113,7 @@ const reasons: Readonly<Record<number, readonly [reason: string, message: string
   ],
 };
 
-/** The error a fault answers with, if it answers one at all. */
+/** The error response of a fault, if it has one. */
 export function faultError(action: FaultAction): StatusError | undefined {
   const code = action.conflict === true ? 409 : action.status;
   if (code === undefined) return undefined;

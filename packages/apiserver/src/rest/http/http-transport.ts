@@ -1,6 +1,6 @@
 /**
- * One port for HTTP/2 and HTTP/1.1, with TLS and client certificates or in the clear. Reads bodies, asks the handler,
- * writes answers and watch streams.
+ * One port for HTTP/2 and HTTP/1.1, with TLS and client certificates or in plaintext. Reads bodies, calls the handler,
+ * writes responses and watch streams.
  *
  * Not here: what a request means (api-handler), WebSocket upgrades (web-socket-watch).
  */
@@ -27,7 +27,7 @@ import type { KeyPair } from './serving-certificates.ts';
 import { WebSocketWatch } from './web-socket-watch.ts';
 
 export type Request = IncomingMessage | Http2ServerRequest;
-/** Node's HTTP/2 compatibility layer answers through the same methods. */
+/** Node's HTTP/2 compatibility layer has the same methods. */
 export type Response = ServerResponse;
 
 export interface TransportContext {
@@ -42,7 +42,7 @@ export interface TransportContext {
 
 export interface TransportTls {
   readonly serving: KeyPair;
-  /** PEM of the authority whose client certificates are believed. */
+  /** PEM of the CA that is trusted for client certificates. */
   readonly clientCa: string;
 }
 
@@ -59,14 +59,14 @@ interface Exchange {
   readonly arrivedMs: number;
 }
 
-/** Headers that come once for each value. */
+/** Headers that are sent once for each value. */
 const repeated: ReadonlySet<string> = new Set(['warning', 'vary']);
 
 export class HttpTransport {
   readonly #context: TransportContext;
   readonly #server: Server | Http2SecureServer;
   readonly #sockets = new Set<Socket>();
-  /** What priority and fairness would have said; constant per server. */
+  /** The UIDs for the API Priority and Fairness headers; constant per server. */
   readonly #flowSchema: string;
   readonly #priorityLevel: string;
 
@@ -85,7 +85,7 @@ export class HttpTransport {
         this.#record({ info, request, arrivedMs }, user, code);
       });
     });
-    this.#server.on('sessionError', () => undefined); // a broken client is the client's affair
+    this.#server.on('sessionError', () => undefined); // errors of a broken client are ignored
     this.#server.on('tlsClientError', () => undefined);
     this.#server.on('clientError', (_error: Error, socket: Socket) => socket.destroy());
   }
@@ -101,7 +101,7 @@ export class HttpTransport {
     });
   }
 
-  /** Stops listening and breaks every connection. */
+  /** Stops listening and closes every connection. */
   async close(): Promise<void> {
     const closed = new Promise<void>((done) => this.#server.close(() => done()));
     for (const socket of this.#sockets) socket.destroy();
@@ -135,12 +135,12 @@ export class HttpTransport {
       if (size <= maxBodyBytes) chunks.push(chunk);
     });
     request.once('end', () => {
-      if (size > maxBodyBytes) this.#refuseLarge(info, request, response);
+      if (size > maxBodyBytes) this.#rejectTooLarge(info, request, response);
       else begin(chunks.length === 1 ? (chunks[0] ?? noBody) : Buffer.concat(chunks));
     });
   }
 
-  #refuseLarge(info: RequestInfo, request: Request, response: Response): void {
+  #rejectTooLarge(info: RequestInfo, request: Request, response: Response): void {
     const error = new StatusError(
       413,
       'RequestEntityTooLarge',
@@ -149,7 +149,7 @@ export class HttpTransport {
     );
     const arrivedMs = this.#context.clock.nowMs();
     const exchange = { info, request, response, body: noBody, fault: undefined, arrivedMs };
-    this.#answer(exchange, { user: anonymous, reply: statusReply(error, plainFormat) });
+    this.#respond(exchange, { user: anonymous, reply: statusReply(error, plainFormat) });
   }
 
   #begin(exchange: Exchange): void {
@@ -189,10 +189,10 @@ export class HttpTransport {
       breakConnection(request, response);
       return;
     }
-    this.#answer(exchange, handled);
+    this.#respond(exchange, handled);
   }
 
-  #answer(exchange: Exchange, { user, reply }: HandledRequest): void {
+  #respond(exchange: Exchange, { user, reply }: HandledRequest): void {
     if (isGone(exchange)) {
       this.#record(exchange, user.name, 0);
     } else if (reply.type === 'watch') {
@@ -215,7 +215,7 @@ export class HttpTransport {
     if (request.method === 'HEAD' || reply.status === 304) {
       response.end();
     } else if (fault?.truncate === undefined && fault?.slow === undefined) {
-      // Node writes a text and the headers before it in one encoding; warnings are bytes already
+      // Node writes a string body and the headers in one encoding; warnings are bytes already
       response.end(reply.headers === undefined ? body : Buffer.from(body));
     } else {
       const writer = this.#writerFor(exchange);
@@ -256,7 +256,7 @@ export class HttpTransport {
     readonly isQueued?: boolean;
   }): Record<string, string | string[]> {
     const headers: Record<string, string | string[]> = {
-      'audit-id': randomUUID(), // not the seeded source: answers don't shift the uids of objects
+      'audit-id': randomUUID(), // not the seeded source: responses must not shift the uids of objects
       'cache-control': 'no-cache, private',
     };
     if (reply.contentType !== undefined) headers['content-type'] = reply.contentType;
@@ -299,7 +299,7 @@ export class HttpTransport {
   }
 }
 
-/** The client has left before its answer was ready. */
+/** The client has disconnected before its response was ready. */
 function isGone({ request, response }: Exchange): boolean {
   return 'stream' in request ? request.stream.destroyed : response.destroyed;
 }
@@ -337,7 +337,7 @@ function certificateOf(request: Request): Credentials['certificate'] {
   return { commonName: [subject.CN].flat()[0] ?? '', organizations };
 }
 
-/** HTTP/1.1 loses the connection, HTTP/2 the stream. */
+/** Closes the connection for HTTP/1.1, and the stream for HTTP/2. */
 function breakConnection(request: Request, response: Response): void {
   if ('stream' in request) request.stream.close(2);
   else response.destroy();

@@ -1,8 +1,8 @@
-/** Reads what a PKCS #10 request asks for. Loaded for the first such request, because its library is large. */
+/** Parses a PKCS #10 request. Loaded for the first such request, because its library is large. */
 import 'reflect-metadata';
 import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension } from '@peculiar/x509';
 
-/** Parts of the certificate to be, in DER. */
+/** The requested parts of the certificate, in DER. */
 export interface WantedCertificate {
   readonly subject: Uint8Array;
   readonly publicKey: Uint8Array;

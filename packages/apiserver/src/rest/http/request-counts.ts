@@ -1,4 +1,4 @@
-/** How many requests a server has answered, by what they asked for and how they ended. */
+/** Counts handled requests by verb, resource and status code. */
 import type { RequestInfo } from '../request-info.ts';
 
 export interface RequestCount {
@@ -7,7 +7,7 @@ export interface RequestCount {
   count: number;
 }
 
-/** Clients may ask for any path: what comes beyond this many kinds of requests isn't counted. */
+/** Clients may request any path, so label sets beyond this number aren't counted. */
 const maxKinds = 1_000;
 
 export class RequestCounts {

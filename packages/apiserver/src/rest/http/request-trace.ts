@@ -5,7 +5,7 @@ export interface TracedRequest {
   /** The query string with its question mark, or ''. */
   readonly query: string;
   readonly verb: string;
-  /** `deployments.apps`; '' for what isn't a resource. */
+  /** `deployments.apps`; '' for non-resource requests. */
   readonly resource: string;
   readonly namespace: string | undefined;
   readonly name: string | undefined;

@@ -1,4 +1,4 @@
-/** A throw-away certificate authority with a serving certificate, and client certificates on request. */
+/** An ephemeral CA with a serving certificate, and client certificates on request. */
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import {
@@ -32,7 +32,7 @@ export interface CertificateAuthority {
   issueServing(host: string): Promise<KeyPair>;
   /** A certificate that authenticates as `name` in `groups`. */
   issueClient(name: string, groups: readonly string[]): Promise<KeyPair>;
-  /** Signs what a CertificateSigningRequest asks for; without it, the server signs none. */
+  /** Issues the certificate for a CertificateSigningRequest; without it, the server signs none. */
   signRequest?(request: SigningRequest): Promise<string>;
 }
 

@@ -8,7 +8,7 @@ import type { Credentials } from '../auth/authenticator.ts';
 import type { BodyReply, WatchReply } from '../reply/api-reply.ts';
 import { parseRequest, type RequestInfo } from '../request-info.ts';
 
-/** Browsers can't set headers on a WebSocket, so Kubernetes takes the token as a subprotocol. */
+/** Browsers can't set headers on a WebSocket, so Kubernetes accepts the token as a subprotocol. */
 const tokenProtocol = 'base64url.bearer.authorization.k8s.io.';
 const maxMessageBytes = 64 * 1024;
 
@@ -29,7 +29,7 @@ export class WebSocketWatch {
     this.#watches = watches;
   }
 
-  /** Answers an upgrade request: opens the stream of a watch, refuses everything else in plain HTTP. */
+  /** Handles an upgrade request: opens the stream of a watch, rejects everything else in plain HTTP. */
   async upgrade(
     request: IncomingMessage,
     socket: Socket,
@@ -43,7 +43,7 @@ export class WebSocketWatch {
     const headers = { ...request.headers, ...(authorization === undefined ? {} : { authorization }) };
     const { user, reply } = await this.#handler.handle({ info, headers, body: Buffer.alloc(0), certificate });
     if (reply.type === 'body') {
-      refuse(socket, reply);
+      rejectUpgrade(socket, reply);
       return { info, user: user.name, code: reply.status };
     }
     server.handleUpgrade(request, socket, head, (webSocket) => this.#stream(webSocket, reply, info));
@@ -69,7 +69,7 @@ export class WebSocketWatch {
   }
 }
 
-/** Few clients ask for WebSockets: their library is loaded for the first one. */
+/** Few clients use WebSockets: their library is loaded for the first one. */
 async function startServer(): Promise<WebSocketServer> {
   const { WebSocketServer: Server } = await import('ws');
   return new Server({
@@ -85,7 +85,7 @@ function tokenOf({ headers }: IncomingMessage): string | undefined {
   return encoded === undefined ? undefined : `Bearer ${Buffer.from(encoded, 'base64url').toString()}`;
 }
 
-function refuse(socket: Socket, reply: BodyReply): void {
+function rejectUpgrade(socket: Socket, reply: BodyReply): void {
   const body = Buffer.from(reply.body);
   socket.end(
     `HTTP/1.1 ${reply.status} \r\ncontent-type: ${reply.contentType ?? 'text/plain'}\r\ncontent-length: ${body.length}\r\nconnection: close\r\n\r\n${body.toString()}`,

@@ -3,7 +3,7 @@ import { describeJsonError } from '../../codec/describe-json-error.ts';
 import { badRequest } from '../reply/status-error.ts';
 
 export interface ContinueToken {
-  /** The revision that all pages show; -1 stands for the current one. */
+  /** The revision that all pages show; -1 means the current one. */
   readonly revision: number;
   /** The first key that may be on the next page, relative to the listed namespace. */
   readonly start: string;
@@ -14,28 +14,28 @@ export function encodeContinue(revision: number, start: string): string {
   return Buffer.from(json).toString('base64url');
 }
 
-/** @throws StatusError 400 for what isn't a token of ours. */
+/** @throws StatusError 400 for a malformed token. */
 export function decodeContinue(token: string): ContinueToken {
-  if (!/^[\w-]+$/.test(token)) throw refuse('illegal base64 data at input byte 0');
+  if (!/^[\w-]+$/.test(token)) throw invalidToken('illegal base64 data at input byte 0');
   const text = Buffer.from(token, 'base64url').toString('latin1');
   let parsed: { v?: unknown; rv?: unknown; start?: unknown };
   try {
     parsed = JSON.parse(text) as typeof parsed;
   } catch {
-    throw refuse(describeJsonError(text));
+    throw invalidToken(describeJsonError(text));
   }
   if (parsed?.v !== 'meta.k8s.io/v1')
-    throw refuse(`server does not recognize this encoded version "${JSON.stringify(parsed?.v)}"`);
+    throw invalidToken(`server does not recognize this encoded version "${JSON.stringify(parsed?.v)}"`);
   if (typeof parsed.rv !== 'number' || parsed.rv === 0) {
-    throw refuse('incorrect encoded start resourceVersion (version meta.k8s.io/v1)');
+    throw invalidToken('incorrect encoded start resourceVersion (version meta.k8s.io/v1)');
   }
   if (typeof parsed.start !== 'string' || parsed.start === '') {
-    throw refuse('encoded start key missing from continue token (version meta.k8s.io/v1)');
+    throw invalidToken('encoded start key missing from continue token (version meta.k8s.io/v1)');
   }
   const start = Buffer.from(parsed.start, 'latin1').toString('utf8');
   return { revision: parsed.rv, start: start.startsWith('/') ? start.slice(1) : start };
 }
 
-function refuse(detail: string): Error {
+function invalidToken(detail: string): Error {
   return badRequest(`invalid continue token: continue key is not valid: ${detail}`);
 }

@@ -1,6 +1,6 @@
 /**
- * What the server tells about itself: `/metrics` and `/metrics/slis` to Prometheus, under the names that a kube-apiserver
- * uses, `/statusz` and `/flagz` to people.
+ * Diagnostic endpoints: `/metrics` and `/metrics/slis` for Prometheus, under the names that a kube-apiserver uses,
+ * `/statusz` and `/flagz` for people.
  */
 import type { Clock } from '../../store/clock.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';
@@ -16,7 +16,7 @@ export interface Diagnostics {
   readonly requests: RequestCounts;
   readonly startedMs: number;
   readonly clock: Clock;
-  /** What the server was started with, without secrets. */
+  /** The server's options, without secrets. */
   readonly flags: Readonly<Record<string, string | number | boolean>>;
 }
 

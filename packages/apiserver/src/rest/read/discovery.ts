@@ -1,4 +1,4 @@
-/** What is served, in the legacy and the aggregated form; computed anew only after the registry has changed. */
+/** API discovery, in the legacy and the aggregated form. It's recomputed only after the registry has changed. */
 import { createHash } from 'node:crypto';
 import { compareVersionPriority } from '../../schema/kube-version.ts';
 import type { ResourceInfo, SubresourceInfo } from '../../schema/resource-info.ts';
@@ -51,7 +51,7 @@ export class Discovery {
     });
   }
 
-  /** All groups (or the core one) with all resources in one answer, apidiscovery.k8s.io/v2 or v2beta1. */
+  /** All groups (or the core one) with all resources in one response, apidiscovery.k8s.io/v2 or v2beta1. */
   aggregated(core: boolean, apiVersion: 'v2' | 'v2beta1'): EncodedDiscovery {
     return this.#cached(`aggregated ${core} ${apiVersion}`, () => ({
       kind: 'APIGroupDiscoveryList',
@@ -92,7 +92,7 @@ export class Discovery {
     return groups;
   }
 
-  /** What isn't served is not remembered: clients may ask for any name. */
+  /** Misses aren't cached, because clients may request any name. */
   #cached<Found extends JsonObject | undefined>(
     key: string,
     build: () => Found,
@@ -170,7 +170,7 @@ function namesOf(info: ResourceInfo): JsonObject {
   };
 }
 
-/** kube-apiserver still stores these kinds in a beta version; the hash says so. */
+/** kube-apiserver still stores these kinds in a beta version; the hash reflects that. */
 const betaStorage = new Set([
   'customresourcedefinitions.apiextensions.k8s.io',
   'mutatingadmissionpolicies.admissionregistration.k8s.io',

@@ -1,4 +1,4 @@
-/** Field selectors: a fixed set of fields per kind, compared as text. `metadata.name=a,status.phase!=Failed`. */
+/** Field selectors: a fixed set of fields per kind, compared as strings. `metadata.name=a,status.phase!=Failed`. */
 import type { KubeObject } from '../../store/kube-object.ts';
 import { textOf, valueAt } from '../../store/read-member.ts';
 import { badRequest } from '../reply/status-error.ts';
@@ -66,7 +66,7 @@ export interface SelectableResource {
   readonly selectableFields: readonly string[];
 }
 
-/** @throws StatusError 400 for a selector that can't be read or a field the kind doesn't offer. */
+/** @throws StatusError 400 for a selector that can't be parsed or a field that the kind doesn't support. */
 export function parseFieldSelector(text: string, resource: SelectableResource): FieldSelector {
   const requirements = splitTerms(text).map((term) => parseTerm(term));
   for (const { field } of requirements) checkField(field, resource);
@@ -98,7 +98,7 @@ function checkField(field: string, resource: SelectableResource): void {
   throw badRequest(`"${field}" is not a known field selector: only "metadata.name", "metadata.namespace"`);
 }
 
-/** What some fields are when an object doesn't have them. */
+/** The values of some fields when they are absent. */
 const absentTexts: Readonly<Record<string, string>> = {
   'spec.hostNetwork': 'false',
   'spec.unschedulable': 'false',

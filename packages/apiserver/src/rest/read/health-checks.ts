@@ -1,6 +1,6 @@
 /**
- * `/livez`, `/readyz` and `/healthz`, with the checks that clients of a kube-apiserver may wait for one by one. This server
- * has all of its start behind it once it answers, so there is nothing left to wait for.
+ * `/livez`, `/readyz` and `/healthz`, with the checks that clients of a kube-apiserver may wait for one by one. This
+ * server has finished starting once it serves requests, so there is nothing left to wait for.
  */
 import { type BodyReply, pageNotFound, textReply } from '../reply/api-reply.ts';
 

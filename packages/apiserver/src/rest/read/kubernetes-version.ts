@@ -1,4 +1,4 @@
-/** The version of Kubernetes that this server behaves like, as `/version` tells it. */
+/** The version of Kubernetes that this server behaves like, as `/version` reports it. */
 export const kubernetesVersion = {
   major: '1',
   minor: '36',

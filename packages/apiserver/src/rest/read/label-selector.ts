@@ -5,7 +5,7 @@ import { badRequest } from '../reply/status-error.ts';
 
 export type LabelSelector = (labels: Readonly<Record<string, string>> | undefined) => boolean;
 
-/** @throws StatusError 400 in the words of Kubernetes' parser. */
+/** @throws StatusError 400 in the wording of Kubernetes' parser. */
 export function parseLabelSelector(text: string): LabelSelector {
   try {
     const requirements = parseLabelRequirements(text);

@@ -25,7 +25,7 @@ export interface Page {
 
 export function handleList(core: ApiCore, served: ServedResource, request: ApiRequest, format: ReplyFormat): BodyReply {
   const options = readListOptions(request.info.query, false);
-  served.conversion?.watched.start(); // a watch will begin where this list ends
+  served.conversion?.watched.start(); // a watch will start at this list's resourceVersion
   const page = readPage(core, served, request.info.namespace, options);
   return pageReply(served, page, format);
 }
@@ -41,7 +41,7 @@ export function pageReply(served: ServedResource, page: Page, format: ReplyForma
       kind: 'PartialObjectMetadataList',
       apiVersion: 'meta.k8s.io/v1',
       metadata: listMetadata(page),
-      items: items.length === 0 ? null : items, // as Go writes a list that nothing was added to
+      items: items.length === 0 ? null : items, // as Go encodes a nil slice
     };
     return valueReply(200, list, format);
   }
@@ -52,7 +52,7 @@ export function pageReply(served: ServedResource, page: Page, format: ReplyForma
   return valueReply(200, JSON.parse(encodePage(served, page)) as JsonObject, format);
 }
 
-/** Label and field selector together; `undefined` when everything is asked for. */
+/** Label and field selector together; `undefined` when there is neither. */
 export function selectorOf(
   served: ServedResource,
   { labelSelector, fieldSelector }: ListOptions,
@@ -107,7 +107,7 @@ export function readPage(
   };
 }
 
-/** A webhook converts many objects at once faster than one after another. */
+/** Starts the webhook conversions concurrently, which is faster than one after another. */
 function convertAhead({ steps }: ApiCore, served: ServedResource, entries: readonly StoreEntry[]): void {
   if (served.conversion !== undefined) steps.askAhead(entries, ({ object }) => inServedVersion(served, object));
 }

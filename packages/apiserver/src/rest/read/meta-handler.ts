@@ -120,7 +120,7 @@ function swagger(openApi: OpenApiCatalog, { headers }: ApiRequest): BodyReply {
   return { type: 'body', status: 200, contentType: 'application/json', body: openApi.swagger(), headers: vary };
 }
 
-/** What `GET /` lists. */
+/** The paths that `GET /` lists. */
 function rootPaths(registry: ResourceRegistry): string[] {
   const paths = new Set([
     '/.well-known/openid-configuration',

@@ -38,7 +38,7 @@ describe('label selectors', () => {
     ['a in (b,-c,d)', 'values[0][a]: Invalid value: "-c": a valid label must be an empty string or consist of'],
     ['n>x', "values[0]: Invalid value: \"x\": for 'Gt', 'Lt' operators, the value must be an integer"],
     ['a,', "found '', expected: identifier after ','"],
-  ])('refuses %s', (text, message) => {
+  ])('rejects %s', (text, message) => {
     expect(() => parseLabelSelector(text)).toThrow(message);
   });
 });
@@ -68,7 +68,7 @@ describe('field selectors', () => {
     expect(parseFieldSelector(text, pods)(pod)).toBe(matches);
   });
 
-  it('knows the fields a custom resource declares', () => {
+  it('supports the selectable fields of a custom resource', () => {
     const widgets = {
       qualifiedName: 'widgets.e.com',
       namespaced: true,
@@ -80,7 +80,7 @@ describe('field selectors', () => {
     expect(() => parseFieldSelector('spec.size=1', widgets)).toThrow('field label not supported: spec.size');
   });
 
-  it('refuses a term without operator', () => {
+  it('rejects a term without operator', () => {
     expect(() => parseFieldSelector('zzz', pods)).toThrow("invalid selector: 'zzz'; can't understand 'zzz'");
   });
 });

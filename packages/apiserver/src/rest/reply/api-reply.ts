@@ -1,4 +1,4 @@
-/** What a handler answers, before a transport sends it. */
+/** A request, and the reply that a handler returns for a transport to send. */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { WatchStart, WatchSubject } from '../../watch/watch-hub.ts';
 import type { UserInfo } from '../auth/user-info.ts';
@@ -10,7 +10,7 @@ export interface ApiRequest {
   readonly user: UserInfo;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
-  /** Texts for Warning headers of the answer, be it an error: each stage of a request adds its own. */
+  /** The Warning headers of the response, also of an error. Each stage of a request adds its own. */
   readonly warnings: string[];
 }
 
@@ -21,9 +21,9 @@ export interface BodyReply {
   readonly status: number;
   readonly contentType: string | undefined;
   readonly body: string | Buffer;
-  /** Beyond the ones every answer has. */
+  /** In addition to the headers of every response. */
   readonly headers?: readonly (readonly [name: string, value: string])[];
-  /** Whether the request had to wait for its turn, so that headers name its flow. @default true */
+  /** Whether the request passed API Priority and Fairness, whose headers it then gets. @default true */
   readonly isQueued?: boolean;
 }
 
@@ -49,7 +49,7 @@ export function pageNotFound(): BodyReply {
   return textReply(404, '404 page not found\n');
 }
 
-/** The reply with one Warning header per text, which kubectl prints. */
+/** The reply with one Warning header per warning, which kubectl prints. */
 export function withWarnings<Reply extends ApiReply>(reply: Reply, warnings: readonly string[]): Reply {
   if (warnings.length === 0) return reply;
   return { ...reply, headers: [...(reply.headers ?? []), ...warningHeaders(warnings)] };

@@ -1,4 +1,4 @@
-/** Objects, lists and Status answers in the representation that was asked for. */
+/** Encodes objects, lists and Status responses in the negotiated representation. */
 import { encodeProtobuf } from '../../codec/encode-protobuf.ts';
 import { encodeYaml } from '../../codec/encode-yaml.ts';
 import { partialObject } from '../../projection/partial-object.ts';
@@ -13,7 +13,7 @@ import { tableOf, type TableRequest } from './table-view.ts';
 
 export interface ReplyFormat {
   readonly representation: Representation;
-  /** How tables are made, should one be asked for. */
+  /** The options for a Table response. */
   readonly table: TableRequest;
 }
 
@@ -39,7 +39,7 @@ function encode(value: JsonValue, format: Representation['format']): string | Bu
   }
 }
 
-/** The answer to a request that has created nothing that could be shown. */
+/** The response to a POST that creates no object. */
 export function successReply(format: ReplyFormat): BodyReply {
   return valueReply(201, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, format);
 }

@@ -1,11 +1,11 @@
-/** Which representation a client asks for: JSON, YAML or protobuf, plain or as Table or PartialObjectMetadata. */
+/** Content negotiation: JSON, YAML or protobuf, plain or as Table or PartialObjectMetadata. */
 import { protobufType } from '../../codec/decode-body.ts';
 import { StatusError } from './status-error.ts';
 
 export interface Representation {
   readonly format: 'json' | 'yaml' | 'protobuf';
   readonly as: 'object' | 'Table' | 'PartialObjectMetadata';
-  /** The content type of the answer. */
+  /** The content type of the response. */
   readonly contentType: string;
 }
 
@@ -16,19 +16,19 @@ const readable = 'application/json, application/yaml, application/vnd.kubernetes
 const watchable = 'application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch';
 
 /**
- * The first acceptable representation of an Accept header. Protobuf is the last resort: JSON is ready, and clients that prefer
- * protobuf read both.
- * @param hasMessage Whether what is asked for exists in protobuf: not so for watches and custom resources.
+ * The first acceptable representation of an Accept header. Protobuf is the last resort: the JSON is already encoded,
+ * and clients that prefer protobuf read both.
+ * @param hasMessage Whether the resource has a protobuf encoding: false for watches and custom resources.
  * @throws StatusError 406 when nothing fits.
  */
-export function negotiate(accept: string | undefined, forWatch: boolean, hasMessage: () => boolean): Representation {
+export function negotiate(accept: string | undefined, forWatch: boolean, hasProtobuf: () => boolean): Representation {
   if (accept === undefined || accept === '' || accept === 'application/json' || accept === '*/*') return plainJson;
   const clauses = accept.split(',');
   for (const clause of clauses) {
     const found = readClause(clause, forWatch);
     if (found !== undefined) return found;
   }
-  if (!forWatch && clauses.some((clause) => clause.trim() === protobufType) && hasMessage()) return protobuf;
+  if (!forWatch && clauses.some((clause) => clause.trim() === protobufType) && hasProtobuf()) return protobuf;
   const available = forWatch ? `${readable}, ${watchable}` : readable;
   throw new StatusError(406, 'NotAcceptable', `406: Not Acceptable\n\nAvailable representations: ${available}`, {});
 }

@@ -1,6 +1,6 @@
 /**
- * The errors a client can see, as Kubernetes `Status` objects. The texts are contract: clients and people match them.
- * Texts that only one operation uses stay with that operation.
+ * The errors a client can see, as Kubernetes `Status` objects. The messages are part of the API: clients and people
+ * match them. Messages that only one operation uses stay with that operation.
  */
 import type { FieldError } from '../../schema/field-error.ts';
 import type { JsonValue } from '../../schema/schema-node.ts';
@@ -21,7 +21,7 @@ export interface StatusDetails {
   readonly retryAfterSeconds?: number | undefined;
 }
 
-/** Thrown wherever a request must end in an error answer; the transport turns it into HTTP. */
+/** Thrown wherever a request must fail; the transport turns it into HTTP. */
 export class StatusError extends Error {
   readonly code: number;
   readonly reason: string | undefined;
@@ -50,7 +50,7 @@ export class StatusError extends Error {
   }
 }
 
-/** What a resource is called in messages: `deployments.apps`, with its parts for `details`. */
+/** The name of a resource in messages: `deployments.apps`, with its parts for `details`. */
 export interface ResourceName {
   readonly group: string;
   readonly plural: string;
@@ -114,12 +114,12 @@ export function wrongNamespace(): StatusError {
   return badRequest('the namespace of the provided object does not match the namespace sent on the request');
 }
 
-/** An error of the server's own making: code 500 and no reason, as kube-apiserver wraps plain Go errors. */
+/** An internal error: code 500 and no reason, as kube-apiserver wraps plain Go errors. */
 export function internalError(message: string): StatusError {
   return new StatusError(500, undefined, message);
 }
 
-/** What the server can't do, through no fault of the request. */
+/** A 500 with the reason `InternalError`: a failure that the request didn't cause. */
 export function internalFailure(reason: string): StatusError {
   return new StatusError(500, 'InternalError', `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
 }
@@ -159,7 +159,7 @@ export function tooLargeRevision(asked: number, current: number): StatusError {
   });
 }
 
-/** A body of three megabytes may hold a million mistakes, and the answer would outgrow what a string can. */
+/** A 3 MB body may have a million errors, and the response would exceed the maximum length of a string. */
 const shownErrors = 1_000;
 
 export function invalid(
@@ -212,7 +212,7 @@ const titles: Record<FieldError['type'], string> = {
   InternalError: 'Internal error',
 };
 
-/** Go escapes `<`, `>` and `&` in the JSON of structures, but not in quoted text. */
+/** Go escapes `<`, `>` and `&` in the JSON of structs, but not in quoted strings. */
 function showValue(value: JsonValue | undefined): string {
   if (value === undefined) return 'null';
   const text = JSON.stringify(value);

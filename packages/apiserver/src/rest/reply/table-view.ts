@@ -1,4 +1,4 @@
-/** Tables of served resources: which printer, and how much of each object comes along. */
+/** Tables of served resources: which printer, and how much of each object is included. */
 import { kindPrinter } from '../../projection/kind-printers.ts';
 import { customPrinter, renderTable, type TablePrinter } from '../../projection/table.ts';
 import type { KubeObject, JsonObject } from '../../store/kube-object.ts';

@@ -1,13 +1,13 @@
 /**
- * Metrics of autoscalers in the flat form that autoscaling/v1 keeps in annotations (`targetAverageValue`), and in the nested
- * form of v2 (`target.averageValue`). Statuses say `current` where specifications say `target`.
+ * Metrics of autoscalers in the flat form that autoscaling/v1 keeps in annotations (`targetAverageValue`), and in the
+ * nested form of v2 (`target.averageValue`). The status uses `current` where the spec uses `target`.
  */
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import { objectAt } from '../../store/read-member.ts';
 
 export type MetricSide = 'target' | 'current';
 
-/** Where the flat form of each source keeps what the nested form has at a path. */
+/** Maps each field of the flat form to its path in the nested form. */
 function fieldsOf(source: string, side: MetricSide): readonly (readonly [flat: string, ...nested: string[]])[] {
   const selector = source === 'external' ? 'metricSelector' : 'selector';
   const metric = [['metricName', 'metric', 'name'] as const, [selector, 'metric', 'selector'] as const];
@@ -74,7 +74,7 @@ export function nestedMetric(metric: JsonObject, side: MetricSide): JsonObject {
   });
 }
 
-/** The flat form doesn't name the type: it follows from which values are there. */
+/** The flat form doesn't name the type: it follows from which values are set. */
 function targetType(source: string, target: JsonObject): string {
   if ('averageUtilization' in target) return 'Utilization';
   return 'averageValue' in target && (source === 'object' || !('value' in target)) ? 'AverageValue' : 'Value';

@@ -1,6 +1,6 @@
 /**
- * HorizontalPodAutoscalers are stored as autoscaling/v2. v1 has one field for the CPU utilisation; everything else that it
- * can't say goes into annotations, so that a write through v1 loses nothing.
+ * HorizontalPodAutoscalers are stored as autoscaling/v2. v1 has one field for the CPU utilisation; everything else that
+ * it can't express goes into annotations, so that a write through v1 loses nothing.
  */
 import type { JsonValue } from '../../schema/schema-node.ts';
 import { isJsonObject, type JsonObject, type KubeObject, type ObjectMeta } from '../../store/kube-object.ts';
@@ -47,12 +47,12 @@ export const autoscalerView: ObjectView = {
     const { metadata } = served as KubeObject;
     const { targetCPUUtilizationPercentage: target, ...spec } = objectAt(served, 'spec');
     const { currentCPUUtilizationPercentage: current, ...status } = objectAt(served, 'status');
-    const said = (key: string): JsonValue | undefined => parsed(metadata.annotations?.[key]);
-    const listed = (key: string): JsonObject[] => objectsAt({ [key]: said(key) ?? [] }, key);
+    const annotated = (key: string): JsonValue | undefined => parsed(metadata.annotations?.[key]);
+    const listed = (key: string): JsonObject[] => objectsAt({ [key]: annotated(key) ?? [] }, key);
     const others = listed(metricsKey).map((metric) => nestedMetric(metric, 'target'));
     const utilisation = target ?? (others.length === 0 ? 80 : undefined);
     const cpu = utilisation === undefined ? [] : [cpuMetric('target', { type: 'Utilization' }, utilisation)];
-    const behavior = said(behaviorKey);
+    const behavior = annotated(behaviorKey);
     const currentMetrics = listed(currentMetricsKey).map((metric) => nestedMetric(metric, 'current'));
     const currentCpu = current === undefined ? [] : [cpuMetric('current', {}, current)];
     const conditions = listed(conditionsKey);
@@ -95,7 +95,7 @@ function withAnnotations(metadata: ObjectMeta, values: Readonly<Record<string, J
 
 const roundTripKeys = new Set([metricsKey, behaviorKey, currentMetricsKey, conditionsKey]);
 
-/** Kubernetes ignores an annotation that it can't read. */
+/** Kubernetes ignores an annotation that it can't parse. */
 function parsed(text: string | undefined): JsonValue | undefined {
   try {
     return text === undefined ? undefined : (JSON.parse(text) as JsonValue);

@@ -20,7 +20,7 @@ const names = [
   ['count', 'deprecatedCount'],
 ] as const;
 
-/** core/v1 always shows these, be they empty. */
+/** core/v1 always includes these, even when they are empty. */
 const alwaysShown = new Set(['reportingComponent', 'reportingInstance']);
 
 export const eventView: ObjectView = {

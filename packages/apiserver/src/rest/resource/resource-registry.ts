@@ -1,6 +1,6 @@
 /**
- * Which resources are served right now: the built-in kinds, and those of established CustomResourceDefinitions.
- * Discovery and OpenAPI recompute when `generation` has changed.
+ * The resources that are served: the built-in kinds, and those of established CustomResourceDefinitions. Discovery and
+ * OpenAPI recompute when `generation` has changed.
  */
 import type { ResourceInfo } from '../../schema/resource-info.ts';
 import type { ServedResource } from './served-resource.ts';
@@ -37,7 +37,7 @@ export class ResourceRegistry {
     return this.#byName.get(qualifiedName);
   }
 
-  /** A resource that is always there. */
+  /** A built-in resource, which is always served. */
   builtin(qualifiedName: string): ServedResource {
     const served = this.#byName.get(qualifiedName);
     if (served === undefined) throw new TypeError(`${qualifiedName} is not a built-in resource`);

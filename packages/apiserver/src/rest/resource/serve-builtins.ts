@@ -16,7 +16,7 @@ interface SharedStorage {
   readonly view: ObjectView | undefined;
 }
 
-/** Resources that several versions or groups show, by group-version and plural. */
+/** Resources that several versions or groups share, by group-version and plural. */
 const sharedStorage: Readonly<Record<string, SharedStorage>> = {
   'events.k8s.io/v1 events': { collection: 'events', storageVersion: 'v1', view: eventView },
   'autoscaling/v1 horizontalpodautoscalers': {

@@ -8,7 +8,7 @@ import { type ReplyFormat, successReply } from '../reply/encode-reply.ts';
 import { conflict, internalError, otherUid, staleObject } from '../reply/status-error.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 import { existing } from '../resource/served-resource.ts';
-import { admitPart } from './admit-part.ts';
+import { admitSubresource } from './admit-subresource.ts';
 import { decodeNamed, shapeObject } from '../write/decode-object.ts';
 import { readWriteOptions } from '../write/write-options.ts';
 
@@ -22,15 +22,15 @@ export function handleBinding(
   const { info, headers } = request;
   const name = info.name ?? '';
   const options = readWriteOptions('create', info.query, headers['user-agent']);
-  const binding = admitPart(core, served, request, decodeNamed(request, 'Binding'), options);
+  const binding = admitSubresource(core, served, request, decodeNamed(request, 'Binding'), options);
   const metadata = objectAt(binding, 'metadata');
   const node = textAt(objectAt(binding, 'target'), 'name');
   if (node === '') throw internalError('target.name: Required value');
   const current = existing(served, info.namespace, name);
   const pod = current.object;
   checkPreconditions(served, pod, metadata);
-  const refusal = refusalOf(pod);
-  if (refusal !== undefined) throw conflict({ group: '', plural: 'pods/binding' }, name, refusal);
+  const reason = unbindableReason(pod);
+  if (reason !== undefined) throw conflict({ group: '', plural: 'pods/binding' }, name, reason);
   const bound = bindPod(pod, node, objectAt(metadata, 'annotations'), timestamp(core.clock.nowMs()));
   if (!options.dryRun) served.collection.update(current, shapeObject(served, bound, undefined, options));
   return successReply(format);
@@ -43,7 +43,7 @@ function checkPreconditions(served: ServedResource, { metadata }: KubeObject, gi
 }
 
 /** Why the pod can't be assigned now. */
-function refusalOf(pod: KubeObject): string | undefined {
+function unbindableReason(pod: KubeObject): string | undefined {
   const { name = '', deletionTimestamp } = pod.metadata;
   const spec = objectAt(pod, 'spec');
   const node = textAt(spec, 'nodeName');
@@ -52,7 +52,7 @@ function refusalOf(pod: KubeObject): string | undefined {
   return objectsAt(spec, 'schedulingGates').length > 0 ? `pod ${name} has non-empty .spec.schedulingGates` : undefined;
 }
 
-/** The pod with its node, and the condition that says so. */
+/** The pod with its node, and the PodScheduled condition. */
 export function bindPod(pod: KubeObject, nodeName: string, annotations: JsonObject, now: string): KubeObject {
   const status = objectAt(pod, 'status');
   const scheduled = { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: now };

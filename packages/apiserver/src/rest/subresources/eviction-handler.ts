@@ -1,4 +1,4 @@
-/** `pods/eviction`: deletes a pod unless a PodDisruptionBudget forbids it, as `kubectl drain` asks. */
+/** `pods/eviction`: deletes a pod unless a PodDisruptionBudget forbids it, as `kubectl drain` requests. */
 import { selectorMatches } from '../../schema/builtin/selector-rules.ts';
 import { timestamp } from '../../store/clock.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
@@ -11,12 +11,12 @@ import { internalError, StatusError } from '../reply/status-error.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 import { existing } from '../resource/served-resource.ts';
 import { decodeNamed } from '../write/decode-object.ts';
-import { admitPart } from './admit-part.ts';
+import { admitSubresource } from './admit-subresource.ts';
 import { checkPreconditions, removeObject } from '../write/delete-object.ts';
 import { readDeleteOptions } from '../write/delete-options.ts';
 
-/** Pods that have ended or not started don't count against a budget. */
-const undisturbed = new Set(['Succeeded', 'Failed', 'Pending']);
+/** Terminated and pending pods don't count against a budget. */
+const exemptPhases = new Set(['Succeeded', 'Failed', 'Pending']);
 
 /** @throws StatusError 429 while the pod's budget allows no disruption. */
 export function handleEviction(
@@ -26,20 +26,20 @@ export function handleEviction(
   format: ReplyFormat,
 ): BodyReply {
   const { info } = request;
-  const asked = decodeNamed(request, 'Eviction');
-  const options = readDeleteOptions(asked['deleteOptions'], info.query);
+  const eviction = decodeNamed(request, 'Eviction');
+  const options = readDeleteOptions(eviction['deleteOptions'], info.query);
   const entry = existing(served, info.namespace, info.name ?? '');
-  admitPart(core, served, request, asked, { dryRun: options.dryRun, given: {} });
+  admitSubresource(core, served, request, eviction, { dryRun: options.dryRun, given: {} });
   const { object } = entry;
   checkPreconditions(served, object, options);
-  const free = undisturbed.has(textAt(objectAt(object, 'status'), 'phase'));
+  const free = exemptPhases.has(textAt(objectAt(object, 'status'), 'phase'));
   if (!free && object.metadata.deletionTimestamp === undefined) useBudget(core, object, options.dryRun);
   const marked = options.dryRun ? entry : markEvicted(core, served, entry);
   removeObject(core, served, marked, { ...options, resourceVersion: undefined });
   return successReply(format);
 }
 
-/** Says on the pod why it goes: a Job, for one, may forgive that. */
+/** Sets the DisruptionTarget condition, which a Job's pod failure policy can match. */
 function markEvicted(core: ApiCore, served: ServedResource, entry: StoreEntry): StoreEntry {
   const type = 'DisruptionTarget';
   const lastTransitionTime = timestamp(core.clock.nowMs());
@@ -68,13 +68,13 @@ function useBudget(core: ApiCore, pod: KubeObject, dryRun: boolean): void {
     );
   }
   const status = objectAt(budget.object, 'status');
-  if (isDispensable(pod, budget.object)) return;
+  if (canEvictUnhealthy(pod, budget.object)) return;
   const { name, generation = 0 } = budget.object.metadata;
   if (countIn(status, 'observedGeneration') < generation) {
-    throw refusal(`The disruption budget ${name} is still being processed by the server.`, 10);
+    throw budgetError(`The disruption budget ${name} is still being processed by the server.`, 10);
   }
   const allowed = countIn(status, 'disruptionsAllowed');
-  if (allowed <= 0) throw refusal(`The disruption budget ${name} ${shortage(status)}`);
+  if (allowed <= 0) throw budgetError(`The disruption budget ${name} ${shortage(status)}`);
   if (!dryRun) budgets.update(budget, { ...budget.object, status: { ...status, disruptionsAllowed: allowed - 1 } });
 }
 
@@ -82,8 +82,8 @@ function countIn(status: JsonObject, name: string): number {
   return Number(status[name] ?? 0);
 }
 
-/** A pod that isn't ready may go as long as enough others are, or always where the budget says so. */
-function isDispensable(pod: KubeObject, budget: KubeObject): boolean {
+/** An unready pod may be evicted if enough others are healthy, or always under `AlwaysAllow`. */
+function canEvictUnhealthy(pod: KubeObject, budget: KubeObject): boolean {
   const conditions = objectsAt(objectAt(pod, 'status'), 'conditions');
   if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return false;
   if (objectAt(budget, 'spec')['unhealthyPodEvictionPolicy'] === 'AlwaysAllow') return true;
@@ -103,7 +103,7 @@ function shortage(status: JsonObject): string {
     : 'does not allow evicting pods currently';
 }
 
-function refusal(message: string, retryAfterSeconds?: number): StatusError {
+function budgetError(message: string, retryAfterSeconds?: number): StatusError {
   return new StatusError(429, 'TooManyRequests', "Cannot evict pod as it would violate the pod's disruption budget.", {
     causes: [{ reason: 'DisruptionBudget', message }],
     retryAfterSeconds,

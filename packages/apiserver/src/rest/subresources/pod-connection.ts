@@ -1,6 +1,6 @@
 /**
- * `pods/log`, `/exec`, `/attach` and `/portforward` as far as no kubelet is needed: what a kube-apiserver says about pods that
- * run nowhere, and about containers that don't exist.
+ * `pods/log`, `/exec`, `/attach` and `/portforward` as far as no kubelet is needed: the errors of kube-apiserver for
+ * unscheduled pods and for containers that don't exist.
  */
 import { containersOf } from '../../schema/builtin/pod/pod-facts.ts';
 import type { KubeObject } from '../../store/kube-object.ts';
@@ -11,7 +11,7 @@ import { existing, type ServedResource } from '../resource/served-resource.ts';
 
 export const podConnections: ReadonlySet<string> = new Set(['log', 'exec', 'attach', 'portforward']);
 
-/** @throws StatusError 404, 400, or 501 where a kubelet would answer. */
+/** @throws StatusError 404, 400, or 501 where a kubelet would respond. */
 export function handlePodConnection(served: ServedResource, { info }: ApiRequest): BodyReply {
   const { namespace, name = '', subresource = '' } = info;
   const pod = existing(served, namespace, name).object;

@@ -21,7 +21,10 @@ import { contextOf } from '../write/write-context.ts';
 import { readWriteOptions } from '../write/write-options.ts';
 import { readKind } from './read-kind.ts';
 
-/** Stands for missing replicas while a patch is applied, as in Kubernetes. If it is left afterwards, none were given. */
+/**
+ * A placeholder for missing replicas while a patch is applied, as in Kubernetes. If it is left afterwards, none were
+ * given.
+ */
 const unsetReplicas = -(2 ** 31);
 
 export function handleScale(
@@ -67,7 +70,8 @@ function writeScale(core: ApiCore, served: ServedResource, request: ApiRequest):
 }
 
 /**
- * Applies the replicas of a Scale as a configuration of the object itself, whose managers own them under their own path.
+ * Applies the replicas of a Scale as a configuration of the object itself, whose managers own them at the object's
+ * path.
  * @throws StatusError 500 for custom resources: Kubernetes can't apply to their scale, only patch and update it.
  */
 function applyScale(core: ApiCore, served: ServedResource, request: ApiRequest): StoreEntry {
@@ -106,7 +110,7 @@ function emptyReplicas(served: ServedResource): StatusError {
   return badRequest(`the spec replicas field "${scalePaths(served).specReplicasPath}" cannot be empty`);
 }
 
-/** An explicit version is a precondition; without one, the current version is taken. */
+/** An explicit version is a precondition; without one, the current version is used. */
 function preconditionOf(scale: JsonObject, { metadata }: KubeObject): string {
   return textAt(objectAt(scale, 'metadata'), 'resourceVersion') || (metadata.resourceVersion ?? '');
 }

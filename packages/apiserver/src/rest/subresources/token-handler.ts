@@ -11,7 +11,7 @@ import { badRequest, conflict, invalid } from '../reply/status-error.ts';
 import { existing, type ServedResource } from '../resource/served-resource.ts';
 import { decodeValue } from '../write/decode-object.ts';
 import { readWriteOptions } from '../write/write-options.ts';
-import { admitPart } from './admit-part.ts';
+import { admitSubresource } from './admit-subresource.ts';
 import { readKind } from './read-kind.ts';
 
 const kind = 'TokenRequest';
@@ -27,7 +27,13 @@ export function handleToken(
   const { info, headers, body } = request;
   const account = existing(served, info.namespace, info.name ?? '').object;
   const given = readKind(decodeValue(body, headers['content-type'], kind), group, kind);
-  const asked = admitPart(core, served, request, given, readWriteOptions('create', info.query, headers['user-agent']));
+  const asked = admitSubresource(
+    core,
+    served,
+    request,
+    given,
+    readWriteOptions('create', info.query, headers['user-agent']),
+  );
   checkName(objectAt(asked, 'metadata'), account);
   const errors = kindErrors(asked, group, kind);
   if (errors.length > 0) throw invalid({ group, kind }, '', errors);
@@ -59,7 +65,7 @@ function checkName(metadata: JsonObject, { metadata: account }: KubeObject): voi
   }
 }
 
-/** The Pod, Node or Secret that the token ends with. */
+/** The Pod, Node or Secret that the token is bound to. */
 function findBound(core: ApiCore, reference: JsonObject, account: KubeObject): TokenRequest['boundTo'] {
   const [boundKind, name, uid] = [textAt(reference, 'kind'), textAt(reference, 'name'), textAt(reference, 'uid')];
   const resource = { Pod: 'pods', Node: 'nodes', Secret: 'secrets' }[boundKind];

@@ -1,4 +1,4 @@
-/** Prunes unknown fields, names them in warnings or errors, and fills defaults. */
+/** Prunes unknown fields, reports them in warnings or errors, and fills defaults. */
 import { findDuplicateKeys } from '../../codec/duplicate-keys.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import { badRequest, internalError, StatusError } from '../reply/status-error.ts';
@@ -9,22 +9,22 @@ import type { WriteOptions } from './write-options.ts';
 
 export interface DecodedObject {
   readonly object: KubeObject;
-  /** Texts for Warning headers about what the schema doesn't know. */
+  /** Warnings about unknown and duplicate fields. */
   readonly warnings: string[];
 }
 
 export interface ShapeOptions extends Pick<WriteOptions, 'fieldValidation' | 'emptied'> {
   /**
-   * The object is what an apply merges. Kubernetes then keeps a `null` that has no place in the schema, which it drops from a body,
-   * and a value that it can't read is not a fault of the client to it.
+   * The object is the result of an apply. Kubernetes then keeps a `null` that the schema doesn't allow, which it drops
+   * from a request body, and returns 500 instead of 400 for a value that it can't decode.
    */
   readonly isApplied?: boolean;
 }
 
 /**
- * @param text The document as it came, for the fields it names twice; absent for patches.
- * @throws StatusError 400 for a field of the wrong type, and under Strict for unknown and duplicate fields (422 where the
- * object is the outcome of a patch).
+ * @param text The raw document, to find duplicate fields; absent for patches.
+ * @throws StatusError 400 for a field of the wrong type, and under Strict for unknown and duplicate fields (422 where
+ * the object is the outcome of a patch).
  */
 export function conformToSchema(
   served: ServedResource,
@@ -38,16 +38,18 @@ export function conformToSchema(
   const decoded = rules.decode(object);
   const patched = text === undefined ? object : undefined;
   if (!decoded.ok) {
-    throw options.isApplied === true ? unreadable(object, decoded.message) : refuse(served, decoded.message, patched);
+    throw options.isApplied === true
+      ? conversionError(object, decoded.message)
+      : decodeError(served, decoded.message, patched);
   }
-  const complaints = options.fieldValidation === 'Ignore' ? [] : complaintsOf(text, decoded.unknownFields);
-  if (options.fieldValidation === 'Strict' && complaints.length > 0) {
-    throw refuse(served, `strict decoding error: ${complaints.join(', ')}`, patched);
+  const strictErrors = options.fieldValidation === 'Ignore' ? [] : strictErrorsOf(text, decoded.unknownFields);
+  if (options.fieldValidation === 'Strict' && strictErrors.length > 0) {
+    throw decodeError(served, `strict decoding error: ${strictErrors.join(', ')}`, patched);
   }
-  return { object: withDefaults(served, decoded.value, options.isApplied), warnings: complaints };
+  return { object: withDefaults(served, decoded.value, options.isApplied), warnings: strictErrors };
 }
 
-/** A decoded object as the server works on it. */
+/** Applies defaults to a decoded object. */
 export function withDefaults(served: ServedResource, decoded: JsonObject, keepsNulls = false): KubeObject {
   const { rules, info } = served;
   const shaped = rules?.applyDefaults(decoded, keepsNulls) ?? decoded;
@@ -60,7 +62,7 @@ export function withDefaults(served: ServedResource, decoded: JsonObject, keepsN
   return served.qualifiedName === 'secrets' ? foldStringData(shapedObject) : shapedObject;
 }
 
-function complaintsOf(text: string | undefined, unknownFields: readonly string[]): string[] {
+function strictErrorsOf(text: string | undefined, unknownFields: readonly string[]): string[] {
   const duplicates = text === undefined ? [] : findDuplicateKeys(text);
   return [
     ...duplicates.map((path) => `duplicate field "${path}"`),
@@ -68,7 +70,7 @@ function complaintsOf(text: string | undefined, unknownFields: readonly string[]
   ];
 }
 
-function refuse(served: ServedResource, message: string, patched: KubeObject | undefined): StatusError {
+function decodeError(served: ServedResource, message: string, patched: KubeObject | undefined): StatusError {
   const { kind, version } = served.info;
   if (patched === undefined) {
     return badRequest(`${kind} in version "${version}" cannot be handled as a ${kind}: ${message}`);
@@ -80,7 +82,7 @@ function refuse(served: ServedResource, message: string, patched: KubeObject | u
   });
 }
 
-function unreadable({ apiVersion, kind, metadata }: KubeObject, message: string): StatusError {
+function conversionError({ apiVersion, kind, metadata }: KubeObject, message: string): StatusError {
   const type = `${apiVersion.includes('/') ? '' : '/'}${apiVersion}, Kind=${kind}`;
   const name = `${metadata.namespace ?? ''}/${metadata.name ?? ''}`;
   const reason = message.startsWith('illegal base64') ? `error decoding from json: ${message}` : message;

@@ -26,7 +26,7 @@ import { prepareCreate } from './kind-rules.ts';
 import { objectWarnings } from './object-warnings.ts';
 import {
   inRequestNamespace,
-  nameSoFar,
+  nameOrGenerateName,
   newMetadata,
   withDistinctOwners,
   withGeneratedName,
@@ -48,11 +48,11 @@ export function createObject(
   object: KubeObject,
   context: WriteContext,
 ): StoreEntry {
-  const asked = withDistinctOwners(inRequestNamespace(object, namespace), context.warnings);
+  const requested = withDistinctOwners(inRequestNamespace(object, namespace), context.warnings);
   const generates = (object.metadata.name ?? '') === '' && (object.metadata.generateName ?? '') !== '';
   for (let attempt = 1; ; attempt++) {
     try {
-      return createOnce(core, served, asked, context);
+      return createOnce(core, served, requested, context);
     } catch (error) {
       const clash = error instanceof StatusError && error.reason === 'AlreadyExists';
       if (!generates || !clash || attempt === generatedNameTries) throw error;
@@ -61,38 +61,42 @@ export function createObject(
 }
 
 /**
- * The stages of a create, in Kubernetes' order: admission may refuse or change what was asked for; the server completes and
- * validates it; policies have the last word. What is stored is what they have seen.
+ * The stages of a create, in Kubernetes' order: mutating admission, server-set fields, validation, then validating
+ * admission. The stored object is the one that validating admission saw.
  */
-function createOnce(core: ApiCore, served: ServedResource, asked: KubeObject, context: WriteContext): StoreEntry {
-  admit(core, served, asked, context);
-  const seeded = seedNew(core, served, asked, context);
-  const changed = mutateObject(core, admissionOf(served, seeded, undefined, context), context.warnings);
-  const placed = inRequestNamespace(changed, asked.metadata.namespace); // a webhook may have moved it
+function createOnce(core: ApiCore, served: ServedResource, requested: KubeObject, context: WriteContext): StoreEntry {
+  admit(core, served, requested, context);
+  const initial = seedNew(core, served, requested, context);
+  const changed = mutateObject(core, admissionOf(served, initial, undefined, context), context.warnings);
+  const placed = inRequestNamespace(changed, requested.metadata.namespace); // a webhook may have moved it
   const complete = completeNew(core, served, withGeneratedName(core, placed), context);
   const errors = validateCreate(served, complete);
   if (errors.length > 0) throw invalid(validationSubject(served), complete.metadata.name ?? '', errors);
   context.warnings?.push(...objectWarnings(served, complete));
   if (context.creates === true) authorizeCreate(core, served, complete, context);
-  const settle = admitObject(core, admissionOf(served, complete, undefined, context), context.warnings);
+  const chargeQuota = admitObject(core, admissionOf(served, complete, undefined, context), context.warnings);
   const stored = inStorageVersion(served, complete);
   if (context.warnings !== undefined) foresee(served, stored);
-  const { resourceVersion } = asked.metadata;
-  const entry = context.dryRun ? tryNew(served, stored, resourceVersion) : storeNew(served, stored, resourceVersion);
-  if (!context.dryRun) settle?.();
+  const { resourceVersion } = requested.metadata;
+  const entry = context.dryRun
+    ? dryRunCreate(served, stored, resourceVersion)
+    : storeNew(served, stored, resourceVersion);
+  if (!context.dryRun) chargeQuota?.();
   return entry;
 }
 
-/** @throws StatusError 404 or 403 where nothing new may be created, or not by this user. */
-function admit(core: ApiCore, { info, custom }: ServedResource, asked: KubeObject, { user }: WriteContext): void {
+/**
+ * @throws StatusError 404 or 403 for a missing or terminating namespace, a terminating CRD, or a privilege escalation.
+ */
+function admit(core: ApiCore, { info, custom }: ServedResource, requested: KubeObject, { user }: WriteContext): void {
   const { store, authorizer } = core;
-  const { namespace = '' } = asked.metadata;
-  const name = nameSoFar(asked.metadata);
+  const { namespace = '' } = requested.metadata;
+  const name = nameOrGenerateName(requested.metadata);
   if (custom !== undefined) {
     admitCustomCreation(store.collection('customresourcedefinitions.apiextensions.k8s.io'), info, name);
   }
   if (namespace !== '') admitCreation(store.collection('namespaces'), namespace, info, name);
-  checkGrant(authorizer, { resource: info, object: asked, old: undefined, user });
+  checkGrant(authorizer, { resource: info, object: requested, old: undefined, user });
 }
 
 /** @throws StatusError 403 for a user who may change objects of this kind, but not create this one. */
@@ -101,11 +105,11 @@ function authorizeCreate(core: ApiCore, { info }: ServedResource, object: KubeOb
   if (user !== undefined) core.authorizer.authorize(user, access);
 }
 
-/** What was asked for, with the managers of its fields. */
-function seedNew(core: ApiCore, served: ServedResource, asked: KubeObject, context: WriteContext): KubeObject {
+/** The requested object, with its managedFields. */
+function seedNew(core: ApiCore, served: ServedResource, requested: KubeObject, context: WriteContext): KubeObject {
   const { info, custom } = served;
-  const seeded = custom === undefined ? (seedNewBuiltin(asked, info.group, info.kind) as KubeObject) : asked;
-  return trackFields(core, served, undefined, seeded, context);
+  const initial = custom === undefined ? (seedNewBuiltin(requested, info.group, info.kind) as KubeObject) : requested;
+  return trackFields(core, served, undefined, initial, context);
 }
 
 /** The object with everything that the server sets on it. */
@@ -129,10 +133,14 @@ function storeNew({ info, collection }: ServedResource, stored: KubeObject, pres
 }
 
 /**
- * What a create would store. Like Kubernetes, a dry run shows a preset resourceVersion and doesn't refuse it.
+ * The entry that a create would store. Like Kubernetes, a dry run shows a preset resourceVersion and doesn't reject it.
  * @throws StatusError 409 when the name is taken.
  */
-function tryNew({ info, collection }: ServedResource, stored: KubeObject, preset: string | undefined): StoreEntry {
+function dryRunCreate(
+  { info, collection }: ServedResource,
+  stored: KubeObject,
+  preset: string | undefined,
+): StoreEntry {
   const metadata = { ...stored.metadata };
   const { name = '', namespace } = metadata;
   const key = storeKey(namespace, name);

@@ -1,4 +1,4 @@
-/** From a request body to an object of the kind that the path names. */
+/** Decodes a request body to an object of the kind that the path names. */
 import { decodeBody, type DecodeResult, mediaType, protobufType } from '../../codec/decode-body.ts';
 import type { JsonValue } from '../../schema/schema-node.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
@@ -11,7 +11,7 @@ import type { WriteOptions } from './write-options.ts';
 
 const accepted = 'application/json, application/yaml, application/vnd.kubernetes.protobuf';
 
-/** @throws StatusError 415 or 400 in the words of Kubernetes' decoder. */
+/** @throws StatusError 415 or 400 in the wording of Kubernetes' decoder. */
 export function decodeObject(
   served: ServedResource,
   body: Buffer,
@@ -117,7 +117,7 @@ function undecodable(decoded: DecodeResult & { ok: false }, kind: string, body: 
 
 const quotedBytes = 30;
 
-/** What begins like a JSON object is quoted as text, other bodies in hexadecimal. */
+/** A body that starts with `{` is quoted as text, others in hexadecimal. */
 function unrecognized(kind: string, problem: string, body: Buffer): StatusError {
   const start = body.toString(body[0] === 0x7b ? 'utf8' : 'hex', 0, quotedBytes);
   const quote = body.length > quotedBytes ? `${start} ...` : start || '<empty>';

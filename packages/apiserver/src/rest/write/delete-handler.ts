@@ -11,7 +11,7 @@ import { existing, type ServedResource } from '../resource/served-resource.ts';
 import { decodeValue } from './decode-object.ts';
 import { deleteObject, deletionWarnings } from './delete-object.ts';
 import { type DeleteOptions, readDeleteOptions } from './delete-options.ts';
-import { answersDeletedObject } from './kind-rules.ts';
+import { returnsDeletedObject } from './kind-rules.ts';
 import { contextOf } from './write-context.ts';
 
 export function handleDelete(
@@ -25,7 +25,7 @@ export function handleDelete(
   const entry = existing(served, info.namespace, info.name ?? '');
   const deletion = deleteObject(core, served, entry, options, contextOf(request, options));
   request.warnings.push(...deletionWarnings(served, options));
-  return !deletion.gone || answersDeletedObject(served)
+  return !deletion.gone || returnsDeletedObject(served)
     ? entryReply(200, served, deletion.entry, format)
     : valueReply(200, deletedStatus(served, deletion.entry), format);
 }

@@ -1,8 +1,8 @@
 /**
- * Deletes: preconditions, propagation finalizers, grace, and the moment an object is really gone.
+ * Deletes: preconditions, propagation finalizers, grace periods, and the final removal.
  *
- * Guarantees: an object with finalizers stays until the last one is removed; deleting it again changes no more than what
- * becomes of its dependents.
+ * Guarantees: an object with finalizers stays until the last one is removed; deleting it again can change its
+ * propagation policy or shorten its grace period.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import { admitDeletion } from '../../admission/admit-deletion.ts';
@@ -18,12 +18,12 @@ import { orphansByDefault } from './kind-rules.ts';
 import { systemWrite, type WriteContext } from './write-context.ts';
 
 export interface Deletion {
-  /** The object as it is now, or as it was when it vanished. */
+  /** The object as it is now, or as it was when it was removed. */
   readonly entry: StoreEntry;
   readonly gone: boolean;
 }
 
-/** Deletes as clients and controllers do. @throws StatusError 403, 409, or what a webhook or policy says. */
+/** Deletes as clients and controllers do. @throws StatusError 403, 409, or the denial of a webhook or policy. */
 export function deleteObject(
   core: ApiCore,
   served: ServedResource,
@@ -39,8 +39,8 @@ export function deleteObject(
 }
 
 /**
- * Deletes what neither webhooks nor policies are asked about.
- * @param admit Is called before anything is stored, with what will be left for now.
+ * Deletes without running webhooks or policies.
+ * @param admit Called before anything is stored, with the terminating object if it stays.
  * @throws StatusError 403 or 409.
  */
 export function removeObject(
@@ -70,7 +70,7 @@ export function removeObject(
   return { entry: result.entry, gone: false };
 }
 
-/** Pods are seen to terminate, even those that go at once. */
+/** Watchers see a pod terminate, even if it's removed immediately. */
 function markLast(core: ApiCore, served: ServedResource, entry: StoreEntry, { dryRun }: DeleteOptions): StoreEntry {
   const object = markDeleted(core, served, entry.object, [], 0);
   if (object === entry.object) return entry;
@@ -80,7 +80,7 @@ function markLast(core: ApiCore, served: ServedResource, entry: StoreEntry, { dr
   return result.entry;
 }
 
-/** What a client should know that left the policy to the server. */
+/** Warnings for a client that set no propagation policy. */
 export function deletionWarnings(served: ServedResource, { propagation }: DeleteOptions): readonly string[] {
   if (served.qualifiedName !== 'jobs.batch' || propagation !== undefined) return [];
   return [
@@ -95,7 +95,7 @@ export function isRemovable(served: ServedResource, object: KubeObject): boolean
   return deletionGracePeriodSeconds === 0 && specFinalizers(served, object).length === 0;
 }
 
-/** @throws StatusError 409 for another object, or another state of it, than the client means. */
+/** @throws StatusError 409 when the uid or resourceVersion precondition fails. */
 export function checkPreconditions(served: ServedResource, object: KubeObject, options: DeleteOptions): void {
   const { uid, resourceVersion } = object.metadata;
   const subject = { group: served.info.group, plural: served.info.kind };
@@ -110,7 +110,7 @@ export function checkPreconditions(served: ServedResource, object: KubeObject, o
   }
 }
 
-/** Only pods leave gracefully, and only those that run somewhere. */
+/** Only scheduled, unfinished pods have a grace period. */
 function graceSeconds(served: ServedResource, object: KubeObject, options: DeleteOptions): number {
   if (served.qualifiedName !== 'pods') return 0;
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
@@ -175,8 +175,8 @@ function markDeleted(
   const sameGrace = (metadata.deletionGracePeriodSeconds ?? 0) === grace;
   if (already && sameGrace && sameJson(finalizers, metadata.finalizers ?? [])) return object;
   const isNamespace = served.qualifiedName === 'namespaces';
-  const isDefinition = served.qualifiedName === 'customresourcedefinitions.apiextensions.k8s.io';
-  const plain = isNamespace || isDefinition;
+  const isCrd = served.qualifiedName === 'customresourcedefinitions.apiextensions.k8s.io';
+  const plain = isNamespace || isCrd;
   const generation = metadata.generation;
   const next: KubeObject = {
     ...object,
@@ -191,11 +191,11 @@ function markDeleted(
   };
   if (isNamespace)
     next['status'] = { ...(isJsonObject(object['status']) ? object['status'] : {}), phase: 'Terminating' };
-  if (isDefinition && !already) next['status'] = terminatingDefinition(core, object);
+  if (isCrd && !already) next['status'] = terminatingCrdStatus(core, object);
   return next;
 }
 
-function terminatingDefinition(core: ApiCore, object: KubeObject): JsonObject {
+function terminatingCrdStatus(core: ApiCore, object: KubeObject): JsonObject {
   const status = isJsonObject(object['status']) ? object['status'] : {};
   const conditions = Array.isArray(status['conditions']) ? status['conditions'] : [];
   const terminating: JsonObject = {

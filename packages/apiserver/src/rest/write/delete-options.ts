@@ -15,7 +15,7 @@ export interface DeleteOptions {
   readonly gracePeriodSeconds: number | undefined;
   readonly uid: string | undefined;
   readonly resourceVersion: string | undefined;
-  /** What the client gave, as admission sees it. */
+  /** The options that the client set, as admission sees them. */
   readonly given: JsonObject;
 }
 

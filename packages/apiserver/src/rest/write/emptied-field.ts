@@ -1,8 +1,9 @@
 /**
- * What a request leaves empty. Kubernetes forgets whether a list or map was empty or absent when it stores a built-in object, but
- * compares some fields with the stored ones before that. So each write with `ingress: []` changes a NetworkPolicy again, and an
- * immutable Secret that was applied with `data: {}` can't be applied a second time. It forgets empty metadata of custom resources,
- * too: the same apply changes them each time, watchers hear of it, and an operator that reacts to that never rests.
+ * Empty lists and maps in a request. Kubernetes loses whether a list or map was empty or absent when it stores a
+ * built-in object, but compares some fields with the stored ones before that. So each write with `ingress: []` changes
+ * a NetworkPolicy again, and an immutable Secret that was applied with `data: {}` can't be applied a second time. It
+ * drops empty metadata fields of custom resources, too: the same apply changes them each time, watchers get an event,
+ * and an operator that reacts to it hot-loops.
  */
 import type { JsonValue } from '../../schema/schema-node.ts';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../store/kube-object.ts';
@@ -20,18 +21,18 @@ const comparedFields = new Map([
 /** Other objects in these fields, such as `podSelector: {}`, are kept. */
 const maps = new Set(['binaryData', 'data', 'matchLabels', 'parameters']);
 
-const forgottenMetadata = ['annotations', 'labels', 'finalizers', 'ownerReferences'] as const;
+const droppedMetadata = ['annotations', 'labels', 'finalizers', 'ownerReferences'] as const;
 
-/** The field as it was given, if it is such a one and holds an empty list or map. */
+/** The field as it was sent, if Kubernetes compares it and it contains an empty list or map. */
 export function emptiedField(
   { qualifiedName, custom }: ServedResource,
   given: KubeObject,
   isApplied: boolean = false,
 ): JsonObject | undefined {
   if (custom !== undefined) {
-    const isEmpty = (name: (typeof forgottenMetadata)[number]): boolean =>
+    const isEmpty = (name: (typeof droppedMetadata)[number]): boolean =>
       name in given.metadata && Object.keys(given.metadata[name] ?? {}).length === 0;
-    return isApplied && forgottenMetadata.some(isEmpty) ? { metadata: {} } : undefined;
+    return isApplied && droppedMetadata.some(isEmpty) ? { metadata: {} } : undefined;
   }
   const field = comparedFields.get(qualifiedName);
   const value = field === undefined ? undefined : given[field];

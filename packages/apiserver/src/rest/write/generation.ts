@@ -1,4 +1,4 @@
-/** When `metadata.generation` rises. */
+/** When `metadata.generation` is incremented. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
@@ -34,7 +34,7 @@ const counted = new Set([
 
 export function initialGeneration(served: ServedResource, object: KubeObject): number | undefined {
   if (served.custom !== undefined || counted.has(served.qualifiedName)) return 1;
-  if (served.qualifiedName === 'priorityclasses.scheduling.k8s.io') return 1; // and stays there
+  if (served.qualifiedName === 'priorityclasses.scheduling.k8s.io') return 1; // and is never incremented
   return object.metadata.generation;
 }
 
@@ -49,7 +49,7 @@ export function nextGeneration(served: ServedResource, next: KubeObject, old: Ku
 /** Everything but metadata and, where it is a subresource, status. */
 function desiredStateEqual(served: ServedResource, next: KubeObject, old: KubeObject): boolean {
   if (served.qualifiedName === 'deployments.apps' && !sameJson(next.metadata.annotations, old.metadata.annotations)) {
-    return false; // annotations reach the replica sets of a deployment
+    return false; // a Deployment's annotations are copied to its ReplicaSets
   }
   const fields = new Set([...Object.keys(next), ...Object.keys(old)]);
   for (const field of fields) {

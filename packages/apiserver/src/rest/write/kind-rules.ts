@@ -1,5 +1,5 @@
 /**
- * What the server itself sets on objects of some kinds, before validation: the parts clients can't decide.
+ * The fields that the server sets on objects of some kinds before validation, like the strategies of kube-apiserver.
  *
  * Not here: defaults and validation of fields (schema).
  */
@@ -34,7 +34,7 @@ export function prepareCreate(
     case 'certificatesigningrequests.certificates.k8s.io':
       return withRequester(prepared, user);
     case 'services':
-      if (subresource === 'status') return prepared; // gets no address, either
+      if (subresource === 'status') return prepared; // no cluster IP is allocated
       return completeService(prepared, undefined, { services: served.collection, random: core.random, dryRun });
     case 'customresourcedefinitions.apiextensions.k8s.io':
       return withStoredVersions({
@@ -46,7 +46,7 @@ export function prepareCreate(
   }
 }
 
-/** A changed object: what its writer may not touch comes from `old`. */
+/** An updated object: the fields that this request may not change come from `old`. */
 export function prepareUpdate(
   core: ApiCore,
   served: ServedResource,
@@ -85,7 +85,7 @@ export function prepareUpdate(
   return prepared;
 }
 
-/** A pod keeps its quality of service where a writer leaves it out. */
+/** A pod keeps its QoS class when a status update omits it. */
 function statusAfter(
   { qualifiedName }: ServedResource,
   next: KubeObject,
@@ -96,8 +96,8 @@ function statusAfter(
   return fill(statusOf(next), { qosClass });
 }
 
-/** Deleted objects of these kinds are answered whole, not as a Status. */
-export function answersDeletedObject(served: ServedResource): boolean {
+/** A DELETE of these kinds returns the object, not a Status. */
+export function returnsDeletedObject(served: ServedResource): boolean {
   return shownWhenDeleted.has(served.qualifiedName);
 }
 
@@ -115,7 +115,7 @@ const shownWhenDeleted = new Set([
   'csinodes.storage.k8s.io',
 ]);
 
-/** Kinds older than garbage collection: deleted without a policy, they leave their dependents behind. */
+/** Kinds older than garbage collection: deleted without a policy, they orphan their dependents. */
 export function orphansByDefault(served: ServedResource): boolean {
   return served.qualifiedName === 'jobs.batch' || served.qualifiedName === 'replicationcontrollers';
 }
@@ -163,7 +163,7 @@ const conditionalOnly = new Set([
 
 const templateCount = 'deprecated.daemonset.template.generation';
 
-/** Writers can't change the number of a DaemonSet's template, which rises with each new one. */
+/** Clients can't change a DaemonSet's template generation, which is incremented with each new template. */
 function countTemplates(next: KubeObject, old: KubeObject): KubeObject {
   const isSame = sameJson(objectAt(next, 'spec')['template'], objectAt(old, 'spec')['template']);
   const count = Number(old.metadata.annotations?.[templateCount] ?? 0) + (isSame ? 0 : 1);
@@ -192,7 +192,7 @@ function withNameLabel(metadata: KubeObject['metadata']): KubeObject['metadata']
 
 const emptyStatuses = new WeakMap<ServedResource, KubeObject[string] | null>();
 
-/** Status as it is on an object that says nothing about it: absent, or empty where the kind always shows it. */
+/** Resets the status: it's absent, or empty if the kind always serializes it. */
 function resetStatus(served: ServedResource, object: KubeObject): void {
   delete object['status'];
   if (served.custom !== undefined) return;
@@ -227,7 +227,7 @@ function withResources(spec: JsonObject, next: KubeObject): JsonObject {
   };
 }
 
-/** Write-only convenience of Secrets: text that ends up base64-encoded in `data`. */
+/** Write-only convenience of Secrets: strings that end up base64-encoded in `data`. */
 export function foldStringData(object: KubeObject): KubeObject {
   const { stringData, ...rest } = object;
   if (!isJsonObject(stringData)) return stringData === undefined ? object : (rest as KubeObject);

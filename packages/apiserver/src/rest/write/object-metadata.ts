@@ -23,8 +23,8 @@ export function newMetadata(core: ApiCore, served: ServedResource, object: KubeO
   });
 }
 
-/** What errors call a new object: its name, or what its name will be generated from. */
-export function nameSoFar({ name = '', generateName: base = '' }: ObjectMeta): string {
+/** The name of a new object in errors: its `name`, or else its `generateName`. */
+export function nameOrGenerateName({ name = '', generateName: base = '' }: ObjectMeta): string {
   return name === '' ? base : name;
 }
 
@@ -48,7 +48,7 @@ export function inRequestNamespace(object: KubeObject, namespace: string | undef
   return { ...object, metadata: { ...object.metadata, namespace } };
 }
 
-/** Without the owners that are named twice. Kubernetes drops them, with a warning. */
+/** Drops duplicate owner references with a warning, as Kubernetes does. */
 export function withDistinctOwners(object: KubeObject, warnings: string[] | undefined): KubeObject {
   const owners = object.metadata.ownerReferences ?? [];
   if (owners.length < 2) return object;
@@ -89,7 +89,7 @@ export function updatedMetadata(
   return sameJson(canonical, before) ? before : canonical;
 }
 
-/** Kinds whose `/status` takes nothing but status; custom resources are like them. Other kinds take metadata, too. */
+/** Groups whose `/status` updates only the status, as for custom resources. For other kinds it updates metadata too. */
 const statusOnlyGroups = new Set([
   'apiextensions.k8s.io',
   'apiregistration.k8s.io',
@@ -97,12 +97,12 @@ const statusOnlyGroups = new Set([
   'admissionregistration.k8s.io',
 ]);
 
-/** What a writer of `/status` may say in metadata. */
+/** The metadata that a write to `/status` may change. */
 export function statusWriterMetadata(served: ServedResource, given: ObjectMeta, before: ObjectMeta): ObjectMeta {
   if (served.custom !== undefined || statusOnlyGroups.has(served.info.group)) {
     return withMember(before, 'managedFields', given.managedFields);
   }
-  // the labels of a Deployment and the owners of a pod stay out of the reach of controllers' status updates
+  // a status update can't change the labels of a Deployment or the owners of a pod
   if (served.qualifiedName === 'deployments.apps') return withMember(given, 'labels', before.labels);
   return served.qualifiedName === 'pods' ? withMember(given, 'ownerReferences', before.ownerReferences) : given;
 }

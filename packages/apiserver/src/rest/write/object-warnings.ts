@@ -1,4 +1,6 @@
-/** Warnings about objects that are valid but perhaps not meant so. Kubernetes gives them per kind, after validation. */
+/**
+ * Warnings about objects that are valid but probably unintended. Kubernetes returns them per kind, after validation.
+ */
 import { isUnqualifiedFinalizer } from '../../schema/object-meta-validation.ts';
 import { unrecognizedFormats } from '../../schema/unrecognized-formats.ts';
 import type { KubeObject } from '../../store/kube-object.ts';
@@ -7,7 +9,7 @@ import type { ServedResource } from '../resource/served-resource.ts';
 import { podWarnings } from './pod-warnings.ts';
 import { serviceWarnings } from './service-warnings.ts';
 
-/** @param old What an update replaces. */
+/** @param old The stored object in an update. */
 export function objectWarnings(
   served: Pick<ServedResource, 'qualifiedName' | 'custom'>,
   next: KubeObject,
@@ -26,7 +28,7 @@ function isSameGeneration({ metadata }: KubeObject, old: KubeObject): boolean {
   return metadata.generation === old.metadata.generation;
 }
 
-/** Kubernetes gives the words of Go's TLS library, and only the first problem. */
+/** Kubernetes uses the wording of Go's TLS library, and only the first problem. */
 function keyPairWarnings(secret: KubeObject): string[] {
   if (secret['type'] !== 'kubernetes.io/tls') return [];
   const data = objectAt(secret, 'data');
@@ -50,7 +52,7 @@ function formatWarnings(next: KubeObject, old: KubeObject | undefined): string[]
   return added.map((format) => `unrecognized format ${JSON.stringify(format)}`);
 }
 
-/** About the finalizers that this write adds. */
+/** Warnings about the finalizers that this write adds. */
 function finalizerWarnings(next: KubeObject, old: KubeObject | undefined): string[] {
   const known = new Set(old?.metadata.finalizers);
   const added = new Set(next.metadata.finalizers?.filter((name) => !known.has(name) && isUnqualifiedFinalizer(name)));

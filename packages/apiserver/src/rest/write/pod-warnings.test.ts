@@ -45,11 +45,11 @@ it.each<{ spec: JsonObject; found: string }>([
     spec: { terminationGracePeriodSeconds: -1 },
     found: 'terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1',
   },
-])('warns of $spec', ({ spec, found }) => {
+])('warns about $spec', ({ spec, found }) => {
   expect(warnings(spec)).toEqual([`spec.template.spec.${found}`]);
 });
 
-it('has nothing to say about a plain template', () => {
+it('has no warnings for a plain template', () => {
   const ports = [port({ name: 'http' }), port({ containerPort: 81 })];
   const resources = { requests: { memory: '1Mi', cpu: '500m' } };
   expect(warnings({ containers: [{ ...container, ports, resources }] })).toEqual([]);

@@ -1,4 +1,4 @@
-/** Warnings about pods and pod templates that are valid but hardly meant so, as Kubernetes words them. */
+/** Warnings about pods and pod templates that are valid but probably unintended, in Kubernetes' wording. */
 import { podTemplatePath } from '../../admission/pod-template-path.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../store/read-member.ts';
@@ -14,7 +14,7 @@ export function podWarnings(resource: string, object: KubeObject): string[] {
   return checks.flatMap((check) => check(spec, path));
 }
 
-// --- what has had its day -----------------------------------------------------------------------------------------
+// --- deprecated fields --------------------------------------------------------------------------------------------
 
 const oldLabels = new Map([
   ['beta.kubernetes.io/arch', 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
@@ -59,7 +59,7 @@ const volumes: Warnings = (spec, path) =>
     }),
   );
 
-// --- what does nothing --------------------------------------------------------------------------------------------
+// --- ineffective fields -------------------------------------------------------------------------------------------
 
 const selectsNothing = 'a null labelSelector results in matching no pod';
 
@@ -118,7 +118,7 @@ function containersOf(spec: JsonObject, path: string): (readonly [JsonObject, st
   );
 }
 
-/** In the form in which the server keeps quantities, only fractions end like this. */
+/** In canonical quantities, only fractions have these suffixes. */
 const fraction = /[mun]$/;
 
 function fractionalBytes(container: JsonObject, at: string): string[] {
@@ -131,7 +131,7 @@ function fractionalBytes(container: JsonObject, at: string): string[] {
   );
 }
 
-/** A later variable of the same name wins, unless it adds to the earlier one. */
+/** A later variable of the same name wins, unless it references the earlier one. */
 function hiddenVariables(container: JsonObject, at: string): string[] {
   const seen = new Set<string>();
   return objectsAt(container, 'env').flatMap((variable, index) => {

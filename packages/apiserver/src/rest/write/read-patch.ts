@@ -16,7 +16,7 @@ const mergePatchType = 'application/merge-patch+json';
 const strategicType = 'application/strategic-merge-patch+json';
 const customMedia = `${jsonPatch}, ${mergePatchType}, application/apply-patch+yaml`;
 
-/** @throws StatusError 415 for what isn't a patch, and for strategic merge patches of custom resources. */
+/** @throws StatusError 415 for an unknown patch type, and for strategic merge patches of custom resources. */
 export function checkPatchMedia(media: string, isCustom: boolean): void {
   if (media === jsonPatch || media === mergePatchType) return;
   if (media === strategicType) {
@@ -31,8 +31,9 @@ export function checkPatchMedia(media: string, isCustom: boolean): void {
 }
 
 /**
- * What the patch in a body makes of an object. `schema` is the object's, by which strategic merge patches find list items.
- * @throws StatusError 400 or 413; the patch itself throws 400, 422 or 500 when it doesn't fit the object.
+ * Parses a body into a function that patches an object. `schema` is the object's, by which strategic merge patches find
+ * list items.
+ * @throws StatusError 400 or 413; the patch itself throws 400, 422 or 500 when it doesn't apply to the object.
  */
 export function readPatch(media: string, body: Buffer, schema: SchemaNode | undefined): Patch {
   const decoded = decodeJson(body);

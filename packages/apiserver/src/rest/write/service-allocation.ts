@@ -1,4 +1,4 @@
-/** Addresses and node ports that no other Service has, and the refusal of those that one has. */
+/** Allocates cluster IPs and node ports, and rejects those that another Service has. */
 import type { Place } from '../../schema/rules/place.ts';
 import type { Collection } from '../../store/collection.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
@@ -13,24 +13,24 @@ const maxTries = 64;
 export interface ServiceAllocation {
   readonly services: Collection;
   readonly random: RandomSource;
-  /** A dry run takes node ports from outside the range, as Kubernetes does. */
+  /** A dry run accepts node ports outside the range, as Kubernetes does. */
   readonly dryRun: boolean;
 }
 
 // --- addresses ----------------------------------------------------------------------------------------------------
 
-/** The address that a Service asks for, or a free one. */
+/** Sets the requested cluster IP, or a free one. */
 export function withAddress(spec: JsonObject, at: Place, { services, random }: ServiceAllocation): JsonObject {
-  const asked = textAt(spec, 'clusterIP');
-  if (asked === '') {
+  const requested = textAt(spec, 'clusterIP');
+  if (requested === '') {
     const address = freeAddress(services, random);
     return { ...spec, clusterIP: address, clusterIPs: [address] };
   }
-  const problem = asked.startsWith(addressPrefix)
-    ? holds(services, (other) => textAt(other, 'clusterIP') === asked) && 'provided IP is already allocated'
-    : `the provided IP (${asked}) is not in the valid range. The range of valid IPs is ${addressPrefix}0.0/16`;
+  const problem = requested.startsWith(addressPrefix)
+    ? holds(services, (other) => textAt(other, 'clusterIP') === requested) && 'provided IP is already allocated'
+    : `the provided IP (${requested}) is not in the valid range. The range of valid IPs is ${addressPrefix}0.0/16`;
   if (problem !== false)
-    at.field('clusterIPs').invalid(spec['clusterIPs'], `failed to allocate IP ${asked}: ${problem}`);
+    at.field('clusterIPs').invalid(spec['clusterIPs'], `failed to allocate IP ${requested}: ${problem}`);
   return spec;
 }
 
@@ -43,7 +43,7 @@ function freeAddress(services: Collection, random: RandomSource): string {
   }
 }
 
-/** The addresses in use, per collection of Services; followed instead of counted, as there may be thousands. */
+/** The addresses in use, per collection of Services; kept up to date by events, because there may be thousands. */
 const usedAddresses = new WeakMap<Collection, Set<string>>();
 
 function addressesIn(services: Collection): ReadonlySet<string> {
@@ -66,8 +66,8 @@ function addressOf(service: KubeObject): string {
 // --- node ports ---------------------------------------------------------------------------------------------------
 
 /**
- * Node ports for the ports that need one. Two protocols on one port share it, as DNS needs. `before` is the spec so far:
- * its ports stay, by name.
+ * Node ports for the ports that need one. Two protocols on one port share it, as DNS needs. `before` is the stored
+ * spec: its node ports are kept, matched by port name.
  */
 export function withNodePorts(
   spec: JsonObject,
@@ -83,12 +83,12 @@ export function withNodePorts(
       if (!own.has(numberOf(port))) taken.add(numberOf(port));
   });
   const given = objectsAt(spec, 'ports');
-  const asked = new Set(given.map(numberOf));
+  const requested = new Set(given.map(numberOf));
   const allocates = spec['type'] !== 'LoadBalancer' || spec['allocateLoadBalancerNodePorts'] !== false;
   const byPort = new Map<unknown, number>();
   const ports = given.map((port, index): JsonObject => {
     const kept = old.find(({ name = '' }) => name === (port['name'] ?? ''));
-    const keeps = kept !== undefined && !asked.has(numberOf(kept));
+    const keeps = kept !== undefined && !requested.has(numberOf(kept));
     const wanted = numberOf(port) || (keeps ? numberOf(kept) : 0);
     if (wanted !== 0 && wanted !== byPort.get(port['port']) && !own.has(wanted)) {
       const problem = nodePortProblem(wanted, taken, allocation);
@@ -105,7 +105,7 @@ export function withNodePorts(
   return ports.length === 0 ? spec : { ...spec, ports };
 }
 
-/** The port on which nodes say whether they have endpoints; only balancers that keep the client's address ask. */
+/** Allocates the `healthCheckNodePort`, which only load balancers with `externalTrafficPolicy: Local` use. */
 export function withHealthPort(spec: JsonObject, before: JsonObject, allocation: ServiceAllocation): JsonObject {
   if ((spec['healthCheckNodePort'] ?? 0) !== 0) return spec;
   const taken = new Set(objectsAt(spec, 'ports').map(numberOf));

@@ -1,7 +1,4 @@
-/**
- * The cluster address and the address families of a Service, as far as no other Service has a say. The cluster of this
- * server has IPv4 addresses only.
- */
+/** The cluster IPs and IP families of a Service, apart from allocation. This server's cluster has IPv4 only. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Place } from '../../schema/rules/place.ts';
 import type { JsonValue } from '../../schema/schema-node.ts';
@@ -11,8 +8,8 @@ import { objectAt, textAt } from '../../store/read-member.ts';
 const texts = (list: JsonValue | undefined): string[] => (Array.isArray(list) ? list.map(String) : []);
 
 /**
- * Old clients know `clusterIP` only, and none has to send back what the server has chosen: the one field follows the
- * other, and the stored value fills what is left out.
+ * Old clients know only `clusterIP`, and clients need not send allocated values back. So `clusterIP` and `clusterIPs`
+ * are kept in sync, and the stored values fill what is omitted.
  */
 export function withSameAddresses(spec: JsonObject, before: JsonObject): JsonObject {
   const [known, old] = [texts(before['clusterIPs']), textAt(before, 'clusterIP')];
@@ -23,12 +20,12 @@ export function withSameAddresses(spec: JsonObject, before: JsonObject): JsonObj
   return { ...spec, clusterIP: first, clusterIPs: all };
 }
 
-/** Fills families and their policy; reports what this cluster can't give. */
+/** Defaults `ipFamilies` and `ipFamilyPolicy`, and reports families that this cluster doesn't have. */
 export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): JsonObject {
   const policy =
     textAt(spec, 'ipFamilyPolicy') ||
     textAt(before, 'ipFamilyPolicy') ||
-    (isSelfMade(spec) ? 'RequireDualStack' : 'SingleStack');
+    (isHeadlessWithoutSelector(spec) ? 'RequireDualStack' : 'SingleStack');
   const given = texts(spec['ipFamilies']);
   const isReleasing = policy === 'SingleStack' && sameJson(given, texts(before['ipFamilies']));
   const families = isReleasing ? given.slice(0, 1) : given;
@@ -39,9 +36,10 @@ export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): J
       at.field('ipFamilyPolicy').invalid(policy, detail);
     }
   }
-  if (isSelfMade(spec)) return { ...spec, ipFamilies: bothFamilies(families, policy), ipFamilyPolicy: policy };
+  if (isHeadlessWithoutSelector(spec))
+    return { ...spec, ipFamilies: bothFamilies(families, policy), ipFamilyPolicy: policy };
   // Only a Service that was copied from another cluster can have IPv6 already. It keeps it.
-  if (texts(before['ipFamilies']).includes('IPv6') && !isSelfMade(before)) {
+  if (texts(before['ipFamilies']).includes('IPv6') && !isHeadlessWithoutSelector(before)) {
     return {
       ...spec,
       ipFamilies: families.length === 0 ? texts(before['ipFamilies']) : families,
@@ -61,11 +59,11 @@ export function withFamilies(spec: JsonObject, before: JsonObject, at: Place): J
   return { ...spec, ipFamilies: families.length === 0 ? ['IPv4'] : families, ipFamilyPolicy: policy };
 }
 
-function isSelfMade(spec: JsonObject): boolean {
+function isHeadlessWithoutSelector(spec: JsonObject): boolean {
   return spec['clusterIP'] === 'None' && Object.keys(objectAt(spec, 'selector')).length === 0;
 }
 
-/** Without address and selector, a Service has whatever families its endpoints will have. */
+/** A headless Service without a selector can have both families. */
 function bothFamilies(given: readonly string[], policy: string): string[] {
   const [first = 'IPv4'] = given;
   if (given.length > 1 || policy === 'SingleStack') return given.length === 0 ? [first] : [...given];

@@ -1,4 +1,7 @@
-/** What the server decides about a Service: its addresses, node ports where the type needs them, and what a change of type drops. */
+/**
+ * The fields that the server sets on a Service: cluster IPs and node ports. It also drops fields after a change of
+ * type.
+ */
 import { sameJson } from '@k8sop/builders/syntax';
 import { serviceAddresses } from '../../schema/builtin/network/service-rules.ts';
 import type { FieldError } from '../../schema/field-error.ts';
@@ -12,7 +15,7 @@ import { withFamilies, withSameAddresses } from './service-families.ts';
 
 /**
  * Completes the spec; keeps what the client or an earlier write has chosen.
- * @throws StatusError 422 for an address or port that the cluster can't give.
+ * @throws StatusError 422 for an address or port that the cluster can't allocate.
  */
 export function completeService(
   object: KubeObject,
@@ -26,7 +29,7 @@ export function completeService(
   return { ...withoutUnusedStatus(object, spec), spec: completeSpec(old, spec, before, allocation) };
 }
 
-/** The stages are Kubernetes' own: a problem of one hides those of the next. */
+/** The stages are those of Kubernetes: an error in one hides those of the next. */
 function completeSpec(
   { metadata }: KubeObject,
   given: JsonObject,
@@ -34,7 +37,7 @@ function completeSpec(
   allocation: ServiceAllocation,
 ): JsonObject {
   const { clusterIP } = given;
-  if (!hasAddress(given)) return isEmpty(clusterIP) ? given : { clusterIPs: [clusterIP ?? ''], ...given }; // and is refused for it
+  if (!hasAddress(given)) return isEmpty(clusterIP) ? given : { clusterIPs: [clusterIP ?? ''], ...given }; // validation then rejects it
   const found: FieldError[] = [];
   const at = Place.root(found).field('spec');
   const stages: readonly ((spec: JsonObject) => JsonObject)[] = [
@@ -69,7 +72,7 @@ function isNewlyAddressed({ clusterIP }: JsonObject, before: JsonObject): boolea
   return clusterIP !== 'None' && before['clusterIP'] === undefined;
 }
 
-/** Which Services have a use for a field. */
+/** Which Services need each field. */
 const needs: Readonly<Record<string, Need>> = {
   clusterIP: hasAddress,
   clusterIPs: hasAddress,
@@ -83,8 +86,10 @@ const needs: Readonly<Record<string, Need>> = {
 };
 
 /**
- * A client that changes the type sends back what the old type needed. That goes, as long as the client hasn't changed it.
- * @see https://github.com/kubernetes/kubernetes/blob/v1.36.2/pkg/registry/core/service/strategy.go (dropTypeDependentFields)
+ * A client that changes the type sends back the fields of the old type. They are dropped unless the client has changed
+ * them.
+ * @see https://github.com/kubernetes/kubernetes/blob/v1.36.2/pkg/registry/core/service/strategy.go
+ * (dropTypeDependentFields)
  */
 function withoutUnusedFields(spec: JsonObject, before: JsonObject): JsonObject {
   const kept = { ...spec };

@@ -1,4 +1,4 @@
-/** Warnings about fields of a Service that have no effect, or won't have one for long, as Kubernetes words them. */
+/** Warnings about fields of a Service that have no effect, or are deprecated, in Kubernetes' wording. */
 import type { KubeObject } from '../../store/kube-object.ts';
 import { objectAt, textAt } from '../../store/read-member.ts';
 

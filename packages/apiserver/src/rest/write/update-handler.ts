@@ -1,4 +1,4 @@
-/** PUT on an object, its status or its finalizers. Some kinds are created by it when they are missing. */
+/** PUT on an object, its status or its finalizers. For some kinds it creates a missing object. */
 import type { ApiCore } from '../api-core.ts';
 import type { ApiRequest, BodyReply } from '../reply/api-reply.ts';
 import { entryReply, type ReplyFormat } from '../reply/encode-reply.ts';

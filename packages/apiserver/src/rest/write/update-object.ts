@@ -34,7 +34,7 @@ import { admissionOf, type ObjectRequest, type WriteContext } from './write-cont
 
 /**
  * Replaces a stored object by `next` (served version, decoded and defaulted, as the client wants it).
- * @throws StatusError 400, 409, 422; the caller has dealt with 404.
+ * @throws StatusError 400, 409, 422; the caller has handled 404.
  */
 export function replaceObject(
   core: ApiCore,
@@ -52,7 +52,7 @@ export function replaceObject(
   return commitUpdate(core, served, current, old, tracked, context);
 }
 
-/** The second half of an update, after fields have found their managers. */
+/** The second half of an update, after managedFields are updated. */
 export function commitUpdate(
   core: ApiCore,
   served: ServedResource,
@@ -66,14 +66,14 @@ export function commitUpdate(
   if (served.qualifiedName === 'certificatesigningrequests.certificates.k8s.io') {
     checkSigner(core, tracked, old, subresource, user);
   }
-  const asked = changed(core, served, tracked, old, context);
-  const prepared = prepareUpdate(core, served, asked, old, context);
+  const mutated = mutate(core, served, tracked, old, context);
+  const prepared = prepareUpdate(core, served, mutated, old, context);
   const metadata = updatedMetadata(served, prepared, old, context);
   const complete: KubeObject = { ...prepared, apiVersion: old.apiVersion, kind: old.kind, metadata };
   const errors = validateUpdate(served, { ...context.emptied, ...complete }, old, subresource);
   if (errors.length > 0) throw invalid(validationSubject(served), old.metadata.name ?? '', errors);
   if (subresource === undefined) context.warnings?.push(...objectWarnings(served, complete, old));
-  const settle = admitObject(core, shownTo(served, complete, old, context), context.warnings);
+  const chargeQuota = admitObject(core, admissionRequestOf(served, complete, old, context), context.warnings);
   const stored = inStorageVersion(served, complete);
   if (context.warnings !== undefined) foresee(served, stored);
   const isSame = context.emptied?.['metadata'] === undefined && sameJson(complete, old);
@@ -86,24 +86,29 @@ export function commitUpdate(
   }
   const result = served.collection.update(current, stored);
   if (!result.ok) throw conflict(served.info, old.metadata.name ?? '', staleObject);
-  settle?.();
+  chargeQuota?.();
   return result.entry;
 }
 
-/** The object as admission leaves it; through `/scale`, that are its replicas. */
-function changed(
+/** Runs mutating admission. For `/scale`, only the replicas of the result are used. */
+function mutate(
   core: ApiCore,
   served: ServedResource,
   object: KubeObject,
   old: KubeObject,
   context: WriteContext,
 ): KubeObject {
-  const next = mutateObject(core, shownTo(served, object, old, context), context.warnings);
+  const next = mutateObject(core, admissionRequestOf(served, object, old, context), context.warnings);
   if (context.subresource !== 'scale') return next;
   return withReplicas(object, scalePaths(served), Number(objectAt(next, 'spec')['replicas'] ?? 0));
 }
 
-function shownTo(served: ServedResource, object: KubeObject, old: KubeObject, context: WriteContext): ObjectRequest {
+function admissionRequestOf(
+  served: ServedResource,
+  object: KubeObject,
+  old: KubeObject,
+  context: WriteContext,
+): ObjectRequest {
   const request = admissionOf(served, object, old, context);
   if (context.subresource !== 'scale') return request;
   const [scale, before] = [object, old].map((one) => scaleView(served, one) as KubeObject);
@@ -111,8 +116,8 @@ function shownTo(served: ServedResource, object: KubeObject, old: KubeObject, co
 }
 
 /**
- * Whether the store holds just this. Custom resources are read through the definition of today, so after a change of its
- * storage version or defaults, writing back what was read moves an object to its new form.
+ * Whether the store holds exactly this. Custom resources are read through the current CRD, so after a change of its
+ * storage version or defaults, writing an object back migrates it.
  */
 function isStoredAs(served: ServedResource, current: StoreEntry, stored: KubeObject): boolean {
   return served.custom === undefined || sameJson(stored, current.object);

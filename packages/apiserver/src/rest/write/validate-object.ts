@@ -1,4 +1,4 @@
-/** Validation of complete objects: the rules of the kind, then those of deletion. */
+/** Validates complete objects by the rules of their kind. */
 import type { FieldError } from '../../schema/field-error.ts';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { ServedResource } from '../resource/served-resource.ts';

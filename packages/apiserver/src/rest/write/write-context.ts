@@ -7,28 +7,28 @@ import { inServedVersion, type ServedResource } from '../resource/served-resourc
 import type { DeleteOptions } from './delete-options.ts';
 import { noOptions, type WriteOptions } from './write-options.ts';
 
-/** On whose behalf an object is written, and how far the write goes. */
+/** The user, field manager and options of a write. */
 export interface WriteContext {
-  /** Who asked for it; absent when the server writes on its own behalf. */
+  /** The requesting user; absent when the server writes on its own behalf. */
   readonly user?: UserInfo;
   readonly manager: string;
   readonly dryRun: boolean;
   readonly subresource: string | undefined;
-  /** The object already names the managers of its fields, as after an apply. */
+  /** The object's managedFields are already updated, as after an apply. */
   readonly fieldsTracked?: boolean;
-  /** What the request leaves empty, where that is compared but not stored, and so a change in any case. */
+  /** Empty fields of the request that are compared but not stored, and so always count as a change. */
   readonly emptied?: JsonObject | undefined;
-  /** The request was to change the object that it names, and creates it: that takes the right to create, too. */
+  /** An update or apply creates the object, which also needs the `create` permission. */
   readonly creates?: boolean;
-  /** A whole collection is deleted: webhooks and policies aren't told the names of its objects. */
+  /** A deletecollection: the admission requests have no object names. */
   readonly ofCollection?: boolean;
-  /** Collects texts for the Warning headers of the answer, where a client gets one; each stage of a write adds its own. */
+  /** Collects the Warning headers of the response, if there is a client. Each stage of a write adds its own. */
   readonly warnings?: string[];
-  /** The options that the client gave. */
+  /** The options that the client set. */
   readonly options?: JsonObject;
 }
 
-/** How the server writes on its own behalf. */
+/** The context of the server's own writes. */
 export const systemWrite: WriteContext = { manager: 'kube-apiserver', dryRun: false, subresource: undefined };
 
 export function contextOf(
@@ -45,7 +45,7 @@ export function contextOf(
 
 const serverItself: UserInfo = { name: 'system:apiserver', groups: ['system:masters', 'system:authenticated'] };
 
-/** How one of the controllers that every cluster has writes. */
+/** The context of a built-in controller's writes. */
 export function controllerWrite(name: string): WriteContext {
   const groups = [...accountGroups('kube-system'), 'system:authenticated'];
   return {
@@ -58,7 +58,7 @@ export function controllerWrite(name: string): WriteContext {
 /** A CREATE or UPDATE. */
 export type ObjectRequest = AdmissionRequest & { readonly object: KubeObject };
 
-/** What admission is asked about a create (without `old`) or an update. */
+/** The admission request for a create (without `old`) or an update. */
 export function admissionOf(
   served: ServedResource,
   object: KubeObject,
@@ -80,7 +80,7 @@ export function admissionOf(
   };
 }
 
-/** What admission is asked about a delete. */
+/** The admission request for a delete. */
 export function deletionOf(
   served: ServedResource,
   stored: KubeObject,

@@ -1,4 +1,4 @@
-/** Query options of writes: who writes, and whether for real. */
+/** The query options of writes, such as `fieldManager` and `dryRun`. */
 import type { FieldError } from '../../schema/field-error.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
 import { invalid } from '../reply/status-error.ts';
@@ -8,9 +8,9 @@ export interface WriteOptions {
   /** Owner of the fields this write sets. */
   readonly manager: string;
   readonly fieldValidation: 'Ignore' | 'Warn' | 'Strict';
-  /** What the client gave, as admission sees it. */
+  /** The options that the client set, as admission sees them. */
   readonly given: JsonObject;
-  /** Set while the object is read: what `emptied-field.ts` finds in it. */
+  /** Set while the object is decoded: the result of `emptied-field.ts`. */
   emptied?: JsonObject | undefined;
 }
 
@@ -78,7 +78,7 @@ function checkManager(manager: string): FieldError[] {
       },
     ];
   }
-  // oxlint-disable-next-line no-control-regex -- control characters are what this refuses
+  // oxlint-disable-next-line no-control-regex -- control characters are what this rejects
   if (/[\u0000-\u001f\u007f]/.test(manager)) {
     return [
       {
@@ -92,7 +92,7 @@ function checkManager(manager: string): FieldError[] {
   return [];
 }
 
-/** Without a name, the program of the User-Agent owns what it writes. */
+/** Without a `fieldManager`, the manager is the program name in the User-Agent. */
 function managerOf(userAgent: string | undefined): string {
   const program = (userAgent ?? '').split('/', 1)[0]?.slice(0, maxManagerLength) ?? '';
   return program === '' ? 'unknown' : program;

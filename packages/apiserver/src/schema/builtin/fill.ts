@@ -2,7 +2,7 @@
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import type { JsonValue } from '../schema-node.ts';
 
-/** Sets the fields that are absent, null or empty text. */
+/** Sets the fields that are absent, null or the empty string. */
 export function fill(object: JsonObject, defaults: JsonObject): JsonObject {
   let out = object;
   for (const [name, value] of Object.entries(defaults)) {

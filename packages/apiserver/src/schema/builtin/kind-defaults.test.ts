@@ -159,7 +159,7 @@ describe('defaults of built-in kinds', () => {
     expect(pod).toMatchObject({ spec: { containers: [{ imagePullPolicy: policy }] } });
   });
 
-  it('make container ports of pods on the network of their host its ports, but not those of templates', () => {
+  it('default hostPort to containerPort with hostNetwork in pods, but not in templates', () => {
     const spec = { hostNetwork: true, containers: [{ ports: [{ containerPort: 80, protocol: 'TCP' }] }] };
     expect(defaultBuiltin({ spec }, '', 'Pod')).toMatchObject({
       spec: { containers: [{ ports: [{ hostPort: 80 }] }] },
@@ -174,7 +174,7 @@ describe('defaults of built-in kinds', () => {
       pod: { limits: { cpu: '2', memory: '1Gi' } },
       containers: [{ requests: { cpu: '300m' } }, { requests: { cpu: '200m' } }],
       becomes: { limits: { cpu: '2', memory: '1Gi' }, requests: { cpu: '500m', memory: '1Gi' } },
-      why: 'what its containers ask for, else all that it may use',
+      why: 'the requests of its containers, or else its limits',
     },
     {
       pod: { requests: { memory: '1Gi' } },
@@ -186,13 +186,13 @@ describe('defaults of built-in kinds', () => {
       why: 'the huge pages of its containers',
     },
     { pod: { requests: { cpu: '1' } }, becomes: { requests: { cpu: '1' } }, why: 'nothing without limits' },
-    { pod: {}, containers: [{ limits: { cpu: '1' } }], becomes: {}, why: 'nothing when it is silent' },
-  ])('let a pod as a whole ask for $why', ({ pod, containers = [{}], becomes }) => {
+    { pod: {}, containers: [{ limits: { cpu: '1' } }], becomes: {}, why: 'nothing when it has no pod-level resources' },
+  ])('default pod-level requests to $why', ({ pod, containers = [{}], becomes }) => {
     const spec = { resources: pod, containers: containers.map((resources) => ({ resources })) };
     expect((defaultBuiltin({ spec }, '', 'Pod') as { spec: JsonObject }).spec['resources']).toEqual(becomes);
   });
 
-  it('say how the address of a load balancer is used', () => {
+  it('default the ipMode of a load balancer IP', () => {
     const ingress = [{ ip: '1.2.3.4' }, { hostname: 'a.example.com' }];
     const service = { spec: { type: 'LoadBalancer' }, status: { loadBalancer: { ingress } } };
     expect(defaultBuiltin(service, '', 'Service')['status']).toEqual({
@@ -238,7 +238,7 @@ describe('defaults of built-in kinds', () => {
     });
   });
 
-  it('do nothing twice', () => {
+  it('are idempotent', () => {
     const once = defaultBuiltin(
       { spec: { strategy: {}, template: { spec: { containers: [{}] } } } },
       'apps',

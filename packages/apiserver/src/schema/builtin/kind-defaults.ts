@@ -1,4 +1,4 @@
-/** What each built-in kind gets when its author leaves it out, as kube-apiserver 1.36 fills it in. */
+/** The defaults of each built-in kind, as kube-apiserver 1.36 applies them. */
 import type { JsonObject } from '../../store/kube-object.ts';
 import { defaultCrd } from '../crd-defaults.ts';
 import { accessDefaults } from './access/access-defaults.ts';
@@ -19,7 +19,7 @@ const defaults: DefaultsByKind = {
   'apiextensions.k8s.io/CustomResourceDefinition': defaultCrd,
 };
 
-/** Fills in the defaults of a built-in kind; kinds without any come back as they are. */
+/** Fills in the defaults of a built-in kind; kinds without any are returned unchanged. */
 export function defaultBuiltin(object: JsonObject, group: string, kind: string): JsonObject {
   return defaults[group === '' ? kind : `${group}/${kind}`]?.(object) ?? object;
 }

@@ -234,7 +234,7 @@ describe('rules of built-in kinds', () => {
       found: ['spec.selector: FieldValueInvalid {"matchLabels":{"a":"c"}} field is immutable'],
     },
     {
-      why: 'what a StatefulSet fixes',
+      why: 'the immutable fields of a StatefulSet',
       kind: 'StatefulSet',
       before: { spec: { ...workload, serviceName: 'a' } },
       after: { spec: { ...workload, serviceName: 'b' } },
@@ -264,7 +264,7 @@ describe('rules of built-in kinds', () => {
       found: ['spec.clusterIPs[0]: FieldValueInvalid ["10.0.0.2"] may not change once set'],
     },
     {
-      why: 'what the containers of a Pod were started with',
+      why: 'the container specs of a Pod',
       kind: 'Pod',
       before: { spec: { ...pod, nodeName: 'a' } },
       after: { spec: { containers: [{ name: 'a', image: 'j', command: ['x'] }], nodeName: 'b' } },
@@ -282,14 +282,14 @@ describe('rules of built-in kinds', () => {
       found: ['spec.containers: FieldValueForbidden "" pod updates may not add or remove containers'],
     },
     {
-      why: 'the deadline of a Pod from moving away',
+      why: 'the deadline of a Pod from growing',
       kind: 'Pod',
       before: { spec: { ...pod, activeDeadlineSeconds: 5 } },
       after: { spec: { ...pod, activeDeadlineSeconds: 6 } },
       found: ['spec.activeDeadlineSeconds: FieldValueInvalid 6 must be less than or equal to previous value'],
     },
     {
-      why: 'tolerations of a Pod, and takes no new gates',
+      why: 'tolerations of a Pod, and rejects new gates',
       kind: 'Pod',
       before: { spec: { ...pod, tolerations: [{ key: 'a', operator: 'Exists' }] } },
       after: { spec: { ...pod, schedulingGates: [{ name: 'g' }] } },
@@ -320,7 +320,7 @@ describe('rules of built-in kinds', () => {
       found: [claimIsFixed],
     },
     {
-      why: 'what a claim has got',
+      why: 'the request of a claim at or above its capacity',
       kind: 'PersistentVolumeClaim',
       before: { spec: claim('3Gi'), status: { phase: 'Bound', capacity: { storage: '2Gi' } } },
       after: { spec: claim('1Gi') },
@@ -364,7 +364,7 @@ describe('rules of built-in kinds', () => {
     expect(problems(kind, after, { old: stored(kind, before) })).toEqual([]);
   });
 
-  it('a status write keeps counts in proportion', () => {
+  it('a status write rejects inconsistent counts', () => {
     const status = { replicas: -1, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 1 };
     expect(problems('Deployment', { spec: workload, status }, { subresource: 'status' })).toEqual([
       'status.replicas: FieldValueInvalid -1 must be greater than or equal to 0',
@@ -398,14 +398,14 @@ describe('metadata of built-in kinds', () => {
     expect(problems('ConfigMap', { metadata })).toEqual([expect.stringMatching(found)]);
   });
 
-  it('keeps what the server has set', () => {
+  it('rejects changes to server-set fields', () => {
     const old = stored('ConfigMap', { metadata: { uid: 'a' } });
     expect(problems('ConfigMap', { metadata: { uid: 'b' } }, { old })).toEqual([
       'metadata.uid: FieldValueInvalid "b" field is immutable',
     ]);
   });
 
-  it('takes no new finalizers once deletion has begun', () => {
+  it('rejects new finalizers once deletion has begun', () => {
     const gone = { deletionTimestamp: '2024-01-01T00:00:00Z' };
     const old = stored('ConfigMap', { metadata: { ...gone, finalizers: ['a.b/c'] } });
     expect(problems('ConfigMap', { metadata: { ...gone, finalizers: ['a.b/c', 'a.b/d'] } }, { old })).toEqual([

@@ -54,12 +54,12 @@ function rulesOf(group: string, kind: string): RulesByKind[string] | undefined {
   return rules[group === '' ? kind : `${group}/${kind}`];
 }
 
-/** What names of the kind look like, where they aren't DNS subdomains. */
+/** The name rule of a kind whose names aren't DNS subdomains. */
 export function nameRuleOf(group: string, kind: string): NameRule | undefined {
   return rulesOf(group, kind)?.name;
 }
 
-/** The rules of writes to a part of the object. */
+/** The rules of writes to a subresource. */
 const changeOf: Readonly<Record<string, 'debug' | 'resize'>> = { ephemeralcontainers: 'debug', resize: 'resize' };
 
 /** The problems of an object about to be stored, apart from its metadata. */

@@ -52,7 +52,7 @@ describe('a new built-in object', () => {
     expect(prepare(group, kind, {})).toMatchObject({ metadata: { finalizers: [finalizer] } });
   });
 
-  it('a pod with scheduling gates says that it waits', () => {
+  it('a pod with scheduling gates is SchedulingGated', () => {
     expect(prepare('', 'Pod', { spec: { containers: [], schedulingGates: [{ name: 'a' }] } })).toMatchObject({
       status: { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'SchedulingGated' }] },
     });
@@ -72,13 +72,13 @@ describe('a new built-in object', () => {
   });
 });
 
-it('the resources of a pod as a whole decide on its quality of service', () => {
+it('pod-level resources determine the QoS class', () => {
   const limits = { cpu: '1', memory: '1Gi' };
   const spec = { containers: [{ resources: { requests: { cpu: '1' } } }], resources: { limits } };
   expect(prepare('', 'Pod', { spec })).toMatchObject({ status: { qosClass: 'Guaranteed' } });
 });
 
-it('a DaemonSet counts its templates in an annotation that belongs to its creator', () => {
+it('a DaemonSet gets a template generation annotation, which its creator owns', () => {
   const annotations = { 'deprecated.daemonset.template.generation': '1' };
   expect(seedNewBuiltin({ metadata: { name: 'x' } }, 'apps', 'DaemonSet')).toEqual({
     metadata: { name: 'x', annotations },

@@ -1,6 +1,6 @@
 /**
- * What the server itself decides about a new built-in object, once it has a uid: the labels that tie a Job to its
- * pods, a node's first taint, a pod's quality of service, the finalizers that keep volumes in use.
+ * The fields that the server sets on a new built-in object, once it has a uid: the labels that tie a Job to its pods, a
+ * node's first taint, a pod's QoS class, the protection finalizers of volumes.
  *
  * Not here: defaults (`kind-defaults.ts`), and what depends on other objects, such as addresses of Services.
  */
@@ -30,7 +30,7 @@ export function prepareNewBuiltin(object: JsonObject, group: string, kind: strin
   return preparations[group === '' ? kind : `${group}/${kind}`]?.(object) ?? object;
 }
 
-/** What its writer is taken to have said: set before fields find their managers. Shares what doesn't change. */
+/** Fields that the creator owns, because they are set before managedFields are computed. Shares what doesn't change. */
 export function seedNewBuiltin(object: JsonObject, group: string, kind: string): JsonObject {
   if (group !== 'apps' || kind !== 'DaemonSet') return object;
   return withAnnotation(object, 'deprecated.daemonset.template.generation', '1');
@@ -55,7 +55,7 @@ function withLabels(object: JsonObject, labels: JsonObject): JsonObject {
   return { ...object, labels: { ...objectAt(object, 'labels'), ...labels } };
 }
 
-/** Lifted by the controller that knows whether the object is in use. */
+/** Removed by the controller that knows whether the object is in use. */
 function withFinalizer(object: JsonObject, name: string): JsonObject {
   return changeMetadata(object, (metadata) => {
     const finalizers = Array.isArray(metadata['finalizers']) ? metadata['finalizers'] : [];
@@ -67,7 +67,7 @@ function createdAt(object: JsonObject): string {
   return textAt(objectAt(object, 'metadata'), 'creationTimestamp');
 }
 
-/** A pod with gates waits, and says so. */
+/** A pod with scheduling gates gets the reason SchedulingGated. */
 function preparePod(pod: JsonObject): JsonObject {
   const spec = objectAt(pod, 'spec');
   const grace = spec['terminationGracePeriodSeconds'];
@@ -88,7 +88,7 @@ function preparePod(pod: JsonObject): JsonObject {
   });
 }
 
-/** Until its kubelet says otherwise, a node takes no pods. */
+/** A new node has the not-ready taint until its kubelet reports. */
 function prepareNode(object: JsonObject): JsonObject {
   const spec = objectAt(object, 'spec');
   const taints = objectsAt(spec, 'taints');
@@ -97,7 +97,7 @@ function prepareNode(object: JsonObject): JsonObject {
   return { ...object, spec: { ...spec, taints: [...taints, { key, effect: 'NoSchedule' }] } };
 }
 
-/** A Job selects its pods by its own uid, unless its author took that on. */
+/** A Job selects its pods by its own uid, unless `manualSelector` is set. */
 function prepareJob(object: JsonObject): JsonObject {
   const spec = objectAt(object, 'spec');
   const metadata = objectAt(object, 'metadata');
@@ -108,7 +108,8 @@ function prepareJob(object: JsonObject): JsonObject {
   const templateMetadata = objectAt(template, 'metadata');
   const selector = objectAt(spec, 'selector');
   const uidLabel = { 'batch.kubernetes.io/controller-uid': uid };
-  // A job without labels of its own shares those of its template, the new ones among them. A generated name ends that.
+  // A job without labels of its own shares those of its template, the new ones among them. That doesn't apply with
+  // `generateName`.
   const isShared = metadata['labels'] === templateMetadata['labels'] && metadata['generateName'] === undefined;
   const isLabelled = metadata['labels'] !== undefined && !isShared;
   return {
@@ -123,8 +124,8 @@ function prepareJob(object: JsonObject): JsonObject {
 }
 
 /**
- * Guaranteed: requests equal limits of CPU and memory everywhere. BestEffort: none anywhere. Else Burstable. What the pod says
- * as a whole replaces what its containers say; an amount of zero counts as none.
+ * Guaranteed: requests equal limits of CPU and memory everywhere. BestEffort: none anywhere. Else Burstable. Pod-level
+ * resources replace those of the containers; an amount of zero counts as none.
  */
 export function qualityOfService(spec: JsonObject): string {
   const parts = hasPodResources(spec)

@@ -1,5 +1,5 @@
 /**
- * What the name of a compute resource says: `cpu`, `hugepages-2Mi`, `example.com/gpu`.
+ * The classes of resource names: `cpu`, `hugepages-2Mi`, `example.com/gpu`.
  *
  * @see https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
  */
@@ -9,7 +9,7 @@ import { qualifiedName } from '../name-rules.ts';
 
 const containerResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
 
-/** Counted in whole pieces. */
+/** Resources that are counted in integers. */
 const objectCounts = new Set([
   'pods',
   'resourcequotas',
@@ -46,7 +46,7 @@ export function isCountedInWholes(name: string): boolean {
   return objectCounts.has(name) || isExtended(name);
 }
 
-/** Requests of more than there is can be met only where a resource can be shared out or taken back. */
+/** Only native resources other than huge pages can be overcommitted. */
 export function isOvercommitAllowed(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }
@@ -55,7 +55,7 @@ export function isQuotaResource(name: string): boolean {
   return quotaResources.has(name) || isHugePages(name) || name.startsWith('requests.hugepages-');
 }
 
-/** The value is the name, the place its key. Reports whether the name is well-formed. */
+/** Validates a resource name, which is a map key. Reports whether the name is well-formed. */
 function resourceName(name: string, at: Parameters<Check>[1]): boolean {
   if (qualifiedName(name).length > 0) {
     qualified(name, at);

@@ -27,14 +27,14 @@ function labelKey(key: JsonValue | undefined, at: Place): void {
 /** meta/v1 LabelSelector */
 export const labelSelector: Check = fields({ matchLabels: labels, matchExpressions: each(requirement) });
 
-/** Whether the selector can be asked at all: every expression has the values it needs, every label is one. */
+/** Whether the selector is valid: every expression has the values it needs, and every label is well-formed. */
 export function isUsable(selector: JsonValue | undefined): boolean {
   const found: FieldError[] = [];
   labelSelector(selector, Place.root(found));
   return found.length === 0;
 }
 
-/** Whether a selector says nothing; an absent one selects nothing at all and isn't empty. */
+/** Whether a selector has no requirements; an absent one selects nothing at all and isn't empty. */
 export function isEmptySelector(selector: JsonValue | undefined): boolean {
   if (!isJsonObject(selector)) return false;
   const labels = Object.keys(objectAt(selector, 'matchLabels')).length;

@@ -1,4 +1,4 @@
-/** What an update may not do: checks that see the object as it was, too. */
+/** Validation of updates: checks that also see the old object. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../store/kube-object.ts';
 import { valueAt } from '../../store/read-member.ts';
@@ -8,7 +8,7 @@ import type { Place } from './place.ts';
 /** `at` is the object itself. */
 export type Change = (now: JsonObject, before: JsonObject, at: Place) => void;
 
-/** Calls back where the value at a path of fields, such as `spec.selector`, is another than before. */
+/** Calls back where the value at a path of fields, such as `spec.selector`, has changed. */
 function whereChanged(
   path: string,
   report: (value: JsonValue | undefined, at: Place, old: JsonValue | undefined) => void,
@@ -25,7 +25,7 @@ export function immutable(...paths: readonly string[]): Change {
   return changes(...paths.map((path) => whereChanged(path, (value, at) => at.invalid(value, 'field is immutable'))));
 }
 
-/** Like `immutable`, where Kubernetes speaks of a forbidden update instead. */
+/** Like `immutable`, where Kubernetes reports a forbidden update instead. */
 export function mayNotChange(path: string, detail: string): Change {
   return whereChanged(path, (_value, at) => at.forbidden(detail));
 }

@@ -75,13 +75,13 @@ it.each<{ what: string; check: Check; good: (JsonValue | undefined)[]; bad: Json
   expect(problems(check, bad)).toEqual(found);
 });
 
-it('a type looks at absent fields only where one is required', () => {
+it('a type checks absent fields only if they are required', () => {
   expect(problems(fields({ a: required(), b: oneOf('c'), d: fields({ e: required() }) }), {})).toEqual([
     'x.a Required',
   ]);
 });
 
-it('changes are told at their field', () => {
+it('reports a change at its field', () => {
   const found: FieldError[] = [];
   const [before, now] = [{ spec: { a: 1, count: 3 } }, { spec: { a: 2, count: 2 } }];
   immutable('spec.a', 'spec.b')(now, before, Place.root(found));

@@ -1,10 +1,10 @@
 /**
- * The words in which the rules of built-in types are written: a type is a table of its fields, each with its check.
+ * The combinators for the rules of built-in types: a type is a table of its fields, each with its check.
  *
  * A check leaves absent values alone unless it says `required`, since most fields are optional. Cross-field rules are
  * functions over the whole object; they follow the table.
  *
- * Not here: formats of texts (`text-checks.ts`), and what an update may change (`change-checks.ts`).
+ * Not here: formats of strings (`text-checks.ts`), and what an update may change (`change-checks.ts`).
  */
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import type { JsonValue } from '../schema-node.ts';
@@ -13,12 +13,12 @@ import type { Place } from './place.ts';
 export type Check<About = unknown> = (value: JsonValue | undefined, at: Place<About>) => void;
 export type ObjectCheck<About = unknown> = (object: JsonObject, at: Place<About>) => void;
 
-/** Checks without anything to say about absent values. Most fields are absent, so it pays to leave those out. */
-const sparing = new WeakSet<object>();
+/** Checks that ignore absent values. Most fields are absent, so skipping these saves time. */
+const ignoresAbsent = new WeakSet<object>();
 
 /** Marks a check that ignores absent values. */
 export function ofPresent<Checking extends Check<never>>(check: Checking): Checking {
-  sparing.add(check);
+  ignoresAbsent.add(check);
   return check;
 }
 
@@ -27,12 +27,16 @@ export function fields<About = unknown>(
   table: Readonly<Record<string, Check<About>>>,
   ...whole: readonly ObjectCheck<About>[]
 ): Check<About> {
-  const entries = Object.entries(table).map(([name, check]) => ({ name, check, isSparing: sparing.has(check) }));
+  const entries = Object.entries(table).map(([name, check]) => ({
+    name,
+    check,
+    skipsAbsent: ignoresAbsent.has(check),
+  }));
   return ofPresent((value, at) => {
     if (!isJsonObject(value)) return;
-    for (const { name, check, isSparing } of entries) {
+    for (const { name, check, skipsAbsent } of entries) {
       const member = value[name] ?? undefined;
-      if (member !== undefined || !isSparing) check(member, at.field(name));
+      if (member !== undefined || !skipsAbsent) check(member, at.field(name));
     }
     for (const check of whole) check(value, at);
   });
@@ -50,7 +54,7 @@ export function all<About = unknown>(...checks: readonly Check<About>[]): Check<
   const check: Check<About> = (value, at) => {
     for (const one of checks) one(value, at);
   };
-  return checks.every((one) => sparing.has(one)) ? ofPresent(check) : check;
+  return checks.every((one) => ignoresAbsent.has(one)) ? ofPresent(check) : check;
 }
 
 /** Every item of a list. */
@@ -77,7 +81,7 @@ export function required<About = unknown>(check?: Check<About>, detail?: string)
   };
 }
 
-/** `check` applies only to what is not empty: for optional texts that Go keeps without a pointer. */
+/** `check` applies only to non-empty values: for optional strings that aren't pointers in Go. */
 export function unlessEmpty<About = unknown>(check: Check<About>): Check<About> {
   return ofPresent((value, at) => {
     if (!isEmpty(value)) check(value, at);
@@ -119,7 +123,7 @@ export function atMost(max: number, detail: string = `must be less than or equal
 export const nonNegative: Check = atLeast(0);
 export const portNumber: Check = between(1, 65_535);
 
-/** The field may not be there at all. */
+/** The field must be absent. */
 export function absent(detail: string): Check {
   return ofPresent((value, at) => {
     if (value !== undefined && value !== null) at.forbidden(detail);
@@ -156,14 +160,12 @@ export function unique(name?: string): Check {
 }
 
 export interface UnionWording {
-  /** Without it, none of the members may be there, too. */
+  /** Without it, a union may have no member. */
   readonly none?: string;
   readonly several: string;
 }
 
-/**
- * A union: exactly one member. The first one there is checked, the others are forbidden.
- */
+/** A union: exactly one member. The first one that is set is checked, the others are forbidden. */
 export function oneMember<About = unknown>(
   members: Readonly<Record<string, Check<About>>>,
   { none, several }: UnionWording,

@@ -4,19 +4,19 @@ import type { Change } from './change-checks.ts';
 import type { Check } from './checks.ts';
 
 export interface KindRules {
-  /** Of `metadata.name`. @default a DNS subdomain */
+  /** The rule for `metadata.name`. @default a DNS subdomain */
   readonly name?: NameRule;
-  /** Of the whole object, when it is created and whenever it is updated. */
+  /** Checks the whole object on create and update. */
   readonly object?: Check;
-  /** Further ones of a new object. */
+  /** Additional checks on create. */
   readonly create?: Check;
-  /** What an update may not do, and checks of updates alone. */
+  /** Additional checks on update, such as immutable fields. */
   readonly update?: Change;
   /** Instead of `update`, for a write to `/ephemeralcontainers`. */
   readonly debug?: Change;
   /** Instead of `update`, for a write to `/resize`. */
   readonly resize?: Change;
-  /** Of a write to `/status`; without it, any status of the right type is taken. */
+  /** Checks a write to `/status`; without it, any status of the right type is accepted. */
   readonly status?: Change;
 }
 

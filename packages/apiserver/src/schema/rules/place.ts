@@ -1,6 +1,6 @@
 /**
- * Where in an object a rule looks, and the way to say what is wrong there. Places are cheap to make: the path becomes
- * text only when there is an error to report.
+ * A field path and its error reporter, like Kubernetes' `field.Path`. A `Place` is cheap to create: the path becomes a
+ * string only when there is an error to report.
  */
 import type { FieldError } from '../field-error.ts';
 import {
@@ -99,7 +99,7 @@ export class Place<About = unknown> {
     this.#found.push(tooMany(this.path, count, limit));
   }
 
-  /** An error that was made elsewhere. */
+  /** Adds an existing error. */
   report(error: FieldError): void {
     this.#found.push(error);
   }

@@ -13,7 +13,7 @@ export function isMultipleOf(whole: QuantityValue, part: QuantityValue): boolean
   return left % right === 0n;
 }
 
-/** The canonical text of the next thousandth, away from zero; canonical texts below it end in `u` or `n`. */
+/** Rounds a canonical quantity to the next thousandth, away from zero. Finer quantities end in `u` or `n`. */
 export function roundUpToThousandth(text: string): string {
   const quantity = /[un]$/.test(text) ? parseQuantity(text) : undefined;
   if (quantity === undefined) return text;

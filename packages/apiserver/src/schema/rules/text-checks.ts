@@ -1,7 +1,7 @@
-/** Checks of texts: names, paths, addresses and percentages, in the words of Kubernetes. */
+/** Checks of strings: names, paths, addresses and percentages, in Kubernetes' wording. */
 import { type Cidr, maskCidr, parseCidr, parseIp } from '@k8sop/builders/syntax';
 import {
-  complaint,
+  regexError,
   configMapKey,
   dns1123Label,
   dns1123Subdomain,
@@ -13,7 +13,7 @@ import {
 import { annotationErrors, labelErrors } from '../object-meta-validation.ts';
 import { type Check, ofPresent, portNumber } from './checks.ts';
 
-/** A text that follows a naming rule. */
+/** A string that follows a naming rule. */
 export function named(rule: NameRule): Check {
   return ofPresent((value, at) => {
     if (typeof value === 'string') for (const problem of rule(value)) at.invalid(value, problem);
@@ -27,7 +27,7 @@ export const key: Check = named(configMapKey);
 export const segment: Check = named(pathSegment);
 export const labelValue: Check = named(labelValueRule);
 
-/** A map that metadata has, too; each problem is one of the map. */
+/** Labels or annotations; each problem is reported at the map. */
 function metadataMap(errorsOf: typeof labelErrors): Check {
   return ofPresent((value, at) => {
     for (const error of errorsOf(value, at.path)) at.report(error);
@@ -76,13 +76,13 @@ export const pathWithoutBacksteps: Check = (value, at) => {
   if (typeof value === 'string' && value.split('/').includes('..')) at.invalid(value, "must not contain '..'");
 };
 
-/** A path below some directory: relative, and never up. */
+/** A relative path without `..`. */
 export const descendingPath: Check = (value, at) => {
   if (typeof value === 'string' && value.startsWith('/')) at.invalid(value, 'must be a relative path');
   pathWithoutBacksteps(value, at);
 };
 
-/** A path for a file that a volume makes; names with two leading dots belong to the kubelet. */
+/** A path for a file in a volume; names with two leading dots belong to the kubelet. */
 export const volumeFilePath: Check = (value, at) => {
   descendingPath(value, at);
   if (typeof value === 'string' && value.startsWith('..') && !value.startsWith('../') && value !== '..') {
@@ -99,7 +99,7 @@ function withoutLeadingZeros(address: string): string {
   return address.replaceAll(/(^|[./])0+(?=\d)/g, '$1');
 }
 
-/** Whether a text is an address, be it one that older versions wrote with leading zeros. */
+/** Whether a string is an IP address, allowing the leading zeros that older versions accepted. */
 export function isAddress(text: string): boolean {
   return parseIp(withoutLeadingZeros(text)) !== undefined;
 }
@@ -155,7 +155,7 @@ export const addressRange: Check = (value, at) => {
 // --- numbers that may be percentages ---------------------------------------------------------------------------------
 
 const percentPattern = /^[0-9]+%$/;
-const notAPercentage = complaint(
+const notAPercentage = regexError(
   "a valid percent string must be a numeric string followed by an ending '%'",
   '[0-9]+%',
   '1%',

@@ -1,6 +1,6 @@
 /** Phase and conditions of a pod, from the states of its containers, as a kubelet writes them. */
 import type { V1ContainerStatus, V1Pod, V1PodCondition, V1PodStatus } from '@k8sop/builders/k8s/core/v1';
-import { startsAgain } from '../../schema/builtin/pod/pod-facts.ts';
+import { shouldRestart } from '../../schema/builtin/pod/pod-facts.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
 
 type News = Omit<V1PodCondition, 'lastProbeTime' | 'lastTransitionTime' | 'observedGeneration'>;
@@ -38,7 +38,7 @@ export function isRestarted(pod: V1Pod, name: string, exitCode: number): boolean
   const isInit = pod.spec?.initContainers?.some((container) => container.name === name) === true;
   const isDone = exitCode === 0 && isInit && !isSidecar(pod, name);
   if (isDone || pod.metadata.deletionTimestamp !== undefined) return false;
-  return startsAgain((pod.spec ?? {}) as unknown as JsonObject, name, exitCode);
+  return shouldRestart((pod.spec ?? {}) as unknown as JsonObject, name, exitCode);
 }
 
 function phaseOf(pod: V1Pod, { initContainerStatuses = [], containerStatuses = [] }: V1PodStatus): string {

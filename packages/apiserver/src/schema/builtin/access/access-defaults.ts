@@ -1,4 +1,4 @@
-/** What roles, webhooks and policies get when their authors leave it out. */
+/** Defaults of role bindings, webhooks, admission policies and token requests. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { changeAt, changeEach, changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
 

@@ -23,7 +23,7 @@ import type { JsonValue } from '../../schema-node.ts';
 import { labelSelector } from '../selector-rules.ts';
 import { failurePolicy, matchConditions, matchPolicy, requestRule } from './webhook-rules.ts';
 
-// --- which requests -----------------------------------------------------------------------------------------------
+// --- request matching ---------------------------------------------------------------------------------------------
 
 /** admissionregistration/v1 NamedRuleWithOperations */
 const namedRule: Check = ofPresent((rule, at) => {
@@ -44,7 +44,7 @@ const matched = {
 
 const mutable = oneOf('*', 'CONNECT', 'CREATE', 'UPDATE');
 
-/** What is deleted can't be changed. */
+/** Mutating policies can't match DELETE. */
 function withoutDeletes(member: string): ObjectCheck {
   return (spec, at) => {
     const rules = objectsAt(isJsonObject(spec[member]) ? spec[member] : {}, 'resourceRules');
@@ -102,7 +102,7 @@ const variableName: Check = required((value, at) => {
 
 const isBlank = (value: JsonValue | undefined): boolean => typeof value !== 'string' || value.trim() === '';
 
-/** Variables, and with them the expressions that see them. */
+/** Validates the variables, and then the expressions that use them. */
 function expressions(
   ...checks: readonly ((compiled: PolicyExpressions, spec: JsonObject, at: Place) => void)[]
 ): ObjectCheck {
@@ -119,7 +119,7 @@ function expressions(
   };
 }
 
-/** An expression that must be there and answer what its role asks for. */
+/** A required expression, with the result type of its role. */
 function expression(policy: PolicyExpressions, role: ExpressionRole, value: string, at: Place, missing?: string): void {
   if (isBlank(value)) {
     at.required(missing);

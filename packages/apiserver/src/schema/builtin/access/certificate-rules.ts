@@ -67,7 +67,7 @@ const condition: Check = fields({ type: required() }, (given, at) => {
 const typesOf = (object: JsonObject): string[] =>
   objectsAt(objectAt(object, 'status'), 'conditions').map((one) => textAt(one, 'type'));
 
-/** A decision is made once. */
+/** Approval conditions can't be removed, and Approved excludes Denied. */
 const decided: Change = (now, before, at) => {
   const place = at.field('status.conditions');
   each(condition)(objectAt(now, 'status')['conditions'], place);

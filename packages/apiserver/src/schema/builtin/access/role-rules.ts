@@ -1,4 +1,4 @@
-/** rbac.authorization.k8s.io/v1: roles and who has them. */
+/** rbac.authorization.k8s.io/v1: roles and bindings. */
 import { sameJson } from '@k8sop/builders/syntax';
 import { textAt } from '../../../store/read-member.ts';
 import { pathSegment } from '../../name-rules.ts';
@@ -30,7 +30,7 @@ function policyRule(isNamespaced: boolean): Check {
   });
 }
 
-/** An account without a namespace is one of the binding's own, which only a RoleBinding has. */
+/** An account without a namespace is in the binding's namespace, which only a RoleBinding has. */
 const subject = (isNamespaced: boolean): Check =>
   fields({ name: required() }, (given, at) => {
     const [kind, apiGroup] = [textAt(given, 'kind'), textAt(given, 'apiGroup')];

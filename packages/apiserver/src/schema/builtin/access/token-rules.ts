@@ -1,4 +1,4 @@
-/** authentication.k8s.io/v1 TokenRequest, and how long the tokens of accounts live wherever one is asked for. */
+/** authentication.k8s.io/v1 TokenRequest, and the limits on the lifetime of service account tokens. */
 import { all, atLeast, atMost, type Check, fields, withSpec } from '../../rules/checks.ts';
 import type { RulesByKind } from '../../rules/kind-rules.ts';
 

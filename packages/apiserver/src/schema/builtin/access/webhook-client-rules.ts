@@ -1,4 +1,4 @@
-/** Where a webhook is, and which versions of a review it knows: of admission webhooks and conversions. */
+/** The `clientConfig` and review versions of admission and conversion webhooks. */
 import { dns1035Label, dns1123Subdomain } from '../../name-rules.ts';
 import { between, type Check, fields, isEmpty, type ObjectCheck, repeated, required } from '../../rules/checks.ts';
 import { named } from '../../rules/text-checks.ts';
@@ -31,7 +31,7 @@ const path: Check = (value, at) => {
   }
 };
 
-/** Kubernetes mixes up the two names when it says which one is missing. */
+/** Kubernetes mixes up the two names when it reports which one is missing. */
 const service: ObjectCheck = (given, at) => {
   if (isEmpty(given['name'])) at.field('namespace').required();
   if (isEmpty(given['namespace'])) at.field('name').required();
@@ -50,7 +50,7 @@ export const clientConfig: ObjectCheck = (config, at) => {
 
 const known = ['v1', 'v1beta1'];
 
-/** @param missing What is said when there are none. */
+/** @param missing The message when there are none. */
 export function reviewVersions(missing: string = `must specify one of ${known.join(', ')}`): Check {
   return required((value, at) => {
     const list = Array.isArray(value) ? value.map(String) : [];

@@ -1,4 +1,4 @@
-/** admissionregistration/v1: configurations of webhooks, and the rules by which they and policies choose requests. */
+/** admissionregistration/v1: configurations of webhooks, and the rules by which they and policies match requests. */
 import { boolType } from '../../../cel/cel-type.ts';
 import { compileForRequest } from '../../../cel/request-expression.ts';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
@@ -23,9 +23,9 @@ import { clientConfig, reviewVersions } from './webhook-client-rules.ts';
 
 const texts = (value: JsonObject[string] | undefined): string[] => (Array.isArray(value) ? value.map(String) : []);
 
-// --- which requests -----------------------------------------------------------------------------------------------
+// --- request matching ---------------------------------------------------------------------------------------------
 
-/** A list in which `*` stands alone. */
+/** A list in which `*` must be the only item. */
 function allOrSome(others: string, item?: Check): Check {
   return required((value, at) => {
     const list = texts(value);
@@ -67,7 +67,7 @@ export const requestRule: Check = fields({
 
 const condition = fields({ name: required(named(qualifiedName)) });
 
-/** admissionregistration/v1 MatchCondition list; those of policies may ask for parameters. */
+/** admissionregistration/v1 MatchCondition list; those of policies may use `params`. */
 export function matchConditions(params: boolean): Check {
   return ofPresent((value, at) => {
     atMostItems(64)(value, at);

@@ -1,4 +1,4 @@
-/** What namespaces, nodes, limits, priorities and flow control get when their authors leave it out. */
+/** Defaults of namespaces, nodes, limit ranges, priority classes and flow control. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { changeEach, changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
@@ -13,7 +13,7 @@ function defaultNamespace(object: JsonObject): JsonObject {
   return labels === metadata['labels'] ? active : { ...active, metadata: { ...metadata, labels } };
 }
 
-/** The first address range is the only one that older clients know; theirs counts where the two differ. */
+/** Older clients know only `podCIDR`, so it wins if `podCIDRs` differs. */
 function matchRanges(spec: JsonObject): JsonObject {
   const first = spec['podCIDR'];
   const all = Array.isArray(spec['podCIDRs']) ? spec['podCIDRs'] : [];
@@ -21,14 +21,14 @@ function matchRanges(spec: JsonObject): JsonObject {
   return all[0] === first ? spec : { ...spec, podCIDRs: [first] };
 }
 
-/** Without reservations, pods may have all that there is. */
+/** `allocatable` defaults to `capacity`. */
 function defaultNode(node: JsonObject): JsonObject {
   return changeObject(onSpec(matchRanges)(node), 'status', (status) =>
     status['capacity'] === undefined ? status : fill(status, { allocatable: status['capacity'] }),
   );
 }
 
-/** A container's limits and requests follow from each other, from the strictest on. */
+/** A container's default limit defaults to `max`, and its default request to the default limit or `min`. */
 function defaultLimit(limit: JsonObject): JsonObject {
   if (limit['type'] !== 'Container') return limit;
   const limits = fill(objectAt(limit, 'default'), objectAt(limit, 'max'));
@@ -39,7 +39,7 @@ function defaultLimit(limit: JsonObject): JsonObject {
   return { ...limit, ...filled };
 }
 
-/** Zero stands for an absent precedence. */
+/** Zero means an absent precedence. */
 function defaultFlowSchema(spec: JsonObject): JsonObject {
   return (spec['matchingPrecedence'] ?? 0) === 0 ? { ...spec, matchingPrecedence: 1000 } : spec;
 }

@@ -1,11 +1,11 @@
-/** resource.k8s.io/v1: what drivers offer beyond CPU and memory. */
+/** resource.k8s.io/v1: devices for dynamic resource allocation. */
 import { atLeast, type Check, fields, type ObjectCheck, required, withSpec } from '../../rules/checks.ts';
 import type { RulesByKind } from '../../rules/kind-rules.ts';
 import { subdomain } from '../../rules/text-checks.ts';
 
 const positions = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'];
 
-/** Which nodes can use the devices: one way to say so. */
+/** Exactly one field selects the nodes that can use the devices. */
 const onePosition: ObjectCheck = (spec, at) => {
   const given = positions.filter((name) => spec[name] !== undefined);
   const listed = positions.map((name) => `\`${name}\``).join(', ');

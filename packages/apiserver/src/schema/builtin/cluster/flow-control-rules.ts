@@ -1,4 +1,4 @@
-/** flowcontrol.apiserver.k8s.io/v1: which requests wait in which queue. */
+/** flowcontrol.apiserver.k8s.io/v1: API Priority and Fairness. */
 import {
   alwaysOneOf,
   atLeast,

@@ -1,4 +1,4 @@
-/** core/v1 ResourceQuota and LimitRange. What they allow, admission decides. */
+/** core/v1 ResourceQuota and LimitRange. Admission enforces them. */
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
 import type { JsonValue } from '../../schema-node.ts';
@@ -120,7 +120,7 @@ const limitType: Check = (value, at) => {
 
 const lists = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 
-/** In which order the amounts of one resource must be, and how each is called. */
+/** In which order the amounts of one resource must be, and their names in messages. */
 const order = [
   { low: 'min', high: 'max', at: 'min', words: ['min value', 'max value'] },
   { low: 'min', high: 'defaultRequest', at: 'defaultRequest', words: ['min value', 'default request value'] },

@@ -32,7 +32,7 @@ function sizeBytes(data: JsonObject, encoding: 'utf8' | 'base64'): number {
   );
 }
 
-/** `immutable: true` can't be taken back, and keeps the data as it is. */
+/** `immutable: true` can't be unset, and forbids changes to the data. */
 function keepsData(...names: readonly string[]): Change {
   const detail = 'field is immutable when `immutable` is set';
   return (now, before, at) => {
@@ -54,7 +54,7 @@ const configMap: ObjectCheck = (object, at) => {
 
 // --- Secret -------------------------------------------------------------------------------------------------------
 
-/** By type, which may be any text. */
+/** By type, which may be any string. */
 const neededKeys = new Map([
   ['kubernetes.io/tls', ['tls.crt', 'tls.key']],
   ['kubernetes.io/dockerconfigjson', ['.dockerconfigjson']],
@@ -99,7 +99,7 @@ const dockerConfig: Check = (value, at) => {
 
 // --- events and leases --------------------------------------------------------------------------------------------
 
-/** A text's length as Go counts it, in bytes. */
+/** A string's length in bytes, as Go counts it. */
 function upTo(limit: number): Check {
   return (value, at) => {
     if (typeof value === 'string' && Buffer.byteLength(value) > limit) {
@@ -108,7 +108,9 @@ function upTo(limit: number): Check {
   };
 }
 
-/** An event with `eventTime` names its reporter, and its texts have limits. Errors always use the names of core/v1. */
+/**
+ * An event with `eventTime` names its reporter, and its strings have limits. Errors always use the names of core/v1.
+ */
 function event(involvedObject: string, reporter: string, message: string): Check {
   return fields({}, (object, at) => {
     const isTimed = typeof object['eventTime'] === 'string';
@@ -155,7 +157,7 @@ const keptInEvents = [
   ...['type', 'eventTime', 'action', 'related', 'reportingController', 'reportingInstance'].map((name) => [name, name]),
 ] as readonly (readonly [string, string])[];
 
-/** Only the series goes on, except through core/v1. */
+/** Only `series` is mutable, except through core/v1. */
 const changedEvent: Change = (now, before, at) => {
   if (!sameJson(now['series'], before['series'])) series(now['series'], at.field('series'));
   for (const [name, core] of keptInEvents) {

@@ -1,7 +1,7 @@
 /** networking/v1 Ingress and IngressClass. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
-import { complaint, subdomainPattern, tooLongName } from '../../name-rules.ts';
+import { regexError, subdomainPattern, tooLongName } from '../../name-rules.ts';
 import { immutable } from '../../rules/change-checks.ts';
 import {
   type Check,
@@ -27,7 +27,7 @@ const wildcardDomain: Check = named((text) => [
   ...(wildcard.test(text)
     ? []
     : [
-        complaint(
+        regexError(
           "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
           wildcardPattern,
           '*.example.com',
@@ -50,7 +50,7 @@ const servicePort: ObjectCheck = (backend, at) => {
   else at.required('port name or number is required');
 };
 
-/** networking/v1 IngressBackend: a Service or something that the controller knows. */
+/** networking/v1 IngressBackend: a Service or a resource that the controller supports. */
 const backend: Check = fields({}, (given, at) => {
   const { resource, service } = given;
   if (resource !== undefined && service !== undefined) {

@@ -30,7 +30,7 @@ function defaultServiceSpec(spec: JsonObject): JsonObject {
   });
 }
 
-/** A balancer's address leads to the Service unless it says that it is a proxy's. */
+/** The `ipMode` of a load balancer IP defaults to VIP. */
 function defaultService(service: JsonObject): JsonObject {
   const filled = onSpec(defaultServiceSpec)(service);
   if (objectAt(filled, 'spec')['type'] !== 'LoadBalancer') return filled;

@@ -1,6 +1,4 @@
-/**
- * core/v1 Service, apart from what depends on other Services: which addresses and node ports are free.
- */
+/** core/v1 Service, apart from the allocation of cluster IPs and node ports. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt, textOf } from '../../../store/read-member.ts';
@@ -54,7 +52,7 @@ const servicePorts: Check = each(
   }),
 );
 
-/** Names tell several ports apart; numbers are unique for each protocol. */
+/** Several ports need unique names; numbers are unique for each protocol. */
 const ports: ObjectCheck = (spec, at) => {
   const list = objectsAt(spec, 'ports');
   const place = at.field('ports');
@@ -83,7 +81,7 @@ const ports: ObjectCheck = (spec, at) => {
 const families = all(each(oneOf('IPv4', 'IPv6')), unique());
 const addresses = each(address);
 
-/** A cluster address for each family; `None` alone for none at all. */
+/** One cluster IP for each family, or only `None`. */
 const clusterAddresses: ObjectCheck = (spec, at) => {
   if (spec['type'] === 'ExternalName') return;
   const [first, all] = [textAt(spec, 'clusterIP'), textsAt(spec, 'clusterIPs')];
@@ -117,7 +115,7 @@ const addressFamilies: ObjectCheck = (spec, at) => {
   families(list, at.field('ipFamilies'));
 };
 
-/** What the server checks before it looks for an address, too. */
+/** These checks also run before a cluster IP is allocated. */
 export const serviceAddresses: ObjectCheck = (spec, at) => {
   clusterAddresses(spec, at);
   addressFamilies(spec, at);
@@ -167,7 +165,7 @@ const affinity: ObjectCheck = (spec, at) => {
 
 const traffic = oneOf('Cluster', 'Local');
 
-/** Traffic from outside is a matter of Services that can be reached from there. */
+/** `externalTrafficPolicy` applies only to externally accessible Services. */
 const externalTraffic: ObjectCheck = (spec, at) => {
   const type = textAt(spec, 'type');
   const policy = textAt(spec, 'externalTrafficPolicy');
@@ -202,7 +200,7 @@ const serviceSpec: Check = fields(
 
 // --- changes ------------------------------------------------------------------------------------------------------
 
-/** The first address and family stay for as long as the type needs them; a second one may come and go. */
+/** The first address and family are immutable while the type needs them; a second one may be added and removed. */
 const keptAddresses: Change = (now, before, at) => {
   const [spec, old] = [objectAt(now, 'spec'), objectAt(before, 'spec')];
   if (spec['type'] === 'ExternalName' || old['type'] === 'ExternalName') return;

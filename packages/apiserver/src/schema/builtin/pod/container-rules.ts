@@ -59,7 +59,7 @@ const restartRule = fields({
   exitCodes: (codes, at) => (codes === undefined ? at.required('must be specified') : exitCodes(codes, at)),
 });
 
-/** A container can restart by rules of its own. */
+/** A container can have its own restart policy and rules. */
 const restarts: Readonly<Record<string, Check>> = {
   restartPolicy: oneOf('Always', 'OnFailure', 'Never'),
   restartPolicyRules: all(atMostItems(20), each(restartRule)),
@@ -89,7 +89,7 @@ const container = fields<PodFacts>({ ...commonFields, ...lifecycleAndProbes, ...
 
 const notBesideOthers = absent('may not be set for init containers without restartPolicy=Always');
 
-/** An init container that ends before the others start, and therefore has neither probes nor hooks. */
+/** An init container that exits before the others start, and therefore has neither probes nor hooks. */
 const initContainer = fields<PodFacts>(
   {
     ...commonFields,
@@ -162,7 +162,7 @@ function uniqueHostPorts(list: readonly JsonObject[], at: Place): void {
   }
 }
 
-/** Templates keep images with spaces around them as they are; pods don't. */
+/** Templates may have whitespace around an image; pods may not. */
 export const trimmedImages: ObjectCheck = (spec, at) => {
   for (const name of ['containers', 'initContainers', 'ephemeralContainers']) {
     const list = spec[name];

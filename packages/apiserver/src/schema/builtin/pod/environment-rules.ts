@@ -24,7 +24,7 @@ const podFields = [
   'status.podIPs',
 ];
 
-/** Fields that a pod keeps for as long as it lives. */
+/** Fields that a downward API volume can project. */
 const fixedPodFields = [
   'metadata.annotations',
   'metadata.labels',
@@ -78,7 +78,7 @@ const containerAmounts = [
 
 const sizes = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1Gi', '1Ti', '1Pi', '1Ei'];
 
-/** In which units an amount can be told, and what the message calls it. */
+/** The divisors allowed for a resource, and its name in messages. */
 const units: readonly { readonly resource: RegExp; readonly name: string; readonly divisors: readonly string[] }[] = [
   { resource: /\.cpu$/, name: 'cpu', divisors: ['1m', '1'] },
   { resource: /\.memory$/, name: 'memory', divisors: sizes },
@@ -95,7 +95,7 @@ const divisor: ObjectCheck = (reference, at) => {
   at.field('divisor').invalid(resource, detail);
 };
 
-/** core/v1 ResourceFieldSelector; files in volumes must say which container they mean. */
+/** core/v1 ResourceFieldSelector; files in volumes must name their container. */
 function amountReference(isInVolume: boolean): Check {
   return fields({}, (reference, at) => {
     const resource = textAt(reference, 'resource');

@@ -25,7 +25,7 @@ function defaultPodSpec(spec: JsonObject): JsonObject {
   return changeEach(out, 'volumes', defaultVolume);
 }
 
-/** What a pod of its own gets beyond its spec's defaults. */
+/** The defaults of a Pod, beyond those of every PodSpec. */
 function defaultPod(pod: JsonObject): JsonObject {
   return changeObject(changeObject(pod, 'status', matchAddresses), 'spec', (spec) => {
     let out = fill(defaultPodSpec(spec), { enableServiceLinks: true });
@@ -37,7 +37,7 @@ function defaultPod(pod: JsonObject): JsonObject {
   });
 }
 
-/** The first address is the only one that older clients know; theirs counts where the two differ. */
+/** Older clients know only `podIP`, so it wins if `podIPs` differs. */
 function matchAddresses(status: JsonObject): JsonObject {
   const first = textAt(status, 'podIP');
   const all = Array.isArray(status['podIPs']) ? status['podIPs'] : [];
@@ -46,13 +46,13 @@ function matchAddresses(status: JsonObject): JsonObject {
   return listed === first ? status : { ...status, podIPs: [{ ip: first }] };
 }
 
-/** The deprecated name of the field always shows the same account. */
+/** The deprecated `serviceAccount` mirrors `serviceAccountName`. */
 function mirrorServiceAccount(spec: JsonObject): JsonObject {
   const name = textAt(spec, 'serviceAccountName') || textAt(spec, 'serviceAccount');
   return name === '' ? spec : fill(spec, { serviceAccountName: name, serviceAccount: name });
 }
 
-/** On the host's network each port is one of the host. */
+/** With `hostNetwork`, `hostPort` defaults to `containerPort`. */
 function withHostPorts(container: JsonObject): JsonObject {
   return changeEach(container, 'ports', (port) => fill(port, { hostPort: port['containerPort'] ?? 0 }));
 }
@@ -79,7 +79,7 @@ function defaultContainer(container: JsonObject): JsonObject {
   return withoutDisabledFields(out);
 }
 
-/** Nothing is counted more finely than in thousandths. */
+/** Rounds quantities up to milli units. */
 function inThousandths(amounts: JsonObject): JsonObject {
   let out = amounts;
   for (const [name, amount] of Object.entries(amounts)) {
@@ -120,8 +120,8 @@ function requestsFromLimits(container: JsonObject): JsonObject {
 }
 
 /**
- * A pod that says how much it may use as a whole asks for what its containers ask for together, or for all that it may use.
- * Huge pages can't be promised twice, so their limits are those of the containers.
+ * Pod-level requests default to the sum of the containers' requests, or else to the pod's limits. Huge pages can't be
+ * overcommitted, so their limits default to the sum of the containers'.
  */
 function defaultPodResources(resources: JsonObject, spec: JsonObject): JsonObject {
   const [limits, requests] = [objectAt(resources, 'limits'), objectAt(resources, 'requests')];

@@ -1,4 +1,4 @@
-/** What the rules of containers and volumes need from the rest of the pod. */
+/** The parts of the pod that the rules of containers and volumes need. */
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 
@@ -9,7 +9,7 @@ export interface PodFacts {
   readonly claims: ReadonlySet<string>;
   readonly gracePeriodSeconds: number | undefined;
   readonly restartPolicy: string;
-  /** Users in the containers are those of the host. */
+  /** False if the pod has its own user namespace. */
   readonly sharesHostUsers: boolean;
 }
 
@@ -41,8 +41,8 @@ export function containersOf(spec: JsonObject): { list: string; index: number; c
   });
 }
 
-/** Whether a container starts again after it ended with this code: by its own rules and policy, or by that of its pod. */
-export function startsAgain(spec: JsonObject, name: string, exitCode: number): boolean {
+/** Whether a container is restarted after it exited with this code, by its own rules and policy or by the pod's. */
+export function shouldRestart(spec: JsonObject, name: string, exitCode: number): boolean {
   const found = containersOf(spec).find(({ container }) => container['name'] === name);
   if (found === undefined || found.list === 'ephemeralContainers') return false;
   const isRuled = objectsAt(found.container, 'restartPolicyRules').some((rule) => {

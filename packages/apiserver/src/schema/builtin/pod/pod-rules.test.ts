@@ -1,4 +1,4 @@
-/** Pods as Kubernetes 1.36 judges them: one mistake each, and where it is told. */
+/** Pod validation as in Kubernetes 1.36: one mistake each, and the path of its error. */
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { builtinResources } from '../../bundle.ts';
@@ -24,7 +24,7 @@ const preferred = { weight: 101, preference: { matchExpressions: [{ key: 'a', op
 
 describe('containers', () => {
   it.each<[string, JsonObject, string[]]>([
-    ['a name in capitals', { name: 'A' }, ['name Invalid']],
+    ['an upper-case name', { name: 'A' }, ['name Invalid']],
     ['an image between spaces', { image: ' i ' }, ['image Invalid']],
     [
       'a variable with two sources',
@@ -47,7 +47,7 @@ describe('containers', () => {
       },
       ['ports[1].name Duplicate'],
     ],
-    ['a mount of nothing', { volumeMounts: [{ name: 'w', mountPath: '/a' }] }, ['volumeMounts[0].name NotFound']],
+    ['a mount without a volume', { volumeMounts: [{ name: 'w', mountPath: '/a' }] }, ['volumeMounts[0].name NotFound']],
     [
       'a path mounted twice',
       {
@@ -75,7 +75,7 @@ describe('containers', () => {
       ['resources.requests Invalid'],
     ],
     [
-      'half a device',
+      'a fractional extended resource',
       { resources: { limits: { 'example.com/gpu': '500m' } } },
       ['resources.limits[example.com/gpu] Invalid', 'resources.requests[example.com/gpu] Invalid'],
     ],
@@ -84,7 +84,7 @@ describe('containers', () => {
       { restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'Equals', values: [3] } }] },
       ['restartPolicyRules[0].exitCodes.operator NotSupported', 'restartPolicy Required'],
     ],
-    ['root that may not be root', { securityContext: { runAsUser: -1 } }, ['securityContext.runAsUser Invalid']],
+    ['a negative runAsUser', { securityContext: { runAsUser: -1 } }, ['securityContext.runAsUser Invalid']],
   ])('%s', (_what, more, found) => {
     expect(problems(ofContainer(more))).toEqual(found.map((each) => `containers[0].${each}`));
   });
@@ -112,14 +112,14 @@ describe('pods', () => {
       ofPod({ volumes: [{ name: 'v', configMap: { name: 'c', items: [{ key: 'k', path: '../x' }] } }] }),
       ['volumes[0].configMap.items[0].path Invalid'],
     ],
-    ['DNS from nowhere', ofPod({ dnsPolicy: 'None' }), ['dnsConfig Required']],
+    ['dnsPolicy None without dnsConfig', ofPod({ dnsPolicy: 'None' }), ['dnsConfig Required']],
     [
       'a toleration with effect and time that differ',
       ofPod({ tolerations: [{ key: 'a', operator: 'Exists', effect: 'NoSchedule', tolerationSeconds: 5 }] }),
       ['tolerations[0].effect Invalid'],
     ],
     [
-      'too much weight',
+      'a weight above 100',
       ofPod({ affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [preferred] } } }),
       ['affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight Invalid'],
     ],

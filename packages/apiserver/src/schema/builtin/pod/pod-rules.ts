@@ -8,11 +8,11 @@ import type { KindRules, RulesByKind } from '../../rules/kind-rules.ts';
 import { address, qualified, subdomain } from '../../rules/text-checks.ts';
 import { qualityOfService } from '../new-object.ts';
 import { trimmedImages } from './container-rules.ts';
-import { startsAgain } from './pod-facts.ts';
+import { shouldRestart } from './pod-facts.ts';
 import { checkPodSpec, podTemplate } from './pod-spec-rules.ts';
 import { podChange } from './pod-update-rules.ts';
 
-/** A token belongs to an account. */
+/** A projected token needs a `serviceAccountName`. */
 const tokensNeedAccount: ObjectCheck = (spec, at) => {
   if (textAt(spec, 'serviceAccountName') !== '') return;
   for (const [index, volume] of objectsAt(spec, 'volumes').entries()) {
@@ -24,7 +24,7 @@ const tokensNeedAccount: ObjectCheck = (spec, at) => {
   }
 };
 
-/** On the host's network each container port is a host port, which the defaults see to. */
+/** With `hostNetwork`, defaulting has already set each `hostPort`. */
 const spec: Check = (value, at) => {
   const given = isJsonObject(value) ? value : {};
   checkPodSpec(given, at);
@@ -63,13 +63,13 @@ const status: Check = fields({
   conditions: each(fields({ type: (value, at) => qualified(value ?? '', at) })),
 });
 
-/** Containers that ended stay ended, unless the pod starts them anew. */
-function endedStaysEnded(name: string): Change {
+/** Terminated containers stay terminated, unless they are restarted. */
+function staysTerminated(name: string): Change {
   return (now, before, at) => {
     for (const [index, old] of objectsAt(objectAt(before, 'status'), name).entries()) {
       const { terminated } = objectAt(old, 'state');
       if (!isJsonObject(terminated)) continue;
-      if (startsAgain(objectAt(before, 'spec'), textAt(old, 'name'), Number(terminated['exitCode'] ?? 0))) continue;
+      if (shouldRestart(objectAt(before, 'spec'), textAt(old, 'name'), Number(terminated['exitCode'] ?? 0))) continue;
       const next = objectsAt(objectAt(now, 'status'), name).find((item) => item['name'] === old['name']);
       if (next === undefined || objectAt(next, 'state')['terminated'] !== undefined) continue;
       const place = at.field('status').field(name).index(index).field('state');
@@ -81,11 +81,11 @@ function endedStaysEnded(name: string): Change {
 const statusChange = changes(
   (now, _before, at) => status(now['status'], at.field('status')),
   immutable('status.qosClass'),
-  endedStaysEnded('containerStatuses'),
-  endedStaysEnded('ephemeralContainerStatuses'),
+  staysTerminated('containerStatuses'),
+  staysTerminated('ephemeralContainerStatuses'),
 );
 
-/** `pods/ephemeralcontainers`: more of them may come; those that are there stay as they are. */
+/** `pods/ephemeralcontainers`: containers can be added, but not changed or removed. */
 const debugChange: Change = (now, before, at) => {
   const list = objectsAt(objectAt(now, 'spec'), 'ephemeralContainers');
   for (const old of objectsAt(objectAt(before, 'spec'), 'ephemeralContainers')) {
@@ -97,7 +97,7 @@ const debugChange: Change = (now, before, at) => {
   }
 };
 
-/** `pods/resize`: kubelets that can do it report the resources of running containers. */
+/** `pods/resize`: kubelets that support resizing report the resources of running containers. */
 const resizeChange: Change = (now, before, at) => {
   const place = at.field('spec');
   const quality = qualityOfService(objectAt(now, 'spec'));

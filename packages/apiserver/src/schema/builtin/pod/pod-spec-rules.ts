@@ -87,7 +87,7 @@ const schedulingGates: ObjectCheck = (spec, at) => {
   }
 };
 
-/** On the host's network a container port is a host port; templates may still leave it open. */
+/** With `hostNetwork`, `hostPort` must equal `containerPort`; templates may omit it. */
 const hostNetworkPorts: ObjectCheck = (spec, at) => {
   if (spec['hostNetwork'] !== true) return;
   for (const [index, container] of objectsAt(spec, 'containers').entries()) {

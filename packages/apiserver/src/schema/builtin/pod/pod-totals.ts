@@ -1,5 +1,5 @@
 /**
- * What a pod asks for, and may use: the sum of its containers, or what it says as a whole.
+ * The total requests and limits of a pod: the sum of its containers, or its pod-level resources.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers
  * @see https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/#pod-level-resource-specification
@@ -41,7 +41,7 @@ function combined(a: Amounts, b: Amounts, combine: (a: QuantityValue, b: Quantit
   return all;
 }
 
-/** Containers run together, beside the init containers that keep running; the other init containers run before, one by one. */
+/** Containers run together, with the sidecars; the other init containers run before, one by one. */
 export function containerTotals(spec: JsonObject, list: List): Amounts {
   const amounts = (container: JsonObject): Amounts => amountsOf(objectAt(container, 'resources', list));
   let sidecars: Amounts = new Map();
@@ -55,23 +55,23 @@ export function containerTotals(spec: JsonObject, list: List): Amounts {
   return larger(running, starting);
 }
 
-/** Whether a pod may say as a whole how much of a resource it needs. */
+/** Whether a resource can be set at pod level. */
 export function isPodResource(name: string): boolean {
   return name === 'cpu' || name === 'memory' || isHugePages(name);
 }
 
-/** Whether the pod says anything as a whole. */
+/** Whether the pod has pod-level resources. */
 export function hasPodResources(spec: JsonObject): boolean {
   const { limits, requests } = objectAt(spec, 'resources');
   return Object.keys({ ...(limits as JsonObject), ...(requests as JsonObject) }).some(isPodResource);
 }
 
-/** What the pod says as a whole replaces the sum of its containers. */
+/** Pod-level resources replace the sum of the containers. */
 export function podAmounts(spec: JsonObject, list: List): Amounts {
   return new Map([...containerTotals(spec, list), ...amountsOf(objectAt(spec, 'resources', list))]);
 }
 
-/** The same with what its runtime costs, where the pod says anything about that resource. */
+/** The same plus the pod overhead, which is added to a limit only if that limit is set. */
 export function podTotals(spec: JsonObject, list: List): Amounts {
   const amounts = podAmounts(spec, list);
   const overhead = [...amountsOf(objectAt(spec, 'overhead'))];

@@ -1,7 +1,7 @@
 /**
- * What an update may change about a Pod: hardly anything, since its containers run as they were asked for.
+ * Validates updates of a Pod, whose spec is almost entirely immutable.
  *
- * Not here: the node a pod runs on, which `pods/binding` sets; a narrower node affinity of a gated pod is taken as it is.
+ * Not here: the node a pod runs on, which `pods/binding` sets; a narrower node affinity of a gated pod is not checked.
  * @see https://kubernetes.io/docs/concepts/workloads/pods/#pod-update-and-replacement
  */
 import { sameJson } from '@k8sop/builders/syntax';
@@ -19,7 +19,7 @@ const changeable = [
   '`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)',
 ].join(',');
 
-/** Replaces one pod's spec by another; each is valid in itself. */
+/** Validates the change from one valid spec to another. */
 export const podChange: Change = (now, before, at) => {
   const [spec, old] = [objectAt(now, 'spec'), objectAt(before, 'spec')];
   const place = at.field('spec');
@@ -43,7 +43,7 @@ export const podChange: Change = (now, before, at) => {
   place.forbidden(`pod updates may not change fields other than ${changeable}\n${difference}`);
 };
 
-/** The spec without what may change, or has been checked by itself. */
+/** The spec without the fields that may change or that are checked separately. */
 function fixedPart(spec: JsonObject, old: JsonObject, isGated: boolean): JsonObject {
   const { activeDeadlineSeconds: _a, tolerations: _t, schedulingGates: _s, ...fixed } = spec;
   for (const list of ['containers', 'initContainers']) {
@@ -59,7 +59,7 @@ function fixedPart(spec: JsonObject, old: JsonObject, isGated: boolean): JsonObj
   return fixed;
 }
 
-/** A deadline comes nearer, never further. Reports whether the other fields are worth a look. */
+/** A deadline can only be shortened. Returns whether the other fields should be checked. */
 function deadlineMayBecome(seconds: JsonValue | undefined, old: JsonValue | undefined, at: Place): boolean {
   const place = at.field('activeDeadlineSeconds');
   if (typeof old !== 'number') return true;
@@ -93,7 +93,7 @@ function narrowNodeSelector(given: JsonObject, old: JsonObject, at: Place): void
   at.field('nodeSelector').invalid(given, detail);
 }
 
-/** One line for each field that goes or comes; '' when nothing differs. Empty lists and maps are as good as absent. */
+/** One line for each field that is removed or added; '' when nothing differs. Empty lists and maps count as absent. */
 function describeDifference(after: JsonObject, before: JsonObject): string {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   return names

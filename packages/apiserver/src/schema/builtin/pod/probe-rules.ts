@@ -49,8 +49,8 @@ const probe: Check = fields(
 
 const once = between(1, 1, 'must be 1');
 
-/** One success is enough for a container that lives or has started. */
-const probeOfLife: ObjectCheck = (object, at) => {
+/** Liveness and startup probes must have a `successThreshold` of 1. */
+const livenessOrStartupProbe: ObjectCheck = (object, at) => {
   probe(object, at);
   once(object['successThreshold'], at.field('successThreshold'));
 };
@@ -62,7 +62,7 @@ const readinessProbe: ObjectCheck = (object, at) => {
   at.field('terminationGracePeriodSeconds').invalid(grace, 'must not be set for readinessProbes');
 };
 
-/** The pod is gone before a longer sleep ends. */
+/** A sleep can't be longer than the pod's grace period. */
 function sleep(action: JsonObject, at: Place<PodFacts>): void {
   const { gracePeriodSeconds: limit } = at.about;
   const seconds = action['seconds'] ?? 0;
@@ -72,10 +72,10 @@ function sleep(action: JsonObject, at: Place<PodFacts>): void {
 
 const handler = fields<PodFacts>({}, oneMember<PodFacts>({ ...requests, sleep: fields({}, sleep) }, wording));
 
-/** What containers have that run beside each other: hooks and probes. */
+/** The hooks and probes of regular containers and sidecars. */
 export const lifecycleAndProbes: Readonly<Record<string, Check<PodFacts>>> = {
   lifecycle: fields<PodFacts>({ postStart: handler, preStop: handler }),
-  livenessProbe: fields({}, probeOfLife),
+  livenessProbe: fields({}, livenessOrStartupProbe),
   readinessProbe: fields({}, readinessProbe),
-  startupProbe: fields({}, probeOfLife),
+  startupProbe: fields({}, livenessOrStartupProbe),
 };

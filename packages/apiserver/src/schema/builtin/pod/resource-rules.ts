@@ -1,4 +1,4 @@
-/** core/v1 ResourceRequirements: how much a container may use, and how much it is sure to get. */
+/** core/v1 ResourceRequirements: the requests and limits of a container. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
 import { dns1123Label } from '../../name-rules.ts';
@@ -12,7 +12,7 @@ import { containerResourceName, isCountedInWholes, isHugePages, isOvercommitAllo
 import type { PodFacts } from './pod-facts.ts';
 import { containerTotals, isPodResource } from './pod-totals.ts';
 
-/** An amount of the named resource: not negative, and whole where it is counted in pieces. */
+/** An amount of the named resource: not negative, and an integer for counts and extended resources. */
 export function amountOf(name: string): Check {
   return (value, at) => {
     nonNegativeQuantity(value, at);
@@ -46,7 +46,7 @@ const requestsWithinLimits: ObjectCheck = (resources, at) => {
   }
 };
 
-/** Huge pages belong to a container that also says how much of the rest it needs. */
+/** Huge pages require a CPU or memory request or limit. */
 const hugePagesNeedOthers: ObjectCheck = (resources, at) => {
   const names = Object.keys({ ...objectAt(resources, 'limits'), ...objectAt(resources, 'requests') });
   if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory')) {
@@ -86,10 +86,10 @@ export const resourceRequirements: Check<PodFacts> = fields<PodFacts>(
   claimsOfPod,
 );
 
-/** What every pod of a runtime class costs beyond its containers. */
+/** The pod overhead of a RuntimeClass. */
 export const overhead: Check = (value, at) => quantities(value, at.field('limits'));
 
-/** Huge pages go by their prefix. */
+/** Huge pages are matched by their prefix. */
 const podResources = ['cpu', 'hugepages-', 'memory'];
 
 /** core/v1 PodSpec.resources: for all containers together. */
@@ -106,7 +106,7 @@ function podLevelResourceName(name: unknown, at: Place): void {
   if (typeof name === 'string' && !isPodResource(name)) at.notSupported(name, podResources);
 }
 
-/** The containers fit into what their pod as a whole asks for and may use. */
+/** The containers must fit into the pod-level requests and limits. */
 export const containersFitPod: ObjectCheck = (spec, at) => {
   const total = objectAt(spec, 'resources');
   for (const list of ['requests', 'limits'] as const) {

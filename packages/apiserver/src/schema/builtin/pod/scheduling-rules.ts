@@ -39,7 +39,7 @@ const nodeLabelRequirement: ObjectCheck = (requirement, at) => {
   qualified(textAt(requirement, 'key'), at.field('key'));
 };
 
-/** Nodes can be told by one field, their name. */
+/** `matchFields` supports only the node's name. */
 const nodeFieldRequirement: ObjectCheck = (requirement, at) => {
   const operator = textAt(requirement, 'operator');
   const key = textAt(requirement, 'key');
@@ -57,7 +57,7 @@ const nodeFieldRequirement: ObjectCheck = (requirement, at) => {
   }
 };
 
-/** core/v1 NodeSelectorTerm; preferences take values that no label can have. */
+/** core/v1 NodeSelectorTerm; preferred terms accept values that aren't valid label values. */
 function nodeSelectorTerm(labelRequirement: Check): Check {
   return fields({ matchExpressions: each(labelRequirement), matchFields: each(fields({}, nodeFieldRequirement)) });
 }

@@ -1,4 +1,4 @@
-/** core/v1 SecurityContext and PodSecurityContext: as whom containers run, and what they may do. */
+/** core/v1 SecurityContext and PodSecurityContext: the user and privileges of containers. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import {
@@ -152,7 +152,7 @@ export const podSecurityContext: Check = fields(
 const sharedNetworkSysctl = /^net[./]/;
 const sharedIpcSysctl = /^(kernel[./](shm|msg|sem)|fs[./]mqueue[./])/;
 
-/** Pods that share the host's namespaces leave those as they are. */
+/** Pods that share the host's namespaces can't set sysctls in them. */
 export const hostNamespaces: ObjectCheck = (spec, at) => {
   const context = objectAt(spec, 'securityContext');
   for (const [index, sysctl] of objectsAt(context, 'sysctls').entries()) {
@@ -178,16 +178,16 @@ export const hostNamespaces: ObjectCheck = (spec, at) => {
   if (spec['hostNetwork'] === true) at.field('hostNetwork').forbidden('when `pod.Spec.HostUsers` is false');
 };
 
-/** Fields by where they are, and why they can't be there. */
-interface ForeignFields {
+/** Forbidden fields by location, and the message. */
+interface ForbiddenFields {
   readonly pod: readonly string[];
   readonly podContext: readonly string[];
   readonly containerContext: readonly string[];
   readonly detail: string;
 }
 
-/** What pods of each operating system can't have. */
-const foreignFields: Readonly<Record<string, ForeignFields>> = {
+/** The fields that are forbidden for each operating system. */
+const forbiddenFields: Readonly<Record<string, ForbiddenFields>> = {
   linux: {
     pod: [],
     podContext: ['windowsOptions'],
@@ -225,22 +225,22 @@ const foreignFields: Readonly<Record<string, ForeignFields>> = {
   },
 };
 
-/** `spec.os` rules out what the other system has. */
+/** `spec.os` forbids the fields of the other operating system. */
 export const operatingSystem: ObjectCheck = (spec, at) => {
   if (spec['os'] === undefined) return;
   const system = textAt(objectAt(spec, 'os'), 'name');
-  const foreign = Object.hasOwn(foreignFields, system) ? foreignFields[system] : undefined;
+  const forbidden = Object.hasOwn(forbiddenFields, system) ? forbiddenFields[system] : undefined;
   if (system === '') at.field('os.name').required('cannot be empty');
-  else if (foreign === undefined) at.field('os').notSupported(system, Object.keys(foreignFields));
+  else if (forbidden === undefined) at.field('os').notSupported(system, Object.keys(forbiddenFields));
   else {
     const forbid = (object: JsonObject, names: readonly string[], place: Place): void => {
-      for (const name of names) if (object[name] !== undefined) place.field(name).forbidden(foreign.detail);
+      for (const name of names) if (object[name] !== undefined) place.field(name).forbidden(forbidden.detail);
     };
-    forbid(spec, foreign.pod, at);
-    forbid(objectAt(spec, 'securityContext'), foreign.podContext, at.field('securityContext'));
+    forbid(spec, forbidden.pod, at);
+    forbid(objectAt(spec, 'securityContext'), forbidden.podContext, at.field('securityContext'));
     for (const { list, index, container } of containersOf(spec)) {
       const place = at.field(list).index(index).field('securityContext');
-      forbid(objectAt(container, 'securityContext'), foreign.containerContext, place);
+      forbid(objectAt(container, 'securityContext'), forbidden.containerContext, place);
     }
   }
 };

@@ -228,7 +228,7 @@ function uniquePaths(source: JsonObject, at: Place, seen: Set<string>): void {
   }
 }
 
-/** A claim that lives as long as its pod: labels, annotations and the spec are all that may be said of it. */
+/** An ephemeral volume's claim template may set only labels, annotations and the spec. */
 const claimTemplate: Check = fields({ metadata: fields({ labels, annotations }), spec: claimSpec }, (template, at) => {
   for (const [name, value] of Object.entries(objectAt(template, 'metadata'))) {
     if (['labels', 'annotations', 'creationTimestamp'].includes(name) || isEmpty(value)) continue;

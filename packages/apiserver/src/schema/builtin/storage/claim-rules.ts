@@ -21,7 +21,7 @@ import { labelSelector } from '../selector-rules.ts';
 
 const modes = ['ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce', 'ReadWriteOncePod'];
 
-/** Access modes of claims and volumes: one pod alone excludes all others. */
+/** Access modes of claims and volumes: ReadWriteOncePod excludes all others. */
 export const accessModes: Check = (list, at) => {
   if (!Array.isArray(list)) return;
   for (const mode of list) oneOf(...modes)(mode, at);
@@ -35,7 +35,7 @@ export const accessModes: Check = (list, at) => {
 
 export const volumeMode: Check = oneOf('Block', 'Filesystem');
 
-/** What a volume is filled with; without a group that can only be another claim. */
+/** The data source of a claim; without a group it can only be another claim. */
 const dataSource = fields({ name: required(), kind: required(), apiGroup: unlessEmpty(subdomain) }, (source, at) => {
   const kind = textAt(source, 'kind');
   if (textAt(source, 'apiGroup') !== '' || kind === 'PersistentVolumeClaim') return;
@@ -70,7 +70,7 @@ export const claimSpec: Check = fields(
   oneDataSource,
 );
 
-/** A claim is bound once, and only a bound one may ask for more. */
+/** A claim is bound once, and only a bound one may be expanded. */
 const specChange: Change = (now, before, at) => {
   const [spec, old] = [objectAt(now, 'spec'), objectAt(before, 'spec')];
   if (!sameJson(restoredSpec(now, before), old)) {

@@ -1,15 +1,15 @@
-/** What claims, volumes and their classes get when their authors leave it out. */
+/** Defaults of PVCs, PVs, storage classes and CSI drivers. */
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { type DefaultsByKind, fill, onSpec } from '../fill.ts';
 import { defaultDisk } from '../pod/pod-defaults.ts';
 
-/** Neither bound nor lost. */
+/** The initial phase. */
 export function withPhase(object: JsonObject): JsonObject {
   return { ...object, status: fill(objectAt(object, 'status'), { phase: 'Pending' }) };
 }
 
-/** What a claim can always be filled from; anything else takes the newer field. */
+/** The kinds that `dataSource` supports; any other needs `dataSourceRef`. */
 function isClassicSource(source: JsonObject): boolean {
   const [group, kind] = [textAt(source, 'apiGroup'), textAt(source, 'kind')];
   if (group === '') return kind === 'PersistentVolumeClaim';

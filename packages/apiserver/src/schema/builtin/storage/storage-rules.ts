@@ -1,4 +1,4 @@
-/** Claims and volumes, and storage.k8s.io/v1: what provides volumes, and where. */
+/** Claims and volumes, and storage.k8s.io/v1: storage classes, CSI objects and attachments. */
 import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
@@ -43,7 +43,7 @@ const parameters: Check = (value, at) => {
   if (size > parameterLimitBytes) at.tooLong(parameterLimitBytes);
 };
 
-/** core/v1 TopologySelectorTerm list: each term says something new. */
+/** core/v1 TopologySelectorTerm list: no duplicate terms. */
 const topologies: Check = (list, at) => {
   const terms = Array.isArray(list) ? list.filter((item) => isJsonObject(item)) : [];
   const requirement = fields({ values: required(unique()), key: (key, place) => qualified(key ?? '', place) });

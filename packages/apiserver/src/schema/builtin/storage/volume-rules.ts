@@ -83,7 +83,7 @@ const volumeSpec: Check = fields(
   attributesClass,
 );
 
-/** What the data lies on. A driver's secret for growing may still be added. */
+/** The volume source. A CSI `controllerExpandSecretRef` may still be added. */
 function sourceOf(volume: JsonObject): JsonObject {
   const spec = objectAt(volume, 'spec');
   return Object.fromEntries(

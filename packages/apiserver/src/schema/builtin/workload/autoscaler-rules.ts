@@ -50,7 +50,7 @@ interface TargetChoice {
   readonly both?: string;
 }
 
-/** Which of a metric's numbers is meant. Both messages stand at one of the fields. */
+/** Which of a metric's numbers is meant. Both messages are reported at one of the fields. */
 function chooseTarget({ either, or, none, both }: TargetChoice): ObjectCheck {
   return (source, at) => {
     const given = source['target'] as JsonObject | undefined;
@@ -81,7 +81,10 @@ const groupVersion: Check = (value, at) => {
 const reference: Check = fields({ kind: required(segment), name: required(segment) });
 const describedObject: Check = all(reference, fields({ apiVersion: groupVersion }));
 
-/** Only ReplicationControllers are scalable and have no group to name. What an older server has taken stays valid. */
+/**
+ * Only ReplicationControllers are scalable and have no group to name. A reference that an older server accepted stays
+ * valid.
+ */
 const targetVersion: Change = (now, before, at) => {
   const [target, old] = [objectAt(now, 'spec', 'scaleTargetRef'), objectAt(before, 'spec', 'scaleTargetRef')];
   const [kind, version] = [textAt(target, 'kind'), textAt(target, 'apiVersion')];
@@ -124,7 +127,7 @@ const sources: Readonly<Record<string, Check>> = {
 
 const metricTypes = ['ContainerResource', 'External', 'Object', 'Pods', 'Resource'];
 
-/** The type names the one member that is there: a union with a discriminator. */
+/** The type names the one member that is set: a union with a discriminator. */
 const metricSpec: Check = fields({ type: required(undefined, 'must specify a metric source type') }, (spec, at) => {
   const type = typeof spec['type'] === 'string' ? spec['type'] : '';
   const given = Object.keys(sources).filter((name) => spec[name] !== undefined);

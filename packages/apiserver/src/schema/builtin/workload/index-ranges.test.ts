@@ -29,7 +29,7 @@ describe('lists of pod indexes', () => {
     ['a', 'cannot convert string to integer for index: "a"'],
     ['3-2', 'non-increasing order, previous: 3, current: 2'],
     [`${most}`, 'too large index'],
-  ])('%j is refused', (text, problem) => {
+  ])('%j is rejected', (text, problem) => {
     expect(read(text).problem).toContain(problem);
   });
 
@@ -42,14 +42,14 @@ describe('lists of pod indexes', () => {
     expect(formatIndexes(sharedIndexes(read(a), read(b)))).toBe(shared);
   });
 
-  it('are joined, and written as short as Kubernetes does', () => {
+  it('are merged, and formatted as Kubernetes does', () => {
     const joined = joinIndexes(read('0,5-7'), rangesOf([9, 1, 8, 3, 3]));
     expect(formatIndexes(joined)).toBe('0,1,3,5-9');
     expect(missingIndexes(joined, 12, 3)).toEqual([2, 4, 10]);
     expect(missingIndexes(joined, 4, 3)).toEqual([2]);
   });
 
-  it('lose what a smaller job no longer has', () => {
+  it('drop the indexes beyond reduced completions', () => {
     expect(formatIndexes(readIndexes('1,3-8,10', 6))).toBe('1,3-5');
   });
 });

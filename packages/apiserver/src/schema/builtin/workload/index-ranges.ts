@@ -3,28 +3,28 @@
 type Interval = readonly [first: number, last: number];
 
 export interface IndexRanges {
-  /** In rising order, apart from each other. */
+  /** Ascending and disjoint. */
   readonly intervals: readonly Interval[];
-  /** What is wrong with the text, in the words of Kubernetes; there are no intervals then. */
+  /** The parse error, in Kubernetes' wording; there are no intervals then. */
   readonly problem?: string;
 }
 
 export function parseIndexRanges(text: string, completions: number): IndexRanges {
   const intervals: Interval[] = [];
-  const refuse = (problem: string): IndexRanges => ({ intervals: [], problem });
+  const fail = (problem: string): IndexRanges => ({ intervals: [], problem });
   let last = -1;
   for (const interval of text === '' ? [] : text.split(',')) {
     const ends = interval.split('-');
     if (ends.length > 2) {
-      return refuse(
+      return fail(
         `the fragment "${interval}" violates the requirement that an index interval can have at most two parts separated by '-'`,
       );
     }
     for (const end of ends) {
-      if (!/^\d+$/.test(end)) return refuse(`cannot convert string to integer for index: "${end}"`);
+      if (!/^\d+$/.test(end)) return fail(`cannot convert string to integer for index: "${end}"`);
       const index = Number(end);
-      if (index >= completions) return refuse(`too large index: "${end}"`);
-      if (index <= last) return refuse(`non-increasing order, previous: ${last}, current: ${index}`);
+      if (index >= completions) return fail(`too large index: "${end}"`);
+      if (index <= last) return fail(`non-increasing order, previous: ${last}, current: ${index}`);
       last = index;
     }
     intervals.push([Number(ends[0]), last]);
@@ -32,7 +32,7 @@ export function parseIndexRanges(text: string, completions: number): IndexRanges
   return { intervals };
 }
 
-/** Those that a valid text names, as far as the job still has them: its `completions` may have shrunk. */
+/** The indexes of a valid string that are below `completions`, which may have shrunk. */
 export function readIndexes(text: string, completions: number): IndexRanges {
   const { intervals } = parseIndexRanges(text, Infinity);
   return sharedIndexes({ intervals }, { intervals: [[0, completions - 1]] });

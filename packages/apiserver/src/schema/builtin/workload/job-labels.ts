@@ -1,4 +1,4 @@
-/** The labels that tie the pods of a Job to it, under their keys of today and of old. */
+/** The labels that tie the pods of a Job to it, under their current and legacy keys. */
 export function jobLabels(uid: string, name: string): Record<string, string> {
   return {
     'batch.kubernetes.io/controller-uid': uid,

@@ -136,7 +136,7 @@ function checkSuccessRule(rule: JsonObject, completions: number, at: Place): voi
 
 const highCompletions = 100_000;
 
-/** An indexed job counts what it has done and what it may fail at. */
+/** The rules of indexed Jobs, and of their per-index failure limits. */
 const indexing: ObjectCheck = (spec, at) => {
   const number = (name: string): number | undefined => (typeof spec[name] === 'number' ? spec[name] : undefined);
   const [completions, parallelism = 0, failures, perIndex] = [
@@ -173,7 +173,7 @@ const indexing: ObjectCheck = (spec, at) => {
   if (parallelism > 10_000) at.field('parallelism').invalid(parallelism, `must be less than or equal to 10000 ${when}`);
 };
 
-/** Pods of a job end, so their policy can't be the default one. */
+/** A Job's pods run to completion, so their restart policy can't be the default, Always. */
 const restartPolicy: ObjectCheck = (spec, at) => {
   const policy = textAt(objectAt(spec, 'template', 'spec'), 'restartPolicy');
   const place = at.field('template.spec.restartPolicy');
@@ -212,7 +212,7 @@ const jobSpec: Check = fields(
   restartPolicy,
 );
 
-/** Unless its author took that on, a job selects its pods by its own uid. */
+/** Unless `manualSelector` is set, a job selects its pods by its own uid. */
 const selection: Check = (job, at) => {
   if (!isJsonObject(job)) return;
   const spec = objectAt(job, 'spec');
@@ -223,7 +223,7 @@ const selection: Check = (job, at) => {
   checkLabels(selector, spec, place);
 };
 
-/** Pods that a job marks as its own carry its uid and its name, under new and old keys. */
+/** Without `manualSelector`, the template has the Job's uid and name as labels, under current and legacy keys. */
 const generatedOwnSelector: Check = (job, at) => {
   if (!isJsonObject(job)) return;
   const spec = objectAt(job, 'spec');
@@ -268,7 +268,7 @@ const completionsChange: Change = (now, before, at) => {
 
 const schedulingFields = ['nodeSelector', 'tolerations', 'schedulingGates'];
 
-/** What stays of a template where a job waits: not where its pods go, and not how much they use. */
+/** The immutable part of a suspended Job's template: everything but scheduling directives and resources. */
 function fixedTemplate(template: JsonObject): JsonObject {
   const { labels: _l, annotations: _a, ...metadata } = objectAt(template, 'metadata');
   const { affinity, ...spec } = objectAt(template, 'spec');

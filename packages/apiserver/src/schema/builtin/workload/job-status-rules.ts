@@ -1,4 +1,4 @@
-/** What a job may report of itself, and in which order: it succeeds or fails once, and counts only upwards. */
+/** Validates a Job's status: it succeeds or fails once, and its counters only increase. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import type { Change } from '../../rules/change-checks.ts';
@@ -45,7 +45,7 @@ function checkTimes(status: JsonObject, at: Place): void {
   }
 }
 
-/** Nothing of a finished job still runs. */
+/** A finished Job has no active, terminating or uncounted pods. */
 function checkLeftovers(status: JsonObject, at: Place): void {
   const number = (name: string): number => (typeof status[name] === 'number' ? status[name] : 0);
   if (status['ready'] !== undefined && number('ready') > number('active')) {
@@ -84,7 +84,7 @@ function checkIndexes(status: JsonObject, spec: JsonObject, at: Place): void {
   }
 }
 
-/** What was reported once stays. */
+/** Terminal conditions, counters and timestamps can't be taken back. */
 function checkHistory(status: JsonObject, old: JsonObject, isSuspended: boolean, at: Place): void {
   for (const type of ['Failed', 'Complete', 'FailureTarget', 'SuccessCriteriaMet']) {
     if (!has(old, type) || has(status, type)) continue;

@@ -1,4 +1,4 @@
-/** What all workloads have in common: a selector, and a template for pods that it selects. */
+/** The rules that all workloads share: a selector, and a pod template that it selects. */
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import type { JsonValue } from '../../schema-node.ts';
@@ -11,7 +11,7 @@ export interface SelectingKind {
   readonly name: string;
   /** As in `activeDeadlineSeconds in ReplicaSet is not Supported`. */
   readonly template: string;
-  /** What is said of a selector that can't be asked. @default nothing */
+  /** The message for an invalid selector. @default none */
   readonly unusable?: string;
   readonly isSelectorRequired: boolean;
 }
@@ -45,11 +45,11 @@ function checkSelectedTemplate(spec: JsonObject, at: Place, kind: SelectingKind)
   const template = objectAt(spec, 'template');
   const claims = objectsAt(spec, 'volumeClaimTemplates').map((claim) => textAt(objectAt(claim, 'metadata'), 'name'));
   checkTemplate(template, at.field('template'), claims);
-  checkLastingPods(objectAt(template, 'spec'), at.field('template.spec'), kind.template);
+  checkLongRunningPods(objectAt(template, 'spec'), at.field('template.spec'), kind.template);
 }
 
-/** Pods that are always there restart, and have no deadline. */
-export function checkLastingPods(spec: JsonObject, at: Place, kind: string): void {
+/** Long-running pods restart always, and have no deadline. */
+export function checkLongRunningPods(spec: JsonObject, at: Place, kind: string): void {
   const policy = textAt(spec, 'restartPolicy');
   if (policy !== 'Always') at.field('restartPolicy').notSupported(policy, ['Always']);
   if (spec['activeDeadlineSeconds'] !== undefined) {

@@ -1,4 +1,4 @@
-/** What workloads, jobs and autoscalers get when their authors leave it out, as kube-apiserver 1.36 fills it in. */
+/** Defaults of workloads, Jobs and autoscalers, as kube-apiserver 1.36 applies them. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt } from '../../../store/read-member.ts';
 import { changeAt, changeEach, changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
@@ -30,9 +30,9 @@ function defaultStatefulSet(spec: JsonObject): JsonObject {
   });
   let out = changeObject(filled, 'updateStrategy', (strategy) => {
     const typed = fill(strategy, { type: 'RollingUpdate' });
-    const isBare = typed === strategy && typed['rollingUpdate'] === undefined; // a type alone brings no partition
+    const isBare = typed === strategy && typed['rollingUpdate'] === undefined; // an explicit type without `rollingUpdate` gets no partition
     if (typed['type'] !== 'RollingUpdate' || isBare) return typed;
-    const { maxUnavailable: _off, ...rollingUpdate } = objectAt(typed, 'rollingUpdate'); // a feature that 1.36 leaves off
+    const { maxUnavailable: _off, ...rollingUpdate } = objectAt(typed, 'rollingUpdate'); // a feature that is off by default in 1.36
     return { ...typed, rollingUpdate: fill(rollingUpdate, { partition: 0 }) };
   });
   out = changeObject(out, 'persistentVolumeClaimRetentionPolicy', (policy) =>
@@ -55,7 +55,7 @@ function defaultDaemonSet(spec: JsonObject): JsonObject {
   });
 }
 
-/** An older kind: what the template says holds for the controller, too. */
+/** A ReplicationController's selector and labels default to those of its template. */
 function defaultController(controller: JsonObject): JsonObject {
   const labels = objectAt(controller, 'spec', 'template', 'metadata', 'labels');
   const spec = fill(defaultTemplate(objectAt(controller, 'spec')), { replicas: 1 });
@@ -72,7 +72,7 @@ export function withTemplateLabels(object: JsonObject): JsonObject {
 }
 
 function defaultJob(spec: JsonObject): JsonObject {
-  // only a job that says nothing at all about its size runs once; with completions alone it is parallel by one
+  // completions default to 1 only if parallelism is unset too; parallelism always defaults to 1
   const counts = spec['completions'] === undefined && spec['parallelism'] === undefined ? { completions: 1 } : {};
   const withConditions = changeObject(spec, 'podFailurePolicy', (policy) =>
     changeEach(policy, 'rules', (rule) =>

@@ -20,7 +20,7 @@ import type { RulesByKind } from '../../rules/kind-rules.ts';
 import { atMostHundredPercent, countOrPercent, countOrPercentage, label, labels } from '../../rules/text-checks.ts';
 import { claimSpec } from '../storage/claim-rules.ts';
 import { checkTemplate } from '../pod/pod-spec-rules.ts';
-import { checkCounts, checkLastingPods, checkSelection } from './template-rules.ts';
+import { checkCounts, checkLongRunningPods, checkSelection } from './template-rules.ts';
 
 const counters = { replicas: nonNegative, minReadySeconds: nonNegative, revisionHistoryLimit: nonNegative };
 
@@ -34,7 +34,7 @@ const selection: ObjectCheck = (spec, at) =>
     isSelectorRequired: true,
   });
 
-/** A step forward needs room above or below the number of replicas. */
+/** `maxUnavailable` and `maxSurge` can't both be 0. */
 const deploymentSteps: Check = fields(
   { maxUnavailable: all(countOrPercent, atMostHundredPercent), maxSurge: countOrPercent },
   ({ maxUnavailable, maxSurge }, at) => {
@@ -61,7 +61,7 @@ const progressDeadline: ObjectCheck = ({ progressDeadlineSeconds: deadline, minR
   at.field('progressDeadlineSeconds').invalid(deadline, 'must be greater than minReadySeconds');
 };
 
-/** A status that counts replicas; `parts` are those among them that are further on. */
+/** A status that counts replicas; `parts` are those among them that are subsets of `replicas`. */
 function replicaStatus(...parts: readonly string[]): Change {
   const others = ['replicas', 'observedGeneration', 'unavailableReplicas', 'terminatingReplicas', 'collisionCount'];
   return (now, _before, at) =>
@@ -152,7 +152,7 @@ const statefulSetStatus: Change = (now, _before, at) =>
 
 // --- DaemonSet ----------------------------------------------------------------------------------------------------
 
-/** A node's pod is replaced after its successor is ready, or before that: one of the two. */
+/** Exactly one of `maxSurge` and `maxUnavailable` must be non-zero. */
 const daemonSetSteps: Check = fields(
   {
     maxUnavailable: all(countOrPercent, atMostHundredPercent),
@@ -209,7 +209,7 @@ const controllerSpec: Check = fields({ ...counters, selector: required(labels) }
     place.field('metadata.labels').invalid(given, '`selector` does not match template `labels`');
   }
   checkTemplate(template, place);
-  checkLastingPods(objectAt(template, 'spec'), place.field('spec'), 'ReplicationController');
+  checkLongRunningPods(objectAt(template, 'spec'), place.field('spec'), 'ReplicationController');
 });
 
 // --- ControllerRevision -------------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-/** Admission of what is sent to a subresource with a kind of its own, such as a Binding. */
+/** Admission of the body of a subresource with its own kind, such as a Binding. */
 import { admitObject } from '../../admission/admit-object.ts';
 import { mutateObject } from '../../admission/mutate-object.ts';
 import { objectAt } from '../../store/read-member.ts';
@@ -11,10 +11,10 @@ import { admissionOf, contextOf } from '../write/write-context.ts';
 import type { WriteOptions } from '../write/write-options.ts';
 
 /**
- * The body of a POST as webhooks and policies leave it.
- * @throws StatusError when one of them refuses it.
+ * Returns the body of a POST after mutating and validating admission.
+ * @throws StatusError when a webhook or policy denies it.
  */
-export function admitPart(
+export function admitSubresource(
   core: ApiCore,
   served: ServedResource,
   request: ApiRequest,
@@ -26,8 +26,8 @@ export function admitPart(
   const apiVersion = [part?.group, part?.version ?? served.info.version].filter(Boolean).join('/');
   const whole = { kind: part?.kind ?? '', apiVersion, ...body, metadata: objectAt(body, 'metadata') } as KubeObject;
   const inPlace = inRequestNamespace(whole, namespace);
-  const asked = admissionOf(served, inPlace, undefined, contextOf(request, options));
-  const placed = { ...asked, name, namespace };
+  const admission = admissionOf(served, inPlace, undefined, contextOf(request, options));
+  const placed = { ...admission, name, namespace };
   const object = mutateObject(core, placed, request.warnings);
   admitObject(core, { ...placed, object }, request.warnings);
   return object;
