@@ -62,9 +62,15 @@ const sections: readonly { name: string; file: string; title: string; text: stri
   },
   {
     name: 'TestOptions',
-    file: `${operator}/testing/test-operator.ts`,
+    file: `${operator}/testing/test-cluster.ts`,
     title: '`testOperator(operator, options)`',
     text: 'An operator and its cluster inside a test.',
+  },
+  {
+    name: 'RecoveryOptions',
+    file: `${operator}/testing/recovery/check-recovery.ts`,
+    title: '`checkRecovery(operator, scenario, options)`',
+    text: "It also accepts the options of `testOperator`; `within` is `'30s'` by default.",
   },
 ];
 

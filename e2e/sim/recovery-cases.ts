@@ -1,0 +1,190 @@
+/** A scenario for each operator of the manual and the samples that writes something. */
+import { ConfigMap, Container, Namespace, Pod, Secret } from '@k8sop/builders';
+import type { AnyKind } from '@k8sop/operator';
+import type { OperatorTest, RecoveryOptions } from '@k8sop/operator/testing';
+
+// oxlint-disable-next-line typescript/no-explicit-any -- a code block has no types here
+export type Declarations = Readonly<Record<string, any>>;
+
+export interface RecoveryCase {
+  readonly file: string;
+  /** Identifies the code block of a page. */
+  readonly marker?: string;
+  /** The name of its constant. @default 'operator' */
+  readonly operator?: string;
+  readonly options?: RecoveryOptions;
+  readonly scenario: (t: OperatorTest, declared: Declarations) => Promise<unknown>;
+}
+
+function put(
+  t: OperatorTest,
+  { apiVersion, kind }: AnyKind,
+  spec: object,
+  name = 'main',
+  namespace = 'default',
+): Promise<unknown> {
+  return t.apply({ apiVersion, kind, metadata: { name, namespace }, spec });
+}
+
+/** Applies each spec to one object of the kind. */
+const edits =
+  (kind: string, ...specs: readonly object[]): RecoveryCase['scenario'] =>
+  async (t, declared) => {
+    for (const spec of specs) await put(t, declared[kind], spec);
+  };
+const workloads = { workloads: true };
+const webApps = edits('WebApp', { image: 'nginx:1', replicas: 2 }, { image: 'nginx:2', replicas: 1 });
+const patterns = 'docs/how-to/patterns.md';
+const children = 'docs/guide/children-and-status.md';
+
+export const recoveryCases: readonly RecoveryCase[] = [
+  {
+    file: 'apps/webapp-operator/src/operator.ts',
+    options: workloads,
+    async scenario(t, declared) {
+      await webApps(t, declared);
+      await put(t, declared['WebApp'], { image: 'nginx:1', replicas: 1 }, 'other');
+      await t.delete(declared['WebApp'], 'other');
+    },
+  },
+  {
+    file: 'apps/ha-webapp-operator/src/operator.ts',
+    scenario: (t) => webApps(t, { WebApp: { apiVersion: 'example.com/v1', kind: 'WebApp' } }),
+  },
+  {
+    file: 'apps/sidecar-injector/src/operator.ts',
+    options: workloads,
+    async scenario(t) {
+      await t.apply(new Pod('shop').label('example.com/inject', 'true').container(new Container('app', 'shop:1')));
+    },
+  },
+  { file: 'docs/guide/first-operator.md', marker: 'new Operator(WebApp)', scenario: webApps },
+  {
+    file: children,
+    marker: 'ctx.prune(ConfigMap)',
+    scenario: edits(
+      'Site',
+      { pages: ['a', 'b'], public: true },
+      { pages: ['b', 'c'], public: false },
+      { pages: ['c'], public: true },
+    ),
+  },
+  { file: children, marker: 'randomUUID', scenario: edits('Database', {}) },
+  {
+    file: children,
+    marker: 'SecretMissing',
+    options: workloads,
+    async scenario(t, { Site }) {
+      await put(t, Site, { image: 'nginx', secret: 'key' });
+      await t.apply(new Secret('key').data('key', 'x'));
+    },
+  },
+  {
+    file: 'docs/guide/deletion.md',
+    marker: 'last-backup',
+    options: workloads,
+    async scenario(t, { Database }) {
+      await put(t, Database, { image: 'db' });
+      await t.delete(Database, 'main');
+      await t.untilGone(Database, 'main');
+    },
+  },
+  { file: 'docs/guide/testing.md', marker: 'new Operator(Check)', scenario: edits('Check', {}) },
+  {
+    file: 'docs/guide/changing-a-kind.md',
+    marker: '.owns(PersistentVolumeClaim)',
+    scenario: edits('Database', { storage: { size: '1Gi' } }),
+  },
+  {
+    file: 'docs/guide/webhooks.md',
+    marker: 'cannot shrink',
+    scenario: edits('Site', { gigabytes: 1 }, { gigabytes: 2 }),
+  },
+  {
+    file: 'docs/how-to/from-go.md',
+    marker: 'new Operator(Memcached)',
+    scenario: edits('Memcached', { size: 3 }, { size: 1 }),
+  },
+  {
+    file: 'docs/how-to/several-controllers.md',
+    marker: 'const directory',
+    operator: 'sites',
+    async scenario(t, { Site }) {
+      await t.apply(new Namespace('sites'));
+      await t.apply(new ConfigMap('directory').namespace('sites'));
+      await put(t, Site, { host: 'a' }, 'a', 'sites');
+      await put(t, Site, { host: 'b' }, 'b', 'sites');
+      await t.delete(Site, 'a', { namespace: 'sites' });
+    },
+  },
+  {
+    file: 'docs/how-to/sharding.md',
+    marker: '.namespaceSelector(',
+    async scenario(t, { Site }) {
+      await t.apply(new Namespace('shop'));
+      await put(t, Site, {}, 'web', 'shop');
+      await t.apply(new Namespace('shop').label('shard', 'a'));
+    },
+  },
+  {
+    file: 'docs/how-to/external-resources.md',
+    marker: 'deletionPolicy',
+    async scenario(t, { User, users }) {
+      users.clear();
+      await t.apply(new Namespace('team'));
+      await t.apply(new Secret('admin').namespace('team').data('token', 'x'));
+      for (const deletionPolicy of ['Delete', 'Retain']) {
+        await put(
+          t,
+          User,
+          { role: 'reader', credentials: 'admin', deletionPolicy },
+          deletionPolicy.toLowerCase(),
+          'team',
+        );
+      }
+      await t.until(User, 'retain', undefined, { namespace: 'team' });
+      for (const user of users.values()) user.role = 'drifted';
+      await t.advance('6m');
+      await t.until(User, 'retain', undefined, { namespace: 'team' }); // the operator corrects the drift before the deletion
+      await t.delete(Namespace, 'team');
+      await t.untilGone(Namespace, 'team');
+      return users;
+    },
+  },
+  {
+    file: patterns,
+    marker: 'everyMinutes',
+    operator: 'reports',
+    options: workloads,
+    async scenario(t, { Report }) {
+      await put(t, Report, { image: 'report', everyMinutes: 60, keep: 1 });
+      await t.advance('1h');
+    },
+  },
+  {
+    file: patterns,
+    marker: 'primary',
+    operator: 'databases',
+    options: workloads,
+    scenario: edits('Database', { image: 'db', instances: 2 }, { image: 'db', instances: 1 }),
+  },
+  {
+    file: patterns,
+    marker: 'migratedTo',
+    operator: 'shops',
+    options: workloads,
+    scenario: edits('Shop', { version: 1 }, { version: 2 }),
+  },
+  {
+    file: patterns,
+    marker: '.source(',
+    operator: 'mirrors',
+    async scenario(t, { Mirror, heads, git }) {
+      heads.set('shop', 'a1');
+      await put(t, Mirror, { repository: 'shop' });
+      heads.set('shop', 'b2');
+      git.emit('push', 'shop');
+      await t.idle();
+    },
+  },
+];
