@@ -161,10 +161,19 @@ export class Install implements AsyncDisposable {
       '--output=name',
     );
     const own = all.split('\n').filter((name) => name.includes(this.name));
-    // Without the operator, the objects can only be deleted if they need no conversion.
+    // Without the operator, the objects can only be deleted if they need no conversion and have no finalizer.
     const unconverted = '{"spec":{"conversion":{"strategy":"None","webhook":null}}}';
-    for (const crd of own.filter((name) => name.startsWith('customresourcedefinition')))
+    const finalized = '{range .items[?(@.metadata.finalizers)]}{.metadata.name} -n {.metadata.namespace}{"\\n"}{end}';
+    for (const crd of own.filter((name) => name.startsWith('customresourcedefinition'))) {
+      const resource = crd.replace(/.*\//, '');
       await kubectl('patch', crd, '--type=merge', '--patch', unconverted);
+      await kubectl('delete', resource, '--all', '--all-namespaces', '--wait=false');
+      const blocked = await kubectl('get', resource, '--all-namespaces', `--output=jsonpath=${finalized}`);
+      for (const object of blocked.split('\n').filter(Boolean)) {
+        const patch = ['--type=merge', '--patch={"metadata":{"finalizers":null}}'];
+        await kubectl('patch', resource, ...object.split(' '), ...patch).catch(() => {}); // the operator was first
+      }
+    }
     if (own.length > 0) await kubectl('delete', '--wait=false', '--ignore-not-found', ...own);
   }
 }

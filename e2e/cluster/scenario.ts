@@ -36,7 +36,11 @@ export async function runScenarios(
   const failed: string[] = [];
   const work = async (): Promise<void> => {
     for (let next; (next = waiting.shift()) !== undefined && !cluster.options.signal.aborted; ) {
-      if (!(await passes(cluster, next))) failed.push(next.name);
+      const { name } = next;
+      const passed = await passes(cluster, next).catch((error: Error) =>
+        console.log(`FAILED to clean up after ${name}: ${error.message}`),
+      );
+      if (!passed) failed.push(name);
     }
   };
   await Promise.all(Array.from({ length: concurrency }, work));

@@ -1,0 +1,136 @@
+/** Installs, losses and updates that only an operator with Raft has. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { firstRollout, installDatabase, prepareDatabase } from '../database.ts';
+import { type Install, isReady } from '../install.ts';
+import { loseVolumes, membership, votersRecorded } from '../raft.ts';
+import type { Scenario } from '../scenario.ts';
+import { Traffic } from '../traffic.ts';
+
+/** The pods that were ready, and then unready, while `work` ran. */
+async function flappingDuring(install: Install, work: Promise<void>): Promise<readonly string[]> {
+  const wasReady = new Set<string>();
+  const flapped = new Set<string>();
+  const done = work.then(() => true);
+  while (!(await Promise.race([done, sleep(500, false)]))) {
+    for (const pod of await install.pods()) {
+      if (isReady(pod)) wasReady.add(pod.metadata.name);
+      else if (wasReady.has(pod.metadata.name)) flapped.add(pod.metadata.name);
+    }
+  }
+  return [...flapped];
+}
+
+async function assertNoAdviceToRecover(install: Install): Promise<void> {
+  for (const { metadata } of await install.pods())
+    assert.doesNotMatch(await install.log(metadata.name), /k8sop-raft recover/);
+}
+
+export const scenarios: readonly Scenario[] = [
+  {
+    name: 'raft-previous-release',
+    needsPreviousRelease: true,
+    async run(install) {
+      const { current, previous = assert.fail('there is no previous release') } = install.cluster.options;
+      install.build = previous;
+      await prepareDatabase(install, 'raft');
+      await install.apply();
+      const before = await votersRecorded(install, 3);
+      await install.settled(3);
+      await using traffic = await Traffic.start(install);
+      for (const build of [current, previous]) {
+        install.build = build;
+        await install.apply();
+        await install.rolledOut();
+        await traffic.reconciled();
+        assert.deepEqual(await membership(install), before);
+      }
+      await traffic.verify();
+    },
+  },
+  {
+    // The second pod takes longer than the 40 s for which the first waits, and DNS has cached that the last one does not exist.
+    name: 'raft-slow-first-install',
+    async run(install) {
+      await prepareDatabase(install, 'raft');
+      await install.apply({ SLOW_START: '1:35' });
+      assert.deepEqual(await flappingDuring(install, firstRollout(install)), []);
+      await assertNoAdviceToRecover(install);
+    },
+  },
+  {
+    name: 'raft-stop-after-install',
+    async run(install) {
+      await prepareDatabase(install, 'raft');
+      await install.apply();
+      assert.deepEqual(await flappingDuring(install, firstRollout(install)), []);
+      await install.kubectl('scale', 'statefulset', install.name, '--replicas=0');
+      await install.settled(0);
+      assert.equal((await membership(install)).voters.length, 3);
+    },
+  },
+  {
+    // The leader removes pods 1 to 3 while pod 4 still terminates, and the StatefulSet deletes only ready pods out of turn.
+    name: 'raft-five-to-one',
+    async run(install) {
+      await prepareDatabase(install, 'raft');
+      install.flags = ['--replicas=5'];
+      await install.apply({ SLOW_STOP: '15' });
+      await install.rolledOut();
+      await using traffic = await Traffic.start(install);
+      await install.kubectl('scale', 'statefulset', install.name, '--replicas=1');
+      await install.settled(1);
+      await votersRecorded(install, 1);
+      await traffic.verify();
+    },
+  },
+  {
+    name: 'raft-lost-majority',
+    async run(install) {
+      const [survivor, empty] = [`${install.name}-0`, `${install.name}-1`];
+      await installDatabase(install, 'raft');
+      await using traffic = await Traffic.start(install);
+      await traffic.disrupted(async () => {
+        await loseVolumes(install, 1, 2);
+        await install.until('only the empty pod that has proven the loss is ready', async () => {
+          const ready = (await install.pods()).filter(isReady).map(({ metadata }) => metadata.name);
+          return ready.join() === empty && (await install.log(empty)).includes('the majority is lost');
+        });
+      });
+      // Longer than a pod takes to turn unready. No request may fail meanwhile.
+      const linesBefore = (await install.log(survivor)).split('\n').length;
+      await sleep(20_000);
+      const logged = (await install.log(survivor)).split('\n').slice(linesBefore - 1, -1);
+      assert.ok(logged.length <= 5, `the member without a leader logged in 20 s:\n${logged.join('\n')}`);
+      traffic.forgetReplicated();
+      const recover = [
+        'node_modules/k8sop/dist/bin/k8sop-raft.js',
+        'recover',
+        install.name,
+        '--namespace',
+        install.name,
+      ];
+      await install.kubectl('exec', survivor, '--', 'node', ...recover, '--accept-data-loss');
+      await install.settled(3);
+      assert.equal((await votersRecorded(install, 3)).generation, 2);
+      await traffic.verify();
+    },
+  },
+  {
+    name: 'raft-reinstall-empty',
+    async run(install) {
+      await installDatabase(install, 'raft', 'helm');
+      await using traffic = await Traffic.start(install);
+      await traffic.disrupted(async () => {
+        await install.helm('uninstall');
+        await install.kubectl('delete', 'persistentvolumeclaims', '--all');
+        await install.settled(0);
+        traffic.forgetReplicated();
+        await install.helm('install', await install.chart());
+        await firstRollout(install);
+      });
+      await assertNoAdviceToRecover(install);
+      await traffic.verify();
+    },
+  },
+];
