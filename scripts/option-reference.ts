@@ -25,6 +25,12 @@ const sections: readonly { name: string; file: string; title: string; text: stri
     text: 'How many reconciles start, and when.',
   },
   {
+    name: 'RunOptions',
+    file: `${operator}/operator-settings.ts`,
+    title: '`.run(options)`',
+    text: 'Runs an operator or a manager until SIGTERM or SIGINT, and resolves after the shutdown.',
+  },
+  {
     name: 'CustomResourceOptions',
     file: 'packages/builders/src/crd/custom-resource-options.ts',
     title: '`customResource(options)`',
@@ -105,7 +111,7 @@ export function optionsOf(source: string, name: string): readonly Option[] {
   });
 }
 
-function nameOf({ name, dotDotDotToken }: ts.ParameterDeclaration): string {
+export function nameOf({ name, dotDotDotToken }: ts.ParameterDeclaration): string {
   if (!ts.isObjectBindingPattern(name)) return `${dotDotDotToken === undefined ? '' : '...'}${name.getText()}`;
   return `{ ${name.elements.map((element) => element.name.getText()).join(', ')} }`;
 }

@@ -29,6 +29,7 @@ import {
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
 
+/** Options of `manager.add()`. */
 export interface AddOptions {
   /** All replicas run it, unfenced. @default false: only the leader */
   readonly everywhere?: boolean;

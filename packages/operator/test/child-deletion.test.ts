@@ -70,7 +70,7 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
     await t.advance('6m');
     await t.idle();
     expect(sent()).toEqual(before);
-    expect(t.rights()).toEqual({ missing: [], unused: [] });
+    expect(t.rbac()).toEqual({ missing: [], unused: [] });
   });
 
   it('spares a copy of a child, and the children of another controller of the same owner', async () => {

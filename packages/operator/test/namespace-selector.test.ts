@@ -42,7 +42,7 @@ it.each([
 
   await t.apply(namespace('a'));
   await t.until(ConfigMap, 'web', ({ data }) => data?.['image'] === 'two', shop);
-  expect(t.rights().missing).toEqual([]);
+  expect(t.rbac().missing).toEqual([]);
 });
 
 it('reconciles a newly selected namespace only once its children are cached', async () => {

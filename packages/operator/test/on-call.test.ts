@@ -204,7 +204,7 @@ describe('Condition.readyAs', () => {
     await t.until(Site, 'shop', (object) => conditionOf('Ready', object)?.message?.includes('0 of 1 pods available'));
     await t.advance('6s');
     await t.until(Site, 'shop', (object) => message.test(String(conditionOf('Ready', object)?.message)));
-    expect(t.rights().missing).toEqual([]);
+    expect(t.rbac().missing).toEqual([]);
   });
 
   it('reports a child that still has no Ready condition after a minute', async () => {

@@ -213,7 +213,7 @@ it('a child in another namespace takes the right to delete it, and the log says 
       await t.until(ConfigMap, name, undefined, { namespace: 'other' });
     }
     await t.idle();
-    expect(t.rights().missing).toEqual([]);
+    expect(t.rbac().missing).toEqual([]);
     told.push(log.lines.filter(({ msg }) => msg.includes(remedy)).length);
   }
   expect(told).toEqual([1, 1]);

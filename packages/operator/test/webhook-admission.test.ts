@@ -36,7 +36,7 @@ describe('testOperator', () => {
       client.send('PATCH', '/apis/example.com/v1/namespaces/default/databases/db/scale', { spec: { replicas } });
     expect((await scale(6)).body.message).toMatch(/spec\.replicas: at most 5/);
     expect((await scale(3)).status).toBe(200);
-    expect(t.rights().missing).toEqual([]);
+    expect(t.rbac().missing).toEqual([]);
   });
 
   it('gives validators the user and the synced cache', async () => {

@@ -20,6 +20,7 @@ export interface TlsReload {
   readonly reloadMs?: number;
 }
 
+/** How Raft peers secure their connections. */
 export type TlsConfig =
   | { readonly mode: 'disabled' }
   /** The accepting side is authenticated; any client may dial. */
@@ -27,6 +28,7 @@ export type TlsConfig =
   /** Both sides are authenticated. */
   | { readonly mode: 'mtls'; readonly files: TlsFiles; readonly reloadMs: number };
 
+/** Constructors of `TlsConfig`. */
 export const TlsConfig: {
   disabled(): TlsConfig;
   tls(files: TlsFiles, reload?: TlsReload): TlsConfig;

@@ -22,6 +22,7 @@ export interface Leadership {
   unanswered?(): void;
 }
 
+/** Runs the controllers while this process is the leader. Implement it to connect an election of your own to `.withLeaderElection()`. */
 export interface LeadershipGate {
   /** The leadership held now, if any. */
   readonly current: Leadership | undefined;
@@ -37,7 +38,7 @@ export interface LeadershipGate {
    * leader if no other replica is available. The manager calls it when a controller cannot reconcile.
    */
   transferLeadership?(): boolean;
-  /** Not called: a successor is elected once the work has ended, while `run` returns. */
+  /** @deprecated Not called: a successor is elected once the work has ended, while `run` returns. */
   electSuccessor?(): Promise<void>;
 }
 

@@ -6,6 +6,7 @@
 /** Lower-case field names; values must be JSON. `err` holds an Error. Never credentials. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
+/** A structured logger: a constant message, and fields for what varies. `pinoLogger` adapts pino to it. */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

@@ -14,6 +14,7 @@ import { RuntimeError } from '@k8sop/runtime';
 import type { CertificateSource, ElectionNeeds } from '../leader-election/election.ts';
 import { DEFAULT_PROBE_PORT, type DeployedSpec, type ProcessSettings } from '../operator-settings.ts';
 
+/** Options of `.manifests()`: the image, the namespace and the settings of the pods. */
 export interface DeployOptions {
   /**
    * Name of the workload, its service account and its roles.

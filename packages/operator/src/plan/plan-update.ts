@@ -25,6 +25,7 @@ import type { Plan } from './plan.ts';
 import { authOf } from './simulation/cluster-copy.ts';
 import { simulate } from './simulation/simulate.ts';
 
+/** Options of `planUpdate`. */
 export interface PlanOptions {
   /**
    * The cluster before the upgrade: a running `testOperator`, the path of a snapshot file or directory, or all objects that matter,

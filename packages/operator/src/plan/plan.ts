@@ -1,6 +1,7 @@
 /** The result of a plan: what a new version of an operator would do to the objects of a cluster. */
 import type { KubeObject } from '@k8sop/runtime';
 
+/** What an upgrade does to one object. */
 export type PlanAction =
   /** The pod template of a Deployment, StatefulSet or DaemonSet changes, or a rollout that was held continues. */
   | 'restarts'
@@ -52,6 +53,7 @@ export interface Finding {
   readonly object?: KubeObject;
 }
 
+/** What an upgrade would do to the cluster: the result of `planUpdate`, and of `k8sop plan --json`. */
 export interface Plan {
   /** Such as `cluster prod`, or the path of a snapshot. */
   readonly source: string;

@@ -5,6 +5,7 @@ import type { AnyKind } from '@k8sop/runtime';
 import { groupOf, type Right, rightsOf } from '../deploy/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
+/** The result of `t.rbac()`. */
 export interface RightsReport {
   /** Permissions that the operator needed and its manifests do not grant: `.uses(Secret, ['get'])`. */
   readonly missing: readonly string[];

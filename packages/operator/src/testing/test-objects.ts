@@ -14,11 +14,13 @@ import {
 import { groupOf } from '../deploy/rbac.ts';
 import type { Complaints } from './complaints.ts';
 
+/** Where a test looks for an object. */
 export interface ObjectOptions {
   /** @default 'default'; kinds of the cluster have none */
   readonly namespace?: string;
 }
 
+/** Options of `t.until()` and `t.untilGone()`. */
 export interface WaitOptions extends ObjectOptions {
   /** @default that of `testOperator` */
   readonly within?: Duration;

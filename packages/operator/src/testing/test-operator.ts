@@ -81,7 +81,7 @@ export interface OperatorTest extends AsyncDisposable {
    * add and to remove: `expect(t.rbac()).toEqual({ missing: [], unused: [] })`.
    */
   rbac(): RightsReport;
-  /** The earlier name of `rbac()`. */
+  /** @deprecated The earlier name of `rbac()`. */
   rights(): RightsReport;
 }
 

@@ -129,30 +129,31 @@ export type JsonPatchOperation =
   | { readonly op: 'remove'; readonly path: string };
 
 export interface KubeClient extends AsyncDisposable {
-  /** `undefined` when the object does not exist; 404 for an unknown kind still throws. */
+  /** Reads from the API server. `undefined` when the object does not exist; 404 for an unknown kind still throws. */
   get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: CallOptions): Promise<T | undefined>;
+  /** One page of a list; with `limit`, pass its `continue` to get the next. */
   listPage<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions): Promise<ListPage<T>>;
-  /** Resolves when the server accepted the watch. Bookmarks are always requested. */
+  /** Opens a watch, and resolves when the server has accepted it. Bookmarks are always requested. */
   watch<T extends KubeObject>(kind: ResourceKind<T>, options: WatchOptions): Promise<WatchStream<T>>;
-  /** Not retried after a lost response: `WRITE_OUTCOME_UNKNOWN`. */
+  /** Creates an object, also with `generateName`, or a subresource such as an eviction. Not retried after a lost response: `WRITE_OUTCOME_UNKNOWN`. */
   create<T extends KubeObject>(kind: ResourceKind<T>, object: T, options: MutationOptions): Promise<WriteResult<T>>;
   /** Server-side apply with `fieldValidation=Strict`; retried after a lost response. */
   apply<T extends KubeObject>(kind: ResourceKind<T>, object: T, options: ApplyOptions): Promise<WriteResult<T>>;
-  /** RFC 6902. Retried after a lost response only when it starts with a `test`. */
+  /** JSON patch (RFC 6902). Retried after a lost response only when it starts with a `test`. */
   jsonPatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     operations: readonly JsonPatchOperation[],
     options: MutationOptions,
   ): Promise<WriteResult<T>>;
-  /** RFC 7396. Not retried after a lost response. */
+  /** JSON merge patch (RFC 7396). Not retried after a lost response. */
   mergePatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     patch: object,
     options: MutationOptions,
   ): Promise<WriteResult<T>>;
-  /** Retried after a lost response only with `uid`. A missing object is a result, not an error. */
+  /** Deletes an object. Retried after a lost response only with `uid`. A missing object is a result, not an error. */
   delete<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: DeleteOptions): Promise<DeleteResult<T>>;
   /** Whether the server serves this kind at this version now (discovery). */
   serves(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<boolean>;

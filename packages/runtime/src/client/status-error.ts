@@ -34,6 +34,7 @@ export interface StatusErrorOptions {
   readonly retryAfterMs?: number;
 }
 
+/** An error response of the API server. `code` is the HTTP status; test it with `isStatusError(error, 404)`. */
 export class StatusError extends Error {
   override readonly name = 'StatusError';
   readonly code: number;

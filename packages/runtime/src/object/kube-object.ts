@@ -42,6 +42,7 @@ export interface ObjectMeta {
   readonly managedFields?: readonly ManagedFieldsEntry[];
 }
 
+/** Any Kubernetes object, as plain JSON. */
 export interface KubeObject {
   readonly apiVersion: string;
   readonly kind: string;

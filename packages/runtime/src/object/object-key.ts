@@ -2,6 +2,7 @@
 import type { KubeObject } from './kube-object.ts';
 import { kindId } from './resource-kind.ts';
 
+/** Identifies an object within its kind. A cluster-scoped object has no namespace. */
 export interface ObjectKey {
   readonly namespace?: string;
   readonly name: string;

@@ -5,6 +5,7 @@
 import { nodeIdOf, ordinalOf, RaftError, type RaftStatus } from '@k8sop/raft-core';
 import type { RaftNode } from './raft-thread/raft-node.ts';
 
+/** A member of a Raft cluster. */
 export interface ClusterMember {
   readonly ordinal: number;
   /** Of its storage: a wiped disk is another member. */
@@ -16,6 +17,7 @@ type ManagedNode = Pick<RaftNode, 'driver' | 'setReplicas' | 'changeMembership' 
 
 const leaveLimitMs = 10_000;
 
+/** Lists and changes the members of the Raft cluster of a `RaftNodeManager`. */
 export class ClusterManager {
   readonly #node: ManagedNode;
   readonly #onLeave: () => void;

@@ -33,6 +33,7 @@ interface Choices {
   readonly bootstrap?: 'record' | 'expect';
 }
 
+/** For `.withLeaderElection()`: three or more replicas elect their leader with Raft. Each call returns a new configuration. */
 export class RaftConfig implements Election {
   readonly #choices: Choices;
 

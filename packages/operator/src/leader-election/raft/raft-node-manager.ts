@@ -19,6 +19,7 @@ import { readReplicas } from './main-thread/wanted-replicas.ts';
 import { LeaderElection, rejected } from '../leader-election.ts';
 import type { RaftConfig } from './raft-config.ts';
 
+/** Options of a `RaftNodeManager`. */
 export interface RaftNodeOptions {
   /** What committed commands are applied to. @default none: commands are ordered and replicated, and return nothing */
   readonly stateMachine?: StateMachine;
@@ -28,12 +29,14 @@ export interface RaftNodeOptions {
   readonly onFailure?: (error: Error) => void;
 }
 
+/** Options for starting the node of a `RaftNodeManager`. */
 export interface BeginNodeOptions {
   readonly signal?: AbortSignal;
   /** Client for the membership ConfigMap; an only voter leads only while it can read it. Without a client the node needs `.bootstrap('expect')`. */
   readonly client?: KubeClient;
 }
 
+/** One Raft node in this thread, for programs other than operators. Operators use `.withLeaderElection(new RaftConfig(…))`. */
 export class RaftNodeManager implements AsyncDisposable {
   readonly #settings: RaftSettings;
   readonly #options: RaftNodeOptions;

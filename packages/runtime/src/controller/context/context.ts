@@ -73,6 +73,7 @@ export type OnImmutable = 'fail' | 'replace' | 'orphan';
 /** An idempotent async function that moves the cluster toward the spec of `ctx.resource`. */
 export type Handler<K> = (ctx: Context<K>) => Promise<Action | void>;
 
+/** Options of `ctx.apply`. */
 export interface ApplyOptions {
   /** What to do with fields that another field manager owns. @default 'owner': force them in a child, otherwise fail */
   readonly onConflict?: OnConflict;
@@ -92,8 +93,9 @@ export interface ApplyOptions {
   readonly onImmutable?: OnImmutable;
 }
 
+/** Options of `ctx.get` and `ctx.list`. */
 export interface ReadOptions {
-  /** @default the namespace of the reconciled object */
+  /** The namespace to read. @default the namespace of the reconciled object */
   readonly namespace?: string;
   /**
    * `cache` throws `CACHE_NOT_DECLARED` without an informer; `live` reads from the API server, and needs permission to `get` or `list`. Secrets
@@ -102,6 +104,7 @@ export interface ReadOptions {
   readonly from?: 'cache' | 'live';
 }
 
+/** Options of `ctx.list`. */
 export interface ListOptions extends ReadOptions {
   /** Only children of the reconciled object. @default false */
   readonly owned?: boolean;
@@ -116,8 +119,9 @@ export interface ListOptions extends ReadOptions {
   readonly index?: { readonly name: string; readonly value: string };
 }
 
+/** Options of `ctx.delete`. `uid` and `resourceVersion` are preconditions. */
 export interface DeleteOptions extends Pick<ClientDeleteOptions, 'uid' | 'resourceVersion' | 'propagationPolicy'> {
-  /** @default the namespace of the reconciled object */
+  /** The namespace of the object. @default the namespace of the reconciled object */
   readonly namespace?: string;
   /**
    * `true`: delete the object only if it is a child of the reconciled object, and leave anything else alone. `false`: delete it whoever
@@ -166,9 +170,13 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
 export interface Context<K = AnyKind> {
   /** The object as it was when the reconcile began. Builders accept its fields without casts. */
   readonly resource: Stored<ReadonlyObject<K>>;
+  /** The object's name. */
   readonly name: string;
+  /** The object's namespace; undefined for a cluster-scoped kind. */
   readonly namespace: NamespaceOf<K>;
+  /** The object's labels; empty if it has none. */
   readonly labels: Readonly<Record<string, string>>;
+  /** The object's annotations; empty if it has none. */
   readonly annotations: Readonly<Record<string, string>>;
   /** Aborts when the reconcile must stop. Pass it to everything that waits. */
   readonly signal: AbortSignal;
@@ -183,18 +191,20 @@ export interface Context<K = AnyKind> {
    * always sets it; it is optional for contexts that you implement yourself.
    */
   readonly planning?: boolean;
+  /** A logger that adds the object's namespace and name, and `reconcileId`, to each line. */
   readonly log: Logger;
+  /** The leadership under which the reconcile began. Pass its `token` to other systems as a fencing token. */
   readonly leadership: Leadership;
-  /** @throws `REPLICATION_UNAVAILABLE` in each call when the manager runs without replication. */
+  /** A small key-value store that Raft replicates among the replicas. @throws `REPLICATION_UNAVAILABLE` in each call when the manager runs without replication. */
   readonly replicated: ReplicatedState;
   /** The raw client; its writes are not fenced, and trigger reconciles like anyone else's. */
   readonly client: KubeClient;
 
   /** The current time. Unlike `new Date()`, it moves with `t.advance()` in tests. */
   now(): Date;
-  /** The owner reference from a child to this object. */
+  /** The owner reference from a child to this object, for objects that `client` creates. `apply` sets it itself. */
   ownerReference(): OwnerReference;
-  /** Return this to wait for the next change. */
+  /** Return this to wait for the next change; the same as `Action.awaitChange()`. */
   done(): Action;
   /** Return this to requeue the object at `time`, for example on a schedule. If `time` has passed, the delay is one second. */
   requeueAt(time: Date): Action;
@@ -214,7 +224,7 @@ export interface Context<K = AnyKind> {
    * @throws RequeueError when the spec of the reconciled object has changed since the reconcile began.
    */
   prune(...kinds: readonly [AnyKind, ...AnyKind[]]): Promise<void>;
-  /** Undefined when it does not exist. */
+  /** Reads an object, from the cache if its kind is owned or watched. Undefined when it does not exist. */
   get<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     name: string,

@@ -15,6 +15,7 @@ export type Action =
     }
   | { readonly type: 'awaitChange' };
 
+/** Options of `Action.requeue()`. */
 export interface RequeueOptions {
   /** Without it the delay varies by ±10 %, so that objects created together do not stay in step. @default false */
   readonly exact?: boolean;
