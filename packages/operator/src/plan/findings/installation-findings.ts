@@ -37,10 +37,11 @@ function webhookFindings(
 ): readonly Finding[] {
   const installed = ownConfigurations(snapshot.objects, workload.name);
   const wanted = ownConfigurations(manifests, workload.name);
-  /** The resources whose writes fail while no pod responds. */
+  /** The resources whose writes fail while no pod responds. The guards of a conversion receive only writes that lose data. */
   const guarded = ({ webhooks = [] }: Configuration): string[] =>
     webhooks
-      .flatMap(({ rules = [], failurePolicy }) => (failurePolicy === 'Ignore' ? [] : rules))
+      .filter(({ name, failurePolicy }) => failurePolicy !== 'Ignore' && !/^(conversion|scale)\./.test(name))
+      .flatMap(({ rules = [] }) => rules)
       .flatMap(({ resources = [], apiGroups: [group] = [] }) =>
         resources.filter((name) => !name.includes('/')).map((name) => (group ? `${name}.${group}` : name)),
       );
@@ -51,13 +52,10 @@ function webhookFindings(
       const [subject, resources] = [subjectOf(configuration), listed(guarded(configuration))];
       const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}`;
       // Pods that serve any webhook allow the requests for a handler that they do not have.
-      return wanted.length > 0 || resources === ''
-        ? note('changes', `stays, and allows every write; run ${command}`, subject)
-        : note(
-            'fails',
-            `no pod will serve it, so writes to ${resources} fail; before the rollout, run ${command}`,
-            subject,
-          );
+      if (wanted.length > 0) return note('changes', `stays, and allows every write; run ${command}`, subject);
+      const effect = resources === '' ? 'some writes may fail' : `writes to ${resources} fail`;
+      const summary = `no pod will serve it, so ${effect}; before the rollout, run ${command}`;
+      return note(resources === '' ? 'unknown' : 'fails', summary, subject);
     });
   const isRead = (kind: string): boolean =>
     snapshot.coverage?.some((one) => one.kind.startsWith(`${kind}.`) && one.result !== 'forbidden') ??
