@@ -38,8 +38,17 @@ const zones = {
   'x-kubernetes-list-map-keys': ['name'],
   items: { type: 'object', properties: { name: { type: 'string', default: 'main' }, size: { type: 'integer' } } },
 };
+/** Items are replaced whole, and both keys have defaults. */
+const routes = {
+  ...ports,
+  items: {
+    type: 'object',
+    'x-kubernetes-map-type': 'atomic',
+    properties: { ...port, port: { type: 'integer', default: 53 } },
+  },
+};
 const notNullable = { type: 'object', properties: amounts };
-const fields = { type: 'object', properties: { size: { type: 'integer' }, limits, ports, zones, notNullable } };
+const fields = { type: 'object', properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable } };
 const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
@@ -126,6 +135,20 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         await apply({ size: 3 }, { name: 'c' });
         expect(await specOf('empty')).toHaveProperty('zones', [{ name: 'main', size: 2 }, { name: 'c' }]);
       }));
+
+    it.each([
+      { name: 'two-managers', ours: { port: 80, protocol: 'UDP' }, managers: ['other', 'third'] },
+      { name: 'two-defaults', ours: { protocol: 'UDP' }, managers: ['other'] },
+    ])('keeps a new list item with a defaulted key while it yields another item: $name', ({ name, ours, managers }) =>
+      inReconcile(async (ctx) => {
+        const theirs = { port: 53, ...ours, name: 'theirs', limits: limits.default };
+        const added = { port: theirs.port, name: 'new' };
+        for (const manager of managers)
+          await api.patch(`${things}/${name}?fieldManager=${manager}`, thing(name, { routes: [theirs] }), 'apply');
+        await ctx.apply(thing(name, { routes: [{ ...ours, name: 'ours' }, added] }), { onConflict: 'yield' });
+        expect(await specOf(name)).toMatchObject({ routes: [theirs, { ...added, protocol: 'TCP' }] });
+      }),
+    );
 
     it('replaces a default by an explicit null, and later by a value without a conflict', () =>
       inReconcile(async (ctx) => {

@@ -4,10 +4,10 @@
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import type { ApplyOptions, KubeClient } from '../client/kube-client.ts';
-import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../object/kube-object.ts';
+import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { isObject } from './desired-match.ts';
-import { applyEntry, type FieldSet, itemsNamed, keyedItems } from './field-set.ts';
+import { applyEntry, type FieldSet, hasKeys, keyedItems } from './field-set.ts';
 
 /** `desired` with the keys of its empty items. Sends a request only for a custom resource that has an empty list item. */
 export async function withKeysOfEmptyItems<T extends KubeObject>(
@@ -17,8 +17,20 @@ export async function withKeysOfEmptyItems<T extends KubeObject>(
   options: ApplyOptions,
 ): Promise<T> {
   if (kindOf(kind.apiVersion, kind.kind) !== undefined || !hasEmptyItem(asJson(desired))) return desired;
+  return withItemKeys(client, kind, desired, options, isEmptyItem);
+}
+
+/** `desired` with the defaulted keys of those list items for which `needsKeys` holds. Sends a dry run. */
+export async function withItemKeys<T extends KubeObject>(
+  client: Pick<KubeClient, 'apply'>,
+  kind: ResourceKind<T>,
+  desired: T,
+  options: ApplyOptions,
+  needsKeys: (item: JsonValue) => boolean = () => true,
+): Promise<T> {
   const { object } = await client.apply(kind, desired, { ...options, force: true, dryRun: true });
-  return withKeys(asJson(desired), applyEntry(object, options)?.fieldsV1 as FieldSet | undefined) as unknown as T;
+  const owned = applyEntry(object, options)?.fieldsV1 as FieldSet | undefined;
+  return withKeys(asJson(desired), owned, needsKeys) as unknown as T;
 }
 
 function isEmptyItem(item: JsonValue): boolean {
@@ -30,19 +42,26 @@ function hasEmptyItem(value: JsonValue | undefined): boolean {
   return (Array.isArray(value) && value.some(isEmptyItem)) || Object.values(value).some(hasEmptyItem);
 }
 
-function withKeys(value: JsonValue, owned: FieldSet | undefined): JsonValue {
+function withKeys(value: JsonValue, owned: FieldSet | undefined, needsKeys: (item: JsonValue) => boolean): JsonValue {
   if (owned === undefined) return value;
   if (isObject(value)) {
     return Object.fromEntries(
-      Object.entries(value).map(([name, held]) => [name, held && withKeys(held, owned[`f:${name}`])]),
+      Object.entries(value).map(([name, held]) => [name, held && withKeys(held, owned[`f:${name}`], needsKeys)]),
     );
   }
-  if (!Array.isArray(value)) return value;
-  const list = value as JsonArray;
-  const named = new Map(keyedItems(owned).map((keyed) => [itemsNamed(list, keyed.keys)[0], keyed]));
+  const entries = keyedItems(owned);
+  if (!Array.isArray(value) || entries.length === 0) return value;
+  const list = value as readonly JsonObject[];
+  const defaults = Object.keys(entries[0]?.keys ?? {}).map((name) => {
+    // The entries hold the key of every item, so a value that they hold more often than the items is the default.
+    const count = (among: readonly JsonObject[], held: unknown): number =>
+      among.filter((one) => one[name] === held).length;
+    const keys = entries.map((entry) => entry.keys);
+    return [name, keys.find((key) => count(keys, key[name]) > count(list, key[name]))?.[name]] as const;
+  });
   return list.map((item) => {
-    const keyed = named.get(item);
-    if (keyed === undefined) return item;
-    return isEmptyItem(item) ? keyed.keys : withKeys(item, owned[keyed.name]);
+    const keyed = { ...item, ...Object.fromEntries(defaults.filter(([name]) => item[name] === undefined)) };
+    const entry = entries.find(({ keys }) => hasKeys(keyed, keys));
+    return entry === undefined ? item : withKeys(needsKeys(item) ? keyed : item, owned[entry.name], needsKeys);
   });
 }

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { withoutField } from './field-conflicts.ts';
+import type { KubeObject } from '../object/kube-object.ts';
+import { withoutFields } from './field-conflicts.ts';
+
+const withoutField = <T extends KubeObject>(desired: T, field: string): T => withoutFields(desired, [{ field }]);
 
 const object = {
   apiVersion: 'v1',
@@ -15,7 +18,7 @@ const object = {
   },
 };
 
-describe('withoutField', () => {
+describe('withoutFields', () => {
   it.each([
     { field: '.spec.replicas', lost: '"replicas":1,' },
     { field: '.metadata.labels.app.kubernetes.io/name', lost: '"app.kubernetes.io/name":"x",' },

@@ -22,32 +22,32 @@ export function describeConflicts(conflicts: readonly FieldConflict[]): string {
 }
 
 /**
- * A copy of `desired` without the named field, such as `.spec.template.spec.containers[name="app"].image`.
- * Field names may hold dots, so the longest name that fits decides. Unknown paths change nothing.
+ * A copy of `desired` without the named fields, such as `.spec.template.spec.containers[name="app"].image`. Field names may hold dots, so
+ * the longest name that fits decides. Unknown paths change nothing. All paths refer to `desired` as it is: once an item is removed, its
+ * path would fit another item that omits its key. `onAmbiguous` is called when a path fits several such items.
  */
-export function withoutField<T extends KubeObject>(desired: T, field: string): T {
-  return (removeAt(asJson(desired), field) ?? desired) as unknown as T;
+export function withoutFields<T extends KubeObject>(
+  desired: T,
+  conflicts: readonly Pick<FieldConflict, 'field'>[],
+  onAmbiguous: () => void = () => {},
+): T {
+  const paths = conflicts.map(({ field }) => field);
+  return (removeAt(asJson(desired), paths, onAmbiguous) ?? desired) as unknown as T;
 }
 
-/** `undefined`: `value` itself is the named field. */
-function removeAt(value: JsonValue, path: string): JsonValue | undefined {
-  if (path === '') {
-    return undefined;
-  }
-  if (Array.isArray(value)) {
-    return removeFromList(value as readonly JsonValue[], path);
-  }
-  if (typeof value !== 'object' || value === null || !path.startsWith('.')) {
-    return value;
-  }
+/** `undefined`: `value` itself is a named field. */
+function removeAt(value: JsonValue, paths: readonly string[], onAmbiguous: () => void): JsonValue | undefined {
+  if (paths.includes('')) return undefined;
+  if (paths.length === 0 || typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return removeFromList(value as readonly JsonValue[], paths, onAmbiguous);
   const object = value as JsonObject;
-  const name = longestName(object, path);
-  if (name === undefined) {
-    return value;
-  }
-  const { [name]: held, ...others } = object;
-  const kept = held === undefined ? undefined : removeAt(held, path.slice(1 + name.length));
-  return kept === undefined ? others : { ...object, [name]: kept };
+  const byName = Map.groupBy(paths, (path) => longestName(object, path));
+  const entries = Object.entries(object).flatMap(([name, held]) => {
+    const below = (byName.get(name) ?? []).map((path) => path.slice(1 + name.length));
+    const kept = held === undefined ? undefined : removeAt(held, below, onAmbiguous);
+    return kept === undefined ? [] : [[name, kept] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 function longestName(object: JsonObject, path: string): string | undefined {
@@ -56,14 +56,15 @@ function longestName(object: JsonObject, path: string): string | undefined {
     .toSorted((a, b) => b.length - a.length)[0];
 }
 
-function removeFromList(list: readonly JsonValue[], path: string): JsonValue {
-  const selector = /^\[((?:"(?:[^"\\]|\\.)*"|[^\]"])*)\]/.exec(path);
-  if (selector === null) {
-    return list;
-  }
-  const named = selectedItems(list, selector[1] ?? '');
+function removeFromList(list: readonly JsonValue[], paths: readonly string[], onAmbiguous: () => void): JsonValue {
+  const selections = paths.flatMap((path) => {
+    const selector = /^\[((?:"(?:[^"\\]|\\.)*"|[^\]"])*)\]/.exec(path);
+    return selector ? [{ items: selectedItems(list, selector[1] ?? ''), below: path.slice(selector[0].length) }] : [];
+  });
+  if (selections.some(({ items }) => items.length > 1)) onAmbiguous();
   return list.flatMap((item) => {
-    const kept = named.includes(item) ? removeAt(item, path.slice(selector[0].length)) : item;
+    const below = selections.filter(({ items }) => items.includes(item)).map((selection) => selection.below);
+    const kept = removeAt(item, below, onAmbiguous);
     return kept === undefined ? [] : [kept];
   });
 }

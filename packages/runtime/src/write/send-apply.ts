@@ -2,7 +2,7 @@
  * Sends one apply with the preconditions that it needs, and resolves conflicts with other field managers as its author asked.
  * `consistent-writer.ts` decides whether the apply is needed at all.
  */
-import type { KubeClient, WriteResult } from '../client/kube-client.ts';
+import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
 import { readListed } from '../client/live-list.ts';
 import { isServerStatus, isStatusError, type StatusError } from '../client/status-error.ts';
 import { RuntimeError } from '../errors.ts';
@@ -10,8 +10,8 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
 import { isOwnedBy, OWNERSHIP_FIELDS } from '../object/owner-ref.ts';
 import { FENCE_ANNOTATION } from './desired-match.ts';
-import { withKeysOfEmptyItems } from './empty-items.ts';
-import { describeConflicts, fieldConflicts, withoutField } from './field-conflicts.ts';
+import { withItemKeys, withKeysOfEmptyItems } from './empty-items.ts';
+import { describeConflicts, fieldConflicts, withoutFields } from './field-conflicts.ts';
 import { KEEPER } from './kept-replicas.ts';
 import { claimConflictingDefaults } from './conflicting-defaults.ts';
 import type { ApplyRequest, FieldConflict } from './object-writer.ts';
@@ -162,7 +162,10 @@ async function resolve<T extends KubeObject>(
   if (conflicts.every(({ manager }) => manager === KEEPER)) return applyOnce(client, request, desired, true);
   if ((await decideConflicts(client, request, { ...refusal, conflicts })) === 'taken')
     return applyOnce(client, request, desired, true);
-  const reduced = conflicts.reduce((object, conflict) => withoutField(object, conflict.field), desired);
+  let isAmbiguous = false;
+  let reduced = withoutFields(desired, conflicts, () => (isAmbiguous = true));
+  if (isAmbiguous)
+    reduced = withoutFields(await withItemKeys(client, request.kind, desired, optionsOf(request, true)), conflicts);
   return applyOnce(client, request, reduced, conflicts.length < refusal.conflicts.length);
 }
 
@@ -206,10 +209,16 @@ async function applyOnce<T extends KubeObject>(
   desired: T,
   force: boolean,
 ): Promise<WriteResult<T>> {
-  const { kind, fieldManager, subresource, fence, signal, dryRun } = request;
+  const { kind, subresource, fence } = request;
   const stamp = fence?.stamp ?? '';
   const stamped = stamp === '' || subresource !== undefined ? desired : withFence(desired, stamp);
-  const options = {
+  const options = optionsOf(request, force);
+  return client.apply(kind, await withKeysOfEmptyItems(client, kind, stamped, options), options);
+}
+
+function optionsOf<T extends KubeObject>(request: ApplyRequest<T>, force: boolean): ApplyOptions {
+  const { fieldManager, subresource, fence, signal, dryRun } = request;
+  return {
     fieldManager,
     force,
     signal,
@@ -217,7 +226,6 @@ async function applyOnce<T extends KubeObject>(
     ...(fence === undefined ? {} : { fence }),
     ...(dryRun === undefined ? {} : { dryRun }),
   };
-  return client.apply(kind, await withKeysOfEmptyItems(client, kind, stamped, options), options);
 }
 
 /** The object as the server has it; nothing where the operator may write the kind and not read it. */

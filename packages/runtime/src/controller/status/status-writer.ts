@@ -7,7 +7,7 @@
  */
 
 import { isObject } from '../../write/desired-match.ts';
-import { withoutField } from '../../write/field-conflicts.ts';
+import { withoutFields } from '../../write/field-conflicts.ts';
 import { type FieldSet, hasKeys, keyedItems, setItems } from '../../write/field-set.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
@@ -189,7 +189,7 @@ export class StatusWriter<T extends KubeObject> {
    * list of conditions is one that the server replaces as a whole, so it has to hold the conditions of all managers.
    */
   #giveWay(conflicts: readonly FieldConflict[]): void {
-    this.#earlier = conflicts.reduce((object, { field }) => withoutField(object, field), this.#earlier);
+    this.#earlier = withoutFields(this.#earlier, conflicts);
     if (conflicts.some(({ field }) => field === '.status.conditions')) {
       this.#earlier = withStatus(this.#earlier, { ...statusOf(this.#earlier), conditions: this.#conditions });
     }
