@@ -5,7 +5,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { load } from './clone.mjs';
 
-const [clone = ''] = process.argv.slice(2);
+const [clone = '', edited] = process.argv.slice(2);
 const { Action, Container, customResource, Deployment, Operator, Selector, Service, Type } = await load(clone);
 
 const WebApp = customResource({
@@ -16,6 +16,7 @@ const WebApp = customResource({
 });
 
 let reporting = false;
+let editedCpuUs;
 const reconciled = new Set();
 const requests = {};
 
@@ -31,9 +32,15 @@ function readVerb(path) {
 
 /** Reports once, when every object has been reconciled. */
 function count(name) {
+  if (name === edited) editedCpuUs ??= cpuUs();
   if (reconciled.has(name) || reconciled.add(name).size < Number(process.env.OBJECTS)) return;
+  const peakRssMb = process.resourceUsage().maxRSS / 1024;
+  process.send?.({ type: 'done', cpuUs: cpuUs(), editedCpuUs, peakRssMb, requests });
+}
+
+function cpuUs() {
   const { user, system } = process.cpuUsage();
-  process.send?.({ type: 'done', cpuUs: user + system, peakRssMb: process.resourceUsage().maxRSS / 1024, requests });
+  return user + system;
 }
 
 async function reconcile(ctx) {

@@ -13,6 +13,7 @@
  *
  * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects by default and
  * without the bare client. `--restart` then restarts the operator five times, and measures until it has reconciled each object once.
+ * One object is edited before each restart; `editedCpuSeconds` is the operator's CPU time until it has reconciled that object.
  * `serverCpuSeconds` includes etcd, and needs Linux.
  */
 import { type ChildProcess, fork } from 'node:child_process';
@@ -49,6 +50,7 @@ interface Server extends Access {
 interface Done {
   readonly type: string;
   readonly cpuUs: number;
+  readonly editedCpuUs?: number;
   readonly peakRssMb: number;
   readonly requests: Figures;
 }
@@ -157,18 +159,19 @@ async function measure(objects: number, clone: string, load: Load, access: Serve
   const env = { KUBECONFIG: kubeconfig, CONCURRENCY: options.concurrency, OBJECTS: String(objects) };
   const node = await startOptions(clone);
   /** Runs the operator until it has reconciled every object, and until `afterwards` has added its figures. */
-  const run = async (afterwards?: (operator: ChildProcess) => Promise<Figures>): Promise<Figures> => {
+  const run = async (edited: string, afterwards?: (operator: ChildProcess) => Promise<Figures>): Promise<Figures> => {
     const serverCpuBefore = await cpuSeconds(access.pids);
     const startedMs = performance.now();
-    const operator = launch('./reconcile-operator.mjs', { args: [clone], env, node });
+    const operator = launch('./reconcile-operator.mjs', { args: [clone, edited], env, node });
     const exited = once(operator, 'exit');
     try {
-      const { cpuUs, peakRssMb, requests } = await heard<Done>(operator, ({ type }) => type === 'done');
+      const { cpuUs, editedCpuUs, peakRssMb, requests } = await heard<Done>(operator, ({ type }) => type === 'done');
       const seconds = (performance.now() - startedMs) / 1000;
       return {
         seconds: round(seconds),
         reconcilesPerS: Math.round(objects / seconds),
         cpuUsPerReconcile: Math.round(cpuUs / objects),
+        ...(editedCpuUs === undefined ? {} : { editedCpuSeconds: round(editedCpuUs / 1e6) }),
         serverCpuSeconds: round((await cpuSeconds(access.pids)) - serverCpuBefore),
         peakRssMb: Math.round(peakRssMb),
         requests,
@@ -180,13 +183,19 @@ async function measure(objects: number, clone: string, load: Load, access: Serve
     }
   };
   try {
-    const first = await run(async (operator) => {
+    const first = await run('', async (operator) => {
       const latencies = await editLatencies(objects, load, operator);
       return { startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
     });
     if (!options.restart) return first;
     const restarts: Figures[] = [];
-    for (let i = 0; i < RESTARTS; i++) restarts.push(await run());
+    const names = Array.from({ length: objects }, (_, i) => `app-${i}`).sort();
+    for (let i = 0; i < RESTARTS; i++) {
+      const edited = names[Math.floor(((i + 0.5) * objects) / RESTARTS)] ?? ''; // spread evenly over the order of a list
+      const body = { spec: { replicas: 4 } };
+      await load.call({ method: 'PATCH', path: `${webappPath}/${edited}`, type: 'application/merge-patch+json', body });
+      restarts.push(await run(edited));
+    }
     return { ...first, restart: mediansOf(restarts) };
   } finally {
     await rm(directory, { recursive: true });
