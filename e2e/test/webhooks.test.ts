@@ -24,6 +24,8 @@ const validating = `/apis/admissionregistration.k8s.io/v1/validatingwebhookconfi
 const secret = `/api/v1/namespaces/${operatorName}/secrets/${operatorName}-webhooks-tls`;
 const v1 = '/apis/example.com/v1/namespaces/default/databases';
 const v2 = '/apis/example.com/v2/namespaces/default/databases';
+const events = '/apis/events.k8s.io/v1/namespaces/default/events';
+const finalizer = 'database.example.com/finalizer';
 
 const addsV2 = databaseOperator(convertedDatabase({ stored: 'v1' }));
 const storesV2 = guardedOperator(convertedDatabase());
@@ -76,29 +78,45 @@ for (const { server, title } of servers) {
     it('adds v2 to an operator without webhooks, whose v1 works before the new pods run', async () => {
       await site.deploy(firstRelease);
       await eventually(() => apply(v1, 'shop', { size: '1Gi', legacy: 'old', replicas: 3 }));
-      await apply(v1, 'unlucky', { size: '13Gi' }, 'git', { finalizers: ['example.com/hold'] });
+      for (const name of ['unlucky', 'corrected', 'skipped'])
+        await apply(v1, name, { size: '13Gi' }, 'git', { finalizers: [finalizer] });
       await apply(v1, 'idle', { size: '1Gi' });
       await has(`${v1}/shop`, { status: { replicas: 3 } });
       await site.stopReplicas();
       await site.apply(addsV2);
       await apply(v1, 'early', { size: '1Gi' });
 
-      const replicas = await site.deploy(addsV2, 2);
+      const replicas = await site.deploy(addsV2.withFinalizer(), 2);
       await has(`${v2}/shop`, { spec: { storage: { size: '1Gi' } }, status: { volume: 'standard/1Gi' } });
       const logged = (text: string) => replicas.filter(({ log }) => log.lines.some(({ msg }) => msg === text));
       expect(logged('wrote the webhook certificates')).toHaveLength(1);
       expect(logged('controller leads')).toHaveLength(1);
     });
 
-    it('lists, reports and deletes an object whose conversion throws', async () => {
+    it('lists and reports an object whose conversion throws, and finalizes it when it is deleted', async () => {
       expect((await admin.list(v2)).map(({ metadata }) => metadata.name)).toContain('unlucky');
-      await admin.until('/apis/events.k8s.io/v1/namespaces/default/events', (events) =>
-        JSON.stringify([...events.values()]).includes('from v1 to example.com/v2: unlucky size'),
-      );
-      await admin.delete(`${v2}/unlucky`);
+      await admin.until(events, (all) => JSON.stringify([...all.values()]).includes('to example.com/v2: unlucky size'));
       expect(await specOf(`${v1}/unlucky`)).toEqual({ size: '13Gi', replicas: 1 });
-      await admin.patch(`${v1}/unlucky`, { metadata: { finalizers: null } });
-      expect(await admin.get(`${v1}/unlucky`)).toBeUndefined();
+      await admin.delete(`${v2}/unlucky`);
+      await eventually(async () => expect(await admin.get(`${v1}/unlucky`)).toBeUndefined());
+    });
+
+    it('names the commands that end the deletion of such an object when .onDelete() needs its spec', async () => {
+      const cleanedUp: string[] = [];
+      await site.stopReplicas();
+      await site.deploy(addsV2.onDelete(async (ctx) => void cleanedUp.push(ctx.name)));
+      for (const name of ['corrected', 'skipped']) await admin.delete(`${v2}/${name}`);
+      const command = /kubectl patch databases.v1.example.com skipped --namespace default --type json --patch '(.*?)'/;
+      const patch = await eventually(async () => {
+        const notes = (await admin.list(events)).map((event) => String(event['note'])).join('\n');
+        expect(notes).toContain('kubectl edit databases.v1.example.com corrected --namespace default');
+        expect(notes).toMatch(command);
+        return String(command.exec(notes)?.[1]);
+      });
+      await admin.patch(`${v1}/skipped`, JSON.parse(patch) as object, 'json');
+      await admin.patch(`${v1}/corrected`, { spec: { size: '14Gi' } });
+      await eventually(async () => expect(await admin.get(`${v1}/corrected`)).toBeUndefined());
+      expect([await admin.get(`${v1}/skipped`), cleanedUp]).toEqual([undefined, ['corrected']]);
     });
 
     it('rejects a write whose new fields do not fit into the stored version', async () => {

@@ -19,6 +19,7 @@ import {
 } from '@k8sop/runtime';
 import type { Election } from './leader-election/election.ts';
 import { conversionFailureOf } from './webhooks/conversion/conversion-marks.ts';
+import { originalVersionOf } from './webhooks/conversion/original-version.ts';
 import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
 
 export const DEFAULT_PROBE_PORT = 8081;
@@ -168,7 +169,7 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
     ...spec,
     readsLive: (spec.uses ?? []).map((used) => used.kind),
     extraRequests: spec.uses ?? [],
-    ...('conversions' in kind ? { conversionFailureOf } : {}),
+    ...('conversions' in kind ? { conversionFailureOf, originalVersionOf } : {}),
     ...(reconcile === undefined ? { reconcile: async () => {}, webhooksOnly: true } : { reconcile }),
     name,
     fieldManager,

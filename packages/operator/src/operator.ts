@@ -239,13 +239,16 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Reconciles the objects that `map` returns whenever an object of `kind` changes; `map` gets its old and its new state, and the cache
    * of all kinds of this operator and its indexes. `where` narrows which changes count. `optional`: the operator works without the
    * kind, too, and begins to watch it when it appears. `metadataOnly: false`: `map` sees, and the cache holds, the `data` of Secrets and
-   * ConfigMaps, too.
+   * ConfigMaps, too. `namespaces` replaces the operator's namespaces for this watch, and `labels` selects the objects to watch.
    */
   watches<T extends KubeObject>(
     kind: ResourceKind<T>,
     map: (change: Change<Stored<T>>, cache: CachedObjects) => Iterable<MappedObject>,
-    options: Pick<WatchedKind, 'optional' | 'metadataOnly'> & { readonly where?: Predicate<T> } = {},
+    options: Pick<WatchedKind, 'optional' | 'metadataOnly' | 'namespaces' | 'labels'> & {
+      readonly where?: Predicate<T>;
+    } = {},
   ): this {
+    assertWatchScope(kind, options);
     const watched = { ...options, kind, map } as unknown as WatchedKind;
     return this.#with({ watches: [...this.#settings.spec.watches, watched] });
   }
@@ -443,6 +446,22 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 function handlerOf(fn: unknown, call: string): unknown {
   if (typeof fn === 'function') return fn;
   throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
+}
+
+function assertWatchScope(
+  { kind, namespaced }: AnyKind,
+  { namespaces, labels }: Pick<WatchedKind, 'namespaces' | 'labels'>,
+): void {
+  const reject = (field: string, value: unknown, fix: string): never => {
+    throw new RuntimeError('OPTION_INVALID', `.watches(${kind}): ${field} is ${JSON.stringify(value)}; ${fix}`);
+  };
+  if (labels !== undefined && typeof labels !== 'string')
+    reject('labels', labels, "write a selector such as 'app=web'");
+  parseLabelSelector(labels ?? '');
+  if (namespaces === undefined) return;
+  if (!namespaced) reject('namespaces', namespaces, 'omit it, because the kind is cluster-scoped');
+  if (!Array.isArray(namespaces) || namespaces.length === 0 || !namespaces.every(isDnsLabel))
+    reject('namespaces', namespaces, "list at least one namespace, such as ['shared'], or omit it");
 }
 
 function countOf(count: number, field: string): number {

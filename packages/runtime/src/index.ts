@@ -72,10 +72,10 @@ export {
   type ControllerSpec,
   type EarlierVersions,
   type IndexedKind,
+  informerOfWatch,
   type ExternalSource,
   type MappedObject,
   type OwnedKind,
-  namespacesOf,
   type WatchedKind,
 } from './controller/controller-spec.ts';
 export { defaultFinalizer } from './controller/finalizers/finalizer.ts';

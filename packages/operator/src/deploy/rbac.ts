@@ -57,7 +57,15 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
     namespaces: within(of),
   });
   const ofNamespaces = spec.namespaceSelector === undefined ? [] : [right(Namespace, ['list', 'watch'])];
-  const ofWatches = watches.map((watched) => right(watched.kind, ['list', 'watch']));
+  const ofWatches = watches.flatMap(({ kind: watched, namespaces: own }) => {
+    if (own === undefined) return [right(watched, ['list', 'watch'])];
+    // `ctx.get` of a Secret needs `get` where it is watched. That reveals nothing beyond `list`.
+    const gets = uses.filter(
+      (use) => isSameResource(use.kind, watched) && use.verbs.includes('get') && !use.subresource,
+    );
+    const rights = [right(watched, ['list', 'watch']), ...gets.map(({ names }) => right(watched, ['get'], '', names))];
+    return rights.map((one) => ({ ...one, namespaces: own }));
+  });
   // A request to /scale holds only the replicas, so its validation reads the object.
   const ofScale = spec.validators !== undefined && isDefinedKind(kind) ? [right(kind, ['get'])] : [];
   if (!reconciles(spec)) {
@@ -94,6 +102,10 @@ export function rightsOf(spec: DeployedSpec): readonly Right[] {
       namespaces: kind.namespaced ? within(kind) : namespaces.length > 0 ? ['default'] : undefined,
     },
   ];
+}
+
+function isSameResource(a: AnyKind, b: AnyKind): boolean {
+  return a.plural === b.plural && groupOf(a) === groupOf(b);
 }
 
 function rulesFor(rights: readonly Right[]): readonly PolicyRule[] {

@@ -3,14 +3,13 @@ import type { VersionConversion } from '@k8sop/builders/crd';
 import {
   type AnyKind,
   type ControllerSpec,
+  informerOfWatch,
   type InformerRegistry,
   type InformerSpec,
   type KubeClient,
   type KubeObject,
   type ManagerOptions,
-  namespacesOf,
   type ResourceKind,
-  type WatchedKind,
 } from '@k8sop/runtime';
 import type { Election } from '../leader-election/election.ts';
 import type { Defaulter, Validator } from './admission-handlers.ts';
@@ -83,11 +82,5 @@ export function reconciles(spec: WebhookSpec): boolean {
 export function cachedWithoutController(spec: WebhookSpec): readonly InformerSpec<KubeObject>[] {
   if (reconciles(spec)) return [];
   const { kind: own, watches } = spec;
-  return [...(isDefinedKind(own) ? [{ kind: own }] : []), ...watches].map(
-    ({ kind, metadataOnly }: Partial<WatchedKind> & Pick<WatchedKind, 'kind'>) => ({
-      kind,
-      ...namespacesOf(spec, kind),
-      ...(metadataOnly === undefined ? {} : { metadataOnly }),
-    }),
-  );
+  return [...(isDefinedKind(own) ? [{ kind: own }] : []), ...watches].map((watched) => informerOfWatch(spec, watched));
 }

@@ -3,6 +3,7 @@
  */
 
 import type { Change } from '../cache/informer.ts';
+import type { InformerSpec } from '../cache/informer-registry.ts';
 import { fitName } from '../object/truncate.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
@@ -43,6 +44,10 @@ export interface WatchedKind {
   readonly metadataOnly?: boolean;
   /** As for owned kinds. @default false */
   readonly optional?: boolean;
+  /** The namespaces in which to watch the kind; the generated RBAC rules follow. @default those of the controller */
+  readonly namespaces?: readonly string[];
+  /** Label selector of the objects to watch. Others are not cached, and do not reach `map`. @default all */
+  readonly labels?: string;
   /** Which changes reach `map`. @default all */
   readonly where?: Predicate;
   /** Called with the old and the new state of each change, so that objects no longer referenced are reconciled too. */
@@ -131,6 +136,8 @@ export interface ControllerSpec {
   readonly earlier?: EarlierVersions;
   /** Why an object is only a stand-in for one that failed to convert. It is not reconciled. @default all objects are real */
   readonly conversionFailureOf?: (object: KubeObject) => string | undefined;
+  /** The version in which the API server accepts writes to a stand-in, such as `v1`. @default that of `kind` */
+  readonly originalVersionOf?: (standIn: KubeObject) => string | undefined;
   /** The value of `ctx.planning`. @default false */
   readonly planning?: boolean;
 }
@@ -175,6 +182,19 @@ export const CONTROLLER_DEFAULTS = {
   requeueAfterMs: 300_000,
   errorRequeueMs: 60_000,
 } as const;
+
+/** The informer of a watched kind. */
+export function informerOfWatch(
+  spec: Pick<ControllerSpec, 'namespaces' | 'namespaceSelector'>,
+  { kind, namespaces, labels, metadataOnly }: Omit<WatchedKind, 'map'>,
+): InformerSpec<KubeObject> {
+  return {
+    kind,
+    ...namespacesOf(namespaces === undefined ? spec : { namespaces }, kind),
+    ...(labels === undefined ? {} : { labelSelector: labels }),
+    ...(metadataOnly === undefined ? {} : { metadataOnly }),
+  };
+}
 
 /** The namespaces in which a controller watches objects of `kind`; absent for all. */
 export function namespacesOf(

@@ -82,7 +82,10 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
   });
   return [
     ...(reconciles(spec) || isDefinedKind(spec.kind) ? [need(spec.kind, { primary: true, required: true })] : []),
-    ...[...owns, ...watches].map(({ kind, optional }) => need(kind, { required: optional !== true })),
+    ...owns.map(({ kind, optional }) => need(kind, { required: optional !== true })),
+    ...watches.map(({ kind, optional, namespaces: own }) =>
+      need(kind, { required: optional !== true, ...(own === undefined ? {} : { namespaces: own }) }),
+    ),
     ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
     ...uses.map(({ kind, names = [] }) => need(kind, { names })),
   ];

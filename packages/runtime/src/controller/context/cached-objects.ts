@@ -3,9 +3,11 @@ import type { CachedListOptions, Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
-import type { ObjectKey } from '../../object/object-key.ts';
+import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { KindUnion, ObjectOf } from './context.ts';
+
+type WatchScope = { readonly kind: ResourceKind; readonly namespaces?: readonly string[]; readonly labels?: string };
 
 export interface CachedListQuery extends CachedListOptions {
   /** Only objects for which this index yields `value`. */
@@ -38,9 +40,15 @@ export function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
 export class CachedObjects {
   readonly #controller: string;
   readonly #informers: () => readonly Informer<KubeObject>[];
+  readonly #watches: readonly WatchScope[];
 
   /** `informers` are those of the controller, its own kind first. */
-  constructor(controller: string, informers: () => readonly Informer<KubeObject>[]) {
+  constructor(
+    controller: string,
+    informers: () => readonly Informer<KubeObject>[],
+    watches: readonly WatchScope[] = [],
+  ) {
+    this.#watches = watches;
     this.#controller = controller;
     this.#informers = informers;
   }
@@ -50,7 +58,8 @@ export class CachedObjects {
     kind: ResourceKind<T> | U,
     key: ObjectKey,
   ): T | ObjectOf<U> | undefined {
-    return this.#of<T>(kind).get(kind.namespaced ? key : { name: key.name });
+    const found = this.#of<T>(kind).map((informer) => informer.get(kind.namespaced ? key : { name: key.name }));
+    return found.find((object) => object !== undefined);
   }
 
   /** @default of all namespaces @throws RuntimeError `CACHE_NOT_DECLARED`, also for an index that the cache does not have */
@@ -60,14 +69,21 @@ export class CachedObjects {
   ): readonly (T | ObjectOf<U>)[] {
     const { index, namespace, ...selection } = query;
     const options = kind.namespaced && namespace !== undefined ? { ...selection, namespace } : selection;
-    const informer = this.#of<T>(kind);
-    return index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller);
+    const [first = [], ...more] = this.#of<T>(kind).map((informer) =>
+      index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller),
+    );
+    if (more.length === 0) return first;
+    return [...Map.groupBy([first, ...more].flat(), keyTextOf).values()].map(([object]) => object as T);
   }
 
-  #of<T extends KubeObject>(kind: ResourceKind<T>): Informer<T> {
-    const candidates = this.#informers().filter((candidate) => isSameKind(candidate.kind, kind));
-    const informer = candidates.find(({ metadataOnly }) => !metadataOnly) ?? candidates[0];
-    if (informer !== undefined) return informer as unknown as Informer<T>;
+  /** The first informer that holds whole objects; followed by the others where a watch has a scope of its own. */
+  #of<T extends KubeObject>(kind: ResourceKind<T>): readonly Informer<T>[] {
+    const candidates = [...new Set(this.#informers())].filter((candidate) => isSameKind(candidate.kind, kind));
+    candidates.sort((a, b) => Number(a.metadataOnly) - Number(b.metadataOnly));
+    const isSplit = this.#watches.some(
+      (one) => isSameKind(one.kind, kind) && (one.namespaces ?? one.labels) !== undefined,
+    );
+    if (candidates.length > 0) return (isSplit ? candidates : candidates.slice(0, 1)) as unknown as Informer<T>[];
     throw new RuntimeError('CACHE_NOT_DECLARED', `${kind.kind} is not cached; declare it with .owns() or .watches()`);
   }
 }

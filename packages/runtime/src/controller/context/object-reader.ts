@@ -2,7 +2,7 @@
  * `ctx.get` and `ctx.list`: a cache answers where one covers the question, otherwise the API server.
  *
  * Several caches can hold one kind, each with its own watch, and one of them is always ahead. The controller's own caches answer first,
- * because their events start its runs. When another of its caches has seen more, the API server is asked: no later event need correct a run
+ * because their events trigger its reconciles. When another of its caches has seen more, the API server is asked: no later event need correct a reconcile
  * that has read the past.
  */
 
@@ -27,7 +27,7 @@ export interface ObjectReaderOptions {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'get' | 'listPage'>;
   readonly informers: Pick<InformerRegistry, 'find'>;
-  /** The informers whose events start runs of the controller. */
+  /** The informers whose events trigger reconciles of the controller. */
   readonly own: () => readonly Informer<KubeObject>[];
   readonly metrics: Pick<ControllerMetrics, 'liveRead'>;
   readonly advice: Advice;
@@ -55,7 +55,10 @@ export class ObjectReader {
     { from, signal }: ReadScope,
   ): Promise<T | undefined> {
     const own = this.#own(kind);
-    const informer = this.#informer(kind, { namespace: key.namespace, preferred: own }, from);
+    const selecting = this.#selecting(kind, key.namespace, from).find(
+      ({ informer }) => informer.get(key) !== undefined,
+    );
+    const informer = selecting?.informer ?? this.#informer(kind, { namespace: key.namespace, preferred: own }, from);
     const cached = informer?.get(key);
     const readKey = (other: Informer<T>): readonly T[] => present(other.get(key));
     if (informer === undefined || (from !== 'cache' && isBehind(informer, own, present(cached), readKey))) {
@@ -71,7 +74,11 @@ export class ObjectReader {
     const scope = namespace === undefined ? {} : { namespace };
     const selection = { ...scope, ...(labels === undefined ? {} : { labels }) };
     const place = index === undefined ? scope : this.#indexed(kind, scope, index.name);
-    const informer = this.#informer(kind, { ...place, preferred: own }, index === undefined ? from : 'cache');
+    const selecting = this.#selecting(kind, namespace, from).find(
+      (one) => one.labels === labels && index === undefined,
+    );
+    const informer =
+      selecting?.informer ?? this.#informer(kind, { ...place, preferred: own }, index === undefined ? from : 'cache');
     const isWanted = (object: T): boolean => ownerUid === undefined || isOwnedBy(object, ownerUid);
     const listIn = (cache: Informer<T>): readonly T[] => {
       const by = index ?? (ownerUid === undefined ? undefined : { name: 'owner', value: ownerUid });
@@ -90,6 +97,20 @@ export class ObjectReader {
     return this.#options.own().filter((informer) => isSameKind(informer.kind, kind)) as unknown as Informer<T>[];
   }
 
+  /** The synced informers of `.watches(kind, map, { labels })`. Each can serve the objects that it holds, and a list of its selector. */
+  #selecting<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    namespace: string | undefined,
+    from: ReadOptions['from'],
+  ): readonly { readonly labels: string; readonly informer: Informer<T> }[] {
+    const { spec, informers } = this.#options;
+    return spec.watches.flatMap(({ kind: watched, labels }) => {
+      if (labels === undefined || from === 'live' || !isSameKind(watched, kind)) return [];
+      const informer = informers.find(kind, { namespace, labelSelector: labels });
+      return informer?.hasSynced === true ? [{ labels, informer }] : [];
+    });
+  }
+
   /** An index that this controller declared is on the informers that select as it does. */
   #indexed(kind: ResourceKind, scope: InformerScope, name: string): InformerScope {
     const { spec } = this.#options;
@@ -98,8 +119,10 @@ export class ObjectReader {
     if (isSameKind(kind, spec.kind)) return { ...scope, labelSelector, fieldSelector, index };
     const isOfKind = (one: { readonly kind?: AnyKind }): boolean =>
       one.kind !== undefined && isSameKind(one.kind, kind);
-    const isOwn = spec.indexes.some((one) => one.name === name && isOfKind(one)) && !spec.watches.some(isOfKind);
-    return { ...scope, labelSelector: isOwn ? spec.owns.find(isOfKind)?.labels : undefined, index };
+    const watches = spec.watches.filter(isOfKind);
+    const isOwn = spec.indexes.some((one) => one.name === name && isOfKind(one));
+    const declared = watches.find(({ labels }) => labels === undefined) ?? watches[0] ?? spec.owns.find(isOfKind);
+    return { ...scope, labelSelector: isOwn ? declared?.labels : undefined, index };
   }
 
   /** The informer that answers a read; undefined when the API server has to. */

@@ -12,6 +12,7 @@ import { finalizeObject, reportUnfinalizedChildren } from '../finalizers/finaliz
 import { ensureFinalizer, releaseFinalizers } from '../finalizers/finalizer.ts';
 import { logBlockingFinalizers } from '../finalizers/blocking-finalizers.ts';
 import { ownFinalizers, selectionMark } from '../finalizers/own-finalizers.ts';
+import { reportUnconverted, writableKind } from '../finalizers/unconverted-object.ts';
 import { type ContextEnvironment, callHandler, writeOptions } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import type { Sources } from '../sources/sources.ts';
@@ -43,7 +44,7 @@ export class Reconciler {
     const facts: ReconcileFacts = { ...request, object };
     const finalizers = ownFinalizers(spec, object, isSelected);
     const unconverted = spec.conversionFailureOf?.(object);
-    if (unconverted !== undefined) return this.#reportUnconverted(facts, unconverted);
+    if (unconverted !== undefined) return this.#handleUnconverted(facts, finalizers, unconverted);
     if (object.metadata.deletionTimestamp !== undefined) return this.#finalize(facts, finalizers);
     return isSelected ? this.#reconcileSelected(facts, finalizers) : this.#release(facts, finalizers);
   }
@@ -59,18 +60,24 @@ export class Reconciler {
     return isHeld ? { object: live, isSelected: false } : undefined;
   }
 
-  /** Reports a stand-in, which has no spec to reconcile or finalize. */
-  async #reportUnconverted({ object, active, leadership }: ReconcileFacts, message: string): Promise<Result> {
-    const { logger, recorder } = this.#environment;
-    const { name, namespace } = object.metadata;
-    logger.error('object is not reconciled, because its conversion failed', { name, namespace, reason: message });
-    const event = { type: 'Warning', reason: 'ConversionFailed', message } as const;
-    await recorder.record(object, event, { signal: active.signal, fence: leadership });
+  /** Finalizes a deleted stand-in unless `.onDelete()` needs its spec, and reports any other. */
+  async #handleUnconverted(facts: ReconcileFacts, finalizers: readonly string[], failure: string): Promise<Result> {
+    const { spec } = this.#environment;
+    const blocking = facts.object.metadata.deletionTimestamp === undefined ? [] : finalizers;
+    if (blocking.length > 0 && spec.onDelete === undefined) {
+      const writable = { ...spec, kind: writableKind(spec, facts.object) };
+      return this.#finalize(facts, blocking, { ...this.#environment, spec: writable });
+    }
+    await reportUnconverted(this.#environment, facts, failure, blocking);
     return 'skipped';
   }
 
-  async #finalize(facts: ReconcileFacts, finalizers: readonly string[]): Promise<Result> {
-    const finalized = await finalizeObject(this.#environment, facts, this.#sources.owned, finalizers);
+  async #finalize(
+    facts: ReconcileFacts,
+    finalizers: readonly string[],
+    environment = this.#environment,
+  ): Promise<Result> {
+    const finalized = await finalizeObject(environment, facts, this.#sources.owned, finalizers);
     if ('action' in finalized) return finalized.action;
     return finalized.left === undefined ? 'gone' : logBlockingFinalizers(this.#environment, facts, finalized.left);
   }

@@ -25,6 +25,7 @@ import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
 import { ownerMark } from '../children/child-ownership.ts';
 import {
   type ControllerSpec,
+  informerOfWatch,
   type MappedObject,
   namespacesOf,
   type OwnedKind,
@@ -78,7 +79,7 @@ export class Sources {
 
   constructor(options: SourcesOptions) {
     this.#options = options;
-    this.#cache = new CachedObjects(options.spec.name, () => this.informers);
+    this.#cache = new CachedObjects(options.spec.name, () => this.informers, options.spec.watches);
   }
 
   /** Acquires the informers; returns before anything has synced. */
@@ -284,18 +285,14 @@ export class Sources {
     if (spec.namespaceSelector === undefined || spec.kind.namespaced || !kind.namespaced) return;
     const selection = labels === undefined ? {} : { labelSelector: labels };
     const lease = informers.acquire<KubeObject>({ kind, metadataOnly: true, ...selection });
-    this.#leases.push(lease);
+    this.#unsubscribe.push(() => lease.release());
     if (optional !== true) this.#required.push(lease.informer);
   }
 
   #startWatched(watched: WatchedKind): void {
     const { spec, informers, queue, isStandby } = this.#options;
-    const { kind, metadataOnly } = watched;
-    const lease = informers.acquire<KubeObject>({
-      kind,
-      ...namespacesOf(spec, kind),
-      ...(metadataOnly === undefined ? {} : { metadataOnly }),
-    });
+    const { kind } = watched;
+    const lease = informers.acquire(informerOfWatch(spec, watched));
     this.#tellMetadataOnly(watched, lease);
     this.#subscribe(
       lease,
