@@ -1,5 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { apply, CONFIG_MAP, DEPLOYMENT, type Kind, play, type Step, store, update, WIDGET } from './fixture-story.ts';
+import {
+  apply,
+  configMapKind,
+  deploymentKind,
+  type Kind,
+  play,
+  type Step,
+  store,
+  update,
+  widgetKind,
+} from './fixture-scenario.ts';
 import { integer, keyedList, mapOf, string, struct, widget } from './fixture-schemas.ts';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
@@ -11,16 +21,16 @@ interface Case {
   readonly owners: Readonly<Record<string, readonly string[]>>;
 }
 
-function summary(kind: Kind, steps: readonly Step[]): Omit<Case, 'why' | 'steps'> & { answer: string } {
-  const { answer, fields, owners } = play(kind, steps);
-  return { answer, fields, owners };
+function summary(kind: Kind, steps: readonly Step[]): Omit<Case, 'why' | 'steps'> & { response: string } {
+  const { response, fields, owners } = play(kind, steps);
+  return { response, fields, owners };
 }
 
 const data = (values: JsonValue): JsonObject => ({ data: values });
 const spec = (values: JsonObject): JsonObject => ({ spec: values });
 const forced = { force: true };
 
-describe('one applier (what is applied is owned; what is dropped goes)', () => {
+describe('one applier (applied fields are owned; omitted fields are removed)', () => {
   it.each<Case>([
     {
       why: 'the first apply creates the object',
@@ -59,7 +69,7 @@ describe('one applier (what is applied is owned; what is dropped goes)', () => {
       owners: { a: ['.metadata.annotations.y', '.metadata.labels.x'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(CONFIG_MAP, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(configMapKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -170,7 +180,7 @@ describe('nested structures of a custom resource', () => {
       owners: { a: ['.spec.port'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -195,7 +205,7 @@ describe('several appliers', () => {
       owners: { b: ['.data.x'] },
     },
     {
-      why: 'a shared field goes with its last owner',
+      why: 'a shared field is removed when its last owner omits it',
       steps: [apply('a', data({ x: '1' })), apply('b', data({ x: '1' })), apply('a', {}), apply('b', {})],
       fields: {},
       owners: {},
@@ -207,7 +217,7 @@ describe('several appliers', () => {
       owners: { a: ['.data.y'], b: ['.data.x'] },
     },
     {
-      why: 'who lost everything to force has no entry',
+      why: 'a manager that lost all fields to a forced apply has no entry',
       steps: [apply('a', data({ x: '1' })), apply('b', data({ x: '2' }), forced)],
       fields: data({ x: '2' }),
       owners: { b: ['.data.x'] },
@@ -237,7 +247,7 @@ describe('several appliers', () => {
       owners: { a: ['.metadata.finalizers[="a/1"]'], b: ['.metadata.finalizers[="b/2"]'] },
     },
     {
-      why: 'a set item goes with its owner only',
+      why: 'a set item is removed only when its owner omits it',
       steps: [
         apply('a', { metadata: { finalizers: ['a/1', 'c/3'] } }),
         apply('b', { metadata: { finalizers: ['b/2', 'c/3'] } }),
@@ -247,7 +257,7 @@ describe('several appliers', () => {
       owners: { b: ['.metadata.finalizers[="b/2"]', '.metadata.finalizers[="c/3"]'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(CONFIG_MAP, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(configMapKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 
   it.each<Case>([
@@ -368,7 +378,7 @@ describe('several appliers', () => {
       owners: {},
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -473,7 +483,7 @@ describe('keys with a default (protocol TCP)', () => {
       },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(DEPLOYMENT, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(deploymentKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 
   it.each([
@@ -482,8 +492,8 @@ describe('keys with a default (protocol TCP)', () => {
       list: [{ containerPort: 80 }, { containerPort: 80, protocol: 'TCP' }],
     },
     { why: 'the same port twice', list: [{ containerPort: 80 }, { containerPort: 80 }] },
-  ])('refuses $why', ({ list }) => {
-    expect(play(DEPLOYMENT, [apply('a', ports(list))]).answer).toContain(
+  ])('rejects $why', ({ list }) => {
+    expect(play(deploymentKind, [apply('a', ports(list))]).response).toContain(
       '.spec.template.spec.containers[name="c"].ports: duplicate entries for key [containerPort=80,protocol="TCP"]',
     );
   });
@@ -511,7 +521,7 @@ describe('types the schema leaves open', () => {
       owners: { a: ['.spec.free.x', '.spec.free.x.y'], b: ['.spec.free.x', '.spec.free.x.z'] },
     },
     {
-      why: 'dropped keys go',
+      why: 'omitted keys are removed',
       steps: [apply('a', free({ x: { y: 1 }, w: 1 })), apply('a', free({ w: 1 }))],
       fields: free({ w: 1 }),
       owners: { a: ['.spec.free.w'] },
@@ -547,13 +557,13 @@ describe('types the schema leaves open', () => {
       owners: { a: ['.spec.open.known', '.spec.open.unknown', '.spec.open.unknown.y'] },
     },
     {
-      why: 'unknown fields of an open struct go like any other',
+      why: 'unknown fields of an open struct are removed like any other',
       steps: [apply('a', spec({ open: { known: 1, unknown: 2 } })), apply('a', spec({ open: { known: 1 } }))],
       fields: spec({ open: { known: 1 } }),
       owners: { a: ['.spec.open.known'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -573,7 +583,7 @@ describe('fields without an owner', () => {
       owners: {},
     },
     {
-      why: 'server metadata in a configuration, which is not taken either',
+      why: 'server metadata in a configuration, which is also ignored',
       steps: [apply('a', { metadata: { creationTimestamp: null, generation: 7, uid: 'u', resourceVersion: '5' } })],
       fields: {},
       owners: {},
@@ -624,7 +634,7 @@ describe('fields without an owner', () => {
       owners: { 'u (update)': ['.spec', '.spec.size'], 'c /status (update)': ['.status', '.status.count'] },
     },
     {
-      why: 'status fields dropped by their applier go without touching the spec',
+      why: 'status fields that their applier omits are removed without touching the spec',
       steps: [
         apply('a', spec({ size: 1 })),
         apply('c', { status: { phase: 'Ready', count: 1 } }, onStatus),
@@ -644,7 +654,7 @@ describe('fields without an owner', () => {
       owners: { a: ['.spec.size'], 'c /status': ['.status.phase'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -675,14 +685,14 @@ describe('re-apply of what is already there', () => {
     { why: 'null', fields: spec({ name: null }) },
     { why: 'metadata', fields: { metadata: { labels: { l: '1' }, finalizers: ['f/1'] } } },
     { why: 'everything', fields: full },
-  ])('changes nothing, not even the time: $why', ({ fields }) => {
-    const first = play(WIDGET, [apply('a', fields)]);
-    const again = play(WIDGET, [apply('a', fields), apply('a', fields, { now: '2027-01-01T00:00:00Z' })]);
+  ])('is a no-op and keeps the timestamp: $why', ({ fields }) => {
+    const first = play(widgetKind, [apply('a', fields)]);
+    const again = play(widgetKind, [apply('a', fields), apply('a', fields, { now: '2027-01-01T00:00:00Z' })]);
     expect(again.object).toEqual(first.object);
   });
 
-  it('by another manager only adds an entry, without a time, since the object did not change', () => {
-    const outcome = play(WIDGET, [apply('a', full), apply('b', spec({ name: 'n' }))]);
+  it('by another manager only adds an entry, without a timestamp, since the object did not change', () => {
+    const outcome = play(widgetKind, [apply('a', full), apply('b', spec({ name: 'n' }))]);
     expect(outcome.object?.metadata.managedFields).toContainEqual({
       manager: 'b',
       operation: 'Apply',
@@ -692,9 +702,9 @@ describe('re-apply of what is already there', () => {
     });
   });
 
-  it('of a smaller configuration that removes nothing keeps the time', () => {
+  it('of a smaller configuration that removes nothing keeps the timestamp', () => {
     const later = { now: '2027-01-01T00:00:00Z' };
-    const outcome = play(WIDGET, [
+    const outcome = play(widgetKind, [
       apply('a', spec({ name: 'n', size: 1 })),
       apply('b', spec({ size: 1 })),
       apply('a', spec({ name: 'n' }), later),
@@ -757,11 +767,11 @@ describe('appliers and updaters', () => {
       owners: {},
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(CONFIG_MAP, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(configMapKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
-describe('duplicates in stored lists (only appliers are held to unique items)', () => {
+describe('duplicates in stored lists (only apply requires unique items)', () => {
   const tags = (...list: string[]): JsonObject => spec({ tags: list });
   it.each<Case>([
     {
@@ -795,13 +805,13 @@ describe('duplicates in stored lists (only appliers are held to unique items)', 
       owners: { 'u (update)': ['.spec', '.spec.tags'], 'v (update)': ['.spec.tags[="x"]'] },
     },
     {
-      why: 'make the item theirs who doubled it',
+      why: 'belong to the manager that added the duplicate',
       steps: [update('u', tags('x')), update('v', tags('x', 'x'))],
       fields: tags('x', 'x'),
       owners: { 'u (update)': ['.spec', '.spec.tags'], 'v (update)': ['.spec.tags[="x"]'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
@@ -874,11 +884,11 @@ describe('a schema that changed since ownership was recorded', () => {
       owners: { a: ['.spec.labels.x', '.spec.tags[="x"]'], b: ['.spec.size'] },
     },
   ])('$why', ({ steps, fields, owners }) => {
-    expect(summary(WIDGET, steps)).toEqual({ answer: 'applied', fields, owners });
+    expect(summary(widgetKind, steps)).toEqual({ response: 'applied', fields, owners });
   });
 });
 
-describe('handover from client-side apply (only to the manager kubectl)', () => {
+describe('upgrade from client-side apply (only for the field manager kubectl)', () => {
   const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
   const lastApplied = (fields: JsonObject): JsonObject => ({
     annotations: {
@@ -890,71 +900,71 @@ describe('handover from client-side apply (only to the manager kubectl)', () => 
     ...data({ x: '1', y: '1' }),
   });
 
-  it('takes fields that still have the value applied from the client', () => {
-    const outcome = play(CONFIG_MAP, [before, apply('kubectl', data({ x: '2' }))]);
-    expect(outcome.answer).toBe('applied');
+  it('takes ownership of fields that still have the value of the client-side apply', () => {
+    const outcome = play(configMapKind, [before, apply('kubectl', data({ x: '2' }))]);
+    expect(outcome.response).toBe('applied');
     expect(outcome.fields).toMatchObject(data({ x: '2', y: '1' }));
     expect(outcome.owners['kubectl']).toEqual(['.data.x']);
   });
 
   it('updates the annotation to the configuration applied now', () => {
-    const outcome = play(CONFIG_MAP, [before, apply('kubectl', data({ x: '2' }))]);
+    const outcome = play(configMapKind, [before, apply('kubectl', data({ x: '2' }))]);
     expect(outcome.object?.metadata.annotations?.[annotation]).toBe(
       '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"x"},"data":{"x":"2"}}\n',
     );
   });
 
   it.each([
-    { why: 'a field the client never applied', manager: 'kubectl', fields: data({ y: '2' }), refused: '.data.y' },
-    { why: 'another manager', manager: 'helm', fields: data({ x: '2' }), refused: '.data.x' },
-  ])('refuses $why', ({ manager, fields, refused }) => {
-    expect(play(CONFIG_MAP, [before, apply(manager, fields)]).answer).toBe(
-      `Apply failed with 1 conflict: conflict with "kubectl-client-side-apply" using v1: ${refused}`,
+    { why: 'a field the client never applied', manager: 'kubectl', fields: data({ y: '2' }), conflicting: '.data.y' },
+    { why: 'another manager', manager: 'helm', fields: data({ x: '2' }), conflicting: '.data.x' },
+  ])('rejects $why', ({ manager, fields, conflicting }) => {
+    expect(play(configMapKind, [before, apply(manager, fields)]).response).toBe(
+      `Apply failed with 1 conflict: conflict with "kubectl-client-side-apply" using v1: ${conflicting}`,
     );
   });
 
-  it('refuses a field that another manager has changed since', () => {
+  it('rejects a field that another manager has changed since', () => {
     const changed = update('edit', { metadata: lastApplied(data({ x: '1' })), ...data({ x: '5', y: '1' }) });
-    expect(play(CONFIG_MAP, [before, changed, apply('kubectl', data({ x: '2' }))]).answer).toBe(
+    expect(play(configMapKind, [before, changed, apply('kubectl', data({ x: '2' }))]).response).toBe(
       'Apply failed with 1 conflict: conflict with "edit" using v1: .data.x',
     );
   });
 });
 
-describe('conflict texts', () => {
+describe('conflict messages', () => {
   it.each([
     {
       why: 'one field of one applier',
       steps: [apply('a', data({ x: '1' })), apply('b', data({ x: '2' }))],
-      answer: 'Apply failed with 1 conflict: conflict with "a": .data.x',
+      response: 'Apply failed with 1 conflict: conflict with "a": .data.x',
     },
     {
       why: 'one field of an updater names its version',
       steps: [update('u', data({ x: '1' })), apply('b', data({ x: '2' }))],
-      answer: 'Apply failed with 1 conflict: conflict with "u" using v1: .data.x',
+      response: 'Apply failed with 1 conflict: conflict with "u" using v1: .data.x',
     },
     {
       why: 'several fields as a list',
       steps: [apply('a', data({ x: '1', y: '1' })), apply('b', data({ x: '2', y: '2' }))],
-      answer: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\n- .data.y',
+      response: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\n- .data.y',
     },
     {
       why: 'several managers, sorted',
       steps: [apply('b', data({ y: '1' })), apply('a', data({ x: '1' })), apply('c', data({ x: '2', y: '2' }))],
-      answer: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\nconflicts with "b":\n- .data.y',
+      response: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\nconflicts with "b":\n- .data.y',
     },
     {
       why: 'a field with two owners counts twice',
       steps: [apply('a', data({ x: '1' })), apply('b', data({ x: '1' })), apply('c', data({ x: '2' }))],
-      answer: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\nconflicts with "b":\n- .data.x',
+      response: 'Apply failed with 2 conflicts: conflicts with "a":\n- .data.x\nconflicts with "b":\n- .data.x',
     },
     {
       why: 'a manager name with a quote',
       steps: [apply('a"b', data({ x: '1' })), apply('c', data({ x: '2' }))],
-      answer: 'Apply failed with 1 conflict: conflict with "a\\"b": .data.x',
+      response: 'Apply failed with 1 conflict: conflict with "a\\"b": .data.x',
     },
-  ])('$why', ({ steps, answer }) => {
-    expect(play(CONFIG_MAP, steps).answer).toBe(answer);
+  ])('$why', ({ steps, response }) => {
+    expect(play(configMapKind, steps).response).toBe(response);
   });
 
   it.each([
@@ -965,7 +975,7 @@ describe('conflict texts', () => {
         update('scaler', spec({ replicas: 2 }), { subresource: 'scale' }),
         apply('a', spec({ replicas: 3 })),
       ],
-      answer:
+      response:
         'Apply failed with 1 conflict: conflict with "scaler" with subresource "scale" using apps/v1: .spec.replicas',
     },
     {
@@ -974,7 +984,7 @@ describe('conflict texts', () => {
         apply('a', { spec: { template: { spec: { containers: [{ name: 'c', image: '1' }] } } } }),
         apply('b', { spec: { template: { spec: { containers: [{ name: 'c', image: '2' }] } } } }),
       ],
-      answer: 'Apply failed with 1 conflict: conflict with "a": .spec.template.spec.containers[name="c"].image',
+      response: 'Apply failed with 1 conflict: conflict with "a": .spec.template.spec.containers[name="c"].image',
     },
     {
       why: 'an atomic field',
@@ -982,20 +992,20 @@ describe('conflict texts', () => {
         apply('a', spec({ selector: { matchLabels: { x: '1' } } })),
         apply('b', spec({ selector: { matchLabels: { y: '1' } } })),
       ],
-      answer: 'Apply failed with 1 conflict: conflict with "a": .spec.selector',
+      response: 'Apply failed with 1 conflict: conflict with "a": .spec.selector',
     },
-  ])('$why', ({ steps, answer }) => {
-    expect(play(DEPLOYMENT, steps).answer).toBe(answer);
+  ])('$why', ({ steps, response }) => {
+    expect(play(deploymentKind, steps).response).toBe(response);
   });
 
-  it('leaves the object as it was', () => {
-    const outcome = play(CONFIG_MAP, [apply('a', data({ x: '1' })), apply('b', data({ x: '2', y: '3' }))]);
+  it('leaves the object unchanged', () => {
+    const outcome = play(configMapKind, [apply('a', data({ x: '1' })), apply('b', data({ x: '2', y: '3' }))]);
     expect(outcome.fields).toEqual(data({ x: '1' }));
     expect(outcome.owners).toEqual({ a: ['.data.x'] });
   });
 });
 
-describe('configurations that are refused', () => {
+describe('invalid configurations', () => {
   const failed = (problem: string): string =>
     `failed to create typed patch object (/x; example.dev/v1, Kind=Widget): ${problem}`;
   it.each([
@@ -1083,25 +1093,29 @@ describe('configurations that are refused', () => {
         'errors:\n  .bogus: field not declared in schema\n  .spec.size: expected numeric (int or float), got string',
     },
   ])('$why', ({ fields, problem }) => {
-    expect(play(WIDGET, [apply('a', fields)]).answer).toBe(failed(problem));
+    expect(play(widgetKind, [apply('a', fields)]).response).toBe(failed(problem));
   });
 
-  it('names namespace and group-version-kind of the configuration', () => {
-    expect(play(CONFIG_MAP, [apply('a', { metadata: { namespace: 'ns' }, data: 5 })]).answer).toBe(
+  it('reports the namespace and group-version-kind of the configuration', () => {
+    expect(play(configMapKind, [apply('a', { metadata: { namespace: 'ns' }, data: 5 })]).response).toBe(
       'failed to create typed patch object (ns/x; /v1, Kind=ConfigMap): .data: expected map, got &{5}',
     );
   });
 
   it.each([
-    { why: 'managedFields', fields: { metadata: { managedFields: [] } }, answer: 'metadata.managedFields must be nil' },
-    { why: 'another kind', fields: { kind: 'Gadget' }, answer: 'invalid object type: example.dev/v1, Kind=Gadget' },
-    { why: 'another version', fields: { apiVersion: 'v1' }, answer: 'invalid object type: /v1, Kind=Widget' },
-    { why: 'no type at all', fields: { apiVersion: '', kind: '' }, answer: 'invalid object type: /, Kind=' },
-  ])('$why', ({ fields, answer }) => {
-    expect(play(WIDGET, [apply('a', spec({ size: 1 })), apply('a', fields)]).answer).toBe(answer);
+    {
+      why: 'managedFields',
+      fields: { metadata: { managedFields: [] } },
+      response: 'metadata.managedFields must be nil',
+    },
+    { why: 'another kind', fields: { kind: 'Gadget' }, response: 'invalid object type: example.dev/v1, Kind=Gadget' },
+    { why: 'another version', fields: { apiVersion: 'v1' }, response: 'invalid object type: /v1, Kind=Widget' },
+    { why: 'no type at all', fields: { apiVersion: '', kind: '' }, response: 'invalid object type: /, Kind=' },
+  ])('$why', ({ fields, response }) => {
+    expect(play(widgetKind, [apply('a', spec({ size: 1 })), apply('a', fields)]).response).toBe(response);
   });
 
-  it('a keyed item without its key is for validation to refuse', () => {
-    expect(play(WIDGET, [apply('a', spec({ items: [{ qty: 1 }] }))]).answer).toBe('applied');
+  it('leaves it to validation to reject a keyed item without its key', () => {
+    expect(play(widgetKind, [apply('a', spec({ items: [{ qty: 1 }] }))]).response).toBe('applied');
   });
 });

@@ -29,10 +29,10 @@ export interface Comparison {
   readonly removed: FieldSet;
 }
 
-/** Another version of a kind whose versions differ in shape: each manager owns fields of the version that it wrote. */
+/** Another version of a kind whose versions differ in shape: each manager owns fields in the version that it wrote. */
 export interface VersionView {
   readonly schema: TypeNode;
-  /** Returns an object that is in this version already as it is. */
+  /** Returns the object unchanged if it is already in this version. */
   readonly convert: (object: JsonObject) => JsonObject;
 }
 
@@ -46,10 +46,10 @@ interface Difference {
   readonly removed: FieldSet | undefined;
 }
 
-const LEAF_MODIFIED: Difference = { added: undefined, modified: LEAF_SET, removed: undefined };
+const leafModified: Difference = { added: undefined, modified: LEAF_SET, removed: undefined };
 
 /** Metadata that belongs to the server: never compared, never owned. */
-const SERVER_METADATA: ReadonlySet<string> = new Set(
+const serverMetadata: ReadonlySet<string> = new Set(
   'name namespace creationTimestamp selfLink uid generation managedFields resourceVersion'.split(' '),
 );
 
@@ -92,12 +92,12 @@ export function compareObjects(
 function compareMetadata(old: JsonObject, current: JsonObject, type: TypeNode): Difference | undefined {
   const parts = new Parts();
   for (const key in current) {
-    if (!SERVER_METADATA.has(key)) {
+    if (!serverMetadata.has(key)) {
       parts.add(fieldElement(key), compareValues(old[key], current[key], fieldType(type, key), undefined, ''));
     }
   }
   for (const key in old) {
-    if (!SERVER_METADATA.has(key) && !Object.hasOwn(current, key)) {
+    if (!serverMetadata.has(key) && !Object.hasOwn(current, key)) {
       parts.add(fieldElement(key), compareValues(old[key], undefined, fieldType(type, key), undefined, ''));
     }
   }
@@ -171,7 +171,7 @@ function compareChild(
   let before = old[key];
   let after = current[key];
   if (kind !== undefined) {
-    // null takes a value away, but where there is none it says nothing: some structs always write their empty fields
+    // null removes a value, but is a no-op where there is none: some structs always serialize their empty fields
     if (before === undefined) before = zeroField(path, kind, type);
     if (after === undefined) after = zeroField(path, kind, type);
     if ((before ?? null) === null && (after ?? null) === null) return undefined;
@@ -207,7 +207,7 @@ function compareValues(
   }
   switch (shape) {
     case 'leaf':
-      return sameJson(old, current) ? undefined : LEAF_MODIFIED;
+      return sameJson(old, current) ? undefined : leafModified;
     case 'map':
       return compareMaps(old, current, node, kind, path);
     case 'list':
@@ -215,7 +215,10 @@ function compareValues(
   }
 }
 
-/** Where the value decides the type, a map may become a scalar: its fields go and a leaf is modified, or the reverse. */
+/**
+ * Where the value decides the type, a map may become a scalar: its fields are removed and a leaf is modified, or the
+ * reverse.
+ */
 function compareAcrossShapes(old: JsonValue, current: JsonValue, node: TypeNode): Difference {
   const oldMap = asMap(old);
   const fields = everyPath(oldMap ?? current, node).children;
@@ -256,7 +259,7 @@ function compareMaps(
     }
   }
   if (isEmpty) {
-    return (asMap(old) === undefined) === (asMap(current) === undefined) ? undefined : LEAF_MODIFIED;
+    return (asMap(old) === undefined) === (asMap(current) === undefined) ? undefined : leafModified;
   }
   return parts.difference();
 }
@@ -265,7 +268,7 @@ function compareLists(old: JsonValue, current: JsonValue, node: TypeNode): Diffe
   const before = asList(old) ?? [];
   const after = asList(current) ?? [];
   if (before.length === 0 && after.length === 0) {
-    return Array.isArray(old) === Array.isArray(current) ? undefined : LEAF_MODIFIED;
+    return Array.isArray(old) === Array.isArray(current) ? undefined : leafModified;
   }
   if (node === undefined || haveEqualItems(before, after, node)) {
     return undefined;
@@ -331,7 +334,7 @@ function compareItems(
     return compareValues(old[0], current[0], node.items, undefined, '');
   }
   if (old.length > 1 && current.length > 1) {
-    return equalLists(old, current) ? undefined : LEAF_MODIFIED;
+    return equalLists(old, current) ? undefined : leafModified;
   }
   if (old.length > 1) {
     const added = current[0] === undefined ? undefined : everyPath(current[0], node.items);

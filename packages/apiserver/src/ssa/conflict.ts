@@ -3,7 +3,7 @@ import { describePath, type FieldSet, pathsOf } from './field-set.ts';
 import type { Manager } from './managers.ts';
 
 export interface ApplyConflict {
-  /** Who owns the field. */
+  /** The manager that owns the field. */
   readonly manager: Manager;
   /** `.spec.replicas` */
   readonly field: string;
@@ -11,7 +11,10 @@ export interface ApplyConflict {
   readonly message: string;
 }
 
-/** Owners with the fields an apply would take from them, as single conflicts sorted by owner, in `apiVersion` if it is given. */
+/**
+ * Lists one conflict per field that an apply would take from its owner, sorted by owner, in `apiVersion` if it is
+ * given.
+ */
 export function conflictsOf(
   owners: ReadonlyMap<string, { readonly manager: Manager; readonly fields: FieldSet }>,
   apiVersion?: string,
@@ -24,7 +27,7 @@ export function conflictsOf(
   });
 }
 
-/** The message of the whole refusal: one line for one conflict, else a list per manager. */
+/** The message of the 409: one line for one conflict, else a list per manager. */
 export function conflictMessage(conflicts: readonly ApplyConflict[]): string {
   const [first] = conflicts;
   if (first !== undefined && conflicts.length === 1) {

@@ -28,13 +28,13 @@ function elements(path: string): string[] {
   return path.split(/\.(?![^{]*\})/).map((part) => (/^[kvi]:/.test(part) ? part : `f:${part}`));
 }
 
-/** FieldsV1 decoded and encoded again, as text. */
+/** FieldsV1 decoded and encoded again, as a string. */
 function recoded(json: JsonValue): string {
   const decoded = decodeFieldsV1(json);
   return decoded === undefined ? 'undecodable' : JSON.stringify(encodeFieldsV1(decoded));
 }
 
-const APP = 'k:{"name":"app"}';
+const app = 'k:{"name":"app"}';
 
 describe('leaves of a set: members that are not the beginning of a longer member', () => {
   it.each([
@@ -47,10 +47,10 @@ describe('leaves of a set: members that are not the beginning of a longer member
     { why: 'each branch has its own', paths: ['a.b', 'a.c', 'a'], leaves: ['.a.b', '.a.c'] },
     {
       why: 'a list item with fields is not a leaf',
-      paths: [`l.${APP}`, `l.${APP}.image`],
+      paths: [`l.${app}`, `l.${app}.image`],
       leaves: ['.l[name="app"].image'],
     },
-    { why: 'a list item without fields is', paths: [`l.${APP}`], leaves: ['.l[name="app"]'] },
+    { why: 'a list item without fields is', paths: [`l.${app}`], leaves: ['.l[name="app"]'] },
     { why: 'a set item is', paths: ['l.v:"x"', 'l'], leaves: ['.l[="x"]'] },
     { why: 'indexes count like any element', paths: ['l.i:0', 'l.i:1.a'], leaves: ['.l[0]', '.l[1].a'] },
   ])('$why', ({ paths, leaves }) => {
@@ -77,7 +77,7 @@ describe('set operations', () => {
     expect(describeSet(operations[operation](set(...a), set(...b)))).toEqual(result);
   });
 
-  it('returns the set itself when nothing goes, so that callers can compare references', () => {
+  it('returns the set itself when nothing is removed, so that callers can compare references', () => {
     const fields = set('a.b', 'a.c', 'd');
     expect(subtractSets(fields, set('x', 'a'))).toBe(fields);
     expect(excludeSet(fields, set('x.y'))).toBe(fields);
@@ -91,10 +91,10 @@ describe('set operations', () => {
   });
 });
 
-describe('path text in messages', () => {
+describe('paths in messages', () => {
   it.each([
     { path: ['f:spec', 'f:replicas'], text: '.spec.replicas' },
-    { path: ['f:spec', 'f:containers', APP, 'f:image'], text: '.spec.containers[name="app"].image' },
+    { path: ['f:spec', 'f:containers', app, 'f:image'], text: '.spec.containers[name="app"].image' },
     { path: ['f:ports', 'k:{"containerPort":80,"protocol":"TCP"}'], text: '.ports[containerPort=80,protocol="TCP"]' },
     { path: ['f:finalizers', 'v:"a.b/c"'], text: '.finalizers[="a.b/c"]' },
     { path: ['f:weights', 'v:3'], text: '.weights[=3]' },
@@ -105,7 +105,7 @@ describe('path text in messages', () => {
     expect(describePath(path)).toBe(text);
   });
 
-  it('lists members of a level before what lies below them', () => {
+  it('lists members of a level before their descendants', () => {
     expect([...pathsOf(set('b', 'a.z', 'a.k', 'c.v:1', 'c.v:"1"', 'c'))].map(describePath)).toEqual([
       '.b',
       '.c',
@@ -144,7 +144,7 @@ describe('FieldsV1', () => {
     { why: 'a key that is not valid JSON', json: { 'k:{': {} } },
     { why: 'a list', json: [] },
     { why: 'null', json: null },
-  ])('refuses $why', ({ json }) => {
+  ])('rejects $why', ({ json }) => {
     expect(decodeFieldsV1(json)).toBeUndefined();
   });
 
@@ -164,7 +164,7 @@ const anySet = fc
   .array(fc.array(element, { minLength: 1, maxLength: 4 }), { maxLength: 12 })
   .map((paths) => fieldSetOf(...paths));
 
-describe('laws of field sets', () => {
+describe('properties of field sets', () => {
   it('decoding undoes encoding', () => {
     fc.assert(
       fc.property(anySet, (fields) => {

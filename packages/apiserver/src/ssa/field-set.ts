@@ -1,6 +1,7 @@
 /**
- * A set of field paths as a trie. A node says whether the path that ends in it is a member and holds the longer paths
- * that begin with it. Sets are immutable: operations share unchanged branches, so equal references mean equal sets.
+ * A set of field paths as a trie. A node records whether the path that ends in it is a member and holds the longer
+ * paths that begin with it. Sets are immutable: operations share unchanged branches, so equal references mean equal
+ * sets.
  *
  * Not here: the JSON form (fields-v1.ts) and which paths a value has (to-field-set.ts).
  */
@@ -12,7 +13,10 @@ export interface FieldSet {
   readonly member: boolean;
   /** Never empty: a node without longer paths has `undefined`. */
   readonly children: ReadonlyMap<PathElement, FieldSet> | undefined;
-  /** The JSON of this node, kept by fields-v1.ts: a property, since weak maps of short-lived nodes cost more than they save. */
+  /**
+   * The JSON of this node, cached by fields-v1.ts: a property, since weak maps of short-lived nodes cost more than they
+   * save.
+   */
   json?: JsonObject;
 }
 
@@ -114,7 +118,7 @@ export function intersectSets(a: FieldSet, b: FieldSet): FieldSet {
   return fieldNode(a.member && b.member, children) ?? EMPTY_SET;
 }
 
-/** Paths of `a` that are not in `b`; members below a path of `b` stay. Returns `a` itself when nothing goes. */
+/** Paths of `a` that are not in `b`; members below a path of `b` stay. Returns `a` itself when nothing is removed. */
 export function subtractSets(a: FieldSet, b: FieldSet): FieldSet {
   const member = a.member && !b.member;
   if (a.children === undefined || b.children === undefined) {
@@ -123,7 +127,7 @@ export function subtractSets(a: FieldSet, b: FieldSet): FieldSet {
   return withChangedChildren(a, member, b.children, (left, right) => subtractSets(left, right));
 }
 
-/** Paths of `a` that neither are in `b` nor begin with a path of `b`. Returns `a` itself when nothing goes. */
+/** Paths of `a` that neither are in `b` nor begin with a path of `b`. Returns `a` itself when nothing is removed. */
 export function excludeSet(a: FieldSet, b: FieldSet): FieldSet {
   if (a.children === undefined || b.children === undefined) {
     return a;
@@ -195,7 +199,7 @@ export function isSubset(a: FieldSet, b: FieldSet): boolean {
   return isEmptySet(subtractSets(a, b));
 }
 
-/** The members in the order of Kubernetes' messages: at each level members first, then what lies below them. */
+/** The members in the order of Kubernetes' messages: at each level members first, then their descendants. */
 export function* pathsOf(set: FieldSet, prefix: readonly PathElement[] = []): Generator<readonly PathElement[]> {
   const entries = [...(set.children ?? [])].sort(([a], [b]) => comparePathElements(a, b));
   for (const [element, child] of entries) {

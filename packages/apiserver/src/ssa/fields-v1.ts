@@ -2,7 +2,7 @@
  * FieldsV1: the JSON form of a field set inside `metadata.managedFields`.
  * A node without longer paths is `{}`; a member with longer paths holds the key `.` first.
  *
- * Decoding remembers its result per JSON object, so entries that travel from write to write unchanged are decoded once.
+ * Decoding caches its result per JSON object, so entries that are unchanged between writes are decoded once.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
@@ -53,7 +53,7 @@ function decodeNode(json: JsonObject, isRoot: boolean): FieldSet | undefined {
   return fieldNode(member, children);
 }
 
-const NOTHING_BELOW: JsonObject = Object.freeze({});
+const nothingBelow: JsonObject = Object.freeze({});
 
 /**
  * The FieldsV1 object of a set, keys in the order in which Kubernetes writes them. Equal branches share their JSON,
@@ -67,7 +67,7 @@ function encodeNode(set: FieldSet, isMember: boolean): JsonObject {
   if (set.json !== undefined) {
     return set.json;
   }
-  const json: JsonObject = isMember ? { '.': NOTHING_BELOW } : {};
+  const json: JsonObject = isMember ? { '.': nothingBelow } : {};
   const children = set.children ?? new Map<PathElement, FieldSet>();
   const elements = [...children.keys()];
   if (elements.length > 1) {
@@ -75,7 +75,7 @@ function encodeNode(set: FieldSet, isMember: boolean): JsonObject {
   }
   for (const element of elements) {
     const child = children.get(element) ?? EMPTY_SET;
-    json[element] = child.children === undefined ? NOTHING_BELOW : encodeNode(child, child.member);
+    json[element] = child.children === undefined ? nothingBelow : encodeNode(child, child.member);
   }
   set.json = json;
   return json;

@@ -1,7 +1,7 @@
-/** Schema nodes for the tests of this folder, written the way a reader thinks of them. */
+/** Schema node builders for the tests of this folder. */
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 
-const BLANK: SchemaNode = {
+const blank: SchemaNode = {
   type: 'any',
   nullable: false,
   format: undefined,
@@ -23,31 +23,31 @@ const BLANK: SchemaNode = {
 
 type Extra = Partial<SchemaNode>;
 
-export const any: SchemaNode = BLANK;
-export const string: SchemaNode = { ...BLANK, type: 'string' };
-export const integer: SchemaNode = { ...BLANK, type: 'integer' };
-export const boolean: SchemaNode = { ...BLANK, type: 'boolean' };
-export const intOrString: SchemaNode = { ...BLANK, intOrString: true };
-export const quantity: SchemaNode = { ...BLANK, type: 'string', format: 'quantity' };
+export const any: SchemaNode = blank;
+export const string: SchemaNode = { ...blank, type: 'string' };
+export const integer: SchemaNode = { ...blank, type: 'integer' };
+export const boolean: SchemaNode = { ...blank, type: 'boolean' };
+export const intOrString: SchemaNode = { ...blank, intOrString: true };
+export const quantity: SchemaNode = { ...blank, type: 'string', format: 'quantity' };
 
 export function struct(properties: Record<string, SchemaNode>, extra: Extra = {}): SchemaNode {
-  return { ...BLANK, type: 'object', properties: new Map(Object.entries(properties)), ...extra };
+  return { ...blank, type: 'object', properties: new Map(Object.entries(properties)), ...extra };
 }
 
 export function mapOf(additionalProperties: SchemaNode, extra: Extra = {}): SchemaNode {
-  return { ...BLANK, type: 'object', additionalProperties, ...extra };
+  return { ...blank, type: 'object', additionalProperties, ...extra };
 }
 
 export function atomicList(items: SchemaNode): SchemaNode {
-  return { ...BLANK, type: 'array', items };
+  return { ...blank, type: 'array', items };
 }
 
 export function setOf(items: SchemaNode): SchemaNode {
-  return { ...BLANK, type: 'array', items, listType: 'set' };
+  return { ...blank, type: 'array', items, listType: 'set' };
 }
 
 export function keyedList(keys: string | readonly string[], items: SchemaNode): SchemaNode {
-  return { ...BLANK, type: 'array', items, listType: 'map', listMapKeys: typeof keys === 'string' ? [keys] : keys };
+  return { ...blank, type: 'array', items, listType: 'map', listMapKeys: typeof keys === 'string' ? [keys] : keys };
 }
 
 export function withDefault(node: SchemaNode, value: JsonValue): SchemaNode {

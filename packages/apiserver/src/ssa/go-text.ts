@@ -1,6 +1,6 @@
 /**
- * Values as Kubernetes prints them inside the messages of a failed apply. The texts are part of what clients see, so
- * they keep the look of the reference implementation: `&{map[a:1]}`, `&value.valueUnstructured{Value:5}`.
+ * Values as Kubernetes prints them inside the messages of a failed apply. Clients see these messages, so they keep the
+ * format of kube-apiserver: `&{map[a:1]}`, `&value.valueUnstructured{Value:5}`.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject } from '../store/kube-object.ts';
@@ -44,7 +44,7 @@ function source(value: JsonValue): string {
   return JSON.stringify(value);
 }
 
-/** The type a decoded JSON value has there. */
+/** The Go type of a decoded JSON value. */
 export function typeText(value: JsonValue): string {
   if (Array.isArray(value)) {
     return '[]interface {}';

@@ -1,12 +1,12 @@
-/** A write that would change nothing but the times of its entries has changed nothing. */
+/** A write that would change only the timestamps in managedFields is a no-op. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../store/kube-object.ts';
 import { decodeManagers, equalOwnership } from './managers.ts';
 import { withManagedFields } from './track-update.ts';
 
 /**
- * The stored object itself when `next`, defaulted and in canonical form, differs from it in times of entries only;
- * else `next`. An apply cannot tell before that: `cpu: 0.5` looks different from the stored `500m`.
+ * The stored object itself when `next`, defaulted and in canonical form, differs from it only in the timestamps of
+ * managedFields; else `next`. An apply cannot detect this earlier: `cpu: 0.5` looks different from the stored `500m`.
  */
 export function keepTimes(old: KubeObject, next: KubeObject): KubeObject {
   const before = decodeManagers(old.metadata.managedFields);

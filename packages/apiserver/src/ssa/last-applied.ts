@@ -1,6 +1,7 @@
 /**
- * The handover from client-side to server-side apply. `kubectl apply` without `--server-side` leaves the whole applied
- * configuration in an annotation; while the object still has those values, the manager `kubectl` may take the fields.
+ * The upgrade from client-side to server-side apply. `kubectl apply` without `--server-side` leaves the whole applied
+ * configuration in an annotation; while the object still has those values, the manager `kubectl` may take ownership of
+ * the fields.
  */
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import { type JsonObject, isJsonObject } from '../store/kube-object.ts';
@@ -10,7 +11,7 @@ import { toFieldSet } from './to-field-set.ts';
 import { asMap } from './type-view.ts';
 
 export const LAST_APPLIED_ANNOTATION = 'kubectl.kubernetes.io/last-applied-configuration';
-/** The only manager to which fields are handed over; any other name opts out. */
+/** The only field manager that is upgraded; any other name opts out. */
 export const LAST_APPLIED_MANAGER = 'kubectl';
 
 /** The fields `kubectl` applied from the client and that still have the applied values. */

@@ -1,7 +1,8 @@
 /**
  * `metadata.managedFields` in memory: one record per manager, operation, version and subresource, with its decoded set.
  *
- * Records are immutable and remember the JSON they came from, so an entry that no write touches keeps its JSON object.
+ * Records are immutable and cache the JSON they were decoded from, so an entry that no write touches keeps its JSON
+ * object.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { type JsonObject, isJsonObject } from '../store/kube-object.ts';
@@ -11,7 +12,7 @@ import { compareText } from './path-element.ts';
 import { asList } from './type-view.ts';
 
 /**
- * The version of an entry that its definition no longer has. Kubernetes can't convert to it, so applies fail, and any other
+ * The version of an entry that its CRD no longer has. Kubernetes can't convert to it, so applies fail, and any other
  * write drops all entries.
  */
 export function lostVersion(managers: Managers, versions: ReadonlySet<string> | undefined): string | undefined {
@@ -25,16 +26,16 @@ export interface Manager {
   readonly apiVersion: string;
   /** '' for the main resource. */
   readonly subresource: string;
-  /** RFC 3339 in seconds; absent when the entry never took part in a change of the object. */
+  /** RFC 3339 in seconds; absent if the manager has never changed the object. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
-  /** The entry as it stands in the object while nothing has changed. */
+  /** The stored entry, as long as it is unchanged. */
   readonly json: JsonObject | undefined;
 }
 
 export type Managers = ReadonlyMap<string, Manager>;
 
-/** Update managers an object may have before the oldest are merged. */
+/** The number of Update managers that an object may have before the oldest are merged. */
 export const MAX_UPDATE_MANAGERS = 10;
 /** The manager that stands for merged old updates. */
 export const ANCIENT_CHANGES = 'ancient-changes';
@@ -45,8 +46,8 @@ const noManagers: Managers = new Map();
 const decodedLists = new WeakMap<object, Managers>();
 
 /**
- * What makes two entries the same manager. An applier is the same in every version, since it applies its whole
- * configuration each time; an updater is one manager per version.
+ * The identity of a manager. An applier is the same in every version, since it applies its whole configuration each
+ * time; an updater is one manager per version.
  */
 export function managerId(manager: Omit<Manager, 'fields' | 'time' | 'json'>): string {
   const version = manager.operation === 'Apply' ? '' : manager.apiVersion;
@@ -155,7 +156,7 @@ function compareManagers(a: Manager, b: Manager): number {
   );
 }
 
-/** Whether two states of the entries say the same, times aside. */
+/** Whether two lists of entries record the same ownership, ignoring timestamps. */
 export function equalOwnership(a: Managers, b: Managers): boolean {
   if (a === b) {
     return true;

@@ -1,6 +1,6 @@
 /**
- * Merges an applied configuration into a live value: the applied side wins leaf by leaf, what it does not name stays.
- * Keyed lists and sets follow the applied order; items only the live list has keep their neighbours.
+ * Merges an applied configuration into a live value: the applied side wins leaf by leaf, unspecified fields stay. Keyed
+ * lists and sets follow the applied order; items only the live list has keep their neighbours.
  *
  * Not here: removing what an applier dropped (remove-items.ts).
  */
@@ -85,8 +85,8 @@ interface MergeStep {
 }
 
 /**
- * Walks both lists at once. A live item that is not applied is taken where it stands. A live item that is applied is
- * passed over until the applied order reaches it; if it is the next shared one, the applied items before it go first.
+ * Walks both lists in parallel. A live item that is not applied keeps its position. A live item that is applied is
+ * skipped until the applied order reaches it; if it is the next shared one, the applied items before it go first.
  */
 function mergedOrder(live: readonly PathElement[], applied: readonly PathElement[]): MergeStep[] {
   const isLive = new Set(live);

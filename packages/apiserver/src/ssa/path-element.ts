@@ -1,6 +1,6 @@
 /**
  * One step of a field path, in the text form of FieldsV1: `f:name` (a field or map key), `k:{…}` (an item of a keyed
- * list), `v:…` (an item of a set), `i:n` (a list index). The text doubles as the key of a field set's trie, so equal
+ * list), `v:…` (an item of a set), `i:n` (a list index). The string doubles as the key of a field set's trie, so equal
  * elements are equal strings.
  *
  * Not here: which element an item of a list has (type-view.ts).
@@ -22,8 +22,8 @@ export function valueElement(value: JsonValue): PathElement {
 }
 
 /**
- * Brings an element read from a client into canonical text, or `undefined` when it isn't an element at all.
- * A name that begins with a letter and a colon we don't know is refused, as Kubernetes does.
+ * Converts an element sent by a client to its canonical string, or `undefined` when it isn't an element at all. A name
+ * that begins with a letter and a colon we don't know is rejected, as Kubernetes does.
  */
 export function parsePathElement(text: string): PathElement | undefined {
   switch (text.slice(0, 2)) {
@@ -44,7 +44,7 @@ export function parsePathElement(text: string): PathElement | undefined {
   }
 }
 
-/** The element as people read it in messages: `.spec`, `[name="app"]`, `[="a"]`, `[0]`. */
+/** The element as printed in messages: `.spec`, `[name="app"]`, `[="a"]`, `[0]`. */
 export function describePathElement(element: PathElement): string {
   const rest = element.slice(2);
   switch (element.charAt(0)) {
@@ -64,13 +64,13 @@ export function describePathElement(element: PathElement): string {
   }
 }
 
-const KIND_ORDER = 'fkvi';
+const kindOrder = 'fkvi';
 
 /** The order in which Kubernetes writes the members of a set: fields, then keys, values and indexes. */
 export function comparePathElements(a: PathElement, b: PathElement): number {
   const kind = a.charAt(0);
   if (kind !== b.charAt(0)) {
-    return KIND_ORDER.indexOf(kind) - KIND_ORDER.indexOf(b.charAt(0));
+    return kindOrder.indexOf(kind) - kindOrder.indexOf(b.charAt(0));
   }
   if (kind === 'f' || (isPlain(a) && isPlain(b))) {
     return compareText(a, b);

@@ -1,6 +1,6 @@
 /**
- * Removes paths from a value: fields and list items that are members of the set go, with all below them. Atomic values
- * are only removed whole. An object or list that loses its last entry becomes `null`.
+ * Removes paths from a value: fields and list items that are members of the set are removed with their descendants.
+ * Atomic values are only removed whole. An object or list that loses its last entry becomes `null`.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
@@ -8,7 +8,7 @@ import type { FieldSet } from './field-set.ts';
 import { fieldElement, type PathElement } from './path-element.ts';
 import { asList, asMap, fieldType, isDeclaredField, itemElement, shapeOf, type TypeNode } from './type-view.ts';
 
-/** The value without the paths, `null` when nothing is left. Returns the value itself when nothing goes. */
+/** The value without the paths, `null` when nothing is left. Returns the value itself when nothing is removed. */
 export function removeItems(value: JsonValue, paths: FieldSet, node: TypeNode): JsonValue {
   if (paths.children === undefined) {
     return value;

@@ -1,5 +1,5 @@
 /**
- * Top-level fields an endpoint ignores in what clients send, and of which no manager becomes an owner: the status on the main
+ * Top-level fields an endpoint ignores in requests, and of which no manager becomes an owner: the status on the main
  * resource of a kind with a status subresource, everything but the status on `/status`.
  */
 export function isResetField(

@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../store/kube-object.ts';
 import { metadata, string, struct } from './fixture-schemas.ts';
-import { apply, CONFIG_MAP, DEPLOYMENT, play, update, WIDGET } from './fixture-story.ts';
+import { apply, configMapKind, deploymentKind, play, update, widgetKind } from './fixture-scenario.ts';
 
 const data = (values: JsonObject): JsonObject => ({ data: values });
 const at = (hour: number): { now: string } => ({ now: `2026-01-01T0${hour}:00:00Z` });
 
 describe('ownership after creates and updates', () => {
   it('a create owns everything it wrote, maps included', () => {
-    expect(play(CONFIG_MAP, [update('u', { metadata: { labels: { l: '1' } }, ...data({ k: '1' }) })]).owners).toEqual({
+    expect(
+      play(configMapKind, [update('u', { metadata: { labels: { l: '1' } }, ...data({ k: '1' }) })]).owners,
+    ).toEqual({
       'u (update)': ['.data', '.data.k', '.metadata.labels', '.metadata.labels.l'],
     });
   });
@@ -19,7 +21,7 @@ describe('ownership after creates and updates', () => {
       strategy: { rollingUpdate: { maxSurge: 1 } },
       template: { spec: { containers, securityContext: {} } },
     };
-    expect(play(DEPLOYMENT, [update('u', { spec })]).object?.metadata.managedFields).toEqual([
+    expect(play(deploymentKind, [update('u', { spec })]).object?.metadata.managedFields).toEqual([
       {
         manager: 'u',
         operation: 'Update',
@@ -47,7 +49,7 @@ describe('ownership after creates and updates', () => {
     ]);
   });
 
-  it('text that an Event always has is not owned while it is empty', () => {
+  it('a string field that an Event always has is not owned while it is empty', () => {
     const fields = { reason: string, reportingComponent: string };
     const event = {
       apiVersion: 'v1',
@@ -62,9 +64,12 @@ describe('ownership after creates and updates', () => {
     });
   });
 
-  it('structs of custom resources are owned by who wrote them first', () => {
+  it('structs of custom resources are owned by the manager that wrote them first', () => {
     const steps = [update('u', { spec: { size: 1 } }), update('v', { spec: { size: 1, name: 'n' } })];
-    expect(play(WIDGET, steps).owners).toEqual({ 'u (update)': ['.spec', '.spec.size'], 'v (update)': ['.spec.name'] });
+    expect(play(widgetKind, steps).owners).toEqual({
+      'u (update)': ['.spec', '.spec.size'],
+      'v (update)': ['.spec.name'],
+    });
   });
 
   it('an update owns what it added or changed, and adds to what it owned', () => {
@@ -73,15 +78,15 @@ describe('ownership after creates and updates', () => {
       update('v', data({ a: '2', b: '1' })),
       update('v', data({ a: '2', b: '1', c: '1' })),
     ];
-    expect(play(CONFIG_MAP, steps).owners).toEqual({
+    expect(play(configMapKind, steps).owners).toEqual({
       'u (update)': ['.data', '.data.b'],
       'v (update)': ['.data.a', '.data.c'],
     });
   });
 
-  it('an update that removes a map takes it from all owners', () => {
+  it('an update that removes a map removes it from all managers', () => {
     expect(
-      play(CONFIG_MAP, [update('u', data({ a: '1' })), apply('a', data({ b: '1' })), update('v', {})]).owners,
+      play(configMapKind, [update('u', data({ a: '1' })), apply('a', data({ b: '1' })), update('v', {})]).owners,
     ).toEqual({});
   });
 
@@ -90,11 +95,11 @@ describe('ownership after creates and updates', () => {
       update('u', { spec: { size: 1 } }),
       update('u', { spec: { size: 1, name: 'n' } }, { apiVersion: 'example.dev/v2' }),
     ];
-    const entries = play(WIDGET, steps).object?.metadata.managedFields;
+    const entries = play(widgetKind, steps).object?.metadata.managedFields;
     expect(entries).toMatchObject([{ apiVersion: 'example.dev/v1' }, { apiVersion: 'example.dev/v2' }]);
   });
 
-  it('takes edited entries from the client, but not through a subresource', () => {
+  it('accepts edited entries from the client, but not through a subresource', () => {
     const edited = [
       {
         manager: 'me',
@@ -105,9 +110,11 @@ describe('ownership after creates and updates', () => {
       },
     ];
     const change = { metadata: { managedFields: edited }, ...data({ k: '1' }) };
-    expect(play(CONFIG_MAP, [update('u', data({ k: '1' })), update('u', change)]).owners).toEqual({ me: ['.data.k'] });
+    expect(play(configMapKind, [update('u', data({ k: '1' })), update('u', change)]).owners).toEqual({
+      me: ['.data.k'],
+    });
     expect(
-      play(CONFIG_MAP, [update('u', data({ k: '1' })), update('u', change, { subresource: 'status' })]).owners,
+      play(configMapKind, [update('u', data({ k: '1' })), update('u', change, { subresource: 'status' })]).owners,
     ).toEqual({
       'u (update)': ['.data', '.data.k'],
     });
@@ -126,38 +133,40 @@ describe('ownership after creates and updates', () => {
     },
   ])('keeps the stored entries when a client sends $why', ({ entry }) => {
     const change = { metadata: { managedFields: [entry] }, ...data({ k: '1' }) };
-    expect(play(CONFIG_MAP, [update('u', data({ k: '1' })), update('u', change)]).owners).toEqual({
+    expect(play(configMapKind, [update('u', data({ k: '1' })), update('u', change)]).owners).toEqual({
       'u (update)': ['.data', '.data.k'],
     });
   });
 });
 
-describe('times and order of entries', () => {
+describe('timestamps and order of entries', () => {
   it('an update that changes nothing returns the entries themselves', () => {
-    const first = play(CONFIG_MAP, [update('u', data({ k: '1' }), at(1))]);
-    const again = play(CONFIG_MAP, [update('u', data({ k: '1' }), at(1)), update('v', data({ k: '1' }), at(2))]);
+    const first = play(configMapKind, [update('u', data({ k: '1' }), at(1))]);
+    const again = play(configMapKind, [update('u', data({ k: '1' }), at(1)), update('v', data({ k: '1' }), at(2))]);
     expect(again.object).toEqual(first.object);
   });
 
-  it('only the writer gets the time of the write', () => {
+  it('only the entry of the writer gets a new timestamp', () => {
     const steps = [update('u', data({ a: '1', b: '1' }), at(1)), update('v', data({ a: '2', b: '1' }), at(2))];
-    expect(play(CONFIG_MAP, steps).object?.metadata.managedFields).toMatchObject([
+    expect(play(configMapKind, steps).object?.metadata.managedFields).toMatchObject([
       { manager: 'u', time: at(1).now },
       { manager: 'v', time: at(2).now },
     ]);
   });
 
-  it('a write that only removes keeps the time of the writer', () => {
+  it('a write that only removes fields keeps the timestamp of the writer', () => {
     const steps = [update('u', data({ a: '1', b: '1' }), at(1)), update('u', data({ a: '1' }), at(2))];
-    expect(play(CONFIG_MAP, steps).object?.metadata.managedFields).toMatchObject([{ manager: 'u', time: at(1).now }]);
+    expect(play(configMapKind, steps).object?.metadata.managedFields).toMatchObject([
+      { manager: 'u', time: at(1).now },
+    ]);
   });
 
-  it('a write through /scale carries no time', () => {
+  it('a write through /scale sets no timestamp', () => {
     const steps = [
       update('u', { spec: { replicas: 1 } }),
       update('s', { spec: { replicas: 2 } }, { subresource: 'scale' }),
     ];
-    expect(play(DEPLOYMENT, steps).object?.metadata.managedFields).toEqual([
+    expect(play(deploymentKind, steps).object?.metadata.managedFields).toEqual([
       {
         manager: 's',
         operation: 'Update',
@@ -169,7 +178,7 @@ describe('times and order of entries', () => {
     ]);
   });
 
-  it('appliers come first, then the older, then by name', () => {
+  it('sorts appliers first, then by timestamp, then by name', () => {
     const steps = [
       update('z', data({ a: '1' }), at(1)),
       update('y', data({ a: '1', b: '1' }), at(1)),
@@ -177,7 +186,7 @@ describe('times and order of entries', () => {
       apply('w', data({ d: '1' }), at(3)),
       apply('v', data({ e: '1' }), at(3)),
     ];
-    const names = play(CONFIG_MAP, steps).object?.metadata.managedFields?.map(
+    const names = play(configMapKind, steps).object?.metadata.managedFields?.map(
       (entry) => (entry as JsonObject)['manager'],
     );
     expect(names).toEqual(['v', 'w', 'y', 'z', 'x']);
@@ -194,18 +203,18 @@ describe('more than ten updaters', () => {
       }),
     );
 
-  it('ten stay as they are', () => {
-    expect(Object.keys(play(CONFIG_MAP, writes(10)).owners)).toHaveLength(10);
+  it('ten are not merged', () => {
+    expect(Object.keys(play(configMapKind, writes(10)).owners)).toHaveLength(10);
   });
 
   it('the eleventh merges the two oldest into ancient-changes', () => {
-    const { owners } = play(CONFIG_MAP, writes(11));
+    const { owners } = play(configMapKind, writes(11));
     expect(Object.keys(owners)).toHaveLength(10);
     expect(owners['ancient-changes (update)']).toEqual(['.data', '.data.k00', '.data.k01']);
   });
 
-  it('later ones go on merging into it, and it carries the time of the youngest', () => {
-    const { owners, object } = play(CONFIG_MAP, writes(14));
+  it('later ones are merged into it too, and it has the timestamp of the newest', () => {
+    const { owners, object } = play(configMapKind, writes(14));
     expect(owners['ancient-changes (update)']).toEqual([
       '.data',
       '.data.k00',
@@ -221,7 +230,7 @@ describe('more than ten updaters', () => {
   });
 
   it('appliers do not count', () => {
-    const { owners } = play(CONFIG_MAP, [...writes(10), apply('a', data({ a: '1' })), apply('b', data({ b: '1' }))]);
+    const { owners } = play(configMapKind, [...writes(10), apply('a', data({ a: '1' })), apply('b', data({ b: '1' }))]);
     expect(Object.keys(owners)).toHaveLength(12);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * How apply sees a schema node together with a value: one leaf, a map whose fields have owners, or a list whose items
- * have owners. Where the schema says nothing (`undefined`, or type `any`) the value decides: objects are maps,
- * lists and scalars are leaves.
+ * have owners. Where the schema has no type (`undefined`, or type `any`) the value decides: objects are maps, lists and
+ * scalars are leaves.
  *
  * Not here: walking values (compare.ts, merge.ts, remove-items.ts, to-field-set.ts).
  */
@@ -56,7 +56,7 @@ export function acceptsUnknownFields(node: SchemaNode): boolean {
 
 interface ListKeys {
   readonly names: readonly string[];
-  /** Per key the text that precedes its value in an element: `"name":`. */
+  /** Per key the string that precedes its value in an element: `"name":`. */
   readonly prefixes: readonly string[];
 }
 
@@ -83,8 +83,8 @@ export function keyValue(node: SchemaNode, item: JsonValue, key: string): JsonVa
 }
 
 /**
- * The path element of an item of a keyed list or a set. A missing key without default counts as null: that it is
- * missing is for validation to say. Items of an impossible type are identified by their whole value.
+ * The path element of an item of a keyed list or a set. A missing key without default counts as null: validation
+ * reports that it is missing. Items of an impossible type are identified by their whole value.
  */
 export function itemElement(node: SchemaNode, item: JsonValue): PathElement {
   if (node.listType !== 'map' || !isJsonObject(item)) {

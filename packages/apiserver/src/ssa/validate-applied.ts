@@ -9,7 +9,7 @@ import { plainText, sourceText, typeText } from './go-text.ts';
 import { describePathElement, fieldElement, type PathElement } from './path-element.ts';
 import { acceptsUnknownFields, asList, asMap, fieldType, itemElement } from './type-view.ts';
 
-/** The problems in one text as Kubernetes words it, or `undefined` when there is none. */
+/** The problems as one message in Kubernetes' wording, or `undefined` when there is none. */
 export function describeTypeErrors(value: JsonValue, root: SchemaNode): string | undefined {
   const walk: Walk = { path: [], problems: [] };
   validate(value, root, walk);
@@ -21,7 +21,7 @@ export function describeTypeErrors(value: JsonValue, root: SchemaNode): string |
 }
 
 interface Walk {
-  /** Where the walk stands; only put into words when something is wrong there. */
+  /** The current path; formatted only when there is an error. */
   readonly path: PathElement[];
   readonly problems: string[];
 }
@@ -31,7 +31,7 @@ function report({ path, problems }: Walk, message: string): void {
 }
 
 /** Fields of every whole Kubernetes object, declared or not. */
-const OBJECT_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
+const objectFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 function validate(value: JsonValue, node: SchemaNode, walk: Walk): void {
   if (value === null) {
@@ -78,7 +78,7 @@ function validateMap(value: JsonValue, node: SchemaNode, walk: Walk): void {
     walk.path.push(fieldElement(key));
     if (type !== undefined) {
       validate(map[key] ?? null, type, walk);
-    } else if (!isOpen && !(isObject && OBJECT_FIELDS.has(key))) {
+    } else if (!isOpen && !(isObject && objectFields.has(key))) {
       report(walk, 'field not declared in schema');
     }
     walk.path.pop();

@@ -10,7 +10,7 @@ import { isJsonObject } from '../store/kube-object.ts';
 import type { TypeNode } from './type-view.ts';
 
 /** Paths from the root to structs held by value, where the kind has them at all. */
-const STRUCT_PATHS: ReadonlySet<string> = new Set(
+const structPaths: ReadonlySet<string> = new Set(
   [
     'metadata spec status template template.metadata template.spec source deprecatedSource',
     'spec.template spec.template.metadata spec.template.spec spec.strategy spec.updateStrategy',
@@ -22,7 +22,7 @@ const STRUCT_PATHS: ReadonlySet<string> = new Set(
 );
 
 /** Lists that are null rather than absent. */
-const LIST_PATHS: ReadonlySet<string> = new Set([
+const listPaths: ReadonlySet<string> = new Set([
   'template.spec.containers',
   'spec.containers',
   'spec.template.spec.containers',
@@ -30,13 +30,13 @@ const LIST_PATHS: ReadonlySet<string> = new Set([
   'status.conditions@CustomResourceDefinition',
 ]);
 
-/** Text that is empty rather than absent. */
-const TEXT_PATHS: ReadonlySet<string> = new Set(['reportingComponent@Event', 'reportingInstance@Event']);
+/** Strings that are empty rather than absent. */
+const textPaths: ReadonlySet<string> = new Set(['reportingComponent@Event', 'reportingInstance@Event']);
 
 /** Where a kind holds a pointer although the others hold a struct. */
-const POINTERS: ReadonlySet<string> = new Set(['spec.template@ReplicationController', 'spec.resources@Pod']);
+const pointers: ReadonlySet<string> = new Set(['spec.template@ReplicationController', 'spec.resources@Pod']);
 
-const EMPTY: { [key: string]: JsonValue } = Object.freeze({});
+const empty: { [key: string]: JsonValue } = Object.freeze({});
 
 /** Whether the objects of this root type are structs with fields that cannot be absent. */
 export function hasZeroFields(root: TypeNode, object: JsonValue | undefined): boolean {
@@ -50,18 +50,21 @@ function isBuiltinGroup(apiVersion: JsonValue | undefined): boolean {
   return !group.includes('.') || group.endsWith('.k8s.io');
 }
 
-/** What an absent field stands for: an empty struct, a null list, empty text, or `undefined` when it is simply absent. */
+/**
+ * What an absent field stands for: an empty struct, a null list, an empty string, or `undefined` when it is simply
+ * absent.
+ */
 export function zeroField(path: string, kind: string, node: TypeNode): JsonValue | undefined {
-  if (node?.type === 'object' && STRUCT_PATHS.has(path) && !POINTERS.has(`${path}@${kind}`)) {
-    return EMPTY;
+  if (node?.type === 'object' && structPaths.has(path) && !pointers.has(`${path}@${kind}`)) {
+    return empty;
   }
-  if (node?.type === 'array' && (LIST_PATHS.has(path) || LIST_PATHS.has(`${path}@${kind}`))) {
+  if (node?.type === 'array' && (listPaths.has(path) || listPaths.has(`${path}@${kind}`))) {
     return null;
   }
-  return node?.type === 'string' && TEXT_PATHS.has(`${path}@${kind}`) ? '' : undefined;
+  return node?.type === 'string' && textPaths.has(`${path}@${kind}`) ? '' : undefined;
 }
 
 /** Whether fields below this path may have zero values. */
 export function mayHoldZeroFields(path: string, kind: string): boolean {
-  return STRUCT_PATHS.has(path) && !POINTERS.has(`${path}@${kind}`);
+  return structPaths.has(path) && !pointers.has(`${path}@${kind}`);
 }

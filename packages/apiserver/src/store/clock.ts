@@ -1,4 +1,4 @@
-/** Time as a port: everything in this package that reads a clock or waits goes through it. */
+/** The clock interface: everything in this package that reads the time or waits uses it. */
 export interface Clock {
   /** Milliseconds since the epoch. */
   nowMs(): number;
@@ -21,7 +21,10 @@ export const systemClock: Clock = {
 
 let lastSecond = { second: Number.NaN, text: '' };
 
-/** Kubernetes' `metav1.Time`: RFC 3339 in UTC, whole seconds. Most writes ask for the same one as the last. */
+/**
+ * Kubernetes' `metav1.Time`: RFC 3339 in UTC, whole seconds. The last result is cached, since most writes fall in the
+ * same second.
+ */
 export function timestamp(nowMs: number): string {
   const second = Math.floor(nowMs / 1000);
   if (second !== lastSecond.second) lastSecond = { second, text: `${new Date(nowMs).toISOString().slice(0, 19)}Z` };

@@ -1,17 +1,20 @@
 /**
  * All objects of one group-resource, sorted by key, with their recent history.
  *
- * Guarantees: a commit is synchronous and atomic; it raises the one revision counter of the store, and subscribers see
- * events in revision order before the commit returns. Entries are immutable; old trees are shared copies in O(1).
+ * Guarantees: a commit is synchronous and atomic; it increments the store's global revision, and subscribers see events
+ * in revision order before the commit returns. Entries are immutable; old trees are shared copies in O(1).
  *
- * Not here: what may be written (rest) and who sees it (watch).
+ * Not here: validation (rest) and delivery to watches (watch).
  */
 import sortedBTree from 'sorted-btree';
 import type { HistoryRing } from './history-ring.ts';
 import type { KubeObject } from './kube-object.ts';
 import type { StoreEntry, StoreEvent } from './store-entry.ts';
 
-/** What a collection uses of a `BTree`, whose own type is found under another name by each way to resolve modules. */
+/**
+ * The subset of `BTree` that a collection uses. The name of the package's own type depends on the module resolution
+ * mode.
+ */
 interface EntryTree {
   readonly size: number;
   get(key: string): StoreEntry | undefined;
@@ -26,7 +29,7 @@ interface EntryTree {
   ): unknown;
 }
 
-/** Node puts the class of this CommonJS package behind `default`; loaders that unwrap it hand over the class itself. */
+/** Node puts the class of this CommonJS package behind `default`; loaders that unwrap it return the class itself. */
 const Tree = ('default' in sortedBTree ? sortedBTree.default : sortedBTree) as typeof sortedBTree.default;
 
 export type StoreListener = (event: StoreEvent) => void;
@@ -39,7 +42,7 @@ export interface RevisionSource {
   published(collection: Collection, event: StoreEvent): void;
 }
 
-/** `conflict`: an entry other than the expected one is under the key. */
+/** `conflict`: the key holds an entry other than the expected one. */
 export type CommitResult = { readonly ok: true; readonly entry: StoreEntry } | { readonly ok: false };
 
 export class Collection {
@@ -83,7 +86,7 @@ export class Collection {
     return this.#tree.get(key);
   }
 
-  /** Stores a new object. Fails when the key is taken. */
+  /** Stores a new object. Fails when the key exists. */
   create(key: string, object: KubeObject): CommitResult {
     if (this.#tree.get(key) !== undefined) return { ok: false }; // faster than has()
     const entry = this.#stamp(key, object);
@@ -93,7 +96,7 @@ export class Collection {
     return { ok: true, entry };
   }
 
-  /** Stores a copy under the revision that it had in another cluster, without an event. Fails when the key is taken. */
+  /** Stores a copy under the revision that it had in another cluster, without an event. Fails when the key exists. */
   load(key: string, object: KubeObject, revision: number): boolean {
     if (this.#tree.get(key) !== undefined) return false;
     const stamped = { ...object, metadata: withRevision(object, revision) };
@@ -102,7 +105,7 @@ export class Collection {
     return true;
   }
 
-  /** Replaces `expected`. Fails when another entry took its place. */
+  /** Replaces `expected`. Fails if the entry has changed since. */
   update(expected: StoreEntry, object: KubeObject): CommitResult {
     if (this.#tree.get(expected.key) !== expected) return { ok: false };
     const entry = this.#stamp(expected.key, object);
@@ -169,7 +172,7 @@ export class Collection {
     const known = this.#counts.get(namespace);
     if (known === undefined) return;
     if (known + by > 0) this.#counts.set(namespace, known + by);
-    else this.#counts.delete(namespace); // a namespace that is gone leaves nothing behind
+    else this.#counts.delete(namespace); // no entry is kept for an empty namespace
   }
 
   #stamp(key: string, object: KubeObject): StoreEntry {
@@ -192,7 +195,7 @@ export interface CollectionState {
   readonly lastRevision: number;
 }
 
-/** An immutable reading of a collection at one revision. */
+/** An immutable view of a collection at one revision. */
 export class CollectionView {
   readonly #tree: EntryTree;
   readonly revision: number;

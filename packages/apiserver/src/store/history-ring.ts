@@ -1,13 +1,13 @@
 /**
- * The recent events of one collection, bounded in number and age. Watches that start in the past replay from here;
- * a watch that needs an event that has left gets 410.
+ * The recent events of one collection, bounded in number and age. Watches that start in the past replay from here; a
+ * watch that needs an event that has been compacted gets 410.
  */
 import type { StoreEvent } from './store-entry.ts';
 
 export interface HistoryLimits {
   /** Events kept per collection. Integer ≥ 1. */
   readonly events: number;
-  /** Age in milliseconds after which an event may leave. */
+  /** Age in milliseconds after which an event may be compacted. */
   readonly ms: number;
 }
 
@@ -17,7 +17,7 @@ export class HistoryRing {
   #times: number[] = [];
   /** Index of the oldest event; the slots before it are reclaimed in batches. */
   #start = 0;
-  /** Events with a revision at or below this one are gone. */
+  /** Events with a revision at or below this one are compacted. */
   #floor: number;
 
   constructor(limits: HistoryLimits, floor: number) {
@@ -61,7 +61,7 @@ export class HistoryRing {
     }
   }
 
-  /** Forgets everything up to `revision`. */
+  /** Drops all events up to `revision`. */
   compact(revision: number): void {
     this.#start = this.#indexAfter(revision);
     this.#floor = Math.max(this.#floor, revision);

@@ -40,7 +40,7 @@ export type KubeObject = {
   [field: string]: JsonValue;
 };
 
-/** The order in which kube-apiserver writes metadata; we keep it so that diffs of answers stay readable. */
+/** The order in which kube-apiserver writes metadata; we keep it so that diffs of responses stay readable. */
 const metadataOrder: readonly (keyof ObjectMeta)[] = [
   'name',
   'generateName',
@@ -59,7 +59,7 @@ const metadataOrder: readonly (keyof ObjectMeta)[] = [
   'managedFields',
 ];
 
-/** A copy with only the fields ObjectMeta has, in canonical order; empty maps and lists and `null` vanish. */
+/** A copy with only the fields ObjectMeta has, in canonical order; empty maps and lists and `null` are dropped. */
 export function canonicalMetadata(
   metadata: {
     readonly [Field in keyof ObjectMeta]: ObjectMeta[Field] | undefined;

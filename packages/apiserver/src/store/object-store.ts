@@ -1,7 +1,7 @@
 /**
  * The whole state of a server: one revision counter and one collection per group-resource.
  *
- * Guarantees: revisions are unique and rise across all collections, so histories are serialisable. A restored
+ * Guarantees: revisions are unique and increase across all collections, so histories are serialisable. A restored
  * snapshot never lowers the counter.
  */
 import { Collection, type CollectionState, type RevisionSource } from './collection.ts';
@@ -64,7 +64,7 @@ export class ObjectStore {
     return this.collection(collection).load(key, object, revision);
   }
 
-  /** Forgets all history: older watches and continue tokens get 410. */
+  /** Compacts all history: older watches and continue tokens get 410. */
   compact(): void {
     for (const collection of this.#collections.values()) collection.history.compact(this.#revision);
   }
@@ -76,8 +76,8 @@ export class ObjectStore {
   }
 
   /**
-   * Brings back the objects of a snapshot. Collections it doesn't know become empty. When the counter has moved on
-   * since, history is forgotten: watchers of the undone future must list again.
+   * Restores the objects of a snapshot. Collections that it doesn't contain become empty. If the revision has advanced
+   * since, the history is compacted, so watchers must relist.
    */
   restore(snapshot: StoreSnapshot): void {
     const rewinds = this.#revision > snapshot.revision && this.#revision !== firstRevision;

@@ -1,4 +1,4 @@
-/** Randomness as a port: uids and generated names repeat when seeded. */
+/** The source of randomness: uids and generated names are reproducible when it is seeded. */
 import { randomInt, randomUUID } from 'node:crypto';
 
 export interface RandomSource {
@@ -29,7 +29,7 @@ export function seededRandom(seed: number): RandomSource {
 const nameAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 const maxBaseLength = 58;
 
-/** A name for `metadata.generateName`: the base, cut to 58 characters, and five random ones. */
+/** A name for `metadata.generateName`: the base, truncated to 58 characters, and five random ones. */
 export function generateName(base: string, random: RandomSource): string {
   let name = base.slice(0, maxBaseLength);
   for (let i = 0; i < 5; i++) name += nameAlphabet[random.below(nameAlphabet.length)];

@@ -1,8 +1,8 @@
-/** Reads members of JSON objects whose shape isn't certain: what is absent or of another type counts as empty. */
+/** Reads members of JSON objects of unknown shape. A member that is absent or of another type is treated as empty. */
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from './kube-object.ts';
 
-/** What lies at a path of members; `undefined` where it breaks off. */
+/** The value at a path; `undefined` if the path doesn't exist. */
 export function valueAt(object: JsonObject, path: readonly string[]): JsonValue | undefined {
   let value: JsonValue | undefined = object;
   for (const step of path) value = isJsonObject(value) ? value[step] : undefined;
@@ -25,13 +25,13 @@ export function textAt(object: JsonObject, name: string): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** The texts of a list. */
+/** The strings of a list. */
 export function textsAt(object: JsonObject, name: string): string[] {
   const list = object[name];
   return Array.isArray(list) ? list.filter((item) => typeof item === 'string') : [];
 }
 
-/** A text or number as text. */
+/** A string or number as a string. */
 export function textOf(value: JsonValue | undefined): string {
   return typeof value === 'string' || typeof value === 'number' ? `${value}` : '';
 }

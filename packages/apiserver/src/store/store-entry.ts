@@ -1,4 +1,4 @@
-/** An object as the store keeps it, and what happens to it. Both are immutable. */
+/** A stored object and the events about it. Both are immutable. */
 import type { KubeObject } from './kube-object.ts';
 
 export interface StoreEntry {
@@ -6,9 +6,9 @@ export interface StoreEntry {
   readonly key: string;
   readonly object: KubeObject;
   readonly revision: number;
-  /** JSON of `object`, made on first use and shared by every reader and watcher. */
+  /** JSON of `object`, computed on first use and shared by every reader and watcher. */
   json: string | undefined;
-  /** What `json` was made with; another reading of the object makes it anew. */
+  /** The view that `json` was computed with; a different view recomputes it. */
   jsonBy?: unknown;
 }
 

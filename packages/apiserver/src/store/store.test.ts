@@ -13,7 +13,7 @@ function openStore(events = 1000): ObjectStore {
   return new ObjectStore({ history: { events, ms: 1e9 }, nowMs: () => 0 });
 }
 
-/** Creates, changes or deletes, whatever the present state allows. */
+/** Creates, updates or deletes, depending on the current state. */
 function write(store: ObjectStore, key: string, data: number): void {
   const collection = store.collection('configmaps');
   const current = collection.get(key);
@@ -46,7 +46,7 @@ describe('collection', () => {
     );
   });
 
-  it('shows every revision that history reaches exactly as it was', () => {
+  it('returns the exact state at every revision in the history', () => {
     fc.assert(
       fc.property(writes, (steps) => {
         const store = openStore();
@@ -65,7 +65,7 @@ describe('collection', () => {
     );
   });
 
-  it('refuses a commit that expected another state', () => {
+  it('rejects a commit whose expected entry is stale', () => {
     const collection = openStore().collection('configmaps');
     const first = collection.create('a', object('a', 1));
     expect(first).toMatchObject({ ok: true });
@@ -76,7 +76,7 @@ describe('collection', () => {
     expect(collection.delete(stale)).toEqual({ ok: false });
   });
 
-  it('keeps one namespace apart from names that start like it', () => {
+  it('does not mix up a namespace with those that it is a prefix of', () => {
     const collection = openStore().collection('configmaps');
     for (const key of ['a/x', 'a-b/x', 'a0/x', 'ab/x']) collection.create(key, object('x', 1));
     const keys: string[] = [];
@@ -84,7 +84,7 @@ describe('collection', () => {
     expect(keys).toEqual(['a/x']);
   });
 
-  it('counts a namespace as a look at each object would, also after a restore', () => {
+  it('the cached count of a namespace matches a full scan, also after a restore', () => {
     fc.assert(
       fc.property(writes, writes, (before, after) => {
         const store = openStore();
@@ -108,7 +108,7 @@ describe('collection', () => {
     );
   });
 
-  it('forgets the oldest events beyond its bound, and says from where on it remembers', () => {
+  it('drops the oldest events beyond the limit, and reports the oldest revision that it retains', () => {
     const store = openStore(3);
     const collection = store.collection('configmaps');
     for (const data of [1, 2, 4, 5, 7]) write(store, 'a/1', data);
@@ -120,7 +120,7 @@ describe('collection', () => {
     expect([...collection.history.after(105)]).toEqual([]);
   });
 
-  it('restores a snapshot without giving a revision twice', () => {
+  it('restores a snapshot without reusing a revision', () => {
     const store = openStore();
     write(store, 'a/1', 1);
     const snapshot = store.snapshot();
@@ -135,7 +135,7 @@ describe('collection', () => {
 });
 
 describe('generated names', () => {
-  it('cut the base at 58 characters and add five', () => {
+  it('truncate the base to 58 characters and add five', () => {
     const name = generateName('x'.repeat(80), seededRandom(1));
     expect(name).toMatch(/^x{58}[bcdfghjklmnpqrstvwxz2456789]{5}$/);
     expect(generateName('a-', seededRandom(7))).toBe(generateName('a-', seededRandom(7)));

@@ -19,7 +19,7 @@ interface Watched {
   readonly write: () => void;
   /** Names of the objects in each write to the connection. */
   readonly sent: string[][];
-  /** Opens another watch of the same. */
+  /** Opens another watch with the same parameters. */
   readonly join: (sink: WatchSink) => void;
 }
 
@@ -60,7 +60,7 @@ function everything(collection: Collection): WatchSubject {
 }
 
 describe('events of a burst', () => {
-  it('leave in one write, after the first turn that brings none', async () => {
+  it('are sent in one write, after the first event loop turn without an event', async () => {
     const { write, sent } = watchAll();
     for (let turn = 0; turn < 3; turn++) {
       write();
@@ -72,7 +72,7 @@ describe('events of a burst', () => {
     expect(sent).toEqual([['o0', 'o1', 'o2', 'o3', 'o4', 'o5']]);
   });
 
-  it('leave although more come each turn', async () => {
+  it('are sent even if more arrive in every turn', async () => {
     const { write, sent } = watchAll();
     for (let turn = 0; turn < 100; turn++) {
       write();
@@ -86,7 +86,7 @@ describe('events of a burst', () => {
   });
 });
 
-it('delivers later events to a watcher whose arrival cut the last other watcher of its group', async () => {
+it('delivers later events to a watcher whose registration disconnected the last other watcher of its group', async () => {
   const { write, join } = watchAll(1e9);
   write();
   const sent: string[][] = [];

@@ -2,10 +2,10 @@
  * Delivers committed events to watchers.
  *
  * Guarantees: a watcher sees every event after its start exactly once, in revision order, its initial state and the
- * live events joined without a gap. Watchers that ask for the same thing form a group: matching and encoding happen
- * once per group, and each connection gets one write per burst. A burst ends with the first turn of the event loop that
- * brings no event, so a lone event leaves soon and requests that wait are answered first. A connection that has
- * more than 8 MiB unsent is cut; others don't notice.
+ * live events joined without a gap. Watchers with the same parameters form a group: matching and encoding happen once
+ * per group, and each connection gets one write per burst. A burst ends with the first turn of the event loop without
+ * an event, so a single event is sent soon and pending requests are served first. A connection with more than 8 MiB
+ * unsent is closed without affecting others.
  *
  * Not here: query options and HTTP (rest), and which object matches (the caller's `match`).
  */
@@ -13,14 +13,14 @@ import type { Clock, Timer } from '../store/clock.ts';
 import type { Collection } from '../store/collection.ts';
 import type { StoreEntry, StoreEvent } from '../store/store-entry.ts';
 
-/** Where the events of one watcher go: an HTTP body, or WebSocket messages. */
+/** The destination of one watcher's events: an HTTP body, or WebSocket messages. */
 export interface WatchSink {
-  /** `joined()` is all events as newline-delimited JSON, encoded once for all who ask. */
+  /** `joined()` is all events as newline-delimited JSON, encoded once for all watchers. */
   send(events: readonly string[], joined: () => Buffer): void;
   unsentBytes(): number;
-  /** Ends the stream in order. */
+  /** Ends the stream cleanly. */
   end(): void;
-  /** Breaks the connection. */
+  /** Aborts the connection. */
   destroy(): void;
 }
 
@@ -28,7 +28,7 @@ export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
 export interface WatchSubject {
   readonly collection: Collection;
-  /** Up to where the collection is complete. @default the revision of the store */
+  /** The revision up to which the collection is complete. @default the revision of the store */
   readonly revision?: (() => number) | undefined;
   readonly namespace: string | undefined;
   /** Label and field selector together. */
@@ -36,7 +36,7 @@ export interface WatchSubject {
   /** One line without newline. `entry` carries the state to show. */
   readonly encode: (type: WatchEventType, entry: StoreEntry) => string;
   readonly encodeBookmark: (revision: number, initialEventsEnd: boolean) => string;
-  /** Subjects with equal keys encode the same text; `undefined` never shares. */
+  /** Subjects with equal keys encode the same string; `undefined` never shares. */
   readonly groupKey: string | undefined;
   /** Only events of objects above this revision are seen. */
   readonly afterRevision: number;
@@ -50,13 +50,13 @@ export interface WatchStart {
   /** Replay recorded events after this revision; the caller has checked that history reaches that far. */
   readonly replayAfter: number | undefined;
   readonly bookmarks: boolean;
-  /** The stream ends by itself after this time. */
+  /** The stream is closed after this time. */
   readonly timeoutMs: number;
 }
 
 export interface WatchHandle {
   readonly label: unknown;
-  /** Forgets the watcher; the sink is left alone. */
+  /** Unregisters the watcher without closing the sink. */
   release(): void;
   /** Ends the stream from the server's side. */
   close(): void;
@@ -67,7 +67,7 @@ const bookmarkEveryMs = 60_000;
 /** A last bookmark comes this long before the timeout of a watch that lasts longer. */
 const lastBookmarkLeadMs = 2_000;
 const shortWatchMs = 4_000;
-/** Turns of the event loop after which the events of an endless burst leave nevertheless. */
+/** The number of event loop turns after which pending events are sent even if the burst continues. */
 const maxBurstTurns = 16;
 
 export class WatchHub {
@@ -77,8 +77,8 @@ export class WatchHub {
   readonly #watchers = new Set<Watcher>();
   readonly #revision: () => number;
   #bursting = false;
-  /** An event has come in the current turn. */
-  #heard = false;
+  /** An event has arrived in the current turn. */
+  #hasNewEvent = false;
   #unique = 0;
 
   constructor(clock: Clock, revision: () => number) {
@@ -116,9 +116,9 @@ export class WatchHub {
   }
 
   /** `group` has one more event to send. */
-  hear(group: WatchGroup): void {
+  markDirty(group: WatchGroup): void {
     this.#dirty.add(group);
-    this.#heard = true;
+    this.#hasNewEvent = true;
     if (this.#bursting) return;
     this.#bursting = true;
     this.#awaitBurstEnd(maxBurstTurns);
@@ -126,8 +126,8 @@ export class WatchHub {
 
   #awaitBurstEnd(turnsLeft: number): void {
     setImmediate(() => {
-      if (this.#heard && turnsLeft > 0) {
-        this.#heard = false;
+      if (this.#hasNewEvent && turnsLeft > 0) {
+        this.#hasNewEvent = false;
         this.#awaitBurstEnd(turnsLeft - 1);
         return;
       }
@@ -136,7 +136,7 @@ export class WatchHub {
     });
   }
 
-  forget(watcher: Watcher): void {
+  unregister(watcher: Watcher): void {
     this.#watchers.delete(watcher);
     const { group } = watcher;
     group.watchers.delete(watcher);
@@ -146,13 +146,16 @@ export class WatchHub {
     this.#groups.delete(group.key);
   }
 
-  /** The group to join, with nothing pending: that belongs to the earlier watchers, the newcomer replays it itself. */
+  /**
+   * The group to join, flushed first: pending events belong to the existing watchers, and the new watcher replays them
+   * itself.
+   */
   #groupOf(subject: WatchSubject): WatchGroup {
     const { collection, groupKey, afterRevision } = subject;
     const isFuture = afterRevision > this.#revision();
     const key =
       groupKey === undefined ? `#${this.#unique++}` : `${collection.name}|${groupKey}|${isFuture ? afterRevision : ''}`;
-    this.#groups.get(key)?.flush(); // may cut the last watcher of the group, and end the group with it
+    this.#groups.get(key)?.flush(); // may disconnect the last watcher of the group, which removes the group
     const known = this.#groups.get(key);
     if (known !== undefined) return known;
     const group = new WatchGroup(key, subject, this);
@@ -210,7 +213,7 @@ class WatchGroup {
       const line = encodeEvent(subject, event);
       if (line === undefined) return;
       this.#pending.push(line);
-      hub.hear(this);
+      hub.markDirty(this);
     });
   }
 
@@ -267,7 +270,7 @@ class Watcher implements WatchHandle {
     if (this.#released) return;
     this.#released = true;
     for (const timer of this.#timers) timer.cancel();
-    this.#hub.forget(this);
+    this.#hub.unregister(this);
   }
 
   close(): void {

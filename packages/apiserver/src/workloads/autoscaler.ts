@@ -1,4 +1,7 @@
-/** Tells in the status of each HorizontalPodAutoscaler how many replicas its target has. There are no metrics to scale by. */
+/**
+ * Reports the replica count of its target in the status of each HorizontalPodAutoscaler. There are no metrics to scale
+ * by.
+ */
 import type {
   V2HorizontalPodAutoscaler,
   V2HorizontalPodAutoscalerCondition,
@@ -12,8 +15,8 @@ import type { Controller } from './controller.ts';
 
 const kind = 'horizontalpodautoscalers.autoscaling';
 
-/** Changes of other targets are seen when it is time to look again. */
-const longestWaitMs = 15_000;
+/** Changes to other kinds of targets are noticed at the next resync. */
+const resyncMs = 15_000;
 
 function ofTarget({ kind: targetKind, metadata }: KubeObject, cluster: Cluster): string[] {
   return cluster
@@ -36,11 +39,11 @@ export const autoscalers: Controller<typeof kind> = {
     const target = await cluster.replicasOf({ apiVersion, ...named }, autoscaler.metadata.namespace);
     const status = autoscalerStatus(autoscaler, target?.current ?? 0, target !== undefined, cluster.nowMs());
     if (!sameJson(status, autoscaler.status)) await cluster.updateStatus(kind, { ...autoscaler, status });
-    return longestWaitMs;
+    return resyncMs;
   },
 };
 
-type News = Omit<V2HorizontalPodAutoscalerCondition, 'lastTransitionTime'>;
+type ConditionUpdate = Omit<V2HorizontalPodAutoscalerCondition, 'lastTransitionTime'>;
 
 export function autoscalerStatus(
   { metadata, spec, status }: V2HorizontalPodAutoscaler,
@@ -49,7 +52,7 @@ export function autoscalerStatus(
   nowMs: number,
 ): V2HorizontalPodAutoscalerStatus {
   const name = `${spec?.scaleTargetRef.kind} ${spec?.scaleTargetRef.name}`;
-  const conditions: News[] = hasTarget
+  const conditions: ConditionUpdate[] = hasTarget
     ? [
         {
           type: 'AbleToScale',
@@ -76,10 +79,10 @@ export function autoscalerStatus(
     observedGeneration: metadata.generation ?? 1,
     ...(replicas > 0 && { currentReplicas: replicas }),
     desiredReplicas: replicas,
-    conditions: conditions.map((news) => {
-      const known = status?.conditions?.find(({ type }) => type === news.type);
-      const since = known?.status === news.status ? known.lastTransitionTime : undefined;
-      return { ...news, lastTransitionTime: since ?? timestamp(nowMs) };
+    conditions: conditions.map((update) => {
+      const known = status?.conditions?.find(({ type }) => type === update.type);
+      const since = known?.status === update.status ? known.lastTransitionTime : undefined;
+      return { ...update, lastTransitionTime: since ?? timestamp(nowMs) };
     }),
   };
 }

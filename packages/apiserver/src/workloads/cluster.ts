@@ -1,6 +1,6 @@
 /**
- * The cluster as workload controllers see it: typed objects to read, and writes that go through the same rules as those of
- * clients. Each write is a step of its own, which may wait for a webhook.
+ * The cluster as workload controllers see it: typed reads, and writes that go through the same admission and validation
+ * as those of clients. Each write is its own atomic step, which may wait for a webhook.
  */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1OwnerReference } from '@k8sop/builders/k8s/meta/v1';
@@ -42,7 +42,7 @@ export class Cluster {
     return entry?.object as unknown as Kinds[Kind] | undefined;
   }
 
-  /** In the order of their names. */
+  /** Sorted by name. */
   list<Kind extends KindName>(kind: Kind, namespace?: string): Kinds[Kind][] {
     const found: Kinds[Kind][] = [];
     this.#core.registry.builtin(kind).collection.forEach(namespace, ({ object }) => {
@@ -51,7 +51,10 @@ export class Cluster {
     return found;
   }
 
-  /** How many replicas an object has, be it a custom resource; `undefined` if it is gone or can't be scaled. */
+  /**
+   * The desired and current replicas of an object, including custom resources; `undefined` if it doesn't exist or has
+   * no scale subresource.
+   */
   async replicasOf(
     { apiVersion, kind, name }: Pick<V1OwnerReference, 'apiVersion' | 'kind' | 'name'>,
     namespace: string | undefined,
@@ -86,7 +89,7 @@ export class Cluster {
     return await this.#replace(kind, object, 'status');
   }
 
-  /** Deletes the object if it is still the same one. @param how By default, its dependents follow in the background. */
+  /** Deletes the object if its uid is unchanged. @param how The propagation policy is Background by default. */
   async delete<Kind extends KindName>(
     kind: Kind,
     { metadata }: Kinds[Kind],
@@ -121,10 +124,10 @@ export class Cluster {
     const served = this.#core.registry.builtin(kind);
     const { namespace, name = '' } = object.metadata;
     const { kind: kindName, apiVersion, ...fields } = object;
-    const next = { kind: kindName, apiVersion, ...fields } as unknown as KubeObject; // in the order of the store
+    const next = { kind: kindName, apiVersion, ...fields } as unknown as KubeObject; // in the field order of stored objects
     const entry = await this.#core.steps.run(() => {
       const current = served.collection.get(storeKey(namespace, name));
-      if (current === undefined) return undefined; // gone, and with it the reason to write
+      if (current === undefined) return undefined; // deleted, so there is nothing to write
       return replaceObject(this.#core, served, current, next, this.#context(subresource), 'precondition');
     });
     return entry === undefined ? object : (entry.object as unknown as Kinds[Kind]);

@@ -1,4 +1,4 @@
-/** Former templates of StatefulSets and DaemonSets, to which `kubectl rollout undo` goes back. */
+/** Previous templates of StatefulSets and DaemonSets, which `kubectl rollout undo` restores. */
 import type { V1ControllerRevision, V1DaemonSet, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
@@ -9,18 +9,18 @@ import { templateHash } from './pod-template.ts';
 const kind = 'controllerrevisions.apps';
 
 export interface Revisions {
-  /** The revision of the template as it is now. */
+  /** The revision of the current template. */
   readonly latest: V1ControllerRevision;
-  /** All of them, the oldest first. */
+  /** All revisions, oldest first. */
   readonly all: readonly V1ControllerRevision[];
 }
 
 type Owner = V1StatefulSet | V1DaemonSet;
 
 /**
- * The revisions of a set. Stores one for a new template; a template that was there before gets its old revision, with a new
- * number.
- * @param hashLabel The label by which pods and revisions tell what they are made from.
+ * The revisions of a set. Stores one for a new template; a template that was there before gets its old revision, with a
+ * new number.
+ * @param hashLabel The label that holds the template hash on pods and revisions.
  */
 export async function syncRevisions(owner: Owner, hashLabel: string, cluster: Cluster): Promise<Revisions> {
   const known = await claim(cluster, owner, owner.spec?.selector, kind);
@@ -55,15 +55,15 @@ function revisionOf(owner: Owner, data: unknown, revision: number, hashLabel: st
   };
 }
 
-/** The pod template that a revision stands for. */
+/** The pod template stored in a revision. */
 export function templateOf({ data }: V1ControllerRevision): V1PodTemplateSpec {
   const { template } = (data as { spec: { template: V1PodTemplateSpec & { $patch?: string } } }).spec;
   const { $patch: _, ...rest } = template;
   return rest;
 }
 
-/** Deletes the oldest revisions that no pod is made from. */
-export async function sweepRevisions(
+/** Deletes the oldest revisions that no pod uses. */
+export async function truncateHistory(
   { all, latest }: Revisions,
   isLive: (revision: V1ControllerRevision) => boolean,
   limit: number,

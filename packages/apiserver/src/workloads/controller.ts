@@ -1,20 +1,20 @@
-/** What each controller is made of: which objects it looks after, and which changes elsewhere concern them. */
+/** The interface of a workload controller: the kind that it reconciles, and the other kinds that it watches. */
 import type { KubeObject } from '../store/kube-object.ts';
 import type { Cluster } from './cluster.ts';
 import type { KindName, Kinds } from './kinds.ts';
 
-/** The keys (`namespace/name`) of the objects that a change of another one concerns. Is asked for its old and new state. */
-export type Concern = (changed: KubeObject, cluster: Cluster) => Iterable<string>;
+/** Maps a changed object to the keys (`namespace/name`) to reconcile. Is called for its old and its new state. */
+export type KeyMapper = (changed: KubeObject, cluster: Cluster) => Iterable<string>;
 
 export interface Controller<Kind extends KindName = KindName> {
   /** The account that it writes as, and the source of its events: `deployment-controller`. */
   readonly name: string;
   readonly kind: Kind;
-  readonly watches: Partial<Readonly<Record<KindName, Concern>>>;
-  /** Brings one object a step further. Resolves with the milliseconds until it must be looked at again, if that is known. */
+  readonly watches: Partial<Readonly<Record<KindName, KeyMapper>>>;
+  /** Reconciles one object. Resolves with the milliseconds after which to requeue it, if any. */
   reconcile(object: Kinds[Kind], cluster: Cluster): Promise<number | undefined>;
-  /** Clears away what no owner reference ties to an object that is gone. */
+  /** Cleans up after a deleted object what garbage collection doesn't cover. */
   removed?(key: string, cluster: Cluster): Promise<void>;
-  /** Drops what it remembers, after the store has taken another state. */
-  forget?(): void;
+  /** Drops cached state after the store was restored. */
+  clearCache?(): void;
 }

@@ -1,4 +1,4 @@
-/** Tells in the status of each PodDisruptionBudget how many of its pods may be evicted now. */
+/** Reports in the status of each PodDisruptionBudget how many of its pods may be evicted now. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1OwnerReference } from '@k8sop/builders/k8s/meta/v1';
 import type { V1PodDisruptionBudget, V1PodDisruptionBudgetStatus } from '@k8sop/builders/k8s/policy/v1';
@@ -8,7 +8,7 @@ import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';
 import { amountOf } from './deployment/fenceposts.ts';
 import { controllerOf, selects } from './owners.ts';
-import { isReady } from './pod-facts.ts';
+import { isReady } from './pod-state.ts';
 
 const kind = 'poddisruptionbudgets.policy';
 
@@ -27,7 +27,7 @@ export const disruptionBudgets: Controller<typeof kind> = {
     const pods = cluster
       .list('pods', budget.metadata.namespace)
       .filter(({ metadata }) => selects(budget.spec?.selector, metadata));
-    const expected = typeof minAvailable === 'number' ? pods.length : await wantedPods(pods, cluster);
+    const expected = typeof minAvailable === 'number' ? pods.length : await expectedPodCount(pods, cluster);
     const status =
       typeof expected === 'string'
         ? failedStatus(budget, expected, cluster.nowMs())
@@ -37,8 +37,11 @@ export const disruptionBudgets: Controller<typeof kind> = {
   },
 };
 
-/** How many pods their controllers want together, or why that can't be told. Pods without a controller don't count. */
-async function wantedPods(pods: readonly V1Pod[], cluster: Cluster): Promise<number | string> {
+/**
+ * The sum of the desired replicas of the pods' controllers, or why it is unknown. Pods without a controller don't
+ * count.
+ */
+async function expectedPodCount(pods: readonly V1Pod[], cluster: Cluster): Promise<number | string> {
   const replicas = new Map<string, number>();
   const known = new Set<string>();
   for (const { metadata } of pods) {
@@ -53,7 +56,7 @@ async function wantedPods(pods: readonly V1Pod[], cluster: Cluster): Promise<num
   return [...replicas.values()].reduce((total, count) => total + count, 0);
 }
 
-/** While a Deployment moves on to another ReplicaSet, only the Deployment knows how many pods there should be. */
+/** During a rollout, only the Deployment has the expected number of pods. */
 function topOwner(owner: V1OwnerReference, namespace: string | undefined, cluster: Cluster): V1OwnerReference {
   const set = owner.kind === 'ReplicaSet' ? cluster.get('replicasets.apps', namespace, owner.name) : undefined;
   const parent = set === undefined ? undefined : controllerOf(set.metadata);
@@ -85,7 +88,7 @@ function budgetStatus(
   };
 }
 
-/** What can't be counted may not be evicted. */
+/** If the pods can't be counted, no disruption is allowed. */
 function failedStatus(budget: V1PodDisruptionBudget, message: string, nowMs: number): V1PodDisruptionBudgetStatus {
   const before = budget.status ?? { currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
   const { observedGeneration } = before;

@@ -1,4 +1,4 @@
-/** Writes Events as controllers do: one that repeats is counted, not written again. */
+/** Records Events as controllers do: a repeated Event increments the count of the existing one. */
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';
 import { createObject } from '../rest/write/create-object.ts';
@@ -7,7 +7,7 @@ import type { WriteContext } from '../rest/write/write-context.ts';
 import { timestamp } from '../store/clock.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 
-/** Who writes, and the name that events give for it. */
+/** The identity that writes, and the source component of its Events. */
 export interface Writer {
   readonly context: WriteContext;
   readonly component: string;
@@ -18,12 +18,12 @@ export interface NewEvent {
   readonly type?: 'Normal' | 'Warning';
   readonly reason: string;
   readonly message: string;
-  /** The part that it is about: `spec.containers{main}`. */
+  /** The part of the object that it is about: `spec.containers{main}`. */
   readonly fieldPath?: string;
 }
 
-/** As in a cluster, an Event goes when it hasn't happened again for this time. */
-const lifetimeMs = 3_600_000;
+/** The TTL of an Event: as in a cluster, it is deleted when it hasn't recurred for this time. */
+const ttlMs = 3_600_000;
 
 interface KnownEvent {
   readonly key: string;
@@ -33,7 +33,7 @@ interface KnownEvent {
 export class EventRecorder {
   readonly #core: ApiCore;
   readonly #writer: Writer;
-  /** By what happened, the latest last. */
+  /** By identity, least recently seen first. */
   readonly #known = new Map<string, KnownEvent>();
 
   constructor(core: ApiCore, writer: Writer) {
@@ -41,7 +41,7 @@ export class EventRecorder {
     this.#writer = writer;
   }
 
-  /** An Event that is refused, as in a namespace that is going, is left out: what it tells of happens all the same. */
+  /** An Event that is rejected, as in a terminating namespace, is dropped without failing the reconcile. */
   async record(about: KubeObject, event: NewEvent): Promise<void> {
     try {
       await this.#core.steps.run(() => this.#write(about, event));
@@ -79,7 +79,7 @@ export class EventRecorder {
       {
         kind: 'Event',
         apiVersion: 'v1',
-        metadata: { name: `${name}.${this.#moment()}`, namespace: home },
+        metadata: { name: `${name}.${this.#nameSuffix()}`, namespace: home },
         involvedObject: {
           kind,
           ...(namespace !== '' && { namespace }),
@@ -105,19 +105,19 @@ export class EventRecorder {
     this.#remember(identity, created.key);
   }
 
-  /** Names tell the nanosecond of the first occurrence, in hexadecimal digits. */
-  #moment(): string {
+  /** The name suffix: the time of the first occurrence in nanoseconds, in hexadecimal. */
+  #nameSuffix(): string {
     const nanoseconds = BigInt(this.#core.clock.nowMs()) * 1_000_000n + BigInt(this.#core.random.below(1_000_000));
     return nanoseconds.toString(16);
   }
 
   #remember(identity: string, key: string): void {
     const nowMs = this.#core.clock.nowMs();
-    this.#known.delete(identity); // to become the latest
+    this.#known.delete(identity); // to move it to the end
     this.#known.set(identity, { key, lastMs: nowMs });
     const { collection } = this.#core.registry.builtin('events');
     for (const [oldest, { key: oldKey, lastMs }] of this.#known) {
-      if (nowMs - lastMs < lifetimeMs) return;
+      if (nowMs - lastMs < ttlMs) return;
       this.#known.delete(oldest);
       const expired = collection.get(oldKey);
       if (expired !== undefined) collection.delete(expired);

@@ -1,4 +1,4 @@
-/** The kinds that workloads are made of, by the name of their collection. */
+/** The kinds that workload controllers use, by the name of their collection. */
 import type {
   V1ControllerRevision,
   V1DaemonSet,

@@ -1,9 +1,9 @@
-/** Which objects belong to a controller: by owner reference, and orphans that its selector finds. */
+/** Which objects belong to a controller: by owner reference, and orphans that match its selector. */
 import type { V1LabelSelector, V1ObjectMeta, V1OwnerReference } from '@k8sop/builders/k8s/meta/v1';
 import { selectorMatches } from '../schema/builtin/selector-rules.ts';
 import type { JsonObject } from '../store/kube-object.ts';
 import type { Cluster } from './cluster.ts';
-import type { Concern } from './controller.ts';
+import type { KeyMapper } from './controller.ts';
 import type { KindName, Kinds } from './kinds.ts';
 
 interface Owner {
@@ -70,7 +70,7 @@ function withOwners<Owned extends Kinds[KindName]>(
 }
 
 /** The controller of an object, or all that might adopt it when it has none. */
-export function controllerOrAdopters(kind: KindName, ownerKind: string): Concern {
+export function controllerOrAdopters(kind: KindName, ownerKind: string): KeyMapper {
   return ({ metadata }, cluster) => {
     const controller = controllerOf(metadata as V1ObjectMeta);
     if (controller !== undefined) {
@@ -83,7 +83,7 @@ export function controllerOrAdopters(kind: KindName, ownerKind: string): Concern
   };
 }
 
-/** A ReplicationController names no more than labels. */
+/** The selector of a ReplicationController is a plain label map. */
 export function selectorOf(owner: Kinds[KindName]): V1LabelSelector | undefined {
   if (owner.kind === 'ReplicationController') return { matchLabels: owner.spec?.selector ?? {} };
   return (owner as { readonly spec?: { readonly selector?: V1LabelSelector } }).spec?.selector;

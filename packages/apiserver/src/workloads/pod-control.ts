@@ -1,19 +1,19 @@
-/** Starts and ends the pods of a controller, and says so in events about it. */
+/** Creates and deletes the pods of a controller, and records Events on it. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { StatusError } from '../rest/reply/status-error.ts';
 import type { Cluster } from './cluster.ts';
 import type { KindName, Kinds } from './kinds.ts';
 
 /**
- * What a controller starts or ends before others have their turn. It goes on when it hears of those pods. A number with too
- * many zeros doesn't keep clients waiting.
+ * The most pods that a controller creates or deletes per reconcile. It continues on the watch events of those pods, so
+ * a huge replica count doesn't block clients.
  */
-export const maxPodsAtOnce = 500;
+export const maxPodsPerReconcile = 500;
 
 type Owner = Kinds[KindName];
 
-/** Returns why a pod was refused; those after it aren't tried. */
-export async function startPods(
+/** Returns why a pod was rejected; those after it aren't tried. */
+export async function createPods(
   owner: Owner,
   pods: Iterable<V1Pod>,
   cluster: Cluster,
@@ -33,7 +33,7 @@ export async function startPods(
   return undefined;
 }
 
-export async function endPods(owner: Owner, pods: Iterable<V1Pod>, cluster: Cluster): Promise<void> {
+export async function deletePods(owner: Owner, pods: Iterable<V1Pod>, cluster: Cluster): Promise<void> {
   for (const pod of pods) {
     await cluster.delete('pods', pod);
     await cluster.event(owner, { reason: 'SuccessfulDelete', message: `Deleted pod: ${pod.metadata.name}` });

@@ -1,4 +1,4 @@
-/** Pods from the template of their controller, and the name that a template goes by. */
+/** Creates pods from the template of their controller, and computes template hashes. */
 import type { V1Pod, V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
 import type { V1ObjectMeta } from '@k8sop/builders/k8s/meta/v1';
 import { ownerReference } from './owners.ts';
@@ -28,12 +28,12 @@ export function podFromTemplate(owner: PodOwner, template: V1PodTemplateSpec | u
   };
 }
 
-/** How Kubernetes writes the digits of a hash, so that names don't make words. */
+/** The alphabet in which Kubernetes encodes a hash, so that names don't form words. */
 const digits = '456789bcdf';
 
 /**
- * A short name for a template, the same for equal ones.
- * @param collisions Tells names apart that turned out to be taken.
+ * A short hash of a template, the same for equal ones.
+ * @param collisions The `collisionCount`, which changes the hash after a name collision.
  */
 export function templateHash(template: unknown, collisions = 0): string {
   let hash = 0x811c9dc5; // FNV-1a

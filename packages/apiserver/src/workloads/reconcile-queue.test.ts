@@ -10,8 +10,8 @@ function open(): { queue: ReconcileQueue; clock: ReturnType<typeof manualClock>;
   return { clock, errors, queue: new ReconcileQueue(clock, (error) => errors.push(error)) };
 }
 
-describe('the queue of controllers', () => {
-  it('does once what was asked for twice, and what follows from it, within one turn', async () => {
+describe('the work queue of the workload controllers', () => {
+  it('deduplicates a key, and runs the work that it enqueues within the same turn', async () => {
     const { queue } = open();
     const done: string[] = [];
     const first = async (): Promise<undefined> => {
@@ -24,15 +24,15 @@ describe('the queue of controllers', () => {
     expect(done).toEqual(['first', 'second']);
   });
 
-  it('lets work that waits hold up its own key only', async () => {
+  it('blocked work delays only its own key', async () => {
     const { queue } = open();
     const done: string[] = [];
-    let answer = (): void => undefined;
-    const answered = new Promise<void>((resolve) => {
-      answer = resolve;
+    let unblock = (): void => undefined;
+    const unblocked = new Promise<void>((resolve) => {
+      unblock = resolve;
     });
     queue.add('slow', async () => {
-      await answered;
+      await unblocked;
       done.push('slow');
     });
     queue.add('quick', async () => void done.push('quick'));
@@ -41,13 +41,13 @@ describe('the queue of controllers', () => {
     queue.add('slow', async () => void done.push('slow again'));
     await turn();
     expect(done).toEqual(['quick']);
-    answer();
+    unblock();
     await turn();
     await turn();
     expect(done).toEqual(['quick', 'slow', 'slow again']);
   });
 
-  it('tries again what fails, ever more slowly, and tells why', async () => {
+  it('retries failed work with exponential backoff, and reports the errors', async () => {
     const { queue, clock, errors } = open();
     let tries = 0;
     queue.add('broken', async () => {
@@ -61,14 +61,14 @@ describe('the queue of controllers', () => {
     expect(errors).toHaveLength(4);
   });
 
-  it('looks again at the earliest time that was asked for, unless all is forgotten', async () => {
+  it('requeues at the earliest requested time, unless the queue is cleared', async () => {
     const { queue, clock } = open();
     const seen: number[] = [];
     const startMs = clock.nowMs();
-    const look = async (): Promise<undefined> => void seen.push(clock.nowMs() - startMs);
-    queue.addAfter('a', look, 100);
-    queue.addAfter('a', look, 50);
-    queue.addAfter('b', look, 200);
+    const reconcile = async (): Promise<undefined> => void seen.push(clock.nowMs() - startMs);
+    queue.addAfter('a', reconcile, 100);
+    queue.addAfter('a', reconcile, 50);
+    queue.addAfter('b', reconcile, 200);
     await clock.advance(150);
     queue.clear();
     await clock.advance(150);

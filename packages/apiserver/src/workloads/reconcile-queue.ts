@@ -1,16 +1,16 @@
 /**
- * Runs the workload controllers: one object at a time, each again as long as something that concerns it changes.
+ * Runs the workload controllers: one object at a time, requeued whenever a related object changes.
  *
- * Guarantees: work on one key never overlaps. Work that only writes to this server is finished, with all that follows from
- * it, in the turn of the event loop after the change; work that has to wait, such as for a webhook, holds nothing else up.
- * What fails is tried again, ever more slowly.
+ * Guarantees: work on one key never overlaps. Work that only writes to this server is finished, with all that follows
+ * from it, in the turn of the event loop after the change; work that has to wait, such as for a webhook, blocks no
+ * other key. Failures are retried with exponential backoff.
  */
 import type { Clock, Timer } from '../store/clock.ts';
 
-/** Does the work and says in how many milliseconds it has to be looked at again, if ever. */
+/** Does the work and returns the milliseconds after which to requeue it, if any. */
 export type Work = () => Promise<number | undefined>;
 
-/** Controllers that keep waking each other must not keep clients waiting. */
+/** Controllers that keep triggering each other must not starve clients. */
 const maxPerTurn = 5000;
 const longestTurnMs = 20;
 const firstRetryMs = 5;
@@ -26,7 +26,7 @@ export class ReconcileQueue {
   #isScheduled = false;
   #isStopped = false;
 
-  /** @param report Is told what made work fail. */
+  /** @param report Is called with the error of failed work. */
   constructor(clock: Clock, report: (error: unknown) => void) {
     this.#clock = clock;
     this.#report = report;
@@ -38,7 +38,7 @@ export class ReconcileQueue {
     this.#schedule();
   }
 
-  /** The earliest of several times counts. */
+  /** The earliest of several times wins. */
   addAfter(key: string, work: Work, ms: number): void {
     const dueMs = this.#clock.nowMs() + ms;
     const known = this.#later.get(key);
@@ -51,7 +51,7 @@ export class ReconcileQueue {
     this.#later.set(key, { dueMs, timer });
   }
 
-  /** Forgets all that was planned, as the state that it was planned for is gone. */
+  /** Drops all pending and delayed work, as the state that it was queued for is gone. */
   clear(): void {
     this.#pending.clear();
     for (const { timer } of this.#later.values()) timer.cancel();
@@ -74,7 +74,7 @@ export class ReconcileQueue {
     const startMs = this.#clock.nowMs();
     let left = maxPerTurn;
     for (const [key, work] of this.#pending) {
-      if (this.#running.has(key)) continue; // its end looks here again
+      if (this.#running.has(key)) continue; // it is rescheduled when the running work finishes
       if (left-- === 0 || this.#clock.nowMs() - startMs > longestTurnMs) break;
       this.#pending.delete(key);
       await settledOrNextTurn(this.#run(key, work));

@@ -1,4 +1,4 @@
-/** ReplicaSets and ReplicationControllers, their older form: as many pods as asked for. */
+/** ReplicaSets and ReplicationControllers, their older form: maintains the desired number of pods. */
 import type { V1ReplicaSetCondition, V1ReplicaSetStatus } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
@@ -8,8 +8,8 @@ import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';
 import type { Kinds } from './kinds.ts';
 import { claim, controllerOf, controllerOrAdopters, selectorOf } from './owners.ts';
-import { availableInMs, isActive, isAvailable, isReady, isTerminating } from './pod-facts.ts';
-import { endPods, maxPodsAtOnce, startPods } from './pod-control.ts';
+import { availableInMs, isActive, isAvailable, isReady, isTerminating } from './pod-state.ts';
+import { deletePods, maxPodsPerReconcile, createPods } from './pod-control.ts';
 import { podFromTemplate } from './pod-template.ts';
 import { byDeletionOrder } from './scale-down-order.ts';
 
@@ -30,7 +30,7 @@ function keepsReplicas<Kind extends SetKind>(
       const failure = set.metadata.deletionTimestamp === undefined ? await scale(set, active, cluster) : undefined;
       const status = podSetStatus(set, pods, failure?.message, cluster.nowMs());
       if (!sameJson(status, set.status)) await cluster.updateStatus(kind, { ...set, status });
-      if (failure !== undefined) throw failure; // to be tried again
+      if (failure !== undefined) throw failure; // to be retried
       return nextAvailableInMs(active, set.spec?.minReadySeconds ?? 0, cluster.nowMs());
     },
   };
@@ -46,26 +46,29 @@ export const replicationControllers: Controller<'replicationcontrollers'> = keep
   ownerKind: 'ReplicationController',
 });
 
-/** When the next pod that is ready has been so for long enough. */
+/** The time until the next ready pod becomes available. */
 export function nextAvailableInMs(pods: readonly V1Pod[], minReadySeconds: number, nowMs: number): number | undefined {
   const waits = pods.map((pod) => availableInMs(pod, minReadySeconds, nowMs) ?? 0).filter((ms) => ms > 0);
   return waits.length === 0 ? undefined : Math.min(...waits);
 }
 
-/** Creates or deletes what is missing or too much. Returns why that failed. */
+/** Creates missing pods or deletes surplus ones. Returns the error if that failed. */
 async function scale(set: PodSet, active: readonly V1Pod[], cluster: Cluster): Promise<StatusError | undefined> {
   const missing = (set.spec?.replicas ?? 1) - active.length;
-  const count = Math.min(Math.abs(missing), maxPodsAtOnce);
+  const count = Math.min(Math.abs(missing), maxPodsPerReconcile);
   if (missing >= 0) {
     const pod = podFromTemplate(set, set.spec?.template);
-    return await startPods(set, Array<V1Pod>(count).fill(pod), cluster);
+    return await createPods(set, Array<V1Pod>(count).fill(pod), cluster);
   }
   const order = byDeletionOrder(siblings(set, cluster), cluster.nowMs());
-  await endPods(set, active.toSorted(order).slice(0, count), cluster);
+  await deletePods(set, active.toSorted(order).slice(0, count), cluster);
   return undefined;
 }
 
-/** The active pods of the set and of all ReplicaSets with the same controller: those of one node count as spares of each other. */
+/**
+ * The active pods of the set and of all ReplicaSets with the same controller: scale-down prefers nodes that run several
+ * of them.
+ */
 function siblings(set: PodSet, cluster: Cluster): V1Pod[] {
   const { namespace, uid } = set.metadata;
   const controller = controllerOf(set.metadata)?.uid;

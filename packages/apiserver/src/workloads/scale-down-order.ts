@@ -1,12 +1,12 @@
-/** Which pods go first when there are too many: those whose end disturbs least. */
+/** The order in which pods are deleted on scale-down: the least disruptive first. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { isReady, podCondition } from './pod-facts.ts';
+import { isReady, podCondition } from './pod-state.ts';
 
 const phases = ['Pending', 'Unknown', 'Running'];
 
 /**
- * Puts the pods first that are not assigned, not running, not ready, cheap by their annotation, doubled up on a node, ready
- * for a short time, often restarted, young.
+ * Puts the pods first that are not assigned, not running, not ready, of a low deletion cost, doubled up on a node,
+ * ready for a short time, often restarted, new.
  * @param relatives All active pods of the same owner.
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/replicaset/#scaling-a-replicaset
  */
@@ -44,7 +44,7 @@ function deletionCost({ metadata }: V1Pod): number {
   return Number.isInteger(cost) ? cost : 0;
 }
 
-/** Ages are compared by their order of magnitude, so that it isn't always the youngest pod that goes. */
+/** Ages are compared by their order of magnitude, so that it isn't always the newest pod that is deleted. */
 function magnitude(since: string | undefined, nowMs: number): number {
   const ageMs = nowMs - Date.parse(since ?? '');
   return ageMs > 0 ? Math.floor(Math.log2(ageMs)) : -1;

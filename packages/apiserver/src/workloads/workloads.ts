@@ -1,6 +1,6 @@
 /**
- * Brings workloads to life: controllers as in kube-controller-manager, a scheduler, and nodes that are simulated. Each
- * controller is told about changes of its own objects and of those that concern them.
+ * Runs workloads: controllers as in kube-controller-manager, a scheduler, and simulated nodes. Each controller watches
+ * its own kind and the related kinds that it declares.
  */
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';
@@ -80,9 +80,9 @@ export class Workloads {
     this.#core = core;
     this.#nodes = nodes;
     this.#queue = new ReconcileQueue(core.clock, (error) => {
-      if (!(error instanceof StatusError)) report(error); // refusals, such as by a quota, are part of life
+      if (!(error instanceof StatusError)) report(error); // rejections, such as by a quota, are expected
     });
-    this.#behaviours = new ContainerBehaviours(() => this.#lookAtAll(this.#kubelet));
+    this.#behaviours = new ContainerBehaviours(() => this.#enqueueAll(this.#kubelet));
     this.#kubelet = new Kubelet(this.#behaviours);
     const simulation = nodes === 0 ? [] : [new Scheduler(), this.#kubelet, simulatedNodes];
     this.#controllers = [...controllers, new TaintEviction(), ...simulation];
@@ -92,7 +92,7 @@ export class Workloads {
   }
 
   async start(): Promise<void> {
-    for (const controller of this.#controllers) this.#follow(controller);
+    for (const controller of this.#controllers) this.#watch(controller);
     this.resync();
     if (this.#nodes === 0) return;
     const cluster = this.#clusterOf(this.#kubelet);
@@ -104,23 +104,23 @@ export class Workloads {
     }
   }
 
-  /** Throws RangeError for a time that can't be read, and where no node is simulated. */
+  /** Throws RangeError for a malformed duration, and where no node is simulated. */
   simulate(match: ContainerMatch, behaviour: ContainerBehaviour): Simulation {
     if (this.#nodes === 0) throw new RangeError('option workloads.nodes is 0, so nothing runs containers');
     return this.#behaviours.add(match, behaviour);
   }
 
-  /** Has all containers do again what they do by themselves. */
+  /** Resets all containers to their default behaviour. */
   endSimulations(): void {
     this.#behaviours.clear();
   }
 
-  /** Looks at everything anew, after the store has taken another state. */
+  /** Requeues every object, after the store was restored. */
   resync(): void {
     this.#queue.clear();
     for (const controller of this.#controllers) {
-      controller.forget?.();
-      this.#lookAtAll(controller);
+      controller.clearCache?.();
+      this.#enqueueAll(controller);
     }
   }
 
@@ -128,20 +128,20 @@ export class Workloads {
     this.#queue.stop();
   }
 
-  #follow(controller: Controller): void {
+  #watch(controller: Controller): void {
     const { registry } = this.#core;
     const cluster = this.#clusterOf(controller);
     registry.builtin(controller.kind).collection.subscribe(({ entry }) => this.#enqueue(controller, entry.key));
-    for (const [kind, concern] of Object.entries(controller.watches)) {
+    for (const [kind, keysOf] of Object.entries(controller.watches)) {
       registry.builtin(kind).collection.subscribe(({ entry, previous }: StoreEvent) => {
-        for (const key of concern(entry.object, cluster)) this.#enqueue(controller, key);
+        for (const key of keysOf(entry.object, cluster)) this.#enqueue(controller, key);
         if (previous === undefined || previous.object.metadata === entry.object.metadata) return;
-        for (const key of concern(previous.object, cluster)) this.#enqueue(controller, key);
+        for (const key of keysOf(previous.object, cluster)) this.#enqueue(controller, key);
       });
     }
   }
 
-  #lookAtAll(controller: Controller): void {
+  #enqueueAll(controller: Controller): void {
     const { collection } = this.#core.registry.builtin(controller.kind);
     collection.forEach(undefined, ({ key }) => this.#enqueue(controller, key));
   }
@@ -164,7 +164,7 @@ export class Workloads {
   }
 }
 
-/** The controllers of a cluster have accounts of their own. */
+/** Each controller writes as its own ServiceAccount. */
 function writerOf({ name: component }: Controller): Writer {
   const isManaged = component.endsWith('-controller');
   return { component, context: isManaged ? controllerWrite(component) : { ...systemWrite, manager: component } };

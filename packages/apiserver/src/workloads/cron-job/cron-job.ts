@@ -1,5 +1,5 @@
 /**
- * CronJobs: a Job whenever the schedule strikes.
+ * CronJobs: creates a Job at each scheduled time.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
  */
@@ -20,12 +20,12 @@ export const cronJobs: Controller<'cronjobs.batch'> = {
     const { metadata, spec } = cronJob;
     if (metadata.deletionTimestamp !== undefined) return undefined;
     const jobs = ownJobs(cronJob, cluster);
-    await sweep(cronJob, jobs, cluster);
+    await cleanUpFinishedJobs(cronJob, jobs, cluster);
     let status = await observed(cronJob, jobs, cluster);
     const due = spec?.suspend === true ? undefined : lastMissed(cronJob, cluster.nowMs());
     if (due !== undefined) status = await start(cronJob, status, due, cluster);
     if (!sameJson(status, cronJob.status ?? {})) await cluster.updateStatus('cronjobs.batch', { ...cronJob, status });
-    const next = spec?.suspend === true ? undefined : strikeAfter(cronJob, cluster.nowMs());
+    const next = spec?.suspend === true ? undefined : scheduledAfter(cronJob, cluster.nowMs());
     return next === undefined ? undefined : next - cluster.nowMs();
   },
 };
@@ -36,35 +36,35 @@ function ownJobs({ metadata }: V1CronJob, cluster: Cluster): V1Job[] {
     .filter((job) => controllerOf(job.metadata)?.uid === metadata.uid);
 }
 
-function strikeAfter({ spec }: V1CronJob, ms: number): number | undefined {
+function scheduledAfter({ spec }: V1CronJob, ms: number): number | undefined {
   return nextTime(spec?.schedule ?? '', ms, spec?.timeZone ?? 'UTC');
 }
 
-/** The latest time that has come since the last Job, unless it is too late to start one. */
+/** The most recent missed schedule time since the last Job, unless its starting deadline has passed. */
 export function lastMissed(cronJob: V1CronJob, nowMs: number): number | undefined {
   const { startingDeadlineSeconds = Number.POSITIVE_INFINITY } = cronJob.spec ?? {};
   const since = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? '');
   const earliest = Math.max(since, nowMs - startingDeadlineSeconds * 1000);
-  // looks back ever further, as the last time may be years ago
+  // doubles the search window, as the last time may be years ago
   for (let spanMs = 60_000; ; spanMs *= 2) {
     const fromMs = Math.max(nowMs - spanMs, earliest);
     let last: number | undefined;
-    for (let next = strikeAfter(cronJob, fromMs); next !== undefined && next <= nowMs; ) {
+    for (let next = scheduledAfter(cronJob, fromMs); next !== undefined && next <= nowMs; ) {
       last = next;
-      next = strikeAfter(cronJob, next);
+      next = scheduledAfter(cronJob, next);
     }
     if (last !== undefined || fromMs === earliest) return last;
   }
 }
 
-/** The status with what has become of the Jobs that ran. */
+/** The status, updated with the Jobs that have finished. */
 async function observed(cronJob: V1CronJob, jobs: readonly V1Job[], cluster: Cluster): Promise<V1CronJobStatus> {
   const { active: before = [], ...status } = cronJob.status ?? {};
-  const running = jobs.filter((job) => endOf(job) === undefined);
+  const running = jobs.filter((job) => finishedType(job) === undefined);
   const active = before.filter(({ uid }) => running.some(({ metadata }) => metadata.uid === uid));
   for (const { namespace, name = '' } of before) {
-    const end = endOf(cluster.get('jobs.batch', namespace, name));
-    if (end === undefined) continue; // it runs, or has been swept
+    const end = finishedType(cluster.get('jobs.batch', namespace, name));
+    if (end === undefined) continue; // it is running, or has been deleted
     const message = `Saw completed job: ${name}, condition: ${end}`;
     await cluster.event(cronJob, { reason: 'SawCompletedJob', message });
   }
@@ -73,11 +73,11 @@ async function observed(cronJob: V1CronJob, jobs: readonly V1Job[], cluster: Clu
   return { ...(active.length > 0 && { active }), ...status, ...(last !== '' && { lastSuccessfulTime: last }) };
 }
 
-function endOf(job: V1Job | undefined): string | undefined {
+function finishedType(job: V1Job | undefined): string | undefined {
   return job === undefined ? undefined : (jobCondition(job, 'Complete') ?? jobCondition(job, 'Failed'))?.type;
 }
 
-/** Starts the Job of that time, as far as others that still run allow it. */
+/** Creates the Job for that schedule time, as far as the concurrency policy allows. */
 async function start(
   cronJob: V1CronJob,
   status: V1CronJobStatus,
@@ -130,13 +130,13 @@ async function remove(cronJob: V1CronJob, job: V1Job, cluster: Cluster): Promise
   await cluster.event(cronJob, { reason: 'SuccessfulDelete', message: `Deleted job ${job.metadata.name}` });
 }
 
-/** Deletes the oldest Jobs beyond those that are kept to look at. */
-async function sweep(cronJob: V1CronJob, jobs: readonly V1Job[], cluster: Cluster): Promise<void> {
+/** Deletes the oldest finished Jobs beyond the history limits. */
+async function cleanUpFinishedJobs(cronJob: V1CronJob, jobs: readonly V1Job[], cluster: Cluster): Promise<void> {
   const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cronJob.spec ?? {};
   const limits = { Complete: successfulJobsHistoryLimit, Failed: failedJobsHistoryLimit };
   for (const [end, limit] of Object.entries(limits)) {
     const ended = jobs
-      .filter((job) => endOf(job) === end && job.metadata.deletionTimestamp === undefined)
+      .filter((job) => finishedType(job) === end && job.metadata.deletionTimestamp === undefined)
       .toSorted((a, b) => ((a.status?.startTime ?? '') < (b.status?.startTime ?? '') ? -1 : 1));
     for (const job of ended.slice(0, Math.max(ended.length - limit, 0))) await remove(cronJob, job, cluster);
   }

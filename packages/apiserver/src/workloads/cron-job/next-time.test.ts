@@ -19,11 +19,11 @@ describe('the next time of a schedule', () => {
     expect(next(schedule, after)).toBe(expected);
   });
 
-  it('never comes for a day that does not exist', () => {
+  it('is undefined for a day that does not exist', () => {
     expect(next('0 0 30 2 *', '2024-01-01T00:00:00Z')).toBeUndefined();
   });
 
-  it('keeps to the clocks of its time zone, even when they change', () => {
+  it('uses its time zone, also across daylight saving changes', () => {
     expect(next('0 9 * * *', '2024-03-30T12:00:00Z', 'Europe/Berlin')).toBe('2024-03-31T07:00Z');
     expect(next('0 9 * * *', '2024-03-29T12:00:00Z', 'Europe/Berlin')).toBe('2024-03-30T08:00Z');
     expect(next('30 2 * * *', '2024-03-30T12:00:00Z', 'Europe/Berlin')).toBe('2024-04-01T00:30Z'); // 31 March has no 2:30

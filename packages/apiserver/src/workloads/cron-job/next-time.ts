@@ -1,12 +1,12 @@
-/** When a cron schedule strikes next, by the clocks of its time zone. */
+/** The next time of a cron schedule in its time zone. */
 import { type CronFields, parseCron } from '@k8sop/builders/syntax';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
-/** A schedule that doesn't strike within this time never does, such as one for 30 February. */
+/** A schedule with no time within this span has none at all, such as one for 30 February. */
 const farthestMs = 5 * 366 * 24 * hourMs;
 
-/** The first time after `afterMs`; `undefined` when there is none. @param timeZone As the IANA names it. */
+/** The first time after `afterMs`; `undefined` when there is none. @param timeZone An IANA name. */
 export function nextTime(schedule: string, afterMs: number, timeZone: string): number | undefined {
   const times = parseCron(schedule);
   if ('problem' in times) return undefined;
@@ -33,7 +33,7 @@ interface WallClock {
   readonly weekday: number;
 }
 
-/** A day of the month or of the week is enough where both are named. */
+/** If both the day of the month and the day of the week are restricted, either may match. */
 function isDay({ days, months, weekdays }: CronFields, wall: WallClock): boolean {
   if (!months.values.has(wall.month)) return false;
   const [isDayOfMonth, isDayOfWeek] = [days.values.has(wall.day), weekdays.values.has(wall.weekday)];

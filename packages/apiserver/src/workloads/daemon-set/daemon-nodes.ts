@@ -1,11 +1,11 @@
-/** Which nodes take the pods of a DaemonSet, and which pods are on them. Pure. */
+/** Which nodes are eligible for the pods of a DaemonSet, and which pods are on them. Pure. */
 import type { V1DaemonSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Node, V1Pod, V1PodSpec, V1Toleration } from '@k8sop/builders/k8s/core/v1';
-import { isWanted, toleratesAll } from '../node/node-fit.ts';
+import { matchesNodeAffinity, toleratesAll } from '../node/node-fit.ts';
 
 export const revisionLabel = 'controller-revision-hash';
 
-/** What a node is told of trouble doesn't keep daemons away. */
+/** DaemonSet pods tolerate the taints of node conditions. */
 const alwaysTolerated: readonly V1Toleration[] = [
   { key: 'node.kubernetes.io/not-ready', operator: 'Exists', effect: 'NoExecute' },
   { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' },
@@ -22,18 +22,18 @@ export function daemonSpec({ spec }: V1DaemonSet): V1PodSpec {
   return { ...given, tolerations: [...(given.tolerations ?? []), ...added] };
 }
 
-/** Whether the node gets a pod. */
-export function takesPod(set: V1DaemonSet, node: V1Node): boolean {
-  return keepsPod(set, node) && toleratesAll(daemonSpec(set), node, ['NoSchedule']);
+/** Whether a pod should be scheduled on the node. */
+export function shouldSchedule(set: V1DaemonSet, node: V1Node): boolean {
+  return shouldKeepRunning(set, node) && toleratesAll(daemonSpec(set), node, ['NoSchedule']);
 }
 
-/** Whether a pod that is there may stay: a taint that came later may let it. */
-export function keepsPod(set: V1DaemonSet, node: V1Node): boolean {
+/** Whether an existing pod should keep running: a NoSchedule taint doesn't evict it. */
+export function shouldKeepRunning(set: V1DaemonSet, node: V1Node): boolean {
   const spec = daemonSpec(set);
-  return isWanted(spec, node) && toleratesAll(spec, node, ['NoExecute']);
+  return matchesNodeAffinity(spec, node) && toleratesAll(spec, node, ['NoExecute']);
 }
 
-/** By the name of their node, which they have before the scheduler has seen them; the oldest first. */
+/** Pods by the name of their target node, which is known before they are scheduled; oldest first. */
 export function podsByNode(pods: readonly V1Pod[]): Map<string, V1Pod[]> {
   const byNode = new Map<string, V1Pod[]>();
   for (const pod of pods.toSorted((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))) {
@@ -48,7 +48,7 @@ function nodeNameOf({ spec }: V1Pod): string | undefined {
   return spec?.nodeName ?? required?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
 }
 
-/** Pods that the scheduler has seen go before others. */
+/** Scheduled pods sort before others. */
 function ageOf({ metadata, spec }: V1Pod): string {
   return `${spec?.nodeName === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 }

@@ -1,5 +1,5 @@
 /**
- * DaemonSets: one pod on each node that takes it.
+ * DaemonSets: one pod on each eligible node.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
  */
@@ -8,9 +8,9 @@ import type { V1Node, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
-import { sweepRevisions, syncRevisions } from '../controller-revisions.ts';
+import { truncateHistory, syncRevisions } from '../controller-revisions.ts';
 import { claim, controllerOf, controllerOrAdopters } from '../owners.ts';
-import { endPods, startPods } from '../pod-control.ts';
+import { deletePods, createPods } from '../pod-control.ts';
 import { podFromTemplate } from '../pod-template.ts';
 import { nextAvailableInMs } from '../replica-set.ts';
 import { daemonSpec, revisionLabel } from './daemon-nodes.ts';
@@ -32,16 +32,16 @@ export const daemonSets: Controller<'daemonsets.apps'> = {
     const hash = revisions.latest.metadata.labels?.[revisionLabel] ?? '';
     const nodes = cluster.list('nodes');
     const { starts, ends } = planDaemonSet(set, pods, nodes, hash, cluster.nowMs());
-    await endPods(set, ends, cluster);
+    await deletePods(set, ends, cluster);
     const added = starts.map((node) => daemonPod(set, node, hash));
-    const failure = await startPods(set, added, cluster);
+    const failure = await createPods(set, added, cluster);
     const left = ownPods(set, cluster);
     const status = daemonSetStatus(set, left, nodes, hash, cluster.nowMs());
     if (!sameJson(status, set.status)) await cluster.updateStatus('daemonsets.apps', { ...set, status });
     const isLive = ({ metadata }: V1ControllerRevision): boolean =>
       left.some((pod) => pod.metadata.labels?.[revisionLabel] === metadata.labels?.[revisionLabel]);
-    await sweepRevisions(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);
-    if (failure !== undefined) throw failure; // to be tried again
+    await truncateHistory(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);
+    if (failure !== undefined) throw failure; // to be retried
     return nextAvailableInMs(left, set.spec?.minReadySeconds ?? 0, cluster.nowMs());
   },
 };
@@ -50,7 +50,7 @@ function ownPods({ metadata }: V1DaemonSet, cluster: Cluster): V1Pod[] {
   return cluster.list('pods', metadata.namespace).filter((pod) => controllerOf(pod.metadata)?.uid === metadata.uid);
 }
 
-/** A pod that fits on that node alone. */
+/** A pod whose node affinity selects only that node. */
 function daemonPod(set: V1DaemonSet, { metadata }: V1Node, hash: string): V1Pod {
   const pod = podFromTemplate(set, set.spec?.template);
   const spec = daemonSpec(set);

@@ -1,4 +1,4 @@
-/** What a Deployment says about itself, from the state of its ReplicaSets. */
+/** The status of a Deployment, computed from its ReplicaSets. */
 import type {
   V1Deployment,
   V1DeploymentCondition,
@@ -6,25 +6,25 @@ import type {
   V1ReplicaSet,
 } from '@k8sop/builders/k8s/apps/v1';
 import { timestamp } from '../../store/clock.ts';
-import { fencepostsOf, wantedReplicas } from './fenceposts.ts';
+import { fencepostsOf, desiredReplicas } from './fenceposts.ts';
 import { sum } from './rollout.ts';
 
-type News = Pick<V1DeploymentCondition, 'type' | 'status' | 'reason' | 'message'>;
+type ConditionUpdate = Pick<V1DeploymentCondition, 'type' | 'status' | 'reason' | 'message'>;
 
-/** Seconds that stand for no deadline. */
-const endless = 2 ** 31 - 1;
+/** The value of `progressDeadlineSeconds` that means no deadline. */
+const noDeadline = 2 ** 31 - 1;
 
 export function conditionOf(status: V1DeploymentStatus | undefined, type: string): V1DeploymentCondition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** One that says the same as before stays as it is. */
-export function withCondition(status: V1DeploymentStatus, news: News, nowMs: number): V1DeploymentStatus {
-  const known = conditionOf(status, news.type);
-  if (known?.status === news.status && known.reason === news.reason) return status;
+/** A condition with the same status and reason is left unchanged. */
+export function withCondition(status: V1DeploymentStatus, update: ConditionUpdate, nowMs: number): V1DeploymentStatus {
+  const known = conditionOf(status, update.type);
+  if (known?.status === update.status && known.reason === update.reason) return status;
   const now = timestamp(nowMs);
-  const since = known?.status === news.status ? (known.lastTransitionTime ?? now) : now;
-  const { type, status: value, ...reason } = news;
+  const since = known?.status === update.status ? (known.lastTransitionTime ?? now) : now;
+  const { type, status: value, ...reason } = update;
   const condition = { type, status: value, lastUpdateTime: now, lastTransitionTime: since, ...reason };
   return { ...status, conditions: [...withoutCondition(status, type), condition] };
 }
@@ -34,7 +34,7 @@ function withoutCondition({ conditions = [] }: V1DeploymentStatus, type: string)
 }
 
 export function hasDeadline({ spec }: V1Deployment): boolean {
-  return (spec?.progressDeadlineSeconds ?? endless) !== endless;
+  return (spec?.progressDeadlineSeconds ?? noDeadline) !== noDeadline;
 }
 
 /** Counts and availability. */
@@ -61,8 +61,8 @@ export function countedStatus(
     ...(collisionCount !== undefined && { collisionCount }),
     conditions,
   };
-  const isAvailable = available >= wantedReplicas(deployment) - fencepostsOf(deployment).unavailable;
-  const news: News = isAvailable
+  const isAvailable = available >= desiredReplicas(deployment) - fencepostsOf(deployment).unavailable;
+  const update: ConditionUpdate = isAvailable
     ? {
         type: 'Available',
         status: 'True',
@@ -75,17 +75,17 @@ export function countedStatus(
         reason: 'MinimumReplicasUnavailable',
         message: 'Deployment does not have minimum availability.',
       };
-  return withCondition(status, news, nowMs);
+  return withCondition(status, update, nowMs);
 }
 
 export function isComplete(deployment: V1Deployment, status: V1DeploymentStatus): boolean {
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, observedGeneration = 0 } = status;
-  const wanted = wantedReplicas(deployment);
+  const wanted = desiredReplicas(deployment);
   const isObserved = observedGeneration >= (deployment.metadata.generation ?? 0);
   return isObserved && updatedReplicas === wanted && replicas === wanted && availableReplicas === wanted;
 }
 
-/** Counts, availability, and how the rollout gets on. */
+/** Counts, availability, and the progress of the rollout. */
 export function rolloutStatus(
   deployment: V1Deployment,
   set: V1ReplicaSet | undefined,
@@ -114,23 +114,23 @@ function withProgress(
   const wasComplete = current?.reason === 'NewReplicaSetAvailable';
   if (wasComplete && (status.replicas ?? 0) === (status.updatedReplicas ?? 0)) return status;
   const subject = set === undefined ? `Deployment "${deployment.metadata.name}"` : `ReplicaSet "${set.metadata.name}"`;
-  const news = (value: 'True' | 'False', reason: string, what: string): News => {
+  const update = (value: 'True' | 'False', reason: string, what: string): ConditionUpdate => {
     return { type: 'Progressing', status: value, reason, message: `${subject} ${what}` };
   };
   if (isComplete(deployment, status)) {
-    return withCondition(status, news('True', 'NewReplicaSetAvailable', 'has successfully progressed.'), nowMs);
+    return withCondition(status, update('True', 'NewReplicaSetAvailable', 'has successfully progressed.'), nowMs);
   }
   if (isProgressing(deployment.status ?? {}, status)) {
-    // every bit of progress starts the deadline anew
+    // any progress resets the deadline
     const renewed = { ...status, conditions: withoutCondition(status, 'Progressing') };
     const since = current?.status === 'True' ? current.lastTransitionTime : undefined;
     return since === undefined
-      ? withCondition(renewed, news('True', 'ReplicaSetUpdated', 'is progressing.'), nowMs)
-      : withTransition(withCondition(renewed, news('True', 'ReplicaSetUpdated', 'is progressing.'), nowMs), since);
+      ? withCondition(renewed, update('True', 'ReplicaSetUpdated', 'is progressing.'), nowMs)
+      : withTransition(withCondition(renewed, update('True', 'ReplicaSetUpdated', 'is progressing.'), nowMs), since);
   }
   const left = deadlineInMs(deployment, nowMs);
   if (left === undefined || left > 0) return status;
-  return withCondition(status, news('False', 'ProgressDeadlineExceeded', 'has timed out progressing.'), nowMs);
+  return withCondition(status, update('False', 'ProgressDeadlineExceeded', 'has timed out progressing.'), nowMs);
 }
 
 function withTransition(status: V1DeploymentStatus, lastTransitionTime: string): V1DeploymentStatus {
@@ -150,11 +150,11 @@ function isProgressing(before: V1DeploymentStatus, now: V1DeploymentStatus): boo
   );
 }
 
-/** Time left for the next bit of progress; `undefined` where nothing is awaited. */
+/** The time left until the progress deadline; `undefined` if none applies. */
 export function deadlineInMs({ spec, status }: V1Deployment, nowMs: number): number | undefined {
   const progress = conditionOf(status, 'Progressing');
-  const seconds = spec?.progressDeadlineSeconds ?? endless;
-  if (progress === undefined || seconds === endless || spec?.paused === true) return undefined;
+  const seconds = spec?.progressDeadlineSeconds ?? noDeadline;
+  if (progress === undefined || seconds === noDeadline || spec?.paused === true) return undefined;
   if (progress.reason === 'NewReplicaSetAvailable' || progress.reason === 'ProgressDeadlineExceeded') return undefined;
   return Date.parse(progress.lastUpdateTime ?? '') + seconds * 1000 - nowMs;
 }

@@ -1,5 +1,6 @@
 /**
- * Deployments: from one ReplicaSet to the next. Each look takes one step; what it writes brings the next look.
+ * Deployments: rolls out from one ReplicaSet to the next. Each reconcile takes one step, and its writes trigger the
+ * next reconcile.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/deployment/
  */
@@ -9,7 +10,7 @@ import { StatusError } from '../../rest/reply/status-error.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { claim, controllerOf, controllerOrAdopters } from '../owners.ts';
-import { hasEnded } from '../pod-facts.ts';
+import { hasEnded } from '../pod-state.ts';
 import {
   conditionOf,
   countedStatus,
@@ -19,7 +20,7 @@ import {
   rolloutStatus,
   withCondition,
 } from './deployment-status.ts';
-import { isRollingUpdate, wantedReplicas } from './fenceposts.ts';
+import { isRollingUpdate, desiredReplicas } from './fenceposts.ts';
 import {
   desiredBefore,
   findNewSet,
@@ -30,7 +31,7 @@ import {
   withReplicaAnnotations,
   withRevision,
 } from './revisions.ts';
-import { growth, replicasOf, rescaled, type Scaling, shrinkage } from './rollout.ts';
+import { scaleUpTarget, replicasOf, rescaled, type Scaling, scaleDownOldSets } from './rollout.ts';
 
 /** The ReplicaSets of a Deployment: the one with its template, if there is one, and the others. */
 interface Sets {
@@ -50,8 +51,8 @@ export const deployments: Controller<'deployments.apps'> = {
       await writeStatus(deployment, countedStatus(deployment, sets.current, sets.old, cluster.nowMs()), cluster);
       return undefined;
     }
-    if (await notesPause(deployment, cluster)) return undefined;
-    if (current !== undefined && (await notesRevision(deployment, current, sets.old, cluster))) return undefined;
+    if (await syncPausedCondition(deployment, cluster)) return undefined;
+    if (current !== undefined && (await syncRevision(deployment, current, sets.old, cluster))) return undefined;
     await takeStep(deployment, sets, cluster);
     const leftMs = deadlineInMs(deployment, cluster.nowMs());
     return leftMs === undefined || leftMs < 0 ? undefined : leftMs + 1;
@@ -63,7 +64,7 @@ async function takeStep(deployment: V1Deployment, sets: Sets, cluster: Cluster):
   const isPaused = deployment.spec?.paused === true;
   if (isPaused || isRescaled(deployment, sets)) {
     await scaleAll(deployment, rescaled(deployment, current, old), cluster);
-    if (isPaused) await sweep(deployment, old, cluster);
+    if (isPaused) await cleanUpOldSets(deployment, old, cluster);
     await writeStatus(deployment, countedStatus(deployment, current, old, cluster.nowMs()), cluster);
     return;
   }
@@ -71,17 +72,17 @@ async function takeStep(deployment: V1Deployment, sets: Sets, cluster: Cluster):
   else await recreate(deployment, sets, cluster);
 }
 
-/** Puts new pods beside the old ones, then takes old ones away. */
+/** Scales up the new ReplicaSet, then scales down the old ones. */
 async function roll(deployment: V1Deployment, { current, old }: Sets, cluster: Cluster): Promise<void> {
   if (current === undefined) return await createSet(deployment, old, cluster);
-  const replicas = growth(deployment, replicasOf(current), old);
+  const replicas = scaleUpTarget(deployment, replicasOf(current), old);
   const scalings =
-    replicas === replicasOf(current) ? shrinkage(deployment, current, old) : [{ set: current, replicas }];
+    replicas === replicasOf(current) ? scaleDownOldSets(deployment, current, old) : [{ set: current, replicas }];
   await scaleAll(deployment, scalings, cluster);
   await finishStep(deployment, { current, old }, scalings.length === 0, cluster);
 }
 
-/** Ends all old pods before there are new ones. */
+/** Terminates all old pods before creating new ones. */
 async function recreate(deployment: V1Deployment, { current, old }: Sets, cluster: Cluster): Promise<void> {
   const running = old.filter((set) => replicasOf(set) > 0);
   await scaleAll(
@@ -91,7 +92,7 @@ async function recreate(deployment: V1Deployment, { current, old }: Sets, cluste
   );
   const isClear = running.length === 0 && !hasPods(deployment, old, cluster);
   if (isClear && current === undefined) return await createSet(deployment, old, cluster);
-  const wanted = wantedReplicas(deployment);
+  const wanted = desiredReplicas(deployment);
   const grows = isClear && current !== undefined && replicasOf(current) !== wanted;
   if (grows) await scaleAll(deployment, [{ set: current, replicas: wanted }], cluster);
   await finishStep(deployment, { current, old }, isClear && !grows, cluster);
@@ -110,7 +111,7 @@ async function finishStep(
   isSettled: boolean,
   cluster: Cluster,
 ): Promise<void> {
-  if (isSettled && isComplete(deployment, deployment.status ?? {})) await sweep(deployment, old, cluster);
+  if (isSettled && isComplete(deployment, deployment.status ?? {})) await cleanUpOldSets(deployment, old, cluster);
   await writeStatus(deployment, rolloutStatus(deployment, current, old, cluster.nowMs()), cluster);
 }
 
@@ -118,28 +119,28 @@ async function finishStep(
 function isRescaled(deployment: V1Deployment, { current, old }: Sets): boolean {
   return [...(current === undefined ? [] : [current]), ...old]
     .filter((set) => replicasOf(set) > 0)
-    .some((set) => (desiredBefore(set) ?? wantedReplicas(deployment)) !== wantedReplicas(deployment));
+    .some((set) => (desiredBefore(set) ?? desiredReplicas(deployment)) !== desiredReplicas(deployment));
 }
 
-/** Says once that a Deployment was paused or resumed. Returns whether there was something to say. */
-async function notesPause(deployment: V1Deployment, cluster: Cluster): Promise<boolean> {
+/** Sets the Progressing condition once when a Deployment is paused or resumed. Returns whether it wrote. */
+async function syncPausedCondition(deployment: V1Deployment, cluster: Cluster): Promise<boolean> {
   const reason = conditionOf(deployment.status, 'Progressing')?.reason;
   const isPaused = deployment.spec?.paused === true;
   if (!hasDeadline(deployment) || reason === 'ProgressDeadlineExceeded') return false;
   if (isPaused === (reason === 'DeploymentPaused')) return false;
-  const news = isPaused
+  const update = isPaused
     ? { reason: 'DeploymentPaused', message: 'Deployment is paused' }
     : { reason: 'DeploymentResumed', message: 'Deployment is resumed' };
   const status = withCondition(
     deployment.status ?? {},
-    { type: 'Progressing', status: 'Unknown', ...news },
+    { type: 'Progressing', status: 'Unknown', ...update },
     cluster.nowMs(),
   );
   return await writeStatus(deployment, status, cluster);
 }
 
-/** Makes the current set the newest revision, and tells the Deployment. Returns whether there was something to say. */
-async function notesRevision(
+/** Makes the current set the newest revision, and records it on the Deployment. Returns whether it wrote. */
+async function syncRevision(
   deployment: V1Deployment,
   current: V1ReplicaSet,
   old: readonly V1ReplicaSet[],
@@ -156,8 +157,8 @@ async function notesRevision(
   }
   const isNew = hasDeadline(deployment) && conditionOf(deployment.status, 'Progressing') === undefined;
   const message = `Found new replica set "${current.metadata.name}"`;
-  const news = { type: 'Progressing', status: 'True', reason: 'FoundNewReplicaSet', message } as const;
-  const status = isNew ? withCondition(deployment.status ?? {}, news, cluster.nowMs()) : (deployment.status ?? {});
+  const update = { type: 'Progressing', status: 'True', reason: 'FoundNewReplicaSet', message } as const;
+  const status = isNew ? withCondition(deployment.status ?? {}, update, cluster.nowMs()) : (deployment.status ?? {});
   return await writeStatus(deployment, status, cluster, revisionOf(current));
 }
 
@@ -165,7 +166,7 @@ async function createSet(deployment: V1Deployment, old: readonly V1ReplicaSet[],
   const { status = {} } = deployment;
   const revision = Math.max(0, ...old.map(revisionOf)) + 1;
   const planned = newSet(deployment, revision, status.collisionCount ?? 0);
-  const replicas = growth(deployment, 0, old);
+  const replicas = scaleUpTarget(deployment, 0, old);
   const set = { ...planned, spec: { ...planned.spec, selector: planned.spec?.selector ?? {}, replicas } };
   const name = set.metadata.name ?? '';
   const nowMs = cluster.nowMs();
@@ -179,15 +180,15 @@ async function createSet(deployment: V1Deployment, old: readonly V1ReplicaSet[],
       return;
     }
     const message = `Failed to create new replica set "${name}": ${error.message}`;
-    const news = { type: 'Progressing', status: 'False', reason: 'ReplicaSetCreateError', message } as const;
-    await writeStatus(deployment, withCondition(status, news, nowMs), cluster);
+    const update = { type: 'Progressing', status: 'False', reason: 'ReplicaSetCreateError', message } as const;
+    await writeStatus(deployment, withCondition(status, update, nowMs), cluster);
     await cluster.event(deployment, { type: 'Warning', reason: 'FailedCreate', message });
     throw error;
   }
   if (replicas > 0) await cluster.event(deployment, scalingEvent(name, 0, replicas));
   const message = `Created new replica set "${name}"`;
-  const news = { type: 'Progressing', status: 'True', reason: 'NewReplicaSetCreated', message } as const;
-  const next = hasDeadline(deployment) ? withCondition(status, news, nowMs) : status;
+  const update = { type: 'Progressing', status: 'True', reason: 'NewReplicaSetCreated', message } as const;
+  const next = hasDeadline(deployment) ? withCondition(status, update, nowMs) : status;
   await writeStatus(deployment, next, cluster, revision);
 }
 
@@ -207,12 +208,12 @@ function scalingEvent(name: string, from: number, to: number): { reason: string;
   return { reason: 'ScalingReplicaSet', message: `Scaled ${direction} replica set ${name} from ${from} to ${to}` };
 }
 
-/** Deletes the sets of revisions that are too old to go back to. */
-async function sweep({ spec }: V1Deployment, old: readonly V1ReplicaSet[], cluster: Cluster): Promise<void> {
+/** Deletes the ReplicaSets beyond `revisionHistoryLimit`. */
+async function cleanUpOldSets({ spec }: V1Deployment, old: readonly V1ReplicaSet[], cluster: Cluster): Promise<void> {
   for (const set of outdatedSets(old, spec?.revisionHistoryLimit ?? 10)) await cluster.delete('replicasets.apps', set);
 }
 
-/** Writes status and revision if they say something new. Returns whether they did. */
+/** Writes status and revision if they changed. Returns whether they did. */
 async function writeStatus(
   deployment: V1Deployment,
   status: V1DeploymentStatus,
@@ -222,7 +223,7 @@ async function writeStatus(
   const { metadata } = deployment;
   if (sameJson(status, deployment.status ?? {}) && revision === revisionOf(deployment)) return false;
   const annotations = { ...metadata.annotations, [revisionAnnotation]: String(revision) };
-  const revised = revision > 0 ? { ...metadata, annotations } : metadata; // an empty map would have an owner, too
+  const revised = revision > 0 ? { ...metadata, annotations } : metadata; // an empty map would be tracked in managedFields too
   await cluster.updateStatus('deployments.apps', { ...deployment, metadata: revised, status });
   return true;
 }

@@ -1,4 +1,4 @@
-/** How many pods a rolling update may have too many or too few. */
+/** The resolved `maxSurge` and `maxUnavailable` of a rolling update. */
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 
 export interface Fenceposts {
@@ -10,21 +10,21 @@ export function isRollingUpdate({ spec }: V1Deployment): boolean {
   return spec?.strategy?.type !== 'Recreate';
 }
 
-export function wantedReplicas({ spec }: V1Deployment): number {
+export function desiredReplicas({ spec }: V1Deployment): number {
   return spec?.replicas ?? 1;
 }
 
-/** Both are 0 where pods are replaced all at once. Never both 0 otherwise: the update would stand still. */
+/** Both are 0 for the Recreate strategy. Never both 0 otherwise, or the rollout could not progress. */
 export function fencepostsOf(deployment: V1Deployment): Fenceposts {
   if (!isRollingUpdate(deployment)) return { surge: 0, unavailable: 0 };
   const { maxSurge, maxUnavailable } = deployment.spec?.strategy?.rollingUpdate ?? {};
-  const replicas = wantedReplicas(deployment);
+  const replicas = desiredReplicas(deployment);
   const surge = Math.ceil(amountOf(maxSurge ?? '25%', replicas));
   const unavailable = Math.floor(amountOf(maxUnavailable ?? '25%', replicas));
   return { surge, unavailable: Math.min(surge + unavailable === 0 ? 1 : unavailable, replicas) };
 }
 
-/** A number, or a share of the total such as `25%`; not rounded. */
+/** A number, or a percentage of the total such as `25%`; not rounded. */
 export function amountOf(value: number | string, total: number): number {
   return typeof value === 'number' ? value : (Number.parseInt(value, 10) * total) / 100;
 }

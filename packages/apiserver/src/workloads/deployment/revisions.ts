@@ -1,10 +1,10 @@
-/** Which ReplicaSet is of which revision of its Deployment, as `kubectl rollout history` and `undo` read it. */
+/** The revision annotations of ReplicaSets, which `kubectl rollout history` and `undo` read. */
 import type { V1Deployment, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
 import { ownerReference } from '../owners.ts';
 import { templateHash } from '../pod-template.ts';
-import { fencepostsOf, wantedReplicas } from './fenceposts.ts';
+import { fencepostsOf, desiredReplicas } from './fenceposts.ts';
 
 const hashLabel = 'pod-template-hash';
 const prefix = 'deployment.kubernetes.io';
@@ -13,7 +13,7 @@ const historyAnnotation = `${prefix}/revision-history`;
 const desiredAnnotation = `${prefix}/desired-replicas`;
 const maxAnnotation = `${prefix}/max-replicas`;
 
-/** Annotations of a Deployment that its ReplicaSets don't take over. */
+/** Annotations of a Deployment that its ReplicaSets don't inherit. */
 const ownAnnotations = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
   'deprecated.deployment.rollback.to',
@@ -66,7 +66,10 @@ export function newSet(deployment: V1Deployment, revision: number, collisions: n
   return withReplicaAnnotations(withRevision(set, deployment, revision), deployment);
 }
 
-/** The set with the annotations of its Deployment, as the newest revision. One that was an older revision keeps its number. */
+/**
+ * The set with the annotations of its Deployment, as the newest revision. An older revision number moves to the
+ * revision history annotation.
+ */
 export function withRevision(set: V1ReplicaSet, { metadata }: V1Deployment, revision: number): V1ReplicaSet {
   const inherited = Object.entries(metadata.annotations ?? {}).filter(([name]) => !ownAnnotations.has(name));
   const annotations = { ...set.metadata.annotations, ...Object.fromEntries(inherited) };
@@ -79,9 +82,9 @@ export function withRevision(set: V1ReplicaSet, { metadata }: V1Deployment, revi
   return { ...set, metadata: { ...set.metadata, annotations } };
 }
 
-/** Tells the set how many pods its Deployment wanted when it was last scaled, by which a change of that number is noticed. */
+/** Records the Deployment's desired replicas on the set, so that a scaling event can be detected. */
 export function withReplicaAnnotations(set: V1ReplicaSet, deployment: V1Deployment): V1ReplicaSet {
-  const wanted = wantedReplicas(deployment);
+  const wanted = desiredReplicas(deployment);
   const annotations = {
     ...set.metadata.annotations,
     [desiredAnnotation]: String(wanted),
@@ -90,13 +93,13 @@ export function withReplicaAnnotations(set: V1ReplicaSet, deployment: V1Deployme
   return { ...set, metadata: { ...set.metadata, annotations } };
 }
 
-/** How many pods the Deployment wanted when the set was last scaled; `undefined` when that isn't known. */
+/** The desired replicas of the Deployment when the set was last scaled; `undefined` if unknown. */
 export function desiredBefore({ metadata }: V1ReplicaSet): number | undefined {
   const text = metadata.annotations?.[desiredAnnotation];
   return text === undefined ? undefined : Number(text);
 }
 
-/** How many pods there could be in all when the set was last scaled. */
+/** The maximum total of pods, surge included, when the set was last scaled. */
 export function maxBefore({ metadata }: V1ReplicaSet): number {
   return Number(metadata.annotations?.[maxAnnotation] ?? 0);
 }

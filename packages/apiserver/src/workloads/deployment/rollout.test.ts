@@ -1,6 +1,6 @@
 import type { V1Deployment, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
 import { describe, expect, it } from 'vitest';
-import { growth, rescaled, shrinkage } from './rollout.ts';
+import { scaleUpTarget, rescaled, scaleDownOldSets } from './rollout.ts';
 
 const selector = {};
 
@@ -9,7 +9,7 @@ function deployment(replicas: number, maxSurge: number | string, maxUnavailable:
   return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec };
 }
 
-/** `max`: how many pods there could be in all when it was last scaled. */
+/** `max`: the maximum total of pods when it was last scaled. */
 function set(name: string, replicas: number, availableReplicas: number = replicas, max = 0): V1ReplicaSet {
   const annotations = { 'deployment.kubernetes.io/max-replicas': String(max) };
   const metadata = { name, creationTimestamp: '2024-01-01T00:00:00Z', annotations };
@@ -26,9 +26,9 @@ describe('a rolling update', () => {
     { surge: '25%', unavailable: '25%', old: 10, now: 0, grows: 3, why: 'shares of the surge are rounded up' },
     { surge: 0, unavailable: 1, old: 3, now: 0, grows: 0, why: 'an old pod has to go first' },
     { surge: '100%', unavailable: 0, old: 4, now: 2, grows: 4, why: 'never more new pods than wanted' },
-  ])('grows from $now to $grows beside $old: $why', ({ surge, unavailable, old, now, grows }) => {
+  ])('scales from $now to $grows next to $old old pods: $why', ({ surge, unavailable, old, now, grows }) => {
     const wanted = Math.max(old, 3);
-    expect(growth(deployment(wanted, surge, unavailable), now, [set('a', old)])).toBe(grows);
+    expect(scaleUpTarget(deployment(wanted, surge, unavailable), now, [set('a', old)])).toBe(grows);
   });
 
   it.each([
@@ -37,16 +37,16 @@ describe('a rolling update', () => {
     { current: set('b', 1, 0), old: set('a', 3, 1), left: {}, why: 'too few are available' },
     { current: set('b', 1), old: set('a', 3, 2), left: { a: 2 }, why: 'one that is broken anyway' },
   ])('leaves $left of the old pods: $why', ({ current, old, left }) => {
-    expect(counts(shrinkage(deployment(3, 1, 0), current, [old]))).toEqual(left);
+    expect(counts(scaleDownOldSets(deployment(3, 1, 0), current, [old]))).toEqual(left);
   });
 });
 
-describe('a new number of replicas', () => {
-  it('goes to the only set that has pods', () => {
+describe('a scaling event', () => {
+  it('applies to the only set that has pods', () => {
     expect(counts(rescaled(deployment(5, 1, 0), set('b', 0), [set('a', 3)]))).toEqual({ a: 5 });
   });
 
-  it('is shared out in the middle of a rollout, by size', () => {
+  it('is distributed proportionally during a rollout', () => {
     const sets = [set('a', 8, 8, 13)];
     expect(counts(rescaled(deployment(15, 3, 2), set('b', 5, 0, 13), sets))).toEqual({ a: 11, b: 7 });
   });

@@ -1,6 +1,6 @@
 /** The next step of a rollout: how many pods each ReplicaSet of a Deployment should have now. Nothing is written here. */
 import type { V1Deployment, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
-import { fencepostsOf, isRollingUpdate, wantedReplicas } from './fenceposts.ts';
+import { fencepostsOf, isRollingUpdate, desiredReplicas } from './fenceposts.ts';
 import { maxBefore, oldestFirst } from './revisions.ts';
 
 /** A set and the number of pods that it should have. */
@@ -17,27 +17,27 @@ export function sum<Item>(items: readonly Item[], count: (item: Item) => number 
   return items.reduce((total, item) => total + (count(item) ?? 0), 0);
 }
 
-/** How many pods the new set may have now. `others` are the sets that exist beside it. */
-export function growth(deployment: V1Deployment, replicas: number, others: readonly V1ReplicaSet[]): number {
-  const wanted = wantedReplicas(deployment);
+/** How many pods the new set may have now. `others` are the sets of the same Deployment. */
+export function scaleUpTarget(deployment: V1Deployment, replicas: number, others: readonly V1ReplicaSet[]): number {
+  const wanted = desiredReplicas(deployment);
   if (!isRollingUpdate(deployment) || replicas > wanted) return wanted;
   const room = wanted + fencepostsOf(deployment).surge - replicas - sum(others, replicasOf);
   return replicas + Math.max(Math.min(room, wanted - replicas), 0);
 }
 
-/** Takes pods from old sets, as far as enough others are available: first those that aren't available anyway. */
-export function shrinkage(deployment: V1Deployment, set: V1ReplicaSet, old: readonly V1ReplicaSet[]): Scaling[] {
-  const least = wantedReplicas(deployment) - fencepostsOf(deployment).unavailable;
+/** Scales down old sets as far as enough pods stay available, starting with unavailable pods. */
+export function scaleDownOldSets(deployment: V1Deployment, set: V1ReplicaSet, old: readonly V1ReplicaSet[]): Scaling[] {
+  const least = desiredReplicas(deployment) - fencepostsOf(deployment).unavailable;
   const available = ({ status }: V1ReplicaSet): number => status?.availableReplicas ?? 0;
   const stillStarting = replicasOf(set) - available(set);
-  let broken = Math.max(sum([...old, set], replicasOf) - least - stillStarting, 0);
-  if (broken === 0) return [];
+  let unhealthy = Math.max(sum([...old, set], replicasOf) - least - stillStarting, 0);
+  if (unhealthy === 0) return [];
   let healthy = sum([...old, set], available) - least;
   const scalings: Scaling[] = [];
   for (const one of old.toSorted(oldestFirst)) {
     const before = replicasOf(one);
-    const unavailable = Math.max(Math.min(broken, before - available(one)), 0);
-    broken -= unavailable;
+    const unavailable = Math.max(Math.min(unhealthy, before - available(one)), 0);
+    unhealthy -= unavailable;
     const spare = Math.max(Math.min(healthy, before - unavailable), 0);
     healthy -= spare;
     if (unavailable + spare > 0) scalings.push({ set: one, replicas: before - unavailable - spare });
@@ -45,15 +45,13 @@ export function shrinkage(deployment: V1Deployment, set: V1ReplicaSet, old: read
   return scalings;
 }
 
-/**
- * What follows from a new number of replicas in the middle of a rollout, or while it is paused: every set keeps its share.
- */
+/** Proportional scaling: distributes a new replica count during a rollout, or while it is paused. */
 export function rescaled(
   deployment: V1Deployment,
   set: V1ReplicaSet | undefined,
   old: readonly V1ReplicaSet[],
 ): Scaling[] {
-  const wanted = wantedReplicas(deployment);
+  const wanted = desiredReplicas(deployment);
   const all = set === undefined ? old : [...old, set];
   const active = all.filter((one) => replicasOf(one) > 0);
   if (active.length <= 1) {
@@ -66,10 +64,10 @@ export function rescaled(
 }
 
 function proportional(deployment: V1Deployment, active: readonly V1ReplicaSet[]): Scaling[] {
-  const wanted = wantedReplicas(deployment);
+  const wanted = desiredReplicas(deployment);
   const allowed = wanted === 0 ? 0 : wanted + fencepostsOf(deployment).surge;
   const change = allowed - sum(active, replicasOf);
-  const direction = change < 0 ? 1 : -1; // the youngest grow first, the oldest shrink first
+  const direction = change < 0 ? 1 : -1; // the newest scale up first, the oldest scale down first
   const bySize = active.toSorted((a, b) => replicasOf(b) - replicasOf(a) || direction * oldestFirst(a, b));
   let left = change;
   const scalings = bySize.map((set) => {
@@ -80,7 +78,7 @@ function proportional(deployment: V1Deployment, active: readonly V1ReplicaSet[])
   });
   return scalings.map(({ set, replicas }, index) => ({
     set,
-    replicas: index === 0 ? Math.max(replicas + left, 0) : replicas, // the largest takes what rounding left
+    replicas: index === 0 ? Math.max(replicas + left, 0) : replicas, // the largest gets the rounding remainder
   }));
 }
 

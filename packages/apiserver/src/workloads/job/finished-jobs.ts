@@ -1,4 +1,4 @@
-/** Deletes Jobs that have ended, once their `ttlSecondsAfterFinished` is over. */
+/** Deletes finished Jobs once their `ttlSecondsAfterFinished` has expired. */
 import type { Controller } from '../controller.ts';
 import { jobCondition } from './job-progress.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Indexed Jobs: each pod has a part of the work, its index. Which parts are done, which have failed for good, and what a pod
- * takes over from the one before it. Pure.
+ * Indexed Jobs: each pod has a completion index. Which indexes have completed or failed, and which failure counts a
+ * replacement pod inherits. Pure.
  */
 import type { V1Job } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
@@ -12,19 +12,19 @@ import {
   rangesOf,
   readIndexes,
 } from '../../schema/builtin/workload/index-ranges.ts';
-import { isActive, isTerminating } from '../pod-facts.ts';
-import { ruleOnFailure } from './pod-failure-policy.ts';
+import { isActive, isTerminating } from '../pod-state.ts';
+import { matchFailurePolicy } from './pod-failure-policy.ts';
 
 /** Names both an annotation and a label. */
 export const indexName = 'batch.kubernetes.io/job-completion-index';
 const failuresName = 'batch.kubernetes.io/job-index-failure-count';
 const ignoredFailuresName = 'batch.kubernetes.io/job-index-ignored-failure-count';
 
-/** Pods whose end has not been counted yet. */
-export interface Ended {
+/** Terminated pods that have not been counted yet. */
+export interface TerminatedPods {
   readonly succeeded: readonly V1Pod[];
   readonly failed: readonly V1Pod[];
-  /** They don't count: a rule says so, or they have no part in the job. */
+  /** They don't count: a pod failure policy rule ignores them, or they have no valid index. */
   readonly ignored: readonly V1Pod[];
 }
 
@@ -32,12 +32,12 @@ export function isIndexed({ spec }: V1Job): boolean {
   return spec?.completionMode === 'Indexed';
 }
 
-/** Each index has a limit and pauses of its own, so that one that fails doesn't end the others. */
+/** Each index has its own backoff limit and delay, so that one that fails doesn't stop the others. */
 export function limitsPerIndex({ spec }: V1Job): boolean {
   return spec?.backoffLimitPerIndex !== undefined;
 }
 
-/** -1 for a pod without a part in the job as it is now. */
+/** -1 for a pod without a valid index for the Job's current completions. */
 export function indexOf({ spec }: V1Job, { metadata }: V1Pod): number {
   const index = Number(metadata.annotations?.[indexName] ?? -1);
   return Number.isInteger(index) && index >= 0 && index < (spec?.completions ?? 0) ? index : -1;
@@ -47,21 +47,21 @@ function indexesOf(job: V1Job, pods: readonly V1Pod[]): number[] {
   return pods.map((pod) => indexOf(job, pod)).filter((index) => index !== -1);
 }
 
-// --- what has come of them ------------------------------------------------------------------------------------------
+// --- completed and failed indexes ------------------------------------------------------------------------------------
 
-export function completedIndexes(job: V1Job, { succeeded }: Pick<Ended, 'succeeded'>): IndexRanges {
+export function completedIndexes(job: V1Job, { succeeded }: Pick<TerminatedPods, 'succeeded'>): IndexRanges {
   return withPods(job, job.status?.completedIndexes, succeeded);
 }
 
-export function failedIndexes(job: V1Job, { failed }: Ended): IndexRanges {
+export function failedIndexes(job: V1Job, { failed }: TerminatedPods): IndexRanges {
   const { backoffLimitPerIndex: limit = Infinity } = job.spec ?? {};
   const isLast = (pod: V1Pod): boolean =>
-    countIn(pod, failuresName) >= limit || ruleOnFailure(job, pod).action === 'FailIndex';
+    countIn(pod, failuresName) >= limit || matchFailurePolicy(job, pod).action === 'FailIndex';
   return withPods(job, job.status?.failedIndexes, failed.filter(isLast));
 }
 
 /** Those that need no more pods. */
-function settledIndexes(job: V1Job, ended: Ended): IndexRanges {
+function settledIndexes(job: V1Job, ended: TerminatedPods): IndexRanges {
   return joinIndexes(completedIndexes(job, ended), failedIndexes(job, ended));
 }
 
@@ -70,20 +70,20 @@ function withPods(job: V1Job, known: string | undefined, pods: readonly V1Pod[])
 }
 
 /** The lowest indexes that need a pod and have none. */
-export function openIndexes(job: V1Job, pods: readonly V1Pod[], ended: Ended, count: number): number[] {
+export function openIndexes(job: V1Job, pods: readonly V1Pod[], ended: TerminatedPods, count: number): number[] {
   const { completions = 0, podReplacementPolicy } = job.spec ?? {};
   const isBusy = (pod: V1Pod): boolean => isActive(pod) || (podReplacementPolicy === 'Failed' && isTerminating(pod));
   const busy = rangesOf(indexesOf(job, pods.filter(isBusy)));
   return missingIndexes(joinIndexes(settledIndexes(job, ended), busy), completions, count);
 }
 
-// --- from one pod to the next -----------------------------------------------------------------------------------------
+// --- replacement pods -------------------------------------------------------------------------------------------------
 
 /**
- * By index: the last pod that failed and has no successor yet, where each index counts for itself. It has to stay until then,
- * as only pods know how often their index has failed.
+ * By index: the last failed pod that has no replacement yet, with `backoffLimitPerIndex`. It must be kept until then,
+ * as only pods record how often their index has failed.
  */
-export function predecessors(job: V1Job, pods: readonly V1Pod[], ended: Ended): ReadonlyMap<number, V1Pod> {
+export function predecessors(job: V1Job, pods: readonly V1Pod[], ended: TerminatedPods): ReadonlyMap<number, V1Pod> {
   const last = new Map<number, V1Pod>();
   if (!limitsPerIndex(job)) return last;
   const busy = new Set(indexesOf(job, pods.filter(isActive)));
@@ -102,12 +102,12 @@ export function failuresUpTo(pod: V1Pod): number {
   return countIn(pod, failuresName) + countIn(pod, ignoredFailuresName) + 1;
 }
 
-/** What a new pod says of its part. */
+/** The index annotations of a new pod. */
 export function indexAnnotations(job: V1Job, index: number, predecessor: V1Pod | undefined): Record<string, string> {
   const own = { [indexName]: String(index) };
   if (!limitsPerIndex(job)) return own;
   if (predecessor === undefined) return { ...own, [failuresName]: '0' };
-  const isIgnored = ruleOnFailure(job, predecessor).action === 'Ignore';
+  const isIgnored = matchFailurePolicy(job, predecessor).action === 'Ignore';
   const failures = countIn(predecessor, failuresName) + (isIgnored ? 0 : 1);
   const ignored = countIn(predecessor, ignoredFailuresName) + (isIgnored ? 1 : 0);
   return { ...own, [failuresName]: String(failures), ...(ignored > 0 && { [ignoredFailuresName]: String(ignored) }) };

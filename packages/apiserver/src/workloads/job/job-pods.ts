@@ -1,10 +1,10 @@
-/** Which pods a Job starts next, and which it can do without. Pure. */
+/** Which pods a Job creates next, and which it deletes. Pure. */
 import type { V1Job } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Container, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { podFromTemplate } from '../pod-template.ts';
 import { byDeletionOrder } from '../scale-down-order.ts';
 import {
-  type Ended,
+  type TerminatedPods,
   indexAnnotations,
   indexName,
   indexOf,
@@ -22,9 +22,15 @@ export interface NextPods {
 }
 
 /** @param count How many are missing. */
-export function nextPods(job: V1Job, pods: readonly V1Pod[], ended: Ended, count: number, nowMs: number): NextPods {
-  const pauseMs = limitsPerIndex(job) ? 0 : backOffMs(pods, nowMs);
-  if (pauseMs > 0) return { starts: [], waitMs: pauseMs };
+export function nextPods(
+  job: V1Job,
+  pods: readonly V1Pod[],
+  ended: TerminatedPods,
+  count: number,
+  nowMs: number,
+): NextPods {
+  const delayMs = limitsPerIndex(job) ? 0 : backOffMs(pods, nowMs);
+  if (delayMs > 0) return { starts: [], waitMs: delayMs };
   if (!isIndexed(job)) return { starts: Array<V1Pod>(count).fill(trackedPod(job)) };
   const before = predecessors(job, pods, ended);
   const open = openIndexes(job, pods, ended, count).map((index) => {
@@ -37,10 +43,10 @@ export function nextPods(job: V1Job, pods: readonly V1Pod[], ended: Ended, count
   return { starts, ...(waits.length > 0 && { waitMs: Math.min(...waits) }) };
 }
 
-/** Active pods to end: those that do what others do, or what the job no longer asks for, and `count` in all. */
+/** Active pods to delete: those with a duplicate or invalid index, and `count` in all. */
 export function surplusPods(job: V1Job, active: readonly V1Pod[], count: number, nowMs: number): V1Pod[] {
   const ordered = active.toSorted(byDeletionOrder(active, nowMs));
-  const keepers = new Map(ordered.map((pod) => [indexOf(job, pod), pod])); // the last one of each index is the furthest
+  const keepers = new Map(ordered.map((pod) => [indexOf(job, pod), pod])); // the last one of each index has progressed furthest
   const isUseless = (pod: V1Pod): boolean =>
     isIndexed(job) && (indexOf(job, pod) === -1 || keepers.get(indexOf(job, pod)) !== pod);
   const useless = ordered.filter(isUseless);
@@ -54,7 +60,7 @@ function trackedPod(job: V1Job): V1Pod {
   return { ...pod, metadata: { ...pod.metadata, finalizers: [...finalizers] } };
 }
 
-/** What is longer loses its end, which here is the index. */
+/** A longer prefix is truncated, which would drop the index. */
 const longestGenerateName = 58;
 
 function indexedPod(job: V1Job, index: number, predecessor: V1Pod | undefined): V1Pod {
@@ -78,7 +84,7 @@ function indexedPod(job: V1Job, index: number, predecessor: V1Pod | undefined): 
   };
 }
 
-/** The container with its index in the environment, unless its author has seen to that. */
+/** The container with its index in the environment, unless the template already sets the variable. */
 function withIndex(container: V1Container): V1Container {
   const name = 'JOB_COMPLETION_INDEX';
   const { env = [] } = container;

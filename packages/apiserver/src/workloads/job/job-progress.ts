@@ -1,16 +1,23 @@
-/** How far a Job has come: which of its pods count, whether it has ended, and how many pods it lacks. Pure. */
+/** The progress of a Job: which of its pods count, whether it has finished, and how many pods are missing. Pure. */
 import type { V1Job, V1JobCondition, V1JobStatus } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { countIndexes, readIndexes, sharedIndexes } from '../../schema/builtin/workload/index-ranges.ts';
-import { isActive, isTerminating } from '../pod-facts.ts';
-import { completedIndexes, type Ended, failedIndexes, failuresUpTo, indexOf, isIndexed } from './job-indexes.ts';
-import { ruleOnFailure } from './pod-failure-policy.ts';
+import { isActive, isTerminating } from '../pod-state.ts';
+import {
+  completedIndexes,
+  type TerminatedPods,
+  failedIndexes,
+  failuresUpTo,
+  indexOf,
+  isIndexed,
+} from './job-indexes.ts';
+import { matchFailurePolicy } from './pod-failure-policy.ts';
 
-/** Keeps a pod until its end has been counted. */
+/** Keeps a pod until its termination has been counted. */
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking';
 
-/** Why a Job ends, before and after its last pod has gone. */
-export interface Verdict {
+/** Why a Job finishes, before and after its last pod has terminated. */
+export interface JobOutcome {
   readonly isSuccess: boolean;
   readonly reason: string;
   readonly message: string;
@@ -24,27 +31,27 @@ export function isTracked({ metadata }: V1Pod): boolean {
   return metadata.finalizers?.includes(trackingFinalizer) === true;
 }
 
-/** @param isLost The Job has failed, and with it all pods that haven't ended. */
-export function endedPods(job: V1Job, pods: readonly V1Pod[], isLost: boolean): Ended {
+/** @param hasFailed The Job has failed, so all pods that haven't terminated count as failed. */
+export function terminatedPods(job: V1Job, pods: readonly V1Pod[], hasFailed: boolean): TerminatedPods {
   const ended = { succeeded: [] as V1Pod[], failed: [] as V1Pod[], ignored: [] as V1Pod[] };
   for (const pod of pods.filter(isTracked)) {
     const phase = pod.status?.phase;
-    const isGoing = pod.metadata.deletionTimestamp !== undefined && job.spec?.podReplacementPolicy !== 'Failed';
-    if (phase !== 'Succeeded' && phase !== 'Failed' && !isGoing && !isLost) continue;
+    const isDeleted = pod.metadata.deletionTimestamp !== undefined && job.spec?.podReplacementPolicy !== 'Failed';
+    if (phase !== 'Succeeded' && phase !== 'Failed' && !isDeleted && !hasFailed) continue;
     const counts = !isIndexed(job) || indexOf(job, pod) !== -1;
     if (!counts) ended.ignored.push(pod);
     else if (phase === 'Succeeded') ended.succeeded.push(pod);
-    else ended[ruleOnFailure(job, pod).action === 'Ignore' ? 'ignored' : 'failed'].push(pod);
+    else ended[matchFailurePolicy(job, pod).action === 'Ignore' ? 'ignored' : 'failed'].push(pod);
   }
   return ended;
 }
 
-export function succeededCount(job: V1Job, ended: Ended): number {
+export function succeededCount(job: V1Job, ended: TerminatedPods): number {
   if (isIndexed(job)) return countIndexes(completedIndexes(job, ended));
   return (job.status?.succeeded ?? 0) + ended.succeeded.length;
 }
 
-const failure = (reason: string, message: string): Verdict => ({ isSuccess: false, reason, message });
+const failure = (reason: string, message: string): JobOutcome => ({ isSuccess: false, reason, message });
 
 const byBackoff = failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit');
 const byDeadline = failure('DeadlineExceeded', 'Job was active longer than specified deadline');
@@ -53,37 +60,42 @@ const byTooManyIndexes = failure(
   'MaxFailedIndexesExceeded',
   'Job has exceeded the specified maximal number of failed indexes',
 );
-const byCompletions: Verdict = {
+const byCompletions: JobOutcome = {
   isSuccess: true,
   reason: 'CompletionsReached',
   message: 'Reached expected number of succeeded pods',
 };
 
-/** Whether the Job ends now, and why. What has been said once stays. */
-export function judge(job: V1Job, pods: readonly V1Pod[], ended: Ended, nowMs: number): Verdict | undefined {
+/** Whether the Job finishes now, and why. An outcome that is already in the status is final. */
+export function outcomeOf(
+  job: V1Job,
+  pods: readonly V1Pod[],
+  ended: TerminatedPods,
+  nowMs: number,
+): JobOutcome | undefined {
   const known = jobCondition(job, 'FailureTarget') ?? jobCondition(job, 'SuccessCriteriaMet');
   if (known !== undefined) {
     const { type, reason = '', message = '' } = known;
     return { isSuccess: type === 'SuccessCriteriaMet', reason, message };
   }
   const { backoffLimit = 6, completions, suspend } = job.spec ?? {};
-  const fatal = ended.failed.map((pod) => ruleOnFailure(job, pod)).find(({ action }) => action === 'FailJob');
+  const fatal = ended.failed.map((pod) => matchFailurePolicy(job, pod)).find(({ action }) => action === 'FailJob');
   if (fatal !== undefined) return failure('PodFailurePolicy', fatal.message);
   const failures = (job.status?.failed ?? 0) + ended.failed.length;
   if (failures > backoffLimit || exhaustsRestarts(job, pods, backoffLimit)) return byBackoff;
   if (suspend !== true && (deadlineInMs(job, nowMs) ?? 1) <= 0) return byDeadline;
   const succeeded = succeededCount(job, ended);
-  const lost = countIndexes(failedIndexes(job, ended));
-  if (lost > (job.spec?.maxFailedIndexes ?? Infinity)) return byTooManyIndexes;
-  if (lost > 0 && lost + succeeded >= (completions ?? 0)) return byFailedIndexes;
+  const failedIndexCount = countIndexes(failedIndexes(job, ended));
+  if (failedIndexCount > (job.spec?.maxFailedIndexes ?? Infinity)) return byTooManyIndexes;
+  if (failedIndexCount > 0 && failedIndexCount + succeeded >= (completions ?? 0)) return byFailedIndexes;
   const rule = successRule(job, ended);
   if (rule !== -1) return { isSuccess: true, reason: 'SuccessPolicy', message: `Matched rules at index ${rule}` };
   const isDone = completions === undefined ? succeeded > 0 && !pods.some(isActive) : succeeded >= completions;
   return isDone ? byCompletions : undefined;
 }
 
-/** The index of the first rule by which enough has succeeded, or -1. */
-function successRule(job: V1Job, ended: Ended): number {
+/** The index of the first success policy rule that is met, or -1. */
+function successRule(job: V1Job, ended: TerminatedPods): number {
   const { successPolicy, completions = 0 } = job.spec ?? {};
   if (successPolicy === undefined) return -1;
   const done = completedIndexes(job, ended);
@@ -111,14 +123,14 @@ export function deadlineInMs({ spec, status }: V1Job, nowMs: number): number | u
 }
 
 /** How many pods are missing; negative when there are too many. */
-export function missingPods(job: V1Job, pods: readonly V1Pod[], ended: Ended): number {
+export function missingPods(job: V1Job, pods: readonly V1Pod[], ended: TerminatedPods): number {
   const { parallelism = 1, completions, podReplacementPolicy } = job.spec ?? {};
   const active = pods.filter(isActive).length;
   const succeeded = succeededCount(job, ended);
   const rest = succeeded > 0 ? active : parallelism;
   const wanted = completions === undefined ? rest : Math.max(Math.min(completions - succeeded, parallelism), 0);
-  const going = podReplacementPolicy === 'Failed' ? pods.filter(isTerminating).length : 0;
-  return wanted > active ? Math.max(wanted - active - going, 0) : wanted - active;
+  const terminating = podReplacementPolicy === 'Failed' ? pods.filter(isTerminating).length : 0;
+  return wanted > active ? Math.max(wanted - active - terminating, 0) : wanted - active;
 }
 
 const firstBackOffMs = 10_000;
@@ -126,29 +138,29 @@ const longestBackOffMs = 600_000;
 
 /** Time until a failed pod may be replaced: it doubles with each failure since the last success. */
 export function backOffMs(pods: readonly V1Pod[], nowMs: number): number {
-  const endsOf = (phase: string): number[] => pods.filter(({ status }) => status?.phase === phase).map(endOf);
+  const endsOf = (phase: string): number[] => pods.filter(({ status }) => status?.phase === phase).map(finishedAtOf);
   const lastSuccessMs = Math.max(0, ...endsOf('Succeeded'));
   const failures = endsOf('Failed').filter((endedMs) => endedMs >= lastSuccessMs);
-  return failures.length === 0 ? 0 : pauseLeftMs(failures.length, Math.max(...failures), nowMs);
+  return failures.length === 0 ? 0 : remainingBackOffMs(failures.length, Math.max(...failures), nowMs);
 }
 
-/** The same where each index counts for itself. @param last The pod of the index that failed last. */
+/** The same with `backoffLimitPerIndex`. @param last The pod of the index that failed last. */
 export function indexBackOffMs(last: V1Pod | undefined, nowMs: number): number {
-  return last === undefined ? 0 : pauseLeftMs(failuresUpTo(last), endOf(last), nowMs);
+  return last === undefined ? 0 : remainingBackOffMs(failuresUpTo(last), finishedAtOf(last), nowMs);
 }
 
-/** What is left of the pause after so many failures, the last of which was at `lastMs`. */
-function pauseLeftMs(failures: number, lastMs: number, nowMs: number): number {
-  const pauseMs = Math.min(firstBackOffMs * 2 ** (failures - 1), longestBackOffMs);
-  return Math.max(lastMs + pauseMs - nowMs, 0);
+/** The remaining backoff after so many failures, the last of which was at `lastMs`. */
+function remainingBackOffMs(failures: number, lastMs: number, nowMs: number): number {
+  const delayMs = Math.min(firstBackOffMs * 2 ** (failures - 1), longestBackOffMs);
+  return Math.max(lastMs + delayMs - nowMs, 0);
 }
 
-function endOf({ status, metadata }: V1Pod): number {
+function finishedAtOf({ status, metadata }: V1Pod): number {
   const ends = (status?.containerStatuses ?? []).map(({ state }) => state?.terminated?.finishedAt ?? '');
   return Date.parse(ends.toSorted().at(-1) || (metadata.creationTimestamp ?? ''));
 }
 
-/** What the Job reports of the pods that haven't ended. */
+/** The Job's counts of active, ready and terminating pods. */
 export function activityOf(pods: readonly V1Pod[], isReady: (pod: V1Pod) => boolean): V1JobStatus {
   const active = pods.filter(isActive);
   return {

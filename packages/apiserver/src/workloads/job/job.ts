@@ -1,7 +1,8 @@
 /**
  * Jobs: pods that run until enough of them have succeeded.
  *
- * Guarantees: each pod counts once. Its end is noted in the status before the pod may go, and added up after.
+ * Guarantees: each pod counts once. It is recorded in `uncountedTerminatedPods` before its finalizer is removed, and
+ * added to the counters after.
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/job/
  */
 import type { V1Job, V1JobCondition, V1JobStatus } from '@k8sop/builders/k8s/batch/v1';
@@ -13,21 +14,28 @@ import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { claim, controllerOf, controllerOrAdopters } from '../owners.ts';
-import { endPods, maxPodsAtOnce, startPods } from '../pod-control.ts';
-import { isActive, isReady, isTerminating } from '../pod-facts.ts';
-import { completedIndexes, type Ended, failedIndexes, isIndexed, limitsPerIndex, predecessors } from './job-indexes.ts';
+import { deletePods, maxPodsPerReconcile, createPods } from '../pod-control.ts';
+import { isActive, isReady, isTerminating } from '../pod-state.ts';
+import {
+  completedIndexes,
+  type TerminatedPods,
+  failedIndexes,
+  isIndexed,
+  limitsPerIndex,
+  predecessors,
+} from './job-indexes.ts';
 import { nextPods, surplusPods } from './job-pods.ts';
 import {
   activityOf,
   deadlineInMs,
-  endedPods,
+  terminatedPods,
   isTracked,
   jobCondition,
-  judge,
+  outcomeOf,
   missingPods,
   succeededCount,
   trackingFinalizer,
-  type Verdict,
+  type JobOutcome,
 } from './job-progress.ts';
 
 export const jobs: Controller<'jobs.batch'> = {
@@ -37,12 +45,12 @@ export const jobs: Controller<'jobs.batch'> = {
   async reconcile(job, cluster) {
     if (job.spec?.managedBy !== undefined && job.spec.managedBy !== 'kubernetes.io/job-controller') return undefined;
     const pods = await claim(cluster, job, job.spec?.selector, 'pods');
-    const isOver = jobCondition(job, 'Complete') ?? jobCondition(job, 'Failed');
-    if (isOver !== undefined || job.metadata.deletionTimestamp !== undefined) {
-      await release(pods, cluster);
+    const isFinished = jobCondition(job, 'Complete') ?? jobCondition(job, 'Failed');
+    if (isFinished !== undefined || job.metadata.deletionTimestamp !== undefined) {
+      await removeFinalizers(pods, cluster);
       return undefined;
     }
-    return await work(job, pods, cluster);
+    return await syncJob(job, pods, cluster);
   },
   async removed(key, cluster) {
     const [namespace, name] = key.split('/');
@@ -50,21 +58,21 @@ export const jobs: Controller<'jobs.batch'> = {
       const owner = controllerOf(metadata);
       return owner?.kind === 'Job' && owner.name === name;
     });
-    await release(left, cluster);
+    await removeFinalizers(left, cluster);
   },
 };
 
-async function work(job: V1Job, pods: readonly V1Pod[], cluster: Cluster): Promise<number | undefined> {
+async function syncJob(job: V1Job, pods: readonly V1Pod[], cluster: Cluster): Promise<number | undefined> {
   const nowMs = cluster.nowMs();
-  const verdict = judge(job, pods, endedPods(job, pods, false), nowMs);
-  const isPaused = job.spec?.suspend === true;
+  const outcome = outcomeOf(job, pods, terminatedPods(job, pods, false), nowMs);
+  const isSuspended = job.spec?.suspend === true;
   let scaling: Scaling = {};
-  if (verdict?.isSuccess === false) await endPods(job, pods.filter(isActive), cluster);
-  else if (verdict !== undefined || isPaused) await dismiss(job, pods.filter(isActive), cluster);
+  if (outcome?.isSuccess === false) await deletePods(job, pods.filter(isActive), cluster);
+  else if (outcome !== undefined || isSuspended) await deleteUntracked(job, pods.filter(isActive), cluster);
   else scaling = await scale(job, pods, cluster);
-  await report(job, verdict, cluster);
-  if (scaling.failure !== undefined) throw scaling.failure; // to be tried again
-  const leftMs = verdict === undefined && !isPaused ? deadlineInMs(job, nowMs) : undefined;
+  await report(job, outcome, cluster);
+  if (scaling.failure !== undefined) throw scaling.failure; // to be retried
+  const leftMs = outcome === undefined && !isSuspended ? deadlineInMs(job, nowMs) : undefined;
   const waits = [scaling.waitMs, leftMs].filter((ms) => ms !== undefined);
   return waits.length === 0 ? undefined : Math.max(Math.min(...waits), 0);
 }
@@ -75,67 +83,67 @@ interface Scaling {
   readonly failure?: StatusError | undefined;
 }
 
-/** Stops pods, or starts some when there are none to stop. */
+/** Deletes surplus pods, or creates missing ones if there is no surplus. */
 async function scale(job: V1Job, pods: readonly V1Pod[], cluster: Cluster): Promise<Scaling> {
-  const ended = endedPods(job, pods, false);
+  const ended = terminatedPods(job, pods, false);
   const missing = missingPods(job, pods, ended);
   const surplus = surplusPods(job, pods.filter(isActive), -missing, cluster.nowMs());
-  await dismiss(job, surplus.slice(0, maxPodsAtOnce), cluster);
+  await deleteUntracked(job, surplus.slice(0, maxPodsPerReconcile), cluster);
   if (missing <= 0 || surplus.length > 0) return {};
-  const { starts, waitMs } = nextPods(job, pods, ended, Math.min(missing, maxPodsAtOnce), cluster.nowMs());
-  return { waitMs, failure: await startPods(job, starts, cluster) };
+  const { starts, waitMs } = nextPods(job, pods, ended, Math.min(missing, maxPodsPerReconcile), cluster.nowMs());
+  return { waitMs, failure: await createPods(job, starts, cluster) };
 }
 
-/** Deletes pods that the Job no longer wants: they don't count as failures. */
-async function dismiss(job: V1Job, pods: readonly V1Pod[], cluster: Cluster): Promise<void> {
-  await release(pods, cluster);
-  await endPods(job, pods, cluster);
+/** Deletes pods that the Job no longer needs: they don't count as failures. */
+async function deleteUntracked(job: V1Job, pods: readonly V1Pod[], cluster: Cluster): Promise<void> {
+  await removeFinalizers(pods, cluster);
+  await deletePods(job, pods, cluster);
 }
 
-/** Removes the tracking finalizer from pods whose end has been counted, or will never be. */
-async function release(pods: readonly V1Pod[], cluster: Cluster): Promise<void> {
+/** Removes the tracking finalizer from pods whose termination has been counted, or will never be. */
+async function removeFinalizers(pods: readonly V1Pod[], cluster: Cluster): Promise<void> {
   for (const pod of pods.filter(isTracked)) {
     const finalizers = (pod.metadata.finalizers ?? []).filter((name) => name !== trackingFinalizer);
     await cluster.update('pods', { ...pod, metadata: { ...pod.metadata, finalizers } });
   }
 }
 
-/** Notes which pods have ended, removes their finalizers, and adds them up. */
-async function report(job: V1Job, verdict: Verdict | undefined, cluster: Cluster): Promise<void> {
+/** Records terminated pods, removes their finalizers, and adds them to the counters. */
+async function report(job: V1Job, outcome: JobOutcome | undefined, cluster: Cluster): Promise<void> {
   const ownPods = (): V1Pod[] =>
     cluster
       .list('pods', job.metadata.namespace)
       .filter(({ metadata }) => controllerOf(metadata)?.uid === job.metadata.uid);
   const nowMs = cluster.nowMs();
   const pods = ownPods();
-  const ended = countable(job, pods, verdict);
+  const ended = countable(job, pods, outcome);
   const uids = (list: readonly V1Pod[]): string[] => list.map(({ metadata }) => metadata.uid ?? '');
   const succeeded = isIndexed(job) ? [] : uids(ended.succeeded); // an index counts once by itself
   const failed = uids(ended.failed);
-  const begun = statusOf(job, pods, verdict, nowMs);
+  const begun = statusOf(job, pods, outcome, nowMs);
   let current = job;
   if (succeeded.length + failed.length > 0) {
     const uncounted = { ...(succeeded.length > 0 && { succeeded }), ...(failed.length > 0 && { failed }) };
     current = await write(job, { ...begun, uncountedTerminatedPods: uncounted }, cluster);
   }
-  await release([...ended.succeeded, ...ended.failed, ...ended.ignored], cluster);
+  await removeFinalizers([...ended.succeeded, ...ended.failed, ...ended.ignored], cluster);
   const left = ownPods();
-  const counted = { ...statusOf(current, left, verdict, nowMs), ...countsOf(job, ended) };
+  const counted = { ...statusOf(current, left, outcome, nowMs), ...countsOf(job, ended) };
   const isClear = !left.some((pod) => isActive(pod) || isTerminating(pod));
-  const isOver = verdict !== undefined && isClear;
-  await write(current, isOver ? finished(counted, verdict, nowMs) : counted, cluster);
-  await tell(job, verdict, isOver, cluster);
+  const isFinished = outcome !== undefined && isClear;
+  await write(current, isFinished ? finished(counted, outcome, nowMs) : counted, cluster);
+  await recordEvents(job, outcome, isFinished, cluster);
 }
 
-/** The pods whose end can be counted now; those that a successor will follow have to wait for it. */
-function countable(job: V1Job, pods: readonly V1Pod[], verdict: Verdict | undefined): Ended {
-  const ended = endedPods(job, pods, verdict?.isSuccess === false);
-  const waiting = new Set(verdict === undefined ? predecessors(job, pods, ended).values() : []);
+/** The terminated pods that can be counted now; those that await a replacement are kept until it exists. */
+function countable(job: V1Job, pods: readonly V1Pod[], outcome: JobOutcome | undefined): TerminatedPods {
+  const ended = terminatedPods(job, pods, outcome?.isSuccess === false);
+  const waiting = new Set(outcome === undefined ? predecessors(job, pods, ended).values() : []);
   const isFree = (pod: V1Pod): boolean => !waiting.has(pod);
   return { ...ended, failed: ended.failed.filter(isFree), ignored: ended.ignored.filter(isFree) };
 }
 
-function countsOf(job: V1Job, ended: Ended): V1JobStatus {
+function countsOf(job: V1Job, ended: TerminatedPods): V1JobStatus {
   const succeeded = succeededCount(job, ended);
   const failed = (job.status?.failed ?? 0) + ended.failed.length;
   const completed = isIndexed(job) ? formatIndexes(completedIndexes(job, ended)) : '';
@@ -147,37 +155,37 @@ function countsOf(job: V1Job, ended: Ended): V1JobStatus {
   };
 }
 
-/** The status apart from what has ended: activity, times, and the conditions that go before the end. */
-function statusOf(job: V1Job, pods: readonly V1Pod[], verdict: Verdict | undefined, nowMs: number): V1JobStatus {
+/** The status without the terminal counters: active pods, times, and the interim conditions. */
+function statusOf(job: V1Job, pods: readonly V1Pod[], outcome: JobOutcome | undefined, nowMs: number): V1JobStatus {
   const { active: _a, startTime, conditions = [], ...kept } = job.status ?? {};
-  const isPaused = job.spec?.suspend === true && verdict === undefined;
+  const isSuspended = job.spec?.suspend === true && outcome === undefined;
   const begun = startTime ?? timestamp(nowMs);
-  const wasPaused = conditions.some(({ type, status }) => type === 'Suspended' && status === 'True');
-  let news = conditions;
-  if (isPaused !== wasPaused) {
-    const [reason, message] = isPaused ? ['JobSuspended', 'Job suspended'] : ['JobResumed', 'Job resumed'];
+  const wasSuspended = conditions.some(({ type, status }) => type === 'Suspended' && status === 'True');
+  let nextConditions = conditions;
+  if (isSuspended !== wasSuspended) {
+    const [reason, message] = isSuspended ? ['JobSuspended', 'Job suspended'] : ['JobResumed', 'Job resumed'];
     const others = conditions.filter(({ type }) => type !== 'Suspended');
-    news = [...others, condition('Suspended', isPaused, { reason, message }, nowMs)];
+    nextConditions = [...others, condition('Suspended', isSuspended, { reason, message }, nowMs)];
   }
-  const target = verdict?.isSuccess === true ? 'SuccessCriteriaMet' : 'FailureTarget';
-  if (verdict !== undefined && jobCondition(job, target) === undefined) {
-    news = [...news, condition(target, true, verdict, nowMs)];
+  const target = outcome?.isSuccess === true ? 'SuccessCriteriaMet' : 'FailureTarget';
+  if (outcome !== undefined && jobCondition(job, target) === undefined) {
+    nextConditions = [...nextConditions, condition(target, true, outcome, nowMs)];
   }
   return {
     ...kept,
-    ...(news.length > 0 && { conditions: news }),
-    ...(!isPaused && { startTime: begun }),
+    ...(nextConditions.length > 0 && { conditions: nextConditions }),
+    ...(!isSuspended && { startTime: begun }),
     ...activityOf(pods, isReady),
     uncountedTerminatedPods: {},
   };
 }
 
-function finished(status: V1JobStatus, verdict: Verdict, nowMs: number): V1JobStatus {
-  const type = verdict.isSuccess ? 'Complete' : 'Failed';
+function finished(status: V1JobStatus, outcome: JobOutcome, nowMs: number): V1JobStatus {
+  const type = outcome.isSuccess ? 'Complete' : 'Failed';
   return {
     ...status,
-    conditions: [...(status.conditions ?? []), condition(type, true, verdict, nowMs)],
-    ...(verdict.isSuccess && { completionTime: timestamp(nowMs) }),
+    conditions: [...(status.conditions ?? []), condition(type, true, outcome, nowMs)],
+    ...(outcome.isSuccess && { completionTime: timestamp(nowMs) }),
   };
 }
 
@@ -197,14 +205,19 @@ async function write(job: V1Job, status: V1JobStatus, cluster: Cluster): Promise
   return await cluster.updateStatus('jobs.batch', { ...job, status });
 }
 
-async function tell(job: V1Job, verdict: Verdict | undefined, isOver: boolean, cluster: Cluster): Promise<void> {
-  const wasPaused = jobCondition(job, 'Suspended') !== undefined;
-  const isPaused = job.spec?.suspend === true;
-  if (verdict === undefined && isPaused !== wasPaused) {
-    const [reason, message] = isPaused ? ['Suspended', 'Job suspended'] : ['Resumed', 'Job resumed'];
+async function recordEvents(
+  job: V1Job,
+  outcome: JobOutcome | undefined,
+  isFinished: boolean,
+  cluster: Cluster,
+): Promise<void> {
+  const wasSuspended = jobCondition(job, 'Suspended') !== undefined;
+  const isSuspended = job.spec?.suspend === true;
+  if (outcome === undefined && isSuspended !== wasSuspended) {
+    const [reason, message] = isSuspended ? ['Suspended', 'Job suspended'] : ['Resumed', 'Job resumed'];
     await cluster.event(job, { reason, message });
   }
-  if (verdict === undefined || !isOver) return;
-  if (verdict.isSuccess) await cluster.event(job, { reason: 'Completed', message: 'Job completed' });
-  else await cluster.event(job, { type: 'Warning', reason: verdict.reason, message: verdict.message });
+  if (outcome === undefined || !isFinished) return;
+  if (outcome.isSuccess) await cluster.event(job, { reason: 'Completed', message: 'Job completed' });
+  else await cluster.event(job, { type: 'Warning', reason: outcome.reason, message: outcome.message });
 }

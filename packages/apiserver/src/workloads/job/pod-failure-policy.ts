@@ -1,18 +1,18 @@
-/** What the failure of a pod means for its Job, by the `podFailurePolicy`. */
+/** Matches a failed pod against the `podFailurePolicy` of its Job. */
 import type { V1Job, V1PodFailurePolicyRule } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 
-export interface FailureRuling {
-  /** `Count` when no rule speaks of the failure. */
+export interface FailureMatch {
+  /** `Count` when no rule matches. */
   readonly action: string;
   /** Which rule it was, and why. */
   readonly message: string;
 }
 
-const counts: FailureRuling = { action: 'Count', message: '' };
+const counts: FailureMatch = { action: 'Count', message: '' };
 
 /** The first rule that matches decides. */
-export function ruleOnFailure({ spec }: V1Job, pod: V1Pod): FailureRuling {
+export function matchFailurePolicy({ spec }: V1Job, pod: V1Pod): FailureMatch {
   for (const [index, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {
     const reason = exitCodeReason(pod, rule) ?? conditionReason(pod, rule);
     if (reason === undefined) continue;

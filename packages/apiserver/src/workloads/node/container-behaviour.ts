@@ -1,4 +1,4 @@
-/** What containers do on simulated nodes, as a test decides it. */
+/** The behaviour of containers on simulated nodes, as a test configures it. */
 import type { V1Container, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { parseDuration } from '../../store/duration.ts';
 
@@ -31,7 +31,7 @@ export interface ContainerBehaviour {
   readonly stopsAfter?: number | string;
 }
 
-/** The same with all decided; `undefined` is never. */
+/** The behaviour with defaults applied; `undefined` means never. */
 export interface ResolvedBehaviour {
   readonly pullFails: boolean;
   readonly startsAfterMs: number;
@@ -55,12 +55,12 @@ export class ContainerBehaviours {
   readonly #rules = new Set<Rule>();
   readonly #changed: () => void;
 
-  /** @param changed Is called when containers may have something else to do. */
+  /** @param changed Is called when a rule is added or removed. */
   constructor(changed: () => void) {
     this.#changed = changed;
   }
 
-  /** Later rules overrule earlier ones, field by field. Throws RangeError for a time that can't be read. */
+  /** Later rules override earlier ones, field by field. Throws RangeError for a malformed duration. */
   add(match: ContainerMatch, behaviour: ContainerBehaviour): Simulation {
     resolve(behaviour, true);
     const rule = { match, behaviour };

@@ -1,4 +1,4 @@
-/** What can happen next to one container, and when. */
+/** The next state transitions of one container, and when they are due. */
 import type { V1Container, V1ContainerState, V1ContainerStatus } from '@k8sop/builders/k8s/core/v1';
 import type { NewEvent } from '../event-recorder.ts';
 import type { ResolvedBehaviour } from './container-behaviour.ts';
@@ -6,7 +6,7 @@ import type { ResolvedBehaviour } from './container-behaviour.ts';
 export interface ContainerStep {
   readonly name: string;
   readonly afterMs: number;
-  /** The state that it leads to, at a moment. */
+  /** The resulting status at the given time. */
   readonly next: (now: string) => V1ContainerStatus;
   readonly events?: readonly NewEvent[];
 }
@@ -14,15 +14,13 @@ export interface ContainerStep {
 const firstBackOffMs = 10_000;
 const longestBackOffMs = 300_000;
 
-/** A container that waits for its turn. */
+/** A container in the Waiting state. */
 export function waitingContainer({ name, image = '' }: V1Container, reason: string): V1ContainerStatus {
   const state = { waiting: { reason } };
   return { name, state, lastState: {}, ready: false, restartCount: 0, image, imageID: '', started: false };
 }
 
-/**
- * @param restarts Whether a container that ended with this code is started again.
- */
+/** @param restarts Whether a container that exits with this code is restarted. */
 export function containerSteps(
   container: V1Container,
   status: V1ContainerStatus,
@@ -111,7 +109,7 @@ function runningSteps(
   return steps;
 }
 
-/** The container after it has ended. */
+/** The status of a terminated container. */
 export function ended(status: V1ContainerStatus, exitCode: number, finishedAt: string): V1ContainerStatus {
   const { containerID } = status;
   const terminated = {
@@ -124,7 +122,7 @@ export function ended(status: V1ContainerStatus, exitCode: number, finishedAt: s
   return { ...status, state: { terminated }, ready: false, started: false };
 }
 
-/** The first restart comes at once, later ones after a pause that grows. */
+/** The first restart is immediate, later ones back off exponentially. */
 function restartStep(container: V1Container, status: V1ContainerStatus, behaviour: ResolvedBehaviour): ContainerStep {
   const lastState: V1ContainerState = status.state ?? {};
   if (status.restartCount === 0) return startStep(container, { ...status, lastState }, behaviour, 0, 1);

@@ -1,9 +1,9 @@
-/** Runs the pods of all nodes, as far as the API shows it: there are no processes behind them. */
+/** Simulates the kubelets of all nodes. It only writes pod status; no processes run. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
-import { isActive, isReady } from '../pod-facts.ts';
+import { isActive, isReady } from '../pod-state.ts';
 import type { ContainerBehaviours } from './container-behaviour.ts';
 import { podsOfNode, readinessOf } from './node-readiness.ts';
 import { summarised } from './pod-conditions.ts';
@@ -15,7 +15,7 @@ export class Kubelet implements Controller<'pods'> {
   readonly kind = 'pods';
   readonly watches: Controller['watches'] = { nodes: podsOfNode };
   readonly #behaviours: ContainerBehaviours;
-  /** When the coming steps of each pod are due. */
+  /** When the next steps of each pod are due. */
   readonly #due = new Map<string, { readonly uid: string; readonly steps: ReadonlyMap<string, number> }>();
   #lastAddress = 0;
 
@@ -26,7 +26,7 @@ export class Kubelet implements Controller<'pods'> {
   async reconcile(pod: V1Pod, cluster: Cluster): Promise<number | undefined> {
     if (pod.spec?.nodeName === undefined) return undefined;
     const node = cluster.get('nodes', undefined, pod.spec.nodeName);
-    if (readinessOf(node) === 'Unknown') return undefined; // out of reach
+    if (readinessOf(node) === 'Unknown') return undefined; // unreachable
     const now = timestamp(cluster.nowMs());
     if (pod.status?.startTime === undefined && pod.metadata.deletionTimestamp === undefined) {
       const hostIP = addressOf(node);
@@ -43,7 +43,7 @@ export class Kubelet implements Controller<'pods'> {
     }
     const status = summarised(pod, pod.status ?? {}, now);
     if (isActive(pod) && isReady({ ...pod, status }) !== isReady(pod)) {
-      // a gate has opened, or the node is back
+      // a readiness gate has changed, or the node is reachable again
       await cluster.updateStatus('pods', { ...pod, status });
     }
     return steps.length === 0 ? undefined : Math.min(...waitMs.values());
@@ -53,11 +53,11 @@ export class Kubelet implements Controller<'pods'> {
     this.#due.delete(key);
   }
 
-  forget(): void {
+  clearCache(): void {
     this.#due.clear();
   }
 
-  /** How long each step has to wait. One that was planned before keeps its time. */
+  /** The remaining delay of each step. A step that was planned before keeps its due time. */
   #plan({ metadata }: V1Pod, steps: readonly PodStep[], nowMs: number): Map<PodStep, number> {
     const { namespace, name, uid = '' } = metadata;
     const known = this.#due.get(`${namespace}/${name}`);
@@ -68,7 +68,7 @@ export class Kubelet implements Controller<'pods'> {
     return new Map(steps.map((step) => [step, Math.max((due.get(idOf(step)) ?? 0) - nowMs, 0)]));
   }
 
-  /** 10.244.0.1 and on. */
+  /** 10.244.0.1 and up. */
   #newAddress(): string {
     this.#lastAddress = (this.#lastAddress % 65_534) + 1;
     return `10.244.${this.#lastAddress >> 8}.${this.#lastAddress & 255}`;

@@ -5,11 +5,11 @@ import { meetsRequirement } from '@k8sop/builders/syntax';
 import { amountsOf, sum } from '../../schema/builtin/pod/pod-totals.ts';
 import { type NodeLoad, requestsOf } from './node-loads.ts';
 
-/** What speaks against the node, in the words of the scheduler; `undefined` when nothing does. */
-export function refusalOf(pod: V1Pod, node: V1Node, load: NodeLoad): string | undefined {
+/** Why the pod doesn't fit the node, in the scheduler's wording; `undefined` if it fits. */
+export function unfitReason(pod: V1Pod, node: V1Node, load: NodeLoad): string | undefined {
   const spec = pod.spec ?? { containers: [] };
   if (node.spec?.unschedulable === true && !toleratesTaint(spec, unschedulable)) return 'node(s) were unschedulable';
-  if (!isWanted(spec, node)) return "node(s) didn't match Pod's node affinity/selector";
+  if (!matchesNodeAffinity(spec, node)) return "node(s) didn't match Pod's node affinity/selector";
   if (!toleratesAll(spec, node, ['NoSchedule', 'NoExecute'])) return 'node(s) had untolerated taint(s)';
   return shortage(spec, node, load);
 }
@@ -40,7 +40,7 @@ function tolerationOf({ tolerations = [] }: V1PodSpec, taint: Taint): V1Tolerati
   });
 }
 
-/** For how long the pod may stay on the node: taints can send it away, at once or later. */
+/** How long the pod tolerates the node's NoExecute taints before it is evicted. */
 export function toleranceMs({ spec = { containers: [] } }: V1Pod, { spec: node }: V1Node): number {
   const seconds = (node?.taints ?? [])
     .filter(({ effect }) => effect === 'NoExecute')
@@ -49,8 +49,8 @@ export function toleranceMs({ spec = { containers: [] } }: V1Pod, { spec: node }
   return Math.max(Math.min(...seconds), 0) * 1000;
 }
 
-/** Whether the node has the labels that the pod asks for. */
-export function isWanted({ nodeSelector = {}, affinity }: V1PodSpec, node: V1Node): boolean {
+/** Whether the node matches the pod's node selector and required node affinity. */
+export function matchesNodeAffinity({ nodeSelector = {}, affinity }: V1PodSpec, node: V1Node): boolean {
   const { labels = {} } = node.metadata;
   if (!Object.entries(nodeSelector).every(([key, value]) => labels[key] === value)) return false;
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;

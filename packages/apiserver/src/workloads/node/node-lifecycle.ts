@@ -1,11 +1,11 @@
-/** Keeps pods off nodes that are in trouble, and ends those of nodes that are gone. */
+/** Taints nodes according to their conditions, and deletes the pods of deleted nodes. */
 import type { V1Node } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import type { NewEvent } from '../event-recorder.ts';
-import { isReady } from '../pod-facts.ts';
+import { isReady } from '../pod-state.ts';
 import { readinessOf } from './node-readiness.ts';
 
 const notReady = 'node.kubernetes.io/not-ready';
@@ -38,8 +38,8 @@ export const nodeLifecycle: Controller<'nodes'> = {
     const taints = [...before.filter(({ key }) => !ownKeys.has(key)), ...taintsOf(node)];
     if (sameJson(taints, before)) return undefined;
     await cluster.update('nodes', { ...node, spec: { ...spec, taints } });
-    const news = newsOf(node, ready === 'True');
-    if (news !== undefined) await cluster.event(node, news);
+    const event = eventOf(node, ready === 'True');
+    if (event !== undefined) await cluster.event(node, event);
     return undefined;
   },
   async removed(name, cluster) {
@@ -59,8 +59,8 @@ function taintsOf({ spec, status }: V1Node): Taints {
   return spec?.unschedulable === true ? [...taints, { key: unschedulable, effect: 'NoSchedule' }] : taints;
 }
 
-/** What its taints of before say about the change. */
-function newsOf({ metadata: { name }, spec }: V1Node, isReadyNow: boolean): NewEvent | undefined {
+/** The Event for the change, derived from the node's previous taints. */
+function eventOf({ metadata: { name }, spec }: V1Node, isReadyNow: boolean): NewEvent | undefined {
   const before = spec?.taints ?? [];
   const wasLost = before.some(({ key, effect }) => effect === 'NoExecute' && ownKeys.has(key));
   if (!isReadyNow)
@@ -69,7 +69,7 @@ function newsOf({ metadata: { name }, spec }: V1Node, isReadyNow: boolean): NewE
   return { reason: 'RegisteredNode', message: `Node ${name} event: Registered Node ${name} in Controller` };
 }
 
-/** Pods that can't say how they are don't get any requests. */
+/** Marks the pods of an unreachable node as not ready, so that they get no traffic. */
 async function markUnready(node: string | undefined, cluster: Cluster): Promise<void> {
   const since = { status: 'False', lastTransitionTime: timestamp(cluster.nowMs()) };
   for (const pod of cluster.list('pods').filter(({ spec }) => spec?.nodeName === node)) {

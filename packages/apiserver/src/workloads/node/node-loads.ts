@@ -1,9 +1,9 @@
-/** How many pods each node has, and what they have asked for together. */
+/** The number of pods on each node, and the sum of their resource requests. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { type Amounts, podTotals, sum } from '../../schema/builtin/pod/pod-totals.ts';
 import { quantityOf } from '../../schema/rules/quantity-checks.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
-import { hasEnded } from '../pod-facts.ts';
+import { hasEnded } from '../pod-state.ts';
 
 export interface NodeLoad {
   readonly pods: number;
@@ -20,7 +20,7 @@ export class NodeLoads {
     return this.#loads.get(node) ?? idle;
   }
 
-  /** Takes note of where a pod is now. */
+  /** Records the node that a pod is on. */
   note(key: string, { spec, status }: V1Pod): void {
     const node = spec?.nodeName;
     if (node === undefined || hasEnded(status?.phase)) this.remove(key);
@@ -53,7 +53,7 @@ export class NodeLoads {
 
 const onePod: Amounts = new Map([['pods', quantityOf('1')]]);
 
-/** Each pod also takes one of the places that a node has. */
+/** Each pod also requests one of the node's allocatable `pods`. */
 export function requestsOf(spec: V1Pod['spec']): Amounts {
   return sum(podTotals((spec ?? {}) as unknown as JsonObject, 'requests'), onePod);
 }

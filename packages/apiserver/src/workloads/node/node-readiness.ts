@@ -1,13 +1,13 @@
-/** What a node says of itself, and which pods that concerns. */
+/** The Ready condition of a node, and the pods on it. */
 import type { V1Node } from '@k8sop/builders/k8s/core/v1';
-import type { Concern } from '../controller.ts';
+import type { KeyMapper } from '../controller.ts';
 
-/** `True`, `False`, or `Unknown` for a node out of reach; `undefined` before it has said anything. */
+/** `True`, `False`, or `Unknown` for an unreachable node; `undefined` before it has reported. */
 export function readinessOf(node: V1Node | undefined): string | undefined {
   return node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 }
 
-export const podsOfNode: Concern = ({ metadata }, cluster) =>
+export const podsOfNode: KeyMapper = ({ metadata }, cluster) =>
   cluster
     .list('pods')
     .filter(({ spec }) => spec?.nodeName === metadata.name)

@@ -3,16 +3,16 @@ import type { V1ContainerStatus, V1Pod, V1PodCondition, V1PodStatus } from '@k8s
 import { shouldRestart } from '../../schema/builtin/pod/pod-facts.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
 
-type News = Omit<V1PodCondition, 'lastProbeTime' | 'lastTransitionTime' | 'observedGeneration'>;
+type ConditionUpdate = Omit<V1PodCondition, 'lastProbeTime' | 'lastTransitionTime' | 'observedGeneration'>;
 
-/** The status with everything that follows from its containers. */
+/** The status with the phase and conditions derived from its containers. */
 export function summarised(pod: V1Pod, status: V1PodStatus, now: string): V1PodStatus {
   const phase = phaseOf(pod, status);
   const known = status.conditions ?? [];
-  const conditions = conditionsOf(pod, status, phase).map((news): V1PodCondition => {
-    const before = known.find(({ type }) => type === news.type);
-    const since = before?.status === news.status ? (before.lastTransitionTime ?? now) : now;
-    const { type, ...rest } = news;
+  const conditions = conditionsOf(pod, status, phase).map((update): V1PodCondition => {
+    const before = known.find(({ type }) => type === update.type);
+    const since = before?.status === update.status ? (before.lastTransitionTime ?? now) : now;
+    const { type, ...rest } = update;
     return { type, ...observed(pod), ...rest, lastTransitionTime: since };
   });
   const others = known.filter(({ type }) => !conditions.some((condition) => condition.type === type));
@@ -23,17 +23,17 @@ function observed({ metadata }: V1Pod): { observedGeneration?: number } {
   return metadata.generation === undefined ? {} : { observedGeneration: metadata.generation };
 }
 
-/** Whether that init container keeps running beside the others. */
+/** Whether that init container is a sidecar. */
 export function isSidecar({ spec }: V1Pod, name: string): boolean {
   return spec?.initContainers?.find((container) => container.name === name)?.restartPolicy === 'Always';
 }
 
-/** A container that ran through, or keeps running beside the others. */
+/** An init container that has completed, or a sidecar that has started. */
 export function isInitialized(pod: V1Pod, status: V1ContainerStatus): boolean {
   return status.state?.terminated?.exitCode === 0 || (isSidecar(pod, status.name) && status.started === true);
 }
 
-/** Whether a container that ends with this code starts again. */
+/** Whether a container that exits with this code is restarted. */
 export function isRestarted(pod: V1Pod, name: string, exitCode: number): boolean {
   const isInit = pod.spec?.initContainers?.some((container) => container.name === name) === true;
   const isDone = exitCode === 0 && isInit && !isSidecar(pod, name);
@@ -53,20 +53,20 @@ function phaseOf(pod: V1Pod, { initContainerStatuses = [], containerStatuses = [
   return hasStarted ? 'Running' : 'Pending';
 }
 
-function conditionsOf(pod: V1Pod, status: V1PodStatus, phase: string): News[] {
+function conditionsOf(pod: V1Pod, status: V1PodStatus, phase: string): ConditionUpdate[] {
   const { initContainerStatuses = [], containerStatuses = [] } = status;
   const waiting = initContainerStatuses.filter((one) => !isInitialized(pod, one)).map(({ name }) => name);
   const unready = containerStatuses.filter(({ ready }) => !ready).map(({ name }) => name);
   const hasEnded = phase === 'Succeeded' || phase === 'Failed';
-  const because = (reason: string, what: string, names: readonly string[]): Partial<News> =>
+  const because = (reason: string, what: string, names: readonly string[]): Partial<ConditionUpdate> =>
     phase === 'Succeeded'
       ? { reason: 'PodCompleted' }
       : { reason, message: `containers with ${what} status: [${names.join(' ')}]` };
-  const containersReady: News =
+  const containersReady: ConditionUpdate =
     unready.length === 0
       ? { type: 'ContainersReady', status: 'True' }
       : { type: 'ContainersReady', status: 'False', ...because('ContainersNotReady', 'unready', unready) };
-  const initialized: News =
+  const initialized: ConditionUpdate =
     waiting.length === 0
       ? { type: 'Initialized', status: 'True', ...(phase === 'Succeeded' && { reason: 'PodCompleted' }) }
       : { type: 'Initialized', status: 'False', ...because('ContainersNotInitialized', 'incomplete', waiting) };
@@ -80,8 +80,12 @@ function conditionsOf(pod: V1Pod, status: V1PodStatus, phase: string): News[] {
   ];
 }
 
-/** A pod is ready when its containers are and its gates are open. */
-function readiness({ spec }: V1Pod, { conditions = [] }: V1PodStatus, containersReady: News): News {
+/** A pod is ready when its containers are and its readiness gates are True. */
+function readiness(
+  { spec }: V1Pod,
+  { conditions = [] }: V1PodStatus,
+  containersReady: ConditionUpdate,
+): ConditionUpdate {
   if (containersReady.status !== 'True') return { ...containersReady, type: 'Ready' };
   const messages = (spec?.readinessGates ?? []).flatMap(({ conditionType: gate }) => {
     const status = conditions.find(({ type }) => type === gate)?.status;

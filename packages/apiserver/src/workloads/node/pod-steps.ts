@@ -1,19 +1,19 @@
 /**
- * What can happen next to a pod on a simulated node. Pure: from a pod and the behaviour of its containers to steps, each with
- * the time until it is due.
+ * The next state transitions of a pod on a simulated node. Pure: from a pod and the behaviour of its containers to
+ * steps, each with the time until it is due.
  */
 import type { V1Container, V1ContainerStatus, V1Pod, V1PodStatus } from '@k8sop/builders/k8s/core/v1';
 import type { NewEvent } from '../event-recorder.ts';
-import { hasEnded } from '../pod-facts.ts';
+import { hasEnded } from '../pod-state.ts';
 import type { ResolvedBehaviour } from './container-behaviour.ts';
 import { containerSteps, ended, waitingContainer } from './container-steps.ts';
 import { isInitialized, isRestarted, summarised } from './pod-conditions.ts';
 
 export interface PodStep {
-  /** The same for the same step of the same pod, so that a change of the pod doesn't start its time anew. */
+  /** Stable for the same step of the same pod, so that an update of the pod doesn't restart its delay. */
   readonly id: string;
   readonly afterMs: number;
-  /** The status that it leads to at a moment; `remove`: the pod is gone. */
+  /** The resulting status at the given time; `remove`: the pod is deleted. */
   readonly next: ((status: V1PodStatus, now: string) => V1PodStatus) | 'remove';
   readonly events: readonly NewEvent[];
 }
@@ -21,7 +21,7 @@ export interface PodStep {
 type BehaviourOf = (container: V1Container) => ResolvedBehaviour;
 type StatusList = 'containerStatuses' | 'initContainerStatuses';
 
-/** What the node gives to a pod. */
+/** The addresses that the node assigns to a pod. */
 export interface PodAddresses {
   readonly hostIP: string;
   readonly podIP: string;
@@ -35,7 +35,7 @@ export function podSteps(pod: V1Pod, behaviourOf: BehaviourOf): PodStep[] {
   const started = (status.initContainerStatuses ?? []).filter((one) => isInitialized(pod, one)).length;
   const init = spec?.initContainers ?? [];
   const steps = init
-    .slice(0, started + 1) // those that have started, and the one whose turn it is
+    .slice(0, started + 1) // those that have started, and the next one
     .flatMap((container) => stepsOf(pod, container, 'initContainerStatuses', behaviourOf));
   if (spec?.activeDeadlineSeconds !== undefined) steps.push(deadlineStep(pod, spec.activeDeadlineSeconds));
   if (started < init.length) return steps;
@@ -45,7 +45,7 @@ export function podSteps(pod: V1Pod, behaviourOf: BehaviourOf): PodStep[] {
   return [...steps, ...main];
 }
 
-/** The status of a pod that has just come to its node. */
+/** The status of a pod that its node has just admitted. */
 export function acceptedStatus(pod: V1Pod, { hostIP, podIP }: PodAddresses, now: string): V1PodStatus {
   const { initContainers = [], containers = [] } = pod.spec ?? {};
   const reason = initContainers.length > 0 ? 'PodInitializing' : 'ContainerCreating';
@@ -82,10 +82,10 @@ function withContainer(status: V1PodStatus, list: StatusList, changed: V1Contain
   return { ...status, [list]: others.map((one) => (one.name === changed.name ? changed : one)) };
 }
 
-/** What a program ends with that a signal stops. */
+/** The exit code after SIGTERM. */
 const stoppedCode = 143;
 
-/** The status after the node has stopped what still ran or waited. */
+/** The status after the kubelet has stopped all containers that were running or waiting. */
 function stopped(pod: V1Pod, status: V1PodStatus, exitCode: number, now: string): V1PodStatus {
   const { initContainerStatuses, containerStatuses = [] } = status;
   const stop = (one: V1ContainerStatus): V1ContainerStatus =>
@@ -98,7 +98,7 @@ function stopped(pod: V1Pod, status: V1PodStatus, exitCode: number, now: string)
   return summarised(pod, { ...status, ...containers }, now);
 }
 
-/** A pod that may not run any longer fails, whatever its containers do. */
+/** A pod that exceeds `activeDeadlineSeconds` fails, whatever its containers do. */
 function deadlineStep(pod: V1Pod, seconds: number): PodStep {
   const reason = 'DeadlineExceeded';
   const message = 'Pod was active on the node longer than the specified deadline';
@@ -110,7 +110,7 @@ function deadlineStep(pod: V1Pod, seconds: number): PodStep {
   };
 }
 
-/** A deleted pod: its containers stop within the grace period, then it goes. */
+/** A deleted pod: its containers stop within the grace period, then it is removed. */
 function endingSteps(pod: V1Pod, behaviourOf: BehaviourOf): PodStep[] {
   const { metadata, status, spec } = pod;
   const { deletionGracePeriodSeconds: grace = 0 } = metadata;

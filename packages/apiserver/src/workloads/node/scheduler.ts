@@ -1,16 +1,16 @@
-/** Gives each pod a node: of those that fit, the one with the fewest pods. */
+/** Assigns each pod to a node: of those that fit, the one with the fewest pods. */
 import type { V1Node, V1PersistentVolumeClaim, V1Pod, V1PodCondition } from '@k8sop/builders/k8s/core/v1';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
-import { podCondition } from '../pod-facts.ts';
+import { podCondition } from '../pod-state.ts';
 import { selectedNode } from '../storage/claims.ts';
 import { classOf } from '../storage/class-of.ts';
-import { refusalOf } from './node-fit.ts';
+import { unfitReason } from './node-fit.ts';
 import { NodeLoads } from './node-loads.ts';
 
-/** Pods that fit nowhere are looked at again when a node changes, and after this time for what others have freed. */
-const secondLookMs = 1000;
+/** Unschedulable pods are retried when a node changes, and after this time in case other pods have freed resources. */
+const retryMs = 1000;
 
 export class Scheduler implements Controller<'pods'> {
   readonly name = 'default-scheduler';
@@ -26,10 +26,10 @@ export class Scheduler implements Controller<'pods'> {
     this.#loads.note(keyOf(pod), pod);
     if (!isWaiting(pod)) return undefined;
     const claims = claimsOf(pod, cluster);
-    const choice = refusalOfClaims(claims, cluster) ?? chooseNode(pod, cluster.list('nodes'), this.#loads);
+    const choice = claimsProblem(claims, cluster) ?? chooseNode(pod, cluster.list('nodes'), this.#loads);
     if (typeof choice === 'string') {
-      await refuse(pod, choice, cluster);
-      return secondLookMs;
+      await markUnschedulable(pod, choice, cluster);
+      return retryMs;
     }
     if (await awaitsVolumes(claims, choice, cluster)) return undefined;
     const { name = '', namespace } = pod.metadata;
@@ -44,7 +44,7 @@ export class Scheduler implements Controller<'pods'> {
     this.#loads.remove(key);
   }
 
-  forget(): void {
+  clearCache(): void {
     this.#loads.clear();
   }
 }
@@ -70,7 +70,7 @@ function claimsOf({ metadata, spec }: V1Pod, cluster: Cluster): Map<string, V1Pe
 
 type Claims = ReturnType<typeof claimsOf>;
 
-function refusalOfClaims(claims: Claims, cluster: Cluster): string | undefined {
+function claimsProblem(claims: Claims, cluster: Cluster): string | undefined {
   for (const [name, claim] of claims) {
     if (claim === undefined) return `persistentvolumeclaim "${name}" not found`;
     if (claim.metadata.deletionTimestamp !== undefined) return `persistentvolumeclaim "${name}" is being deleted`;
@@ -88,7 +88,7 @@ function waitsForPod(claim: V1PersistentVolumeClaim, cluster: Cluster): boolean 
   return found?.volumeBindingMode === 'WaitForFirstConsumer';
 }
 
-/** Has volumes made on the node that was chosen, where claims have waited for that. */
+/** Sets the selected node on WaitForFirstConsumer claims, so that their volumes are provisioned. */
 async function awaitsVolumes(claims: Claims, node: V1Node, cluster: Cluster): Promise<boolean> {
   const unbound = [...claims.values()].filter((claim) => claim !== undefined).filter((claim) => !isBound(claim));
   for (const claim of unbound) {
@@ -102,20 +102,20 @@ async function awaitsVolumes(claims: Claims, node: V1Node, cluster: Cluster): Pr
 /** A node, or why there is none. */
 export function chooseNode(pod: V1Pod, nodes: readonly V1Node[], loads: NodeLoads): V1Node | string {
   if (nodes.length === 0) return 'no nodes available to schedule pods';
-  const refusals = new Map<string, number>();
+  const counts = new Map<string, number>();
   let best: { node: V1Node; pods: number } | undefined;
   for (const node of nodes) {
     const load = loads.of(node.metadata.name ?? '');
-    const refusal = refusalOf(pod, node, load);
-    if (refusal !== undefined) refusals.set(refusal, (refusals.get(refusal) ?? 0) + 1);
+    const unfit = unfitReason(pod, node, load);
+    if (unfit !== undefined) counts.set(unfit, (counts.get(unfit) ?? 0) + 1);
     else if (best === undefined || load.pods < best.pods) best = { node, pods: load.pods };
   }
   if (best !== undefined) return best.node;
-  const reasons = [...refusals].map(([reason, count]) => `${count} ${reason}`).toSorted();
+  const reasons = [...counts].map(([reason, count]) => `${count} ${reason}`).toSorted();
   return `0/${nodes.length} nodes are available: ${reasons.join(', ')}.`;
 }
 
-async function refuse(pod: V1Pod, message: string, cluster: Cluster): Promise<void> {
+async function markUnschedulable(pod: V1Pod, message: string, cluster: Cluster): Promise<void> {
   const known = podCondition(pod, 'PodScheduled');
   if (known?.status === 'False' && known.message === message) return;
   const lastTransitionTime = known?.status === 'False' ? known.lastTransitionTime : timestamp(cluster.nowMs());

@@ -16,7 +16,7 @@ export function addressOf(node: V1Node | undefined): string {
   return node?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '127.0.0.1';
 }
 
-/** Brings nodes up, also those that users create. What a node says about itself stays. */
+/** Makes nodes ready, including those that users create. Existing conditions are kept. */
 export const simulatedNodes: Controller<'nodes'> = {
   name: 'kubelet',
   kind: 'nodes',

@@ -1,4 +1,4 @@
-/** Ends pods that a taint of their node sends away, at once or after the time for which they tolerate it. */
+/** Evicts pods from nodes with a NoExecute taint, immediately or after their `tolerationSeconds`. */
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
@@ -12,14 +12,14 @@ export class TaintEviction implements Controller<'pods'> {
   readonly name = 'node-controller';
   readonly kind = 'pods';
   readonly watches: Controller['watches'] = { nodes: podsOfNode };
-  /** Since when pods have tolerated what will send them away. */
+  /** When each pod's toleration period began. */
   readonly #since = new Map<string, { readonly uid: string; readonly ms: number }>();
 
   async reconcile(pod: V1Pod, cluster: Cluster): Promise<number | undefined> {
     const { nodeName } = pod.spec ?? {};
     const node = nodeName === undefined ? undefined : cluster.get('nodes', undefined, nodeName);
-    const isGoing = pod.metadata.deletionTimestamp !== undefined;
-    const limitMs = node === undefined || isGoing ? Infinity : toleranceMs(pod, node);
+    const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+    const limitMs = node === undefined || isDeleted ? Infinity : toleranceMs(pod, node);
     if (limitMs === Infinity) {
       this.#since.delete(keyOf(pod));
       return undefined;
@@ -31,7 +31,7 @@ export class TaintEviction implements Controller<'pods'> {
     this.#since.set(keyOf(pod), since);
     const leftMs = since.ms + limitMs - nowMs;
     if (leftMs > 0) return leftMs;
-    await sendAway(pod, cluster);
+    await evict(pod, cluster);
     return undefined;
   }
 
@@ -39,12 +39,12 @@ export class TaintEviction implements Controller<'pods'> {
     this.#since.delete(key);
   }
 
-  forget(): void {
+  clearCache(): void {
     this.#since.clear();
   }
 }
 
-async function sendAway(pod: V1Pod, cluster: Cluster): Promise<void> {
+async function evict(pod: V1Pod, cluster: Cluster): Promise<void> {
   const type = 'DisruptionTarget';
   const message = 'Taint manager: deleting due to NoExecute taint';
   const lastTransitionTime = timestamp(cluster.nowMs());

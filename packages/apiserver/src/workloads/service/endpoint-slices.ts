@@ -5,7 +5,7 @@ import { sameJson } from '@k8sop/builders/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { controllerOf, ownerReference } from '../owners.ts';
-import { isReady } from '../pod-facts.ts';
+import { isReady } from '../pod-state.ts';
 import {
   hasOwnEndpoints,
   hostnameIn,
@@ -71,7 +71,9 @@ function zoneOf({ spec }: V1Pod, cluster: Cluster): string | undefined {
   return cluster.get('nodes', undefined, spec?.nodeName ?? '')?.metadata.labels?.['topology.kubernetes.io/zone'];
 }
 
-/** One content per slice; pods whose named ports differ are in different ones. There is always one, be it empty. */
+/**
+ * One content per slice; pods whose named ports differ are in different ones. There is always one, even if it is empty.
+ */
 export function sliceContents(
   service: V1Service,
   pods: readonly V1Pod[],

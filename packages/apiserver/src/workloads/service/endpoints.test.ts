@@ -10,7 +10,7 @@ const pods = (count: number, ready: string): V1Pod[] =>
     status: { podIP: `10.244.0.${index}`, conditions: [{ type: 'Ready', status: ready }] },
   }));
 
-it('Endpoints have room for 1,000 addresses, those of pods that are ready first', () => {
+it('Endpoints are truncated to 1,000 addresses, ready pods first', () => {
   const service: V1Service = { apiVersion: 'v1', kind: 'Service', metadata: {}, spec: { ports: [{ port: 80 }] } };
   const { metadata, subsets } = endpointsOf(service, [...pods(3, 'False'), ...pods(999, 'True')]);
   expect(subsets).toHaveLength(1);

@@ -1,8 +1,8 @@
-/** Endpoints: the addresses behind each service, in the form that older programs read. */
+/** Endpoints: the addresses behind each service, in the legacy API. */
 import type { V1EndpointAddress, V1Endpoints, V1EndpointSubset, V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Controller } from '../controller.ts';
-import { isReady } from '../pod-facts.ts';
+import { isReady } from '../pod-state.ts';
 import {
   hasOwnEndpoints,
   hostnameIn,
@@ -17,7 +17,7 @@ import {
 const managedBy = 'endpoints.kubernetes.io/managed-by';
 const overCapacity = 'endpoints.kubernetes.io/over-capacity';
 
-/** More addresses than that are only in slices. */
+/** Addresses beyond this limit are only in EndpointSlices. */
 const maxAddresses = 1000;
 
 export const endpoints: Controller<'services'> = {
@@ -30,7 +30,7 @@ export const endpoints: Controller<'services'> = {
     const current = cluster.get('endpoints', namespace, name);
     const next = endpointsOf(service, podsOf(service, cluster));
     if (current === undefined) await cluster.create('endpoints', next);
-    else if (saysMore(next, current)) {
+    else if (hasChanged(next, current)) {
       const { labels = {}, annotations = {} } = next.metadata;
       const { [overCapacity]: _before, ...kept } = current.metadata.annotations ?? {};
       const metadata = { ...current.metadata, labels, annotations: { ...kept, ...annotations } };
@@ -45,7 +45,7 @@ export const endpoints: Controller<'services'> = {
   },
 };
 
-function saysMore(next: V1Endpoints, current: V1Endpoints): boolean {
+function hasChanged(next: V1Endpoints, current: V1Endpoints): boolean {
   return (
     !sameJson(next.subsets ?? [], current.subsets ?? []) || !sameJson(next.metadata.labels, current.metadata.labels)
   );

@@ -8,7 +8,7 @@ export const loadBalancers: Controller<'services'> = {
   kind: 'services',
   watches: {},
   async reconcile(service, cluster) {
-    if (service.spec?.loadBalancerClass !== undefined) return undefined; // another program's
+    if (service.spec?.loadBalancerClass !== undefined) return undefined; // another controller handles it
     const ingress = ingressOf(service);
     const known = service.status?.loadBalancer?.ingress ?? [];
     if (sameJson(ingress, known)) return undefined;
@@ -20,7 +20,9 @@ export const loadBalancers: Controller<'services'> = {
   },
 };
 
-/** The address within the cluster tells the one outside: 10.96.1.2 is 198.18.1.2, in the range for test networks. */
+/**
+ * The external address is derived from the cluster IP: 10.96.1.2 becomes 198.18.1.2, in the range for test networks.
+ */
 export function ingressOf({ spec, metadata }: V1Service): V1LoadBalancerIngress[] {
   if (spec?.type !== 'LoadBalancer' || metadata.deletionTimestamp !== undefined) return [];
   const [, , third = '0', fourth = '0'] = (spec.clusterIP ?? '').split('.');

@@ -1,13 +1,13 @@
-/** The pods behind a service, and the ports on which they answer. */
+/** The pods behind a service, and their target ports. */
 import type { V1ObjectReference, V1Pod, V1Service, V1ServicePort } from '@k8sop/builders/k8s/core/v1';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { Cluster } from '../cluster.ts';
-import type { Concern } from '../controller.ts';
-import { hasEnded, podCondition } from '../pod-facts.ts';
+import type { KeyMapper } from '../controller.ts';
+import { hasEnded, podCondition } from '../pod-state.ts';
 
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
-/** A service without a selector, or one that stands for a name, has endpoints that others write. */
+/** A service without a selector, or of type ExternalName, has endpoints that others write. */
 export function hasOwnEndpoints({ spec }: V1Service): boolean {
   return Object.keys(spec?.selector ?? {}).length > 0 && spec?.type !== 'ExternalName';
 }
@@ -17,13 +17,13 @@ function selectsPod({ spec }: V1Service, labels: Readonly<Record<string, string>
 }
 
 /** The services that select a pod. */
-export const servicesOfPod: Concern = ({ metadata }: KubeObject, cluster) =>
+export const servicesOfPod: KeyMapper = ({ metadata }: KubeObject, cluster) =>
   cluster
     .list('services', metadata.namespace)
     .filter((service) => hasOwnEndpoints(service) && selectsPod(service, metadata.labels ?? {}))
     .map((service) => `${metadata.namespace}/${service.metadata.name}`);
 
-/** Those that have an address and haven't ended. */
+/** Those that have an address and haven't terminated. */
 export function podsOf(service: V1Service, cluster: Cluster): V1Pod[] {
   return cluster
     .list('pods', service.metadata.namespace)
@@ -58,13 +58,13 @@ export function hostnameIn(service: V1Service, { spec }: V1Pod): { hostname?: st
   return hostname !== undefined && subdomain === service.metadata.name ? { hostname } : {};
 }
 
-/** Tells when a pod last became ready or not, by which delays are measured. */
+/** The annotation with the time of the last change of a pod's readiness, which is used to measure latency. */
 export function triggerTime(service: V1Service, pods: readonly V1Pod[]): { [name: string]: string } {
   const times = pods.map((pod) => podCondition(pod, 'Ready')?.lastTransitionTime ?? '');
   return { [triggerAnnotation]: times.toSorted().at(-1) || (service.metadata.creationTimestamp ?? '') };
 }
 
-/** Labels that the endpoints of a service have from it. */
+/** The labels that endpoints inherit from their service. */
 export function inheritedLabels({ metadata, spec }: V1Service, headless: string): { [name: string]: string } {
   return { ...metadata.labels, ...(spec?.clusterIP === 'None' && { [headless]: '' }) };
 }

@@ -1,4 +1,4 @@
-/** The pods and claims of a StatefulSet: each has a number, and keeps its name and its storage. */
+/** The pods and claims of a StatefulSet: each has an ordinal, and keeps its name and its storage. */
 import type { V1ControllerRevision, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PersistentVolumeClaim, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { templateOf } from '../controller-revisions.ts';
@@ -6,7 +6,7 @@ import { podFromTemplate } from '../pod-template.ts';
 
 export const revisionLabel = 'controller-revision-hash';
 
-/** The number at the end of the name; -1 for a pod with another name. */
+/** The ordinal at the end of the name; -1 for a pod with another name. */
 export function ordinalOf({ metadata: { name = '' } }: V1StatefulSet, pod: V1Pod): number {
   const given = pod.metadata.name ?? '';
   const number = given.slice(name.length + 1);

@@ -1,8 +1,8 @@
-/** What a StatefulSet does next: which pods it starts and which it ends. Pure. */
+/** The next step of a StatefulSet: which pods it creates and deletes. Pure. */
 import type { V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { maxPodsAtOnce } from '../pod-control.ts';
-import { hasEnded, isAvailable, isReady } from '../pod-facts.ts';
+import { maxPodsPerReconcile } from '../pod-control.ts';
+import { hasEnded, isAvailable, isReady } from '../pod-state.ts';
 import { ordinalOf, revisionLabel } from './stateful-pod.ts';
 
 export type StatefulStep =
@@ -17,9 +17,9 @@ export function planStatefulSet(
   nowMs: number,
 ): StatefulStep[] {
   const isOrdered = set.spec?.podManagementPolicy !== 'Parallel';
-  for (const paces of [startingSteps(set, pods, isOrdered, nowMs), surplusSteps(set, pods, isOrdered)]) {
-    const steps = (isOrdered ? paces.slice(0, 1) : paces).filter((pace) => pace !== 'wait');
-    if (steps.length > 0 || (isOrdered && paces.length > 0)) return steps;
+  for (const candidates of [startingSteps(set, pods, isOrdered, nowMs), surplusSteps(set, pods, isOrdered)]) {
+    const steps = (isOrdered ? candidates.slice(0, 1) : candidates).filter((candidate) => candidate !== 'wait');
+    if (steps.length > 0 || (isOrdered && candidates.length > 0)) return steps;
   }
   return updateSteps(set, pods, update, nowMs);
 }
@@ -28,31 +28,31 @@ export function isDeleted({ metadata }: V1Pod): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** `wait`: the next pod has its turn only when this one is there. */
-type Pace = StatefulStep | 'wait';
+/** `wait`: the next pod must wait until this one is available or gone. */
+type StepOrWait = StatefulStep | 'wait';
 
 export function ordinalsOf({ spec }: V1StatefulSet): { readonly first: number; readonly end: number } {
   const first = spec?.ordinals?.start ?? 0;
   return { first, end: first + (spec?.replicas ?? 1) };
 }
 
-function startingSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boolean, nowMs: number): Pace[] {
-  const paces: Pace[] = [];
+function startingSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boolean, nowMs: number): StepOrWait[] {
+  const candidates: StepOrWait[] = [];
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(set, pod), pod]));
   const { first, end } = ordinalsOf(set);
-  const most = isOrdered ? 1 : pods.length + maxPodsAtOnce;
-  for (let ordinal = first; ordinal < end && paces.length < most; ordinal++) {
+  const most = isOrdered ? 1 : pods.length + maxPodsPerReconcile;
+  for (let ordinal = first; ordinal < end && candidates.length < most; ordinal++) {
     const pod = byOrdinal.get(ordinal);
-    if (pod === undefined) paces.push({ type: 'create', ordinal });
-    else if (isDeleted(pod)) paces.push('wait');
-    else if (hasEnded(pod.status?.phase)) paces.push({ type: 'delete', pod });
-    else if (!isAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs)) paces.push('wait');
+    if (pod === undefined) candidates.push({ type: 'create', ordinal });
+    else if (isDeleted(pod)) candidates.push('wait');
+    else if (hasEnded(pod.status?.phase)) candidates.push({ type: 'delete', pod });
+    else if (!isAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs)) candidates.push('wait');
   }
-  return paces;
+  return candidates;
 }
 
-/** Pods beyond the number of replicas go from the last to the first. */
-function surplusSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boolean): Pace[] {
+/** Pods beyond the number of replicas are deleted in descending ordinal order. */
+function surplusSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boolean): StepOrWait[] {
   const { first, end } = ordinalsOf(set);
   const surplus = pods.filter((pod) => {
     const ordinal = ordinalOf(set, pod);
@@ -67,7 +67,7 @@ function surplusSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boo
     });
 }
 
-/** Pods of older revisions are replaced one by one, from the last to the first, down to the partition. */
+/** Pods of older revisions are replaced one by one, in descending ordinal order, down to the partition. */
 function updateSteps(set: V1StatefulSet, pods: readonly V1Pod[], update: string, nowMs: number): StatefulStep[] {
   const { updateStrategy, minReadySeconds = 0 } = set.spec ?? {};
   if (updateStrategy?.type === 'OnDelete') return [];

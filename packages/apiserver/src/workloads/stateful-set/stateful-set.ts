@@ -1,5 +1,5 @@
 /**
- * StatefulSets: pods with a number, started in order, each with claims of its own.
+ * StatefulSets: pods with an ordinal, created in order, each with claims of its own.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/
  */
@@ -9,9 +9,9 @@ import { sameJson } from '@k8sop/builders/syntax';
 import { StatusError } from '../../rest/reply/status-error.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
-import { type Revisions, sweepRevisions, syncRevisions } from '../controller-revisions.ts';
+import { type Revisions, truncateHistory, syncRevisions } from '../controller-revisions.ts';
 import { claim, controllerOf, controllerOrAdopters, ownerReference } from '../owners.ts';
-import { isAvailable, isReady } from '../pod-facts.ts';
+import { isAvailable, isReady } from '../pod-state.ts';
 import { nextAvailableInMs } from '../replica-set.ts';
 import { claimsOf, ordinalOf, revisionLabel, statefulPod } from './stateful-pod.ts';
 import { isDeleted, ordinalsOf, planStatefulSet, type StatefulStep } from './stateful-set-plan.ts';
@@ -38,7 +38,7 @@ export const statefulSets: Controller<'statefulsets.apps'> = {
     if (!sameJson(status, set.status)) await cluster.updateStatus('statefulsets.apps', { ...set, status });
     const isLive = ({ metadata: { name } }: V1ControllerRevision): boolean =>
       name === status.currentRevision || left.some(({ metadata }) => metadata.labels?.[revisionLabel] === name);
-    await sweepRevisions(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);
+    await truncateHistory(revisions, isLive, set.spec?.revisionHistoryLimit ?? 10, cluster);
     return nextAvailableInMs(left, set.spec?.minReadySeconds ?? 0, cluster.nowMs());
   },
 };
@@ -65,14 +65,14 @@ async function take(set: V1StatefulSet, step: StatefulStep, revisions: Revisions
   }
 }
 
-/** Pods below the partition stay at the revision that the set came from. */
+/** Pods below the partition stay at the set's `currentRevision`. */
 function revisionFor(set: V1StatefulSet, ordinal: number, { latest, all }: Revisions): V1ControllerRevision {
   const lowest = ordinalsOf(set).first + (set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
   const current = all.find(({ metadata }) => metadata.name === set.status?.currentRevision);
   return ordinal < lowest && current !== undefined ? current : latest;
 }
 
-/** A pod that stays may lack a claim that was deleted to give it new storage. */
+/** A pending pod may lack a claim that was deleted to give it new storage. */
 function isWaiting(set: V1StatefulSet, pod: V1Pod): boolean {
   return pod.status?.phase === 'Pending' && !isDeleted(pod) && !isLeaving(set, pod);
 }
@@ -93,7 +93,10 @@ async function createClaims(set: V1StatefulSet, ordinal: number, cluster: Cluste
   }
 }
 
-/** Claims that don't outlive the set belong to it; those that don't outlive a scale-down, to the pod that goes. */
+/**
+ * Applies the retention policy: with `whenDeleted: Delete` the set owns the claims, with `whenScaled: Delete` the pod
+ * that is scaled down.
+ */
 async function assignClaims(set: V1StatefulSet, pod: V1Pod, cluster: Cluster): Promise<void> {
   const { whenDeleted, whenScaled } = set.spec?.persistentVolumeClaimRetentionPolicy ?? {};
   const kept = whenDeleted === 'Delete' ? set : undefined;

@@ -1,5 +1,5 @@
 /**
- * Binds claims to volumes. Where a StorageClass names a provisioner, a volume is made up.
+ * Binds claims to volumes. Where a StorageClass names a provisioner, a volume is provisioned.
  *
  * @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/
  */
@@ -66,7 +66,7 @@ function referenceTo({ metadata }: V1PersistentVolumeClaim): V1ObjectReference {
   return { kind: 'PersistentVolumeClaim', namespace, name, uid, apiVersion: 'v1', resourceVersion };
 }
 
-/** A new volume for the claim, if its class makes any and need not wait for a pod. */
+/** Provisions a volume for the claim, if its class has a provisioner and need not wait for a pod. */
 async function provision(claim: V1PersistentVolumeClaim, cluster: Cluster): Promise<V1PersistentVolume | undefined> {
   const { volumeName } = claim.spec ?? {};
   const found = cluster.get('storageclasses.storage.k8s.io', undefined, classOf(claim));
@@ -124,7 +124,9 @@ function volumeFor(
   };
 }
 
-/** Names with a slash, such as `rancher.io/local-path`, are none of CSI drivers: those provisioners give directories of a node. */
+/**
+ * Names with a slash, such as `rancher.io/local-path`, are not CSI drivers: those provisioners create hostPath volumes.
+ */
 function sourceOf(
   provisioner: string,
   volume: string,

@@ -1,4 +1,7 @@
-/** The StorageClass of a claim or a volume. Older manifests name it in an annotation, which comes first, as in a cluster. */
+/**
+ * The StorageClass of a claim or a volume. Older manifests name it in an annotation, which takes precedence, as in a
+ * cluster.
+ */
 
 const byAnnotation = 'volume.beta.kubernetes.io/storage-class';
 

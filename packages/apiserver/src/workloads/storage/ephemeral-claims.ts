@@ -1,4 +1,4 @@
-/** Makes the claims that pods bring with them; they go with their pod. */
+/** Creates the claims of generic ephemeral volumes; they are deleted with their pod. */
 import type { V1PersistentVolumeClaim, V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { Controller } from '../controller.ts';
 import { ownerReference } from '../owners.ts';

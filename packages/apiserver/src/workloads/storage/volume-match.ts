@@ -11,7 +11,7 @@ export function isBoundTo({ spec }: V1PersistentVolume, { metadata }: V1Persiste
   return uid === undefined || uid === metadata.uid;
 }
 
-/** The volume that is reserved for the claim, or the smallest free one that has all that it asks for. */
+/** The volume that is reserved for the claim, or the smallest free one that satisfies its request. */
 export function findVolume(
   claim: V1PersistentVolumeClaim,
   volumes: readonly V1PersistentVolume[],

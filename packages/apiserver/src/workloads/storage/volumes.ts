@@ -1,4 +1,4 @@
-/** Keeps the phase of volumes, and deletes those whose claim is gone where their policy says so. */
+/** Maintains the phase of volumes, and deletes released ones whose reclaim policy is Delete. */
 import type { V1PersistentVolume } from '@k8sop/builders/k8s/core/v1';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';

@@ -1,6 +1,6 @@
 /**
- * Plays applies and updates against one object in memory and says who owns what afterwards, for the case tables of
- * this folder.
+ * Runs applies and updates against one object in memory and returns the resulting field ownership, for the case tables
+ * of this folder.
  */
 import type { SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
@@ -42,26 +42,26 @@ export function update(manager: string, fields: JsonObject, options: StepOptions
   return { type: 'update', manager, fields, options };
 }
 
-/** Puts an object into the store past all tracking, as a server without managedFields would have. */
+/** Stores an object without field tracking, as a server without managedFields would. */
 export function store(fields: JsonObject): Step {
   return { type: 'store', manager: '', fields, options: {} };
 }
 
-export const CONFIG_MAP: Kind = { apiVersion: 'v1', kind: 'ConfigMap', schema: configMap };
-export const DEPLOYMENT: Kind = { apiVersion: 'apps/v1', kind: 'Deployment', schema: deployment };
-export const WIDGET: Kind = { apiVersion: 'example.dev/v1', kind: 'Widget', schema: widget };
+export const configMapKind: Kind = { apiVersion: 'v1', kind: 'ConfigMap', schema: configMap };
+export const deploymentKind: Kind = { apiVersion: 'apps/v1', kind: 'Deployment', schema: deployment };
+export const widgetKind: Kind = { apiVersion: 'example.dev/v1', kind: 'Widget', schema: widget };
 
 export interface Outcome {
   readonly object: KubeObject | undefined;
-  /** The object without metadata the tables don't speak of. */
+  /** The object without the metadata that the tables ignore. */
   readonly fields: JsonObject;
   /** Paths by manager; updates as `name (update)`, subresources as `name /status`. */
   readonly owners: Readonly<Record<string, readonly string[]>>;
-  /** The answer to the last apply: `applied`, or the message of the refusal. */
-  readonly answer: string;
+  /** The result of the last apply: `applied`, or the error message. */
+  readonly response: string;
 }
 
-const NOW = '2026-01-01T00:00:00Z';
+const defaultNow = '2026-01-01T00:00:00Z';
 
 export function play(kind: Kind, steps: readonly Step[]): Outcome {
   let object: KubeObject | undefined;
@@ -74,10 +74,10 @@ export function play(kind: Kind, steps: readonly Step[]): Outcome {
       object = step.type === 'store' ? named(kind, step) : updateStep(kind, object, step);
     }
   }
-  return { object, fields: visibleFields(object), owners: ownersOf(object), answer: answerOf(result) };
+  return { object, fields: visibleFields(object), owners: ownersOf(object), response: responseOf(result) };
 }
 
-function answerOf(result: ApplyResult | undefined): string {
+function responseOf(result: ApplyResult | undefined): string {
   return result === undefined || result.outcome === 'applied' ? 'applied' : result.message;
 }
 
@@ -91,7 +91,7 @@ function applyStep(kind: Kind, live: KubeObject | undefined, step: Step): ApplyR
     apiVersion: options.apiVersion ?? kind.apiVersion,
     subresource: options.subresource ?? '',
     schema: options.schema ?? kind.schema,
-    now: options.now ?? NOW,
+    now: options.now ?? defaultNow,
   });
 }
 
@@ -104,7 +104,7 @@ function updateStep(kind: Kind, old: KubeObject | undefined, step: Step): KubeOb
     apiVersion: options.apiVersion ?? kind.apiVersion,
     subresource: options.subresource ?? '',
     schema: options.schema ?? kind.schema,
-    now: options.now ?? NOW,
+    now: options.now ?? defaultNow,
   }).object;
 }
 

@@ -1,12 +1,12 @@
-/** What controllers ask about pods. */
+/** Predicates on pods that controllers share. */
 import type { V1Pod, V1PodCondition } from '@k8sop/builders/k8s/core/v1';
 
-/** Runs or will run. */
+/** Is running or will run. */
 export function isActive({ metadata, status }: V1Pod): boolean {
   return !hasEnded(status?.phase) && metadata.deletionTimestamp === undefined;
 }
 
-/** Was deleted and hasn't ended yet. */
+/** Was deleted and hasn't terminated yet. */
 export function isTerminating({ metadata, status }: V1Pod): boolean {
   return !hasEnded(status?.phase) && metadata.deletionTimestamp !== undefined;
 }

@@ -4,7 +4,7 @@ import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { describeSet, type FieldSet, isSubset, subtractSets, unionSets } from './field-set.ts';
-import { apply, play, type Step, update, WIDGET } from './fixture-story.ts';
+import { apply, play, type Step, update, widgetKind } from './fixture-scenario.ts';
 import { widget } from './fixture-schemas.ts';
 import { decodeManagers } from './managers.ts';
 import { everyPath } from './to-field-set.ts';
@@ -25,7 +25,7 @@ const uniqueItems = fc.uniqueArray(
 );
 
 /**
- * Configurations of a Widget's spec, small enough that managers meet in the same fields. Keyed lists and sets are not
+ * Configurations of a Widget's spec, small enough that managers overlap in their fields. Keyed lists and sets are not
  * empty: an applied empty one has no owner, so nothing would ever remove it.
  */
 const config: fc.Arbitrary<JsonObject> = optional({
@@ -49,30 +49,32 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ manager: name, fields: config }).map(({ manager, fields }) => apply(manager, fields)),
   fc.record({ manager: name, fields: config }).map(({ manager, fields }) => update(manager, fields)),
 );
-const story = fc.tuple(config, fc.array(step, { maxLength: 6 })).map(([first, rest]) => [update('z', first), ...rest]);
+const scenario = fc
+  .tuple(config, fc.array(step, { maxLength: 6 }))
+  .map(([first, rest]) => [update('z', first), ...rest]);
 
 const choices = fc.array(fc.boolean(), { minLength: 16, maxLength: 16 });
-const SPLITTABLE = new Set(['tags', 'items', 'limits', 'labels']);
+const splittable = new Set(['tags', 'items', 'limits', 'labels']);
 
 /** Some of the fields of a configuration, and some of the entries of its granular lists and maps. */
 function partOf({ spec }: JsonObject, keep: readonly boolean[]): JsonObject {
   let count = 0;
-  const isKept = (): boolean => keep[count++ % keep.length] === true;
+  const keeps = (): boolean => keep[count++ % keep.length] === true;
   const entries = Object.entries(spec as JsonObject).flatMap(([key, value]) => {
-    const part = SPLITTABLE.has(key) ? someOf(value, isKept) : value;
-    return isKept() && !isEmptied(key, part) ? [[key, part] as const] : [];
+    const part = splittable.has(key) ? someOf(value, keeps) : value;
+    return keeps() && !isEmptied(key, part) ? [[key, part] as const] : [];
   });
   return { spec: Object.fromEntries(entries) };
 }
 
 function isEmptied(key: string, part: JsonValue): boolean {
-  return SPLITTABLE.has(key) && Object.keys(part as JsonObject).length === 0;
+  return splittable.has(key) && Object.keys(part as JsonObject).length === 0;
 }
 
-function someOf(value: JsonValue, isKept: () => boolean): JsonValue {
+function someOf(value: JsonValue, keeps: () => boolean): JsonValue {
   return Array.isArray(value)
-    ? value.filter(isKept)
-    : Object.fromEntries(Object.entries(value as JsonObject).filter(isKept));
+    ? value.filter(keeps)
+    : Object.fromEntries(Object.entries(value as JsonObject).filter(keeps));
 }
 
 function ownedPaths(object: KubeObject | undefined): FieldSet {
@@ -101,13 +103,15 @@ function valued(value: JsonValue | undefined): JsonValue {
   return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, valued(child)]));
 }
 
-describe('laws of apply (after any history of applies and updates)', () => {
-  it('applying the same configuration again changes nothing, but for making empty what became null', () => {
+describe('properties of apply (after any history of applies and updates)', () => {
+  it('applying the same configuration again is a no-op, except that null values become empty', () => {
     fc.assert(
-      fc.property(story, config, (history, fields) => {
+      fc.property(scenario, config, (history, fields) => {
         const steps = [...history, apply('a', fields, { force: true })];
         const again = apply('a', fields, { now: '2027-01-01T00:00:00Z' });
-        const [once, twice, thrice] = [[], [again], [again, again]].map((more) => play(WIDGET, [...steps, ...more]));
+        const [once, twice, thrice] = [[], [again], [again, again]].map((more) =>
+          play(widgetKind, [...steps, ...more]),
+        );
         expect(valued(twice?.fields)).toEqual(valued(once?.fields));
         expect(thrice?.object).toEqual(twice?.object);
       }),
@@ -115,10 +119,10 @@ describe('laws of apply (after any history of applies and updates)', () => {
     );
   });
 
-  it('entries only name fields that exist', () => {
+  it('managedFields entries only list fields that exist', () => {
     fc.assert(
-      fc.property(story, (history) => {
-        const { object } = play(WIDGET, history);
+      fc.property(scenario, (history) => {
+        const { object } = play(widgetKind, history);
         const existing = everyPath(object as JsonValue, widget);
         const owned = ownedPaths(object);
         expect(describeSet(subtractSets(owned, existing))).toEqual([]);
@@ -130,24 +134,24 @@ describe('laws of apply (after any history of applies and updates)', () => {
 
   it('a forced apply puts every applied value into the object', () => {
     fc.assert(
-      fc.property(story, config, (history, fields) => {
-        const { object } = play(WIDGET, [...history, apply('d', fields, { force: true })]);
-        const again = play(WIDGET, [...history, apply('d', fields, { force: true }), apply('e', fields)]);
-        expect(again.answer).toBe('applied');
+      fc.property(scenario, config, (history, fields) => {
+        const { object } = play(widgetKind, [...history, apply('d', fields, { force: true })]);
+        const again = play(widgetKind, [...history, apply('d', fields, { force: true }), apply('e', fields)]);
+        expect(again.response).toBe('applied');
         expect(sameJson(again.object?.['spec'], object?.['spec'])).toBe(true);
       }),
       { numRuns: 300 },
     );
   });
 
-  it('applies that agree commute, but for the order of list items', () => {
+  it('applies that agree commute, except for the order of list items', () => {
     fc.assert(
       fc.property(config, choices, choices, (whole, first, second) => {
         const left = partOf(whole, first);
         const right = partOf(whole, second);
-        const forth = play(WIDGET, [apply('a', left), apply('b', right)]);
-        const back = play(WIDGET, [apply('b', right), apply('a', left)]);
-        expect([forth.answer, back.answer]).toEqual(['applied', 'applied']);
+        const forth = play(widgetKind, [apply('a', left), apply('b', right)]);
+        const back = play(widgetKind, [apply('b', right), apply('a', left)]);
+        expect([forth.response, back.response]).toEqual(['applied', 'applied']);
         expect(unordered(forth.fields)).toEqual(unordered(back.fields));
         expect(forth.owners).toEqual(back.owners);
       }),
@@ -155,11 +159,11 @@ describe('laws of apply (after any history of applies and updates)', () => {
     );
   });
 
-  it('an applier that leaves takes its fields along, unless others own them', () => {
+  it('applying an empty configuration removes the fields of that manager, unless others own them', () => {
     fc.assert(
       fc.property(config, config, (left, right) => {
-        const alone = play(WIDGET, [apply('b', right)]);
-        const left2 = play(WIDGET, [
+        const alone = play(widgetKind, [apply('b', right)]);
+        const left2 = play(widgetKind, [
           apply('b', right),
           apply('a', left, { force: true }),
           apply('b', right, { force: true }),
