@@ -58,6 +58,12 @@ const cleansUpAtZero = sites(async (ctx) => {
   if (size > 0) await ctx.setStatus({ size });
 });
 
+const buckets = new Set<string>();
+const withoutFinalizer = sites(async (ctx) => void buckets.add(ctx.name)).watches(Site, ({ type, object }) => {
+  if (type === 'deleted') buckets.delete(object.metadata.name);
+  return [];
+});
+
 const newPassword = sites(async (ctx) => {
   if (ctx.resource.status?.size === 1) return;
   await ctx.apply(new Secret('auth').data('password', randomUUID()));
@@ -133,6 +139,17 @@ describe('checkRecovery finds', { timeout: 120_000 }, () => {
   it('cleanup that relies on seeing an intermediate state', async () => {
     await expect(checkRecovery(cleansUpAtZero, sizes(1, 0, 2), { only: 'missed' })).rejects.toThrow(
       /down during step 2 .* and step 3 .*\n {2}ConfigMap default\/page-1 exists, and does not/,
+    );
+  });
+
+  it('cleanup that relies on the watch event of a deletion', async () => {
+    const scenario = async (t: OperatorTest) => {
+      buckets.clear();
+      await Promise.all([t.apply(site(1)), t.delete(Site, 'shop')]);
+      return buckets;
+    };
+    await expect(checkRecovery(withoutFinalizer, scenario, { only: 'down-2' })).rejects.toThrow(
+      /down during step 2 \(delete Site shop\).*\n {2}result \["shop"\] exists, and does not/,
     );
   });
 

@@ -28,6 +28,8 @@ export interface Traffic {
 interface ClientPorts {
   readonly traffic: Traffic;
   readonly crashed: AbortSignal;
+  /** Whether watch events are dropped. */
+  readonly isDown: () => boolean;
   readonly clock: Clock;
   readonly interference: Interference | undefined;
 }
@@ -35,7 +37,7 @@ interface ClientPorts {
 type Verb = 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete';
 type Stream = Awaited<ReturnType<KubeClient['watch']>>;
 
-export function operatorClient({ traffic, crashed, clock, interference }: ClientPorts): typeof HttpKubeClient {
+export function operatorClient({ traffic, crashed, isDown, clock, interference }: ClientPorts): typeof HttpKubeClient {
   class OperatorClient extends HttpKubeClient {}
   /** Each method has the arguments (kind, object or key, …, options). */
   const wrap = (
@@ -82,7 +84,7 @@ export function operatorClient({ traffic, crashed, clock, interference }: Client
           setImmediate(() => (isDue = false));
         }
         traffic.total += 1;
-        yield batch;
+        if (!isDown()) yield batch;
       }
     }
     return { close: () => stream.close(), [Symbol.asyncIterator]: batches };

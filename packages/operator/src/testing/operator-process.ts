@@ -43,6 +43,7 @@ export class OperatorProcess {
     this.#registry = new PrometheusMetrics(settings.metrics).registry;
     this.#authorsMetrics = new Set(this.#metricNames());
     const crashed = this.#crash.signal;
+    const isDown = (): boolean => this.#leadership.signal.aborted && webhooks === undefined;
     const ports = {
       election: gateUntil(this.#leadership.signal),
       logger: log.loggerUntil(crashed),
@@ -54,7 +55,7 @@ export class OperatorProcess {
       { ...settings, ...ports, probes: false },
       { signal: this.#stop.signal },
       this.#clock,
-      { auth, Client: operatorClient({ traffic: this.#traffic, crashed, clock: this.#clock, interference }) },
+      { auth, Client: operatorClient({ traffic: this.#traffic, crashed, isDown, clock: this.#clock, interference }) },
     );
     this.failed = run.then(() => new Promise<never>(() => {}));
     this.failed.catch(() => {});
@@ -76,7 +77,7 @@ export class OperatorProcess {
     return isBusy ? undefined : reconciles + this.#traffic.total;
   }
 
-  /** Stops reconciling. The caches stay current, because webhooks read them. */
+  /** Stops reconciling and watching. Webhooks continue, as on another replica, and keep their caches current. */
   stepDown(): void {
     this.#leadership.abort(new Error('the operator is down'));
   }

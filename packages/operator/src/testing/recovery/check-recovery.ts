@@ -119,6 +119,7 @@ class RecoveryCheck<K extends AnyKind> {
       this.#expectation(resync).differences(outcome, mayLack);
     try {
       const result = await this.#play(run);
+      if (run.isDown) return;
       for (let resync = 0; resync <= resyncCount; resync++) {
         const outcome = await this.#outcome(run, resync, result);
         if (resync < this.#settledAt) continue;

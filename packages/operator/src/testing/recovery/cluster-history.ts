@@ -113,7 +113,9 @@ function toTree(
   onLeaf: (path: string, leaf: Leaf) => void,
 ): Tree | undefined {
   if (value === undefined || typeof value === 'function' || isIgnored(path)) return undefined;
-  if (typeof value !== 'object' || value === null || value instanceof Date || value instanceof Uint8Array) {
+  if (value instanceof Uint8Array) return toTree(Buffer.from(value).toString(), path, isIgnored, onLeaf);
+  if (typeof Object(value).toJSON === 'function') return toTree(Object(value).toJSON(), path, isIgnored, onLeaf);
+  if (typeof value !== 'object' || value === null) {
     const leaf = toLeaf(value);
     onLeaf(path, leaf);
     return leaf;
@@ -134,8 +136,6 @@ function toTree(
 function toLeaf(value: unknown): Leaf {
   if (value === null || typeof value === 'boolean') return value;
   const isNow = (ms: number): boolean => ms > Date.now() - dayMs && ms < Date.now() + 400 * dayMs;
-  if (value instanceof Uint8Array) return Buffer.from(value).toString();
-  if (value instanceof Date) return '<time>';
   const text = String(value as string);
   if (isNow(Number(text)) || isNow(Number(text) * 1_000)) return '<time>';
   return Number.isFinite(value) ? Number(value) : text.replaceAll(timestamp, '<time>');

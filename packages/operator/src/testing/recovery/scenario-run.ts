@@ -38,6 +38,7 @@ export class ScenarioRun implements AsyncDisposable {
   readonly #fault: Fault | undefined;
   readonly #operator: ReturnType<typeof runOperator>;
   #restarted: Promise<void> | undefined;
+  #lastStep: Promise<unknown> = Promise.resolve();
 
   static async start<K extends AnyKind>(
     source: OperatorSource<K>,
@@ -146,7 +147,14 @@ export class ScenarioRun implements AsyncDisposable {
     await this.#operator.t[Symbol.asyncDispose]();
   }
 
-  async #step<T>(name: string, change: () => Promise<T>): Promise<T> {
+  /** Steps run one after the other, also those of a `Promise.all`. */
+  #step<T>(name: string, change: () => Promise<T>): Promise<T> {
+    const step = this.#lastStep.then(() => this.#runStep(name, change));
+    this.#lastStep = step.catch(() => {});
+    return step;
+  }
+
+  async #runStep<T>(name: string, change: () => Promise<T>): Promise<T> {
     const number = this.log.steps.push({ name, isRead: false });
     const fault = this.#fault;
     const wasDown = this.isDown;
@@ -169,6 +177,7 @@ export class ScenarioRun implements AsyncDisposable {
 
   /** Virtual time passes until `isMet`. */
   async #read<T>(read: () => Promise<T>, isMet: () => Promise<unknown> = async () => true): Promise<T> {
+    if (this.isDown) throw new RuntimeError('SHUTTING_DOWN', 'the scenario reads while the operator is down');
     const step = this.log.steps.at(-1);
     if (step !== undefined) step.isRead = true;
     for (let ticks = 0; ticks < maxUntilTicks && !(await isMet().catch(() => false)); ticks++) {
@@ -190,7 +199,8 @@ export class ScenarioRun implements AsyncDisposable {
       );
     }
     this.#restarted = this.#operator.t.restart();
-    return this.#restarted.catch(() => {});
+    this.#restarted.catch(() => {}); // thrown by the next wait
+    return undefined;
   }
 
   /** Resolves when neither the operator nor the cluster's controllers have work, with a value that changes with all their work. */
