@@ -24,6 +24,7 @@ import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
 
 export const DEFAULT_PROBE_PORT = 8081;
 
+/** Options of `.probes()`: where health checks and metrics are served. */
 export interface ProbeOptions {
   /** 0 picks a free port, which is logged. @default 8081 */
   readonly port?: number;
@@ -44,11 +45,13 @@ export interface ProcessSettings {
   readonly writeTimeoutMs?: number;
 }
 
+/** The argument of `new Manager()`. */
 export interface ManagerSettings extends ProcessSettings {
   /** Names the manager in logs and in its `User-Agent`. */
   readonly name: string;
 }
 
+/** Options of `.run()`. */
 export interface RunOptions {
   /** Stops the operator like SIGTERM. */
   readonly signal?: AbortSignal;
@@ -56,6 +59,7 @@ export interface RunOptions {
   readonly kubeconfig?: string;
 }
 
+/** An RBAC verb, for `.uses()`. */
 export type Verb =
   | 'get'
   | 'list'

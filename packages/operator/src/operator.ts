@@ -73,6 +73,7 @@ export type SourceTarget<K extends AnyKind> =
       ? { readonly namespace: string; readonly name: string }
       : { readonly namespace?: string; readonly name: string });
 
+/** Options of `.queue()`: how many reconciles start, and when. */
 export interface QueueOptions {
   /** Concurrent reconciles, over all objects. Integer ≥ 1. @default 10 */
   readonly concurrency?: number;
@@ -88,6 +89,10 @@ export interface QueueOptions {
   readonly debounce?: { readonly quiet: Duration; readonly maxWait: Duration };
 }
 
+/**
+ * One controller: `new Operator(WebApp).reconcile(fn).owns(Deployment)`. Each call returns a new operator, and nothing happens before
+ * `.run()`. RBAC permissions, finalizers and manifests are derived from these calls.
+ */
 export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /** Type only: the calls still missing. */
   declare readonly '~missing': M;
