@@ -111,6 +111,7 @@ describe('ctx.removeCondition', () => {
       await t.setStatus(Note, 'a', { conditions: [old] });
       await ctx.setCondition(Condition.ready(true, 'A'));
       await ctx.removeCondition('Old');
+      await ctx.removeCondition('Old');
       expect(await typesOf(t)).toEqual(['Ready']);
     }));
 });

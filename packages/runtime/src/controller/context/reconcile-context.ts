@@ -11,7 +11,7 @@ import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
+import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
@@ -378,10 +378,9 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   }
 
   async removeCondition(...types: string[]): Promise<void> {
-    const object = await this.#statusWriter().removeConditions(types);
-    const conditions = conditionsOf(object).filter(({ type }) => !types.includes(type));
-    if (conditions.length === conditionsOf(object).length) return;
-    await this.patch(object, { status: { conditions } }, { subresource: 'status' });
+    await this.#statusWriter().removeConditions(types, (object, status) =>
+      this.patch(object, { status }, { subresource: 'status' }),
+    );
   }
 
   event(reason: string, message: string): Promise<void> {

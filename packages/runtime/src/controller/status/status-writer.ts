@@ -11,7 +11,13 @@ import { withoutFields } from '../../write/field-conflicts.ts';
 import { type FieldSet, hasKeys, keyedItems, setItems } from '../../write/field-set.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
-import { type ConditionInput, formatTime, mergeConditions, type StoredCondition } from '../../object/conditions.ts';
+import {
+  type ConditionInput,
+  conditionsOf,
+  formatTime,
+  mergeConditions,
+  type StoredCondition,
+} from '../../object/conditions.ts';
 import { isServerStatus, type StatusCause, type StatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
@@ -95,15 +101,19 @@ export class StatusWriter<T extends KubeObject> {
     });
   }
 
-  /** Stops applying these conditions. @returns the object afterwards, which keeps a condition that another field manager owns */
-  removeConditions(types: readonly string[]): Promise<T> {
+  /** Stops applying these conditions. `patch` replaces the list if one is left, such as a condition of another field manager. */
+  removeConditions(types: readonly string[], patch: (object: T, status: Status) => Promise<T>): Promise<void> {
     return this.#inTurn(async () => {
       const isRemoved = ({ type }: StoredCondition): boolean => types.includes(type);
       const wasApplied = statusOf(this.#statement()).conditions?.some(isRemoved) === true;
       this.#conditions = this.#conditions.filter((condition) => !isRemoved(condition));
-      if (wasApplied && this.#postponed === undefined) await this.#send();
-      if (statusOf(this.#statement()).conditions === undefined) this.#postponed = undefined;
-      return this.#written ?? this.#options.object;
+      const rest = statusOf(this.#statement());
+      // An apply that removes the last field makes the status null, which the API server rejects.
+      if (wasApplied && this.#postponed === undefined && Object.keys(rest).length > 0) await this.#send();
+      if (rest.conditions === undefined) this.#postponed = undefined;
+      const object = this.#written ?? this.#options.object;
+      const conditions = conditionsOf(object).filter((condition) => !isRemoved(condition));
+      if (conditions.length < conditionsOf(object).length) this.#written = await patch(object, { conditions });
     });
   }
 
@@ -113,7 +123,7 @@ export class StatusWriter<T extends KubeObject> {
     if (this.#postponed !== undefined) throw this.#postponed;
   }
 
-  #inTurn<R>(write: () => Promise<R>): Promise<R> {
+  #inTurn(write: () => Promise<void>): Promise<void> {
     const written = this.#last.then(write);
     this.#last = written.catch(() => undefined);
     return written;
