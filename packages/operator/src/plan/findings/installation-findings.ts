@@ -8,6 +8,7 @@ import { groupKind } from '../identity.ts';
 import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
+import { podTemplateOf } from '../simulation/change-log.ts';
 import { isAdmissionKind, isOwnConfiguration, NO_ADMISSION } from './admission-gates.ts';
 import type { Harmless } from './harmless.ts';
 
@@ -60,8 +61,12 @@ function webhookFindings(
   const isRead = (kind: string): boolean =>
     snapshot.coverage?.some((one) => one.kind.startsWith(`${kind}.`) && one.result !== 'forbidden') ??
     snapshot.objects.some(isAdmissionKind);
+  const servesWebhooks = snapshot.objects.some(
+    (one) =>
+      one.metadata.name === workload.name && JSON.stringify(podTemplateOf(one) ?? {}).includes('"K8SOP_WEBHOOK_NAME"'),
+  );
   const unread = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration']
-    .filter((kind) => !isRead(kind) && !wanted.some((one) => one.kind === kind))
+    .filter((kind) => servesWebhooks && !isRead(kind) && !wanted.some((one) => one.kind === kind))
     .map((kind) =>
       snapshot.coverage === undefined
         ? note('unknown', NO_ADMISSION)
