@@ -1,4 +1,4 @@
-/** ValidatingAdmissionPolicies and MutatingAdmissionPolicies, as their authors see them. */
+/** ValidatingAdmissionPolicies and MutatingAdmissionPolicies, tested through the API. */
 import { describe, expect, it } from 'vitest';
 import { configMap } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
@@ -12,7 +12,7 @@ const registration = '/apis/admissionregistration.k8s.io/v1';
 const configMaps = { apiGroups: [''], apiVersions: ['v1'], operations: ['*'], resources: ['configmaps'] };
 
 let count = 0;
-/** A namespace with a policy for it alone. */
+/** Creates a namespace with a policy that is bound only to it. */
 async function withPolicy(
   spec: object,
   binding: object = {},
@@ -34,11 +34,11 @@ async function withPolicy(
   return { name, path: `/api/v1/namespaces/${name}/configmaps` };
 }
 
-/** What follows `denied request: `. */
-const said = (body: { message: string }): string => body.message.replace(/^.* denied request: /, '');
+/** The part of the message after `denied request: `. */
+const denialOf = (body: { message: string }): string => body.message.replace(/^.* denied request: /, '');
 
 describe('a validating policy', () => {
-  it('refuses with its message, in which it can show the object', async () => {
+  it('denies with its messageExpression, which can include the object', async () => {
     const { name, path } = await withPolicy({
       validations: [{ expression: "!('a' in object.data)", messageExpression: "'no ' + object.data.a", message: 'no' }],
     });
@@ -52,12 +52,12 @@ describe('a validating policy', () => {
   it.each([
     { reason: 'Forbidden', code: 403 },
     { reason: 'RequestEntityTooLarge', code: 413 },
-  ])('answers $code for the reason $reason', async ({ reason, code }) => {
+  ])('returns $code for the reason $reason', async ({ reason, code }) => {
     const { path } = await withPolicy({ validations: [{ expression: 'false', reason }] });
     expect(await client.create(path, configMap('x'))).toMatchObject({ status: code, body: { reason } });
   });
 
-  it('decides about changes and deletions, and sees what there was', async () => {
+  it('validates updates and deletes, and sees oldObject', async () => {
     const { path } = await withPolicy({
       variables: [
         { name: 'was', expression: "oldObject == null ? '' : oldObject.data.a" },
@@ -68,11 +68,11 @@ describe('a validating policy', () => {
     await client.create(path, configMap('x', { a: 'keep' }));
     const changed = await client.merge(`${path}/x`, { data: { b: 'c' } });
     const deleted = await client.delete(`${path}/x`);
-    expect([said(changed.body), said(deleted.body)]).toEqual(['UPDATE keep', 'DELETE keep']);
+    expect([denialOf(changed.body), denialOf(deleted.body)]).toEqual(['UPDATE keep', 'DELETE keep']);
     expect(await client.delete(path)).toMatchObject({ status: 422 });
   });
 
-  it('is not told the names when a whole collection is deleted', async () => {
+  it('gets no request.name for a deletecollection', async () => {
     const { name, path } = await withPolicy({
       validations: [{ expression: "request.operation != 'DELETE' || has(request.name)", message: 'nameless' }],
     });
@@ -83,7 +83,7 @@ describe('a validating policy', () => {
     expect(await client.delete(`${path}/x`)).toMatchObject({ status: 200 });
   });
 
-  it('judges what is applied again without a change', async () => {
+  it('validates a no-op apply', async () => {
     const { name, path } = await withPolicy({ validations: [{ expression: "object.data.a != 'old'" }] });
     const binding = `${registration}/validatingadmissionpolicybindings/${name}`;
     const { body: bound } = await client.get(binding);
@@ -98,7 +98,7 @@ describe('a validating policy', () => {
     expect(await apply()).toMatchObject({ status: 422 });
   });
 
-  it('warns instead, when its binding says so', async () => {
+  it('warns instead with validationActions Warn', async () => {
     const { path } = await withPolicy(
       { validations: [{ expression: 'false' }] },
       { validationActions: ['Warn', 'Audit'] },
@@ -110,12 +110,12 @@ describe('a validating policy', () => {
   it.each([
     { failurePolicy: 'Fail', status: 422 },
     { failurePolicy: 'Ignore', status: 201 },
-  ])('that fails itself follows its failure policy $failurePolicy', async ({ failurePolicy, status }) => {
+  ])('that fails to evaluate applies its failurePolicy $failurePolicy', async ({ failurePolicy, status }) => {
     const { path } = await withPolicy({ failurePolicy, validations: [{ expression: 'object.data.a == "1"' }] });
     expect(await client.create(path, configMap('x', { b: '' }))).toMatchObject({ status });
   });
 
-  it('sees the namespace and asks about rights', async () => {
+  it('sees namespaceObject and can use the authorizer', async () => {
     const mayAdmin = "authorizer.group('').resource('nodes').check('delete').allowed()";
     const { path } = await withPolicy({
       validations: [
@@ -128,11 +128,11 @@ describe('a validating policy', () => {
       subjects: [{ kind: 'User', name: 'ada' }],
     });
     expect(await client.create(path, configMap('x'))).toMatchObject({ status: 201 });
-    const refused = await client.create(path, configMap('y'), { token: api.token('ada') });
-    expect(said(refused.body)).toBe('not you');
+    const rejected = await client.create(path, configMap('y'), { token: api.token('ada') });
+    expect(denialOf(rejected.body)).toBe('not you');
   });
 
-  it('is not asked when a condition is false', async () => {
+  it('is skipped when a match condition is false', async () => {
     const { path } = await withPolicy({
       matchConditions: [{ name: 'others', expression: "request.userInfo.username != 'admin'" }],
       validations: [{ expression: 'false' }],
@@ -140,16 +140,16 @@ describe('a validating policy', () => {
     expect(await client.create(path, configMap('x'))).toMatchObject({ status: 201 });
   });
 
-  it('ends when it costs too much', async () => {
+  it('fails when it exceeds the cost limit', async () => {
     const { path } = await withPolicy({
       validations: [{ expression: 'lists.range(100000).all(i, lists.range(100000).all(j, i + j >= 0))' }],
     });
     const { body } = await client.create(path, configMap('x'));
-    expect(said(body)).toContain('actual cost limit exceeded');
+    expect(denialOf(body)).toContain('actual cost limit exceeded');
   });
 });
 
-it('the status of a policy names expressions that its kinds cannot answer', async () => {
+it('the status of a policy reports expressions that fail type checking', async () => {
   const name = 'typed';
   const rule = { ...configMaps, apiGroups: ['apps'], resources: ['deployments'] };
   const validations = [
@@ -197,20 +197,20 @@ describe('parameters', () => {
     return client.create(`/api/v1/namespaces/${name}/secrets`, secret);
   };
 
-  it('are objects of the namespace, by name', async () => {
-    expect(said((await create({ name: 'm0' }, [{ most: '1' }])).body)).toBe('at most 1');
+  it('are looked up by name in the namespace', async () => {
+    expect(denialOf((await create({ name: 'm0' }, [{ most: '1' }])).body)).toBe('at most 1');
   });
 
-  it('are all that a selector finds, of which each must agree', async () => {
+  it('that a selector matches must all pass', async () => {
     const selector = { matchLabels: { limits: 'yes' } };
-    expect(said((await create({ selector }, [{ most: '5' }, { most: '0' }])).body)).toBe('at most 0');
+    expect(denialOf((await create({ selector }, [{ most: '5' }, { most: '0' }])).body)).toBe('at most 0');
     expect(await create({ selector }, [{ most: '5' }, { most: '2' }])).toMatchObject({ status: 201 });
   });
 
-  it('that are missing refuse the request, or let it pass', async () => {
+  it('that are missing deny or allow the request, by parameterNotFoundAction', async () => {
     const { body } = await create({ name: 'none' }, []);
     const problem = 'no params found for policy binding with `Deny` parameterNotFoundAction';
-    expect(said(body)).toBe(`failed to configure binding: ${problem}`);
+    expect(denialOf(body)).toBe(`failed to configure binding: ${problem}`);
     expect(await create({ name: 'none', parameterNotFoundAction: 'Allow' }, [])).toMatchObject({ status: 201 });
   });
 });
@@ -224,7 +224,7 @@ describe('a mutating policy', () => {
   });
   const jsonPatch = (expression: string): object => ({ patchType: 'JSONPatch', jsonPatch: { expression } });
 
-  it('merges a configuration into the object, whose fields stay without a manager', async () => {
+  it('merges an apply configuration into the object, without a field manager', async () => {
     const labels = "Object.metadata{labels: {'a': 'b', 'by': variables.who}}";
     const { path } = await changing(configuration(`Object{metadata: ${labels}, data: {'n': 'x'}}`), {
       variables: [{ name: 'who', expression: 'request.userInfo.username' }],
@@ -239,7 +239,7 @@ describe('a mutating policy', () => {
     expect((await client.merge(`${path}/x`, { data: { n: 'z' } })).body.data.n).toBe('x');
   });
 
-  it('adds a container to a pod, with the defaults of one', async () => {
+  it('adds a container to a pod, which is then defaulted', async () => {
     const container =
       "Object.spec.containers{name: 'proxy', image: 'proxy:1', ports: [Object.spec.containers.ports{containerPort: 80}]}";
     const { name } = await changing(configuration(`Object{spec: Object.spec{containers: [${container}]}}`), {
@@ -254,7 +254,7 @@ describe('a mutating policy', () => {
     ]);
   });
 
-  it('applies a JSON patch, unless a test of it fails', async () => {
+  it('applies a JSON patch, unless one of its test operations fails', async () => {
     const test = "JSONPatch{op: 'test', path: '/data/mode', value: 'auto'}";
     const add = "JSONPatch{op: 'add', path: '/metadata/labels/' + jsonpatch.escapeKey('a/b'), value: 'c'}";
     const { path } = await changing(jsonPatch(`[${test}, ${add}]`));
@@ -264,7 +264,7 @@ describe('a mutating policy', () => {
     expect(await labelled('y', 'manual')).toEqual({ own: 'yes' });
   });
 
-  it('bounds what is asked of /scale', async () => {
+  it('mutates a request to /scale', async () => {
     const rules = (resource: string): object => ({
       matchConstraints: { resourceRules: [{ ...configMaps, apiGroups: ['apps'], resources: [resource] }] },
     });
@@ -278,7 +278,7 @@ describe('a mutating policy', () => {
     expect((await client.merge(`${path}/d/scale`, { spec: { replicas: 9 } })).body.spec.replicas).toBe(3);
   });
 
-  it('is asked again when another has changed the object after it, if it wishes', async () => {
+  it('is reinvoked with IfNeeded when a later policy has changed the object', async () => {
     const count = "object.?metadata.?annotations.?seen.orValue('') + string(size(object.?data.orValue({})))";
     const seen = configuration(`Object{metadata: Object.metadata{annotations: {'seen': ${count}}}}`);
     const { name, path } = await changing(seen, { reinvocationPolicy: 'IfNeeded' });
@@ -314,7 +314,7 @@ describe('a mutating policy', () => {
       problem:
         'type mismatch: unexpected type name "Object.meta", expected "Object.metadata", which matches field name path from root Object type',
     },
-  ])('refuses the request when it sets $why', async ({ expression, problem }) => {
+  ])('denies the request when it sets $why', async ({ expression, problem }) => {
     const { name, path } = await changing(configuration(expression));
     const message = `policy '${name}' with binding '${name}' denied request: ${problem}`;
     expect(await client.create(path, configMap('x'))).toMatchObject({
@@ -334,7 +334,7 @@ it.each([
   "Object{metadata: Object.metadata{labels: {'__proto__': 'x'}, name: 'other', uid: 'u'}}",
   'Object{kind: "Secret", apiVersion: "v2"}',
   '{Object{}: 1}.size() > 0 ? Object{} : Object{}',
-])('odd configurations are refused or merged, and never break the server: %s', async (expression) => {
+])('unusual configurations are rejected or merged, and never cause a 500: %s', async (expression) => {
   const name = `odd${++count}`;
   const policies = `${registration}/mutatingadmissionpolic`;
   const matchConstraints = { resourceRules: [{ ...configMaps, resourceNames: [name] }] };
@@ -343,7 +343,7 @@ it.each([
   const { status } = await client.create(`${policies}ies`, { metadata: { name }, spec });
   expect([201, 422]).toContain(status);
   await client.create(`${policies}ybindings`, { metadata: { name }, spec: { policyName: name } });
-  const answer = await client.create('/api/v1/namespaces/default/configmaps', configMap(name, { a: 'b' }));
-  expect([201, 400, 403, 422]).toContain(answer.status);
-  expect(['ConfigMap', 'Status']).toContain(answer.body.kind);
+  const response = await client.create('/api/v1/namespaces/default/configmaps', configMap(name, { a: 'b' }));
+  expect([201, 400, 403, 422]).toContain(response.status);
+  expect(['ConfigMap', 'Status']).toContain(response.body.kind);
 });

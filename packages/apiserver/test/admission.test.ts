@@ -1,6 +1,6 @@
-/** What the cluster adds to objects from what else it holds, and what it keeps because of that. */
+/** Built-in admission plugins: the defaults that they take from other objects, and the objects that they protect. */
 import { beforeAll, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const core = '/api/v1/namespaces/admission';
@@ -11,7 +11,7 @@ const pod = (spec: object = {}): object => ({
   metadata: { generateName: 'p-' },
   spec: { containers: [container], ...spec },
 });
-const createPod = (spec?: object): Promise<Answer> => client.create(`${core}/pods`, pod(spec));
+const createPod = (spec?: object): Promise<ApiResponse> => client.create(`${core}/pods`, pod(spec));
 const classes = '/apis/scheduling.k8s.io/v1/priorityclasses';
 
 beforeAll(async () => {
@@ -19,7 +19,7 @@ beforeAll(async () => {
   await client.create(classes, { metadata: { name: 'seven' }, value: 7, preemptionPolicy: 'Never' });
 });
 
-it('a pod tolerates a failing node for five minutes, unless it says otherwise', async () => {
+it('a pod tolerates a not-ready or unreachable node for five minutes by default', async () => {
   const key = 'node.kubernetes.io/not-ready';
   const own = { key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 5 };
   const { body } = await createPod({ tolerations: [own] });
@@ -44,9 +44,9 @@ it.each([
     message:
       'the integer value of priority (8) must not be provided in pod spec; priority admission controller computed 7 from the given PriorityClass name',
   },
-])('a pod with $spec is refused', async ({ spec, message }) => {
-  const answer = await createPod(spec);
-  expect(answer).toMatchObject({ status: 403, body: { message: expect.stringContaining(message) } });
+])('a pod with $spec is rejected', async ({ spec, message }) => {
+  const response = await createPod(spec);
+  expect(response).toMatchObject({ status: 403, body: { message: expect.stringContaining(message) } });
 });
 
 it('only one priority class is the default', async () => {
@@ -58,7 +58,7 @@ it('only one priority class is the default', async () => {
   expect(body.message).toContain('PriorityClass one is already marked as default. Only one default can exist');
 });
 
-it('a pod gets the token and pull secrets of its account', async () => {
+it('a pod gets the token and pull secrets of its ServiceAccount', async () => {
   await client.create(`${core}/serviceaccounts`, { metadata: { name: 'worker' }, imagePullSecrets: [{ name: 's' }] });
   const { body } = await createPod({ serviceAccountName: 'worker' });
   const [{ name }] = body.spec.volumes;
@@ -74,7 +74,7 @@ it('a pod gets the token and pull secrets of its account', async () => {
   expect(without.spec.volumes).toBeUndefined();
 });
 
-it('a pod that asks for a token itself acts as the default account, where the server has none, too', async () => {
+it('a pod with a projected token gets the default ServiceAccount, even if that does not exist', async () => {
   const projected = { sources: [{ serviceAccountToken: { audience: 'vault', path: 'token' } }] };
   const { status, body } = await createPod({ volumes: [{ name: 'token', projected }] });
   expect([status, body.spec.serviceAccountName]).toEqual([201, 'default']);

@@ -1,11 +1,11 @@
-/** A small HTTPS client for tests: one function per request, bodies as JSON, watch lines as they come. */
+/** A small HTTPS client for tests: one function per request, bodies as JSON, watch events as they arrive. */
 import { Agent, type Dispatcher, request } from 'undici';
 import type { ApiServer } from '../src/index.ts';
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: Record<string, string | string[] | undefined>;
-  // oxlint-disable-next-line typescript/no-explicit-any -- tests read answers of every shape
+  // oxlint-disable-next-line typescript/no-explicit-any -- tests read responses of every shape
   readonly body: any;
 }
 
@@ -24,35 +24,35 @@ export class ApiClient implements AsyncDisposable {
     this.#agent = new Agent({ connect: { ca: api.ca }, allowH2: options.http2 ?? false });
   }
 
-  async send(method: string, path: string, options: SendOptions = {}): Promise<Answer> {
-    const answer = await this.open(method, path, options);
-    const text = await answer.body.text();
-    const isJson = String(answer.headers['content-type']).startsWith('application/json');
-    return { status: answer.statusCode, headers: answer.headers, body: isJson ? JSON.parse(text) : text };
+  async send(method: string, path: string, options: SendOptions = {}): Promise<ApiResponse> {
+    const response = await this.open(method, path, options);
+    const text = await response.body.text();
+    const isJson = String(response.headers['content-type']).startsWith('application/json');
+    return { status: response.statusCode, headers: response.headers, body: isJson ? JSON.parse(text) : text };
   }
 
-  get(path: string, options?: SendOptions): Promise<Answer> {
+  get(path: string, options?: SendOptions): Promise<ApiResponse> {
     return this.send('GET', path, options);
   }
 
-  create(path: string, body: unknown, options?: SendOptions): Promise<Answer> {
+  create(path: string, body: unknown, options?: SendOptions): Promise<ApiResponse> {
     return this.send('POST', path, { ...options, body });
   }
 
-  put(path: string, body: unknown, options?: SendOptions): Promise<Answer> {
+  put(path: string, body: unknown, options?: SendOptions): Promise<ApiResponse> {
     return this.send('PUT', path, { ...options, body });
   }
 
-  merge(path: string, body: unknown, options?: SendOptions): Promise<Answer> {
+  merge(path: string, body: unknown, options?: SendOptions): Promise<ApiResponse> {
     const headers = { 'content-type': 'application/merge-patch+json', ...options?.headers };
     return this.send('PATCH', path, { ...options, body, headers });
   }
 
-  delete(path: string, options?: SendOptions): Promise<Answer> {
+  delete(path: string, options?: SendOptions): Promise<ApiResponse> {
     return this.send('DELETE', path, options);
   }
 
-  /** The answer before its body has been read. */
+  /** The response before its body has been read. */
   open(method: string, path: string, options: SendOptions = {}): Promise<Dispatcher.ResponseData> {
     const { body, headers, token } = options;
     return request(this.#api.url + path, {
@@ -69,8 +69,8 @@ export class ApiClient implements AsyncDisposable {
 
   /** Opens a watch; the stream has started when this resolves. */
   async watch(path: string, options: SendOptions = {}): Promise<WatchStream> {
-    const answer = await this.open('GET', path, options);
-    return new WatchStream(answer);
+    const response = await this.open('GET', path, options);
+    return new WatchStream(response);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -87,12 +87,12 @@ export interface WatchEvent {
 export class WatchStream {
   readonly status: number;
   readonly #lines: AsyncGenerator<WatchEvent>;
-  readonly #answer: Dispatcher.ResponseData;
+  readonly #response: Dispatcher.ResponseData;
 
-  constructor(answer: Dispatcher.ResponseData) {
-    this.status = answer.statusCode;
-    this.#answer = answer;
-    this.#lines = readLines(answer.body);
+  constructor(response: Dispatcher.ResponseData) {
+    this.status = response.statusCode;
+    this.#response = response;
+    this.#lines = readLines(response.body);
   }
 
   /** The next `count` events. Rejects when the stream ends before. */
@@ -114,8 +114,8 @@ export class WatchStream {
   }
 
   close(): void {
-    this.#answer.body.on('error', () => undefined);
-    this.#answer.body.destroy();
+    this.#response.body.on('error', () => undefined);
+    this.#response.body.destroy();
   }
 }
 

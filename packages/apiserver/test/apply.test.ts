@@ -1,6 +1,6 @@
-/** Server-side apply and managedFields over HTTPS: status codes, texts, subresources, and what a write leaves alone. */
+/** Server-side apply and managedFields over HTTPS: status codes, messages, subresources, and no-op writes. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';
@@ -22,7 +22,7 @@ function apply(
   collection: string,
   body: unknown,
   { manager = 'm1', query = '', path = '' }: ApplyOptions = {},
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const headers = { 'content-type': 'application/apply-patch+yaml' };
   return client.send('PATCH', `${collection}/${name}${path}?fieldManager=${manager}${query}`, { body, headers });
 }
@@ -43,7 +43,7 @@ function container(fields: object): object {
   return { selector: { matchLabels: { app: 'a' } }, template };
 }
 
-function managersOf({ body }: Answer): string[] {
+function managersOf({ body }: ApiResponse): string[] {
   return (body.metadata.managedFields ?? []).map(
     (entry: { manager: string; operation: string; subresource?: string }) =>
       `${entry.manager} ${entry.operation} ${entry.subresource ?? '-'}`,
@@ -57,7 +57,7 @@ describe('apply over HTTPS', () => {
     expect(await apply(maps, configMap({ k: '2' }))).toMatchObject({ status: 200, body: { data: { k: '2' } } });
   });
 
-  it('answers 500 for an amount that it cannot read, as a cluster does', async () => {
+  it('returns 500 for a quantity that it cannot parse, as a cluster does', async () => {
     const { status, body } = await apply(deployments, deployment(container({ resources: { limits: { cpu: '1x' } } })));
     expect(status).toBe(500);
     expect(body.message).toMatch(
@@ -70,7 +70,7 @@ describe('apply over HTTPS', () => {
     expect(await apply(maps, yaml)).toMatchObject({ status: 201, body: { data: { k: 'line\n' } } });
   });
 
-  it('an apply that changes nothing keeps the object, byte for byte, and tells no watcher', async () => {
+  it('a no-op apply keeps the object byte for byte, and sends no watch event', async () => {
     const created = await apply(maps, configMap({ k: '1' }));
     const again = await apply(maps, configMap({ k: '1' }));
     expect(again.body).toEqual(created.body);
@@ -85,7 +85,7 @@ describe('apply over HTTPS', () => {
     expect(event?.object.data).toEqual({ k: '2' });
   });
 
-  it('a value written otherwise but equal after defaulting changes nothing either', async () => {
+  it('a value that is equal in canonical form is a no-op too', async () => {
     const spec = container({ resources: { requests: { cpu: '0.5' } } });
     const created = await apply(deployments, deployment(spec));
     expect(created.body.spec.template.spec.containers[0].resources).toEqual({ requests: { cpu: '500m' } });
@@ -94,8 +94,8 @@ describe('apply over HTTPS', () => {
 
   it('a conflict is a 409 with a cause per field, and force resolves it', async () => {
     await apply(maps, configMap({ a: '1', b: '1' }));
-    const refused = await apply(maps, configMap({ a: '2', b: '2' }), { manager: 'm2' });
-    expect(refused).toMatchObject({
+    const rejected = await apply(maps, configMap({ a: '2', b: '2' }), { manager: 'm2' });
+    expect(rejected).toMatchObject({
       status: 409,
       body: {
         reason: 'Conflict',
@@ -113,7 +113,7 @@ describe('apply over HTTPS', () => {
     expect(managersOf(forced)).toEqual(['m2 Apply -']);
   });
 
-  it('a dry run answers as if and stores nothing', async () => {
+  it('a dry run returns the result and stores nothing', async () => {
     await apply(maps, configMap({ k: '1' }));
     const dry = await apply(maps, configMap({ k: '2' }), { query: '&dryRun=All' });
     expect(dry).toMatchObject({ status: 200, body: { data: { k: '2' } } });
@@ -172,10 +172,10 @@ describe('apply over HTTPS', () => {
       status: 400,
       message: 'error decoding YAML: the configuration is not an object',
     },
-  ])('refuses a configuration $why', async ({ query, body, status, message }) => {
+  ])('rejects a configuration $why', async ({ query, body, status, message }) => {
     const headers = { 'content-type': 'application/apply-patch+yaml' };
-    const answer = await client.send('PATCH', `${maps}/refused${query}`, { body: body(), headers });
-    expect(answer).toMatchObject({ status, body: { message } });
+    const response = await client.send('PATCH', `${maps}/refused${query}`, { body: body(), headers });
+    expect(response).toMatchObject({ status, body: { message } });
   });
 
   it('a stale resourceVersion is a 409', async () => {
@@ -195,7 +195,7 @@ describe('apply over HTTPS', () => {
     expect((await apply(deployments, deployment({}), { path: '/status' })).status).toBe(404);
   });
 
-  it('force belongs to apply alone', async () => {
+  it('force is only allowed for apply', async () => {
     expect(await client.merge(`${maps}/${name}?force=true`, {})).toMatchObject({
       status: 422,
       body: {
@@ -204,22 +204,22 @@ describe('apply over HTTPS', () => {
     });
   });
 
-  it('what validation refuses is not stored, nor are its owners', async () => {
+  it('an apply that fails validation stores neither the object nor its managedFields', async () => {
     const created = await apply(deployments, deployment(container({})));
-    const refused = await apply(deployments, deployment({ ...container({}), replicas: -1 }));
-    expect(refused).toMatchObject({ status: 422, body: { details: { causes: [{ field: 'spec.replicas' }] } } });
+    const rejected = await apply(deployments, deployment({ ...container({}), replicas: -1 }));
+    expect(rejected).toMatchObject({ status: 422, body: { details: { causes: [{ field: 'spec.replicas' }] } } });
     expect((await client.get(`${deployments}/${name}`)).body).toEqual(created.body);
   });
 });
 
 describe('owners of subresources', () => {
-  it('main, status and scale have entries of their own and get along', async () => {
+  it('main, status and scale have their own entries and do not conflict', async () => {
     await apply(deployments, deployment({ ...container({}), replicas: 2 }));
     const status = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, status: { replicas: 2 } };
     await apply(deployments, status, { manager: 'ctl', path: '/status' });
     await client.merge(`${deployments}/${name}/scale?fieldManager=hpa`, { spec: { replicas: 5 } });
-    const refused = await apply(deployments, deployment({ ...container({}), replicas: 2 }));
-    expect(refused.body.message).toBe(
+    const rejected = await apply(deployments, deployment({ ...container({}), replicas: 2 }));
+    expect(rejected.body.message).toBe(
       'Apply failed with 1 conflict: conflict with "hpa" with subresource "scale" using apps/v1: .spec.replicas',
     );
     const applied = await apply(deployments, deployment(container({})));
@@ -227,7 +227,7 @@ describe('owners of subresources', () => {
     expect(managersOf(applied).toSorted()).toEqual(['ctl Apply status', 'hpa Update scale', 'm1 Apply -']);
   });
 
-  it('replicas without an owner stay so when they are scaled, and may be applied later', async () => {
+  it('unowned replicas stay unowned when they are scaled, and may be applied later', async () => {
     await apply(deployments, deployment(container({})));
     await client.merge(`${deployments}/${name}/scale?fieldManager=hpa`, { spec: { replicas: 5 } });
     expect(managersOf(await client.get(`${deployments}/${name}`))).toEqual(['m1 Apply -']);
@@ -235,7 +235,7 @@ describe('owners of subresources', () => {
     expect(applied).toMatchObject({ status: 200, body: { spec: { replicas: 2 } } });
   });
 
-  it('a status apply leaves the spec alone, a spec apply the status', async () => {
+  it('a status apply ignores the spec, and a spec apply ignores the status', async () => {
     await apply(deployments, deployment(container({})));
     const both = { ...deployment({ ...container({}), replicas: 9 }), status: { replicas: 1 } };
     const viaStatus = await apply(deployments, both, { manager: 'ctl', path: '/status' });
@@ -246,14 +246,14 @@ describe('owners of subresources', () => {
 });
 
 describe('owners after other writes', () => {
-  it('the manager is the fieldManager, else the program of the User-Agent', async () => {
+  it('the manager is the fieldManager, else the product name of the User-Agent', async () => {
     await client.create(`${maps}?fieldManager=creator`, configMap({ a: '1' }));
     const headers = { 'user-agent': 'my-tool/1.2 (linux)' };
     const patched = await client.merge(`${maps}/${name}`, { data: { b: '1' } }, { headers });
     expect(managersOf(patched)).toEqual(['creator Update -', 'my-tool Update -']);
   });
 
-  it('a PUT takes what it changes and drops what it leaves out', async () => {
+  it('a PUT takes ownership of what it changes and removes what it omits', async () => {
     await apply(maps, configMap({ a: '1', b: '1' }));
     const put = await client.put(`${maps}/${name}?fieldManager=editor`, configMap({ a: '2' }));
     expect(put.body.metadata.managedFields).toMatchObject([
@@ -261,13 +261,13 @@ describe('owners after other writes', () => {
     ]);
   });
 
-  it('a PUT of what was read keeps entries, times and resourceVersion', async () => {
+  it('a PUT of the unchanged object keeps entries, timestamps and resourceVersion', async () => {
     await apply(maps, configMap({ a: '1' }));
     const read = await client.get(`${maps}/${name}`);
     expect((await client.put(`${maps}/${name}?fieldManager=other`, read.body)).body).toEqual(read.body);
   });
 
-  it('a reset drops all entries, and the next apply finds before-first-apply', async () => {
+  it('a reset drops all entries, and the next apply creates before-first-apply', async () => {
     await apply(maps, configMap({ a: '1' }));
     const reset = await client.merge(`${maps}/${name}`, { metadata: { managedFields: [{}] } });
     expect(reset.body.metadata.managedFields).toBeUndefined();
@@ -292,7 +292,7 @@ describe('apply on /scale', () => {
     spec,
   });
 
-  it('owns the replicas, and meets the other owners of them', async () => {
+  it('owns the replicas, and conflicts with their other owners', async () => {
     await apply(deployments, deployment({ replicas: 2, ...container({}) }));
     const scaler = { manager: 'scaler', path: '/scale' };
     expect(await apply(deployments, scale({ replicas: 3 }), scaler)).toMatchObject({
@@ -310,7 +310,7 @@ describe('apply on /scale', () => {
     });
   });
 
-  it('finds before-first-apply where nobody owns the replicas, and names owners in the version of Scale', async () => {
+  it('conflicts with before-first-apply on unowned replicas, and reports owners in the version of Scale', async () => {
     await apply(deployments, deployment(container({})));
     const scaler = { manager: 'scaler', path: '/scale' };
     expect((await apply(deployments, scale({ replicas: 3 }), scaler)).body.message).toBe(
@@ -322,17 +322,17 @@ describe('apply on /scale', () => {
     );
   });
 
-  it('refuses what is not a Scale', async () => {
+  it('rejects what is not a Scale', async () => {
     await apply(deployments, deployment(container({})));
-    const refused = { path: '/scale' };
-    expect(await apply(deployments, scale({ replicas: 3 }, 'Scales'), refused)).toMatchObject({
+    const rejected = { path: '/scale' };
+    expect(await apply(deployments, scale({ replicas: 3 }, 'Scales'), rejected)).toMatchObject({
       status: 400,
       body: { message: 'invalid object type: autoscaling/v1, Kind=Scales' },
     });
-    expect((await apply(deployments, scale({ replicas: '3' }), refused)).status).toBe(500);
+    expect((await apply(deployments, scale({ replicas: '3' }), rejected)).status).toBe(500);
   });
 
-  it('strategic merge patches work there, too', async () => {
+  it('accepts strategic merge patches too', async () => {
     await apply(deployments, deployment(container({})));
     const headers = { 'content-type': 'application/strategic-merge-patch+json' };
     const scaled = await client.merge(`${deployments}/${name}/scale`, { spec: { replicas: 4 } }, { headers });

@@ -1,6 +1,6 @@
-/** What roles allow where `auth: 'rbac'` lets them decide. */
+/** RBAC authorization with `auth: 'rbac'`. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
@@ -22,14 +22,14 @@ interface Rule {
   readonly resourceNames?: string[];
 }
 
-const bind = (namespace: string, kind: string, role: string, subject: object): Promise<Answer> =>
+const bind = (namespace: string, kind: string, role: string, subject: object): Promise<ApiResponse> =>
   client.create(`${rbac}/namespaces/${namespace}/rolebindings`, {
     metadata: { generateName: 'b-' },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind, name: role },
     subjects: [subject],
   });
 const user = (name: string): object => ({ kind: 'User', name });
-const as = (token: string, method: string, path: string, body?: unknown, headers = {}): Promise<Answer> =>
+const as = (token: string, method: string, path: string, body?: unknown, headers = {}): Promise<ApiResponse> =>
   client.send(method, path, { token, headers, ...(body === undefined ? {} : { body }) });
 
 /** A namespace in which bob has these rules. */
@@ -53,10 +53,10 @@ describe('requests', () => {
 
   it.each([
     { path: `${here}/pods`, status: 200 },
-    { path: `${here}/pods/x/log`, status: 404, why: 'the right is there, the pod is not' },
+    { path: `${here}/pods/x/log`, status: 404, why: 'permitted, but the pod does not exist' },
     { path: `${here}/pods/x/exec`, status: 403 },
     { path: `${here}/services/x/status`, status: 404 },
-    { path: '/api/v1/pods', status: 403, why: 'a role ends with its namespace' },
+    { path: '/api/v1/pods', status: 403, why: 'a Role applies only in its namespace' },
     { path: '/api/v1/namespaces/default/pods', status: 403 },
     { path: `${here}/configmaps/mine`, status: 404 },
     { path: `${here}/configmaps/other`, status: 403 },
@@ -68,9 +68,9 @@ describe('requests', () => {
     expect((await as('bob', 'GET', path)).status).toBe(status);
   });
 
-  it('that create the object which they name need the right to create, too', async () => {
+  it('that create the named object also need the create permission', async () => {
     const named = (name: string): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
-    const apply = (name: string): Promise<Answer> => {
+    const apply = (name: string): Promise<ApiResponse> => {
       const type = { 'content-type': 'application/apply-patch+yaml' };
       return as('bob', 'PATCH', `/api/v1/namespaces/applies/configmaps/${name}?fieldManager=bob`, named(name), type);
     };
@@ -87,11 +87,11 @@ describe('requests', () => {
     });
   });
 
-  it('follow a change of role or binding at once', async () => {
+  it('reflect a change of role or binding immediately', async () => {
     const role = `${rbac}/namespaces/requests/roles/late`;
     await bind('requests', 'Role', 'late', user('cas'));
-    const refused = await as('cas', 'GET', `${here}/secrets`);
-    expect(refused.body.message).toContain(': RBAC: role.rbac.authorization.k8s.io "late" not found');
+    const rejected = await as('cas', 'GET', `${here}/secrets`);
+    expect(rejected.body.message).toContain(': RBAC: role.rbac.authorization.k8s.io "late" not found');
     const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['list'] }];
     await client.create(`${rbac}/namespaces/requests/roles`, { metadata: { name: 'late' }, rules });
     expect((await as('cas', 'GET', `${here}/secrets`)).status).toBe(200);
@@ -99,7 +99,7 @@ describe('requests', () => {
     expect((await as('cas', 'GET', `${here}/secrets`)).status).toBe(403);
   });
 
-  it('follow a restored state', async () => {
+  it('reflect a restored snapshot', async () => {
     const before = api.snapshot();
     await client.delete(`${rbac}/namespaces/requests/rolebindings`);
     expect((await as('bob', 'GET', `${here}/pods`)).status).toBe(403);
@@ -109,7 +109,7 @@ describe('requests', () => {
 });
 
 describe('default roles', () => {
-  it('let editors edit and leave roles to admins', async () => {
+  it('let editors edit, but only admins manage roles', async () => {
     await client.create('/api/v1/namespaces', { metadata: { name: 'team' } });
     await bind('team', 'ClusterRole', 'edit', { kind: 'Group', name: 'editors' });
     const core = '/api/v1/namespaces/team';
@@ -120,7 +120,7 @@ describe('default roles', () => {
     expect((await as('ann', 'GET', '/api/v1/nodes')).status).toBe(403);
   });
 
-  it('take in the rules of roles with their label', async () => {
+  it('aggregate the rules of roles with their label', async () => {
     const labels = { 'rbac.authorization.k8s.io/aggregate-to-view': 'true' };
     const rules = [{ apiGroups: ['example.com'], resources: ['webapps'], verbs: ['get'] }];
     await client.create(`${rbac}/clusterroles`, { metadata: { name: 'view-webapps', labels }, rules });
@@ -164,7 +164,7 @@ describe('a node', () => {
   });
 });
 
-describe('rights for others', () => {
+describe('privilege escalation prevention', () => {
   const roles = `${rbac}/namespaces/giving/roles`;
   const bindings = `${rbac}/namespaces/giving/rolebindings`;
   const role = (rule: object): object => ({
@@ -200,11 +200,11 @@ describe('rights for others', () => {
     { rule: { resources: ['replicationcontrollers/scale'] }, status: 201 },
     { rule: { resources: ['pods/log'] }, status: 403 },
     { rule: { resources: ['*'] }, status: 403 },
-  ])('bob gives what he has: $rule is $status', async ({ rule, status }) => {
+  ])('bob grants only permissions that he has: $rule is $status', async ({ rule, status }) => {
     expect((await as('bob', 'POST', roles, role(rule))).status).toBe(status);
   });
 
-  it('the refusal names what is missing, once for each thing', async () => {
+  it('the error lists each missing permission once', async () => {
     const { body } = await as('bob', 'POST', roles, role({ resources: ['pods', 'secrets'], verbs: ['get', 'delete'] }));
     expect(body.message.split('\n').slice(1)).toEqual([
       '{APIGroups:[""], Resources:["pods"], Verbs:["delete"]}',
@@ -221,13 +221,13 @@ describe('rights for others', () => {
     expect((await as('bob', 'POST', bindings, binding(kind, name))).status).toBe(status);
   });
 
-  it('a role that is missing is created by PUT, within the rights of its writer', async () => {
-    const put = (name: string, resource: string): Promise<Answer> =>
+  it('PUT creates a missing role, within the permissions of its writer', async () => {
+    const put = (name: string, resource: string): Promise<ApiResponse> =>
       as('bob', 'PUT', `${roles}/${name}`, { ...role({ resources: [resource] }), metadata: { name } });
     expect([(await put('put', 'pods')).status, (await put('wide', 'secrets')).status]).toEqual([201, 403]);
   });
 
-  it('a patch can not widen a role beyond the rights of its writer', async () => {
+  it('a patch cannot escalate a role beyond the permissions of its writer', async () => {
     const headers = { 'content-type': 'application/merge-patch+json' };
     const wider = { rules: [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'] }] };
     expect((await as('bob', 'PATCH', `${roles}/r`, wider, headers)).status).toBe(403);
@@ -236,11 +236,11 @@ describe('rights for others', () => {
   });
 });
 
-describe('questions about rights', () => {
+describe('access reviews', () => {
   beforeAll(() => grantBob('asking', { resources: ['pods'], verbs: ['get'] }));
   const reviews = '/apis/authorization.k8s.io/v1';
 
-  it('name the binding that allows', async () => {
+  it('report the binding that allows the request', async () => {
     const resourceAttributes = { namespace: 'asking', verb: 'get', resource: 'pods' };
     const { body } = await client.create(`${reviews}/subjectaccessreviews`, {
       spec: { user: 'bob', resourceAttributes },
@@ -259,8 +259,8 @@ describe('questions about rights', () => {
   });
 });
 
-describe('requests on behalf of others', () => {
-  const whoAmI = (headers: object): Promise<Answer> =>
+describe('impersonation', () => {
+  const whoAmI = (headers: object): Promise<ApiResponse> =>
     as('cas', 'POST', '/apis/authentication.k8s.io/v1/selfsubjectreviews', {}, headers);
 
   it.each([
@@ -278,7 +278,7 @@ describe('requests on behalf of others', () => {
         },
       ],
     },
-  ])('$verbs lets cas be bob and no other user', async ({ on, ...rule }) => {
+  ])('$verbs lets cas impersonate bob and no other user', async ({ on, ...rule }) => {
     const name = 'be-bob';
     await client.create(`${rbac}/clusterroles`, { metadata: { name }, rules: [rule, ...on] });
     const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name };

@@ -1,4 +1,4 @@
-/** Custom resources from TypeBox schemas: the server accepts every definition and enforces it as the schema says. */
+/** Custom resources from TypeBox schemas: the server accepts every CRD and enforces it as the schema says. */
 import {
   Conditions,
   cel,
@@ -20,7 +20,7 @@ import { legalSchema } from '../../builders/test/properties/random-schema.ts';
 import { defaultCrd, withStoredVersions } from '../src/schema/crd-defaults.ts';
 import { validateCrd } from '../src/schema/crd-validation.ts';
 import type { JsonObject } from '../src/store/kube-object.ts';
-import type { Answer, ApiClient } from './api-client.ts';
+import type { ApiResponse, ApiClient } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const Text = Type.String({ maxLength: 20 });
@@ -96,7 +96,7 @@ beforeAll(async () => {
   watch.close();
 });
 
-/** Waits for the condition, over at most five changes of the definition. */
+/** Waits for the condition, over at most five changes of the CRD. */
 async function established(watch: Awaited<ReturnType<ApiClient['watch']>>, left = 5): Promise<void> {
   const [event] = await watch.take(1);
   const conditions = (event?.object.status?.conditions ?? []) as { type: string; status: string }[];
@@ -107,13 +107,13 @@ async function established(watch: Awaited<ReturnType<ApiClient['watch']>>, left 
 
 let count = 0;
 
-function create(spec: object, name = `s-${(count += 1)}`): Promise<Answer> {
+function create(spec: object, name = `s-${(count += 1)}`): Promise<ApiResponse> {
   const body = { apiVersion: 'example.com/v1', kind: 'Sampler', metadata: { name }, spec: { left: 'x', ...spec } };
   return client.create(samplers, body);
 }
 
-describe('the definition', () => {
-  it('is served in every version, and stays as it was sent', async () => {
+describe('the CRD', () => {
+  it('is served in every version, and is stored as it was sent', async () => {
     const { body } = await client.get(`${definitions}/samplers.example.com`);
     expect(body.status.acceptedNames).toMatchObject({ kind: 'Sampler', plural: 'samplers', shortNames: ['sam'] });
     expect(body.spec.versions).toMatchObject(Sampler.crd().toJSON().spec.versions);
@@ -211,7 +211,7 @@ describe('custom resources', () => {
     ]);
   });
 
-  it('immutable fields stay as they were first set', async () => {
+  it('immutable fields cannot be changed once set', async () => {
     await create({ fixed: 'a' }, 'frozen');
     const changed = await client.merge(`${samplers}/frozen`, { spec: { fixed: 'b' } });
     expect([changed.status, changed.body.message]).toEqual([

@@ -1,4 +1,4 @@
-/** The builders' lint and the server judge CRDs and their patterns independently, and must agree. */
+/** The builders' lint and the server validate CRDs and their patterns independently, and must agree. */
 import { manifests } from '@k8sop/builders';
 import { checkCrd, type CustomResourceDefinition, valueProblem } from '@k8sop/builders/crd';
 import fc from 'fast-check';
@@ -73,7 +73,7 @@ describe('patterns', () => {
     minLength: 5,
   });
 
-  /** Whether each text matches, or `undefined` for an invalid pattern. */
+  /** Whether each string matches, or `undefined` for an invalid pattern. */
   function byServer(pattern: string, values: readonly string[]): boolean[] | undefined {
     try {
       const compiled = RE2JS.compile(pattern);

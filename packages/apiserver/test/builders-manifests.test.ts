@@ -1,10 +1,10 @@
-/** What the builders write is what the server takes: every golden file, field by field, and nothing changes on a second apply. */
+/** The server accepts every golden file of the builders, field by field, and a second apply is a no-op. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { Container, Deployment, type KubeObject } from '@k8sop/builders';
 import { kindOf } from '@k8sop/builders/kinds';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const golden = new URL('../../builders/test/golden/', import.meta.url);
@@ -20,7 +20,7 @@ function read(file: string): KubeObject {
   return parse(readFileSync(new URL(file, golden), 'utf8')) as KubeObject;
 }
 
-/** As it can be on a cluster without IPv6, such as this server's. */
+/** Keeps only the first IP family, as this server has no IPv6. */
 function withFirstFamily(object: KubeObject): KubeObject {
   const { spec } = object as { spec?: { ipFamilies?: string[] } };
   if (spec?.ipFamilies === undefined) return object;
@@ -43,13 +43,13 @@ function pathOf({ apiVersion, kind, metadata }: KubeObject): string {
   return `${root}${scope}/${known?.plural ?? 'unknown'}/${metadata.name ?? ''}`;
 }
 
-function apply(object: object): Promise<Answer> {
+function apply(object: object): Promise<ApiResponse> {
   const query = 'fieldManager=test&fieldValidation=Strict&force=true';
   const headers = { 'content-type': 'application/apply-patch+yaml' };
   return client.send('PATCH', `${pathOf(object as KubeObject)}?${query}`, { body: object, headers });
 }
 
-/** Without false, zero and empty values, which the API itself leaves out: they mean the same as absence. */
+/** Without false, zero and empty values, which the API omits: they mean the same as absence. */
 function meaningful(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(meaningful);
   if (typeof value !== 'object' || value === null) return value;
@@ -61,18 +61,18 @@ function isZero(value: unknown): boolean {
   return value === false || value === 0 || value === '' || (Array.isArray(value) && value.length === 0);
 }
 
-/** Other files use the same names; their namespace has to stay. */
-async function makeWay(object: KubeObject): Promise<void> {
+/** Deletes the object, as other files use the same names; their namespace has to stay. */
+async function cleanUp(object: KubeObject): Promise<void> {
   if (object.kind !== 'Namespace')
     await client.delete(`${pathOf(object)}?gracePeriodSeconds=0&propagationPolicy=Background`);
 }
 
-/** A cluster writes a NetworkPolicy again each time that it is applied with an empty list. */
-const restless = 'network-policy-minimal.yaml';
+/** A cluster rewrites a NetworkPolicy each time that it is applied with an empty list. */
+const alwaysRewritten = 'network-policy-minimal.yaml';
 
 describe('every golden manifest', () => {
-  it.each(files.filter((file) => file !== restless))(
-    '%s is accepted whole, and a second apply changes nothing',
+  it.each(files.filter((file) => file !== alwaysRewritten))(
+    '%s is accepted with all fields, and a second apply is a no-op',
     async (file) => {
       const object = withFirstFamily(read(file));
       const first = await apply(object);
@@ -82,15 +82,15 @@ describe('every golden manifest', () => {
       expect(second.status).toBe(200);
       expect(second.body.metadata.resourceVersion).toBe(first.body.metadata.resourceVersion);
       expect(second.body).toEqual(first.body);
-      await makeWay(object);
+      await cleanUp(object);
     },
   );
 });
 
-it('a misspelled field is refused with its path', async () => {
+it('a misspelled field is rejected with its path', async () => {
   const deployment = new Deployment('typo').container(new Container('app', 'nginx:1'));
   const misspelled = deployment.patch([{ op: 'add', path: '/spec/replica', value: 3 }]).toJSON();
-  const answer = await apply(misspelled);
-  expect(answer.status).toBeGreaterThanOrEqual(400);
-  expect(answer.body.message).toContain('.spec.replica');
+  const response = await apply(misspelled);
+  expect(response.status).toBeGreaterThanOrEqual(400);
+  expect(response.body.message).toContain('.spec.replica');
 });

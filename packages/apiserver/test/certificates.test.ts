@@ -1,10 +1,12 @@
-/** Certificates on request (`kubectl certificate approve`): who may decide, and what the answer is good for. */
+/**
+ * CertificateSigningRequests (`kubectl certificate approve`): who may approve, and what the issued certificate allows.
+ */
 import { webcrypto } from 'node:crypto';
 import 'reflect-metadata';
 import { Pkcs10CertificateRequestGenerator } from '@peculiar/x509';
 import { Agent, request } from 'undici';
 import { beforeAll, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const { api, client } = await serveTests({
@@ -24,12 +26,12 @@ beforeAll(async () => {
   await client.create(requests, { metadata: { name: 'carol' }, spec: { ...spec, username: 'mallory' } });
 });
 
-it('a request names its sender, whatever it says', async () => {
+it('the server sets username and groups to those of the requester', async () => {
   const { spec } = (await client.get(`${requests}/carol`)).body;
   expect([spec.username, spec.groups]).toEqual(['admin', ['system:masters', 'system:authenticated']]);
 });
 
-it('a right to change requests is none to approve those of a signer', async () => {
+it('approving also requires the approve permission on the signer', async () => {
   const rbac = '/apis/rbac.authorization.k8s.io/v1';
   const rules = [
     { apiGroups: ['certificates.k8s.io'], resources: ['certificatesigningrequests/approval'], verbs: ['patch'] },
@@ -43,21 +45,21 @@ it('a right to change requests is none to approve those of a signer', async () =
   expect(body.message).toContain(`user not permitted to approve requests with signerName "${signerName}"`);
 });
 
-it('an approved request is signed, and its certificate lets its owner in, whatever token comes with it', async () => {
+it('an approved request is signed, and its certificate authenticates its subject, taking precedence over a token', async () => {
   expect((await client.merge(`${requests}/carol/approval`, approved)).status).toBe(200);
-  const read = (): Promise<Answer> => client.get(`${requests}/carol`);
+  const read = (): Promise<ApiResponse> => client.get(`${requests}/carol`);
   await expect.poll(async () => (await read()).body.status.certificate, { interval: 5, timeout: 10_000 }).toBeDefined();
   const cert = Buffer.from((await read()).body.status.certificate, 'base64').toString();
   const pkcs8 = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)).toString('base64');
   const key = `-----BEGIN PRIVATE KEY-----\n${pkcs8}\n-----END PRIVATE KEY-----\n`;
   const dispatcher = new Agent({ connect: { ca: api.ca, cert, key } });
-  const answer = await request(`${api.url}/apis/authentication.k8s.io/v1/selfsubjectreviews`, {
+  const response = await request(`${api.url}/apis/authentication.k8s.io/v1/selfsubjectreviews`, {
     method: 'POST',
     dispatcher,
     headers: { 'content-type': 'application/json', authorization: `Bearer ${api.token('admin')}` },
     body: '{}',
   });
-  const { status } = (await answer.body.json()) as { status: object };
+  const { status } = (await response.body.json()) as { status: object };
   await dispatcher.destroy();
   expect(status).toEqual({ userInfo: { username: 'carol', groups: ['devs', 'system:authenticated'] } });
 });

@@ -46,8 +46,8 @@ describe('garbage collection', () => {
     await client.create(maps, configMap('fg'));
     await owned('fg', 'fg-child', true);
     await client.merge(`${secrets}/fg-child`, { metadata: { finalizers: ['example.com/hold'] } });
-    const answer = await client.delete(`${maps}/fg?propagationPolicy=Foreground`);
-    expect(answer.body.metadata).toMatchObject({ finalizers: ['foregroundDeletion'] });
+    const response = await client.delete(`${maps}/fg?propagationPolicy=Foreground`);
+    expect(response.body.metadata).toMatchObject({ finalizers: ['foregroundDeletion'] });
     expect((await client.get(`${maps}/fg`)).status).toBe(200);
     const events = await untilDeleted(maps, 'fg', () =>
       client.merge(`${secrets}/fg-child`, { metadata: { finalizers: null } }),
@@ -56,7 +56,7 @@ describe('garbage collection', () => {
     expect((await client.get(`${secrets}/fg-child`)).status).toBe(404);
   });
 
-  it('frees dependents under the Orphan policy', async () => {
+  it('orphans dependents under the Orphan policy', async () => {
     await client.create(maps, configMap('or'));
     await owned('or', 'or-child');
     await untilDeleted(maps, 'or', () => client.delete(`${maps}/or?propagationPolicy=Orphan`));
@@ -64,7 +64,7 @@ describe('garbage collection', () => {
     expect(body.metadata.ownerReferences).toBeUndefined();
   });
 
-  it('frees the pods of a Job that is deleted without a policy, and warns of it', async () => {
+  it('orphans the pods of a Job that is deleted without a policy, with a warning', async () => {
     const jobs = '/apis/batch/v1/namespaces/default/jobs';
     const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] } };
     const job = { metadata: { name: 'job' }, spec: { template } };
@@ -82,7 +82,7 @@ describe('garbage collection', () => {
     expect(plain.headers['warning']).toBeUndefined();
   });
 
-  it('deletes what names an owner that never was', async () => {
+  it('deletes an object whose owner never existed', async () => {
     const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'never', uid: 'no-such-uid' }];
     await untilDeleted(maps, 'stray', () => client.create(maps, configMap('stray', {}, { ownerReferences })));
     expect((await client.get(`${maps}/stray`)).status).toBe(404);
@@ -91,7 +91,7 @@ describe('garbage collection', () => {
   it.each([
     { owner: { apiVersion: 'v1', kind: 'ConfigMap' }, why: 'namespaced, which its dependent is not' },
     { owner: { apiVersion: 'example.com/v1', kind: 'Unheard' }, why: 'of a kind that is not served' },
-  ])('keeps what names an owner that can not be looked up: $why', async ({ owner }) => {
+  ])('keeps an object whose owner cannot be looked up: $why', async ({ owner }) => {
     const ownerReferences = [{ ...owner, name: 'owner', uid: 'unknown' }];
     const priorities = '/apis/scheduling.k8s.io/v1/priorityclasses';
     const { body: created } = await client.create(priorities, {
@@ -104,7 +104,7 @@ describe('garbage collection', () => {
     await client.delete(`${priorities}/kept`);
   });
 
-  it('deletes dependents of custom resources that went with their definition', async () => {
+  it('deletes dependents of custom resources that were deleted with their CRD', async () => {
     const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
     const openAPIV3Schema = { type: 'object' };
     await client.create(definitions, {
@@ -124,7 +124,7 @@ describe('garbage collection', () => {
     expect((await client.get(`${definitions}/parents.example.com`)).status).toBe(404);
   });
 
-  it('keeps dependents that name their owner by a version which is no longer served', async () => {
+  it('keeps dependents whose owner reference has a version that is no longer served', async () => {
     const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
     const version = (name: string, served: boolean): object => ({
       name,
@@ -161,7 +161,7 @@ describe('garbage collection', () => {
       change: 'blocks its owner no more',
       ownerReferences: (old: object[]) => [{ ...old[0], blockOwnerDeletion: false }],
     },
-  ])('lets a foreground-deleted owner go once its last dependent $change', async ({ ownerReferences }) => {
+  ])('deletes a foreground-deleted owner once its last dependent $change', async ({ ownerReferences }) => {
     await client.create(maps, configMap('blocked'));
     await owned('blocked', 'blocker', true);
     await client.merge(`${secrets}/blocker`, { metadata: { finalizers: ['example.com/hold'] } });
@@ -176,7 +176,7 @@ describe('garbage collection', () => {
     await client.merge(`${secrets}/blocker`, { metadata: { finalizers: null } });
   });
 
-  it('drops the reference to one owner that is gone while another lives', async () => {
+  it('removes the reference to a deleted owner while another owner exists', async () => {
     const { body: alive } = await client.create(maps, configMap('alive'));
     const ownerReferences = [
       { apiVersion: 'v1', kind: 'ConfigMap', name: 'alive', uid: alive.metadata.uid },
@@ -214,7 +214,7 @@ describe('namespace deletion', () => {
     await client.merge('/apis/batch/v1/namespaces/batch/jobs/job', { metadata: { finalizers: null } });
   });
 
-  it('waits for finalizers inside, names them, and refuses new content meanwhile', async () => {
+  it('waits for finalizers of its content, reports them, and rejects new objects meanwhile', async () => {
     await client.create('/api/v1/namespaces', namespace('held'));
     const inside = '/api/v1/namespaces/held/configmaps';
     await client.create(inside, configMap('a', {}, { finalizers: ['example.com/hold'] }));
@@ -229,9 +229,9 @@ describe('namespace deletion', () => {
         message: expect.stringContaining('example.com/hold in 1 resource instances'),
       }),
     );
-    const refused = await client.create(inside, configMap('late'));
-    expect(refused).toMatchObject({ status: 403, body: { reason: 'Forbidden', code: 403 } });
-    expect(refused.body.details.causes[0].reason).toBe('NamespaceTerminating');
+    const rejected = await client.create(inside, configMap('late'));
+    expect(rejected).toMatchObject({ status: 403, body: { reason: 'Forbidden', code: 403 } });
+    expect(rejected.body.details.causes[0].reason).toBe('NamespaceTerminating');
     await client.merge(`${inside}/a`, { metadata: { finalizers: null } });
     const [emptied, deleted] = await stream.take(2);
     const remaining = { type: 'NamespaceContentRemaining', status: 'False' };

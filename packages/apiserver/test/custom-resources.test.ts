@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { startApiServer } from '../src/index.ts';
-import { type Answer, ApiClient } from './api-client.ts';
+import { type ApiResponse, ApiClient } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -48,7 +48,7 @@ const widget = (name: string, spec: object): object => ({
 
 const { api, client } = await serveTests();
 
-it('establishes a definition, and serves its kind from then on', async () => {
+it('establishes a CRD, and serves its kind from then on', async () => {
   expect(await client.get(widgets)).toMatchObject({ status: 404, body: '404 page not found\n' });
   const stream = await client.watch(`${definitions}?watch=1&fieldSelector=metadata.name%3Dwidgets.example.com`);
   await client.create(definitions, definition);
@@ -76,11 +76,11 @@ it.each([
     { apiVersion: 'example.com/v1', kind: 'Gadget', metadata: { name: 'w' } },
     'Gadget.example.com "w" is invalid: kind: Invalid value: "Gadget": must be Widget',
   ],
-])('refuses %j, which a built-in kind would forgive', async (body, message) => {
+])('rejects %j, which a built-in kind would accept', async (body, message) => {
   expect((await client.create(widgets, body)).body.message).toBe(message);
 });
 
-it('defaults, prunes with a warning, and counts generations', async () => {
+it('defaults, prunes with a warning, and increments the generation', async () => {
   const created = await client.create(widgets, widget('w', { size: 2, bogus: true }));
   expect(created.headers['warning']).toBe('299 - "unknown field \\"spec.bogus\\""');
   expect(created.body).toMatchObject({ metadata: { generation: 1 }, spec: { size: 2, color: 'red' } });
@@ -91,37 +91,37 @@ it('defaults, prunes with a warning, and counts generations', async () => {
   expect(changed.body.metadata.generation).toBe(2);
 });
 
-it('drops a null without a place in the schema from what is created, and refuses it in what is applied', async () => {
+it('prunes a non-nullable null on create, and rejects it on apply', async () => {
   const created = await client.create(`${widgets}?dryRun=All`, widget('null', { size: 1, color: null, note: null }));
   expect(created.body.spec).toEqual({ size: 1, color: 'red' });
   const headers = { 'content-type': 'application/apply-patch+yaml' };
-  const apply = (name: string, spec: object): Promise<Answer> =>
+  const apply = (name: string, spec: object): Promise<ApiResponse> =>
     client.send('PATCH', `${widgets}/${name}?fieldManager=m&dryRun=All`, { body: widget(name, spec), headers });
   expect((await apply('null', { size: 1, color: null })).body.spec).toEqual({ size: 1, color: 'red' });
   for (const name of ['null', 'w']) {
-    const refused = await apply(name, { note: null });
-    expect(refused.status).toBe(422);
-    expect(refused.body.message).toContain('spec.note in body must be of type string: "null"');
+    const rejected = await apply(name, { note: null });
+    expect(rejected.status).toBe(422);
+    expect(rejected.body.message).toContain('spec.note in body must be of type string: "null"');
   }
 });
 
-it('refuses an apply that empties a map which may not be null', async () => {
+it('rejects an apply that empties a non-nullable map', async () => {
   const headers = { 'content-type': 'application/apply-patch+yaml' };
-  const apply = (tags: object): Promise<Answer> => {
+  const apply = (tags: object): Promise<ApiResponse> => {
     const body = widget('emptied', { size: 1, tags });
     return client.send('PATCH', `${widgets}/emptied?fieldManager=m`, { body, headers });
   };
   expect((await apply({ a: 'b' })).status).toBe(201);
-  const refused = await apply({});
-  expect(refused.status).toBe(422);
-  expect(refused.body.message).toContain('spec.tags in body must be of type object: "null"');
+  const rejected = await apply({});
+  expect(rejected.status).toBe(422);
+  expect(rejected.body.message).toContain('spec.tags in body must be of type object: "null"');
   await client.delete(`${widgets}/emptied`);
 });
 
-it('refuses what the schema forbids with every cause', async () => {
-  const refused = await client.create(widgets, widget('bad', { size: 0, color: 5 }));
-  expect(refused).toMatchObject({ status: 422, body: { reason: 'Invalid' } });
-  expect(refused.body.details.causes.map(({ field }: { field: string }) => field)).toEqual(
+it('rejects an object that violates the schema, with every cause', async () => {
+  const rejected = await client.create(widgets, widget('bad', { size: 0, color: 5 }));
+  expect(rejected).toMatchObject({ status: 422, body: { reason: 'Invalid' } });
+  expect(rejected.body.details.causes.map(({ field }: { field: string }) => field)).toEqual(
     expect.arrayContaining(['spec.size', 'spec.color']),
   );
 });
@@ -134,7 +134,7 @@ it('applies the defaults of a changed schema when stored objects are read', asyn
   expect((await client.get(`${widgets}/w`)).body.spec).toMatchObject({ size: 3, weight: 7 });
 });
 
-it('checks rules on every write, and refuses definitions whose rules do not compile', async () => {
+it('evaluates validation rules on every write, and rejects CRDs whose rules do not compile', async () => {
   const guarded = (rule: string): object => {
     const [version] = definition.spec.versions;
     const openAPIV3Schema = { ...schema, 'x-kubernetes-validations': [{ rule, message: 'at most 9' }] };
@@ -146,8 +146,8 @@ it('checks rules on every write, and refuses definitions whose rules do not comp
   expect(broken.body.message).toContain("compilation failed: ERROR: <input>:1:10: undefined field 'sise'");
   expect((await client.merge(path, guarded('self.spec.size < 10'))).status).toBe(200);
   await new Promise((done) => setImmediate(done));
-  const refused = await client.create(widgets, widget('large', { size: 10 }));
-  expect(refused).toMatchObject({
+  const rejected = await client.create(widgets, widget('large', { size: 10 }));
+  expect(rejected).toMatchObject({
     status: 422,
     body: {
       details: { causes: [{ reason: 'FieldValueInvalid', message: 'Invalid value: at most 9', field: '<nil>' }] },
@@ -157,7 +157,7 @@ it('checks rules on every write, and refuses definitions whose rules do not comp
   expect((await client.merge(`${widgets}/small`, { spec: { size: 11 } })).status).toBe(422);
 });
 
-it('ends the watches of its objects when the spec changes, and at no other change', async () => {
+it('closes the watches of its objects when the spec changes, and on no other change', async () => {
   const path = `${definitions}/widgets.example.com`;
   const objects = await client.watch(`${widgets}?watch=1`);
   await objects.take(2);
@@ -168,7 +168,7 @@ it('ends the watches of its objects when the spec changes, and at no other chang
   expect(await objects.rest()).toEqual([]);
 });
 
-it('removes all objects before the definition, and then stops serving', async () => {
+it('deletes all objects before the CRD, and then stops serving', async () => {
   const stream = await client.watch(`${definitions}?watch=1`);
   const objects = await client.watch(`${widgets}?watch=1`);
   const deleted = await client.delete(`${definitions}/widgets.example.com`);
@@ -184,7 +184,7 @@ it('removes all objects before the definition, and then stops serving', async ()
   expect((await client.get(widgets)).status).toBe(404);
 });
 
-it('takes no new objects once the definition is going, and lets it go after the last one', async () => {
+it('rejects new objects while the CRD is terminating, and deletes it after the last one', async () => {
   const path = `${definitions}/widgets.example.com`;
   await client.create(definitions, definition);
   const held = { ...widget('held', { size: 1 }), metadata: { name: 'held', finalizers: ['example.com/hold'] } };
@@ -204,7 +204,7 @@ it('takes no new objects once the definition is going, and lets it go after the 
   expect((await client.get(path)).status).toBe(404);
 });
 
-it('still serves the objects of a terminating definition after a start from a snapshot', async () => {
+it('still serves the objects of a terminating CRD after a start from a snapshot', async () => {
   await client.create(definitions, definition);
   const held = { ...widget('held', { size: 1 }), metadata: { name: 'held', finalizers: ['example.com/hold'] } };
   await client.create(widgets, held);
@@ -215,7 +215,7 @@ it('still serves the objects of a terminating definition after a start from a sn
   expect((await nextClient.get(`${definitions}/widgets.example.com`)).status).toBe(404);
 });
 
-it('has the fields and defaults of the stored version, whichever version is asked', async () => {
+it('prunes and defaults by the storage version, whichever version is requested', async () => {
   const [version] = definition.spec.versions;
   const properties = { size: { type: 'integer' }, color: { type: 'string' }, weight: { type: 'integer', default: 7 } };
   const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties } } };
@@ -229,13 +229,13 @@ it('has the fields and defaults of the stored version, whichever version is aske
   expect((await client.get(`${crates}/c`)).body.spec).toEqual({ size: 1, color: 'red' });
 });
 
-describe('writing back what was read', () => {
+describe('a no-op write', () => {
   const gadgets = '/apis/example.com/v1/namespaces/default/gadgets';
   const path = `${definitions}/gadgets.example.com`;
   const applied = { headers: { 'content-type': 'application/apply-patch+yaml' } };
   const [version] = definition.spec.versions;
   const gadget = { apiVersion: 'example.com/v1', kind: 'Gadget', metadata: { name: 'g' }, spec: { size: 1 } };
-  const revisionOf = ({ body }: Answer): number => Number(body.metadata.resourceVersion);
+  const revisionOf = ({ body }: ApiResponse): number => Number(body.metadata.resourceVersion);
 
   beforeAll(async () => {
     const names = { plural: 'gadgets', kind: 'Gadget' };
@@ -259,7 +259,7 @@ describe('writing back what was read', () => {
         { ...version, name: 'v2', schema: { openAPIV3Schema: withDefault('weight', 7) } },
       ],
     },
-  ])('stores the object anew after a change of the $change, and only then', async ({ versions }) => {
+  ])('rewrites the object after a change of the $change, and only then', async ({ versions }) => {
     await client.merge(path, { spec: { versions } });
     await new Promise((done) => setImmediate(done));
     const read = await client.get(`${gadgets}/g`);
@@ -270,7 +270,7 @@ describe('writing back what was read', () => {
     expect((await client.merge(`${gadgets}/g?fieldManager=m`, gadget, applied)).body).toEqual(written.body);
   });
 
-  it('holds for an apply that changes nothing', async () => {
+  it('also rewrites the object when it is an apply', async () => {
     await client.merge(path, { spec: { versions: [version, { ...version, name: 'v2', storage: false }] } });
     await new Promise((done) => setImmediate(done));
     const read = await client.get(`${gadgets}/g`);
@@ -283,16 +283,16 @@ describe('writing back what was read', () => {
     { metadata: { labels: { a: 'b' } }, rests: true },
     { metadata: { labels: { a: 'b' }, annotations: {} }, rests: false },
     { metadata: { finalizers: [] }, rests: false },
-  ])('is a change each time where an apply has empty metadata: $metadata', async ({ metadata, rests }) => {
+  ])('is a change each time if an apply has empty metadata: $metadata', async ({ metadata, rests }) => {
     const body = { ...gadget, metadata: { name: 'rest', ...metadata } };
-    const apply = (): Promise<Answer> => client.merge(`${gadgets}/rest?fieldManager=m`, body, applied);
+    const apply = (): Promise<ApiResponse> => client.merge(`${gadgets}/rest?fieldManager=m`, body, applied);
     await apply();
     const [once, again] = [await apply(), await apply()];
     expect(revisionOf(again) === revisionOf(once)).toBe(rests);
     expect(again.body.metadata.generation).toBe(1);
   });
 
-  it('is what an apply needs once a version is gone that the managers of the object name', async () => {
+  it('is needed before an apply once a version in managedFields has been removed', async () => {
     const newer = { ...gadget, apiVersion: 'example.com/v2' };
     await client.merge(`${gadgets.replace('v1', 'v2')}/g?fieldManager=newer`, newer, applied);
     await client.merge(`${path}/status`, { status: { storedVersions: ['v1'] } });
@@ -324,7 +324,7 @@ describe('/scale of a custom resource without replicas', () => {
     await client.create(boats, { apiVersion: 'example.com/v1', kind: 'Boat', metadata: { name: 'b' }, spec: {} });
   });
 
-  it('says that there are none, and makes none up', async () => {
+  it('reports that the field is missing, and does not default it', async () => {
     expect(await client.get(`${boats}/b/scale`)).toMatchObject({
       status: 500,
       body: {
@@ -332,12 +332,12 @@ describe('/scale of a custom resource without replicas', () => {
         message: 'Internal error occurred: the spec replicas field ".spec.oars" does not exist',
       },
     });
-    const refused = { status: 400, body: { reason: 'BadRequest', message: empty } };
-    expect(await client.merge(`${boats}/b/scale`, { metadata: { labels: { a: 'b' } } })).toMatchObject(refused);
+    const rejected = { status: 400, body: { reason: 'BadRequest', message: empty } };
+    expect(await client.merge(`${boats}/b/scale`, { metadata: { labels: { a: 'b' } } })).toMatchObject(rejected);
     expect((await client.get(`${boats}/b`)).body.spec).toEqual({});
   });
 
-  it('takes those that a patch gives, but no apply', async () => {
+  it('accepts replicas from a patch, but not from an apply', async () => {
     const given = await client.merge(`${boats}/b/scale`, { spec: { replicas: 2 } });
     expect(given).toMatchObject({ status: 200, body: { kind: 'Scale', spec: { replicas: 2 } } });
     const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'b' }, spec: { replicas: 4 } };
@@ -348,18 +348,18 @@ describe('/scale of a custom resource without replicas', () => {
     expect((await client.get(`${boats}/b`)).body.spec).toEqual({ oars: 2 });
   });
 
-  it('takes whole numbers only', async () => {
+  it('accepts integers only', async () => {
     const { status, body } = await client.merge(`${boats}/b/scale`, { spec: { replicas: 1.5 } });
     expect([status, body.message]).toEqual([400, expect.stringContaining('ScaleSpec.spec.replicas of type int32')]);
   });
 
-  it('takes no strategic merge patch', async () => {
+  it('rejects a strategic merge patch', async () => {
     const headers = { 'content-type': 'application/strategic-merge-patch+json' };
     expect((await client.merge(`${boats}/b/scale`, { spec: { replicas: 2 } }, { headers })).status).toBe(415);
   });
 });
 
-it('ignores a foreign uid in a patch of the status of a custom resource, and only there', async () => {
+it('ignores a mismatched uid in a patch of the status of a custom resource, and only there', async () => {
   await using server = await startApiServer();
   await using own = new ApiClient(server);
   await own.create(definitions, definition);

@@ -1,4 +1,4 @@
-/** What becomes of DaemonSets, CronJobs, disruption budgets and autoscalers when workloads live. */
+/** DaemonSets, CronJobs, disruption budgets and autoscalers with `workloads` enabled. */
 import { describe, expect, it } from 'vitest';
 import { serveWorkloads } from './serve-workloads.ts';
 
@@ -15,48 +15,48 @@ const template = (image: string): object => ({
 });
 
 describe('a DaemonSet', () => {
-  const places = async (): Promise<string[]> =>
+  const placements = async (): Promise<string[]> =>
     (await read(pods)).items
-      // oxlint-disable-next-line typescript/no-explicit-any -- tests read answers of every shape
+      // oxlint-disable-next-line typescript/no-explicit-any -- tests read responses of every shape
       .map(({ spec }: any) => `${spec.nodeName} ${spec.containers[0].image}`)
       .toSorted();
 
   it('has a pod on every node, also on new ones', async () => {
     await create(`${apps}/daemonsets`, 'agent', { selector, template: template('agent:1') });
-    expect(await places()).toEqual(['node-1 agent:1', 'node-2 agent:1', 'node-3 agent:1']);
+    expect(await placements()).toEqual(['node-1 agent:1', 'node-2 agent:1', 'node-3 agent:1']);
     await create('/api/v1/nodes', 'node-4', {});
-    expect(await places()).toHaveLength(4);
+    expect(await placements()).toHaveLength(4);
     expect((await read(`${apps}/daemonsets/agent`)).status).toMatchObject({ numberAvailable: 4, numberReady: 4 });
     await remove('/api/v1/nodes/node-4');
-    expect(await places()).toHaveLength(3);
+    expect(await placements()).toHaveLength(3);
   });
 
-  it('stays off nodes that it does not tolerate', async () => {
+  it('skips nodes with taints that it does not tolerate', async () => {
     await change('/api/v1/nodes/node-2', { taints: [{ key: 'dedicated', value: 'gpu', effect: 'NoSchedule' }] });
     await create(`${apps}/daemonsets`, 'agent', { selector, template: template('agent:1') });
-    expect(await places()).toEqual(['node-1 agent:1', 'node-3 agent:1']);
+    expect(await placements()).toEqual(['node-1 agent:1', 'node-3 agent:1']);
   });
 
-  it('keeps its pod on a node that takes no new ones, not on one that sends all away', async () => {
+  it('keeps its pod on a node with a NoSchedule taint, but not with NoExecute', async () => {
     await create(`${apps}/daemonsets`, 'agent', { selector, template: template('agent:1') });
     const taint = (effect: string): Promise<void> =>
       change('/api/v1/nodes/node-2', { taints: [{ key: 'dedicated', value: 'gpu', effect }] });
     await taint('NoSchedule');
-    expect(await places()).toHaveLength(3);
+    expect(await placements()).toHaveLength(3);
     expect((await read(`${apps}/daemonsets/agent`)).status).toMatchObject({
       desiredNumberScheduled: 2,
       numberMisscheduled: 1,
     });
     await taint('NoExecute');
-    expect(await places()).toEqual(['node-1 agent:1', 'node-3 agent:1']);
+    expect(await placements()).toEqual(['node-1 agent:1', 'node-3 agent:1']);
   });
 
-  it('with surge puts new pods beside old ones until they are available', async () => {
+  it('with maxSurge keeps old pods until the new ones are available', async () => {
     const updateStrategy = { rollingUpdate: { maxSurge: 2, maxUnavailable: 0 } };
     await create(`${apps}/daemonsets`, 'agent', { selector, updateStrategy, template: template('agent:1') });
     api.simulate({ image: 'agent:2' }, { readyAfter: '10s' });
     await change(`${apps}/daemonsets/agent`, { template: template('agent:2') });
-    const images = async (): Promise<string[]> => (await places()).map((place) => place.slice('node-1 '.length));
+    const images = async (): Promise<string[]> => (await placements()).map((place) => place.slice('node-1 '.length));
     expect((await images()).toSorted()).toEqual([...Array(3).fill('agent:1'), ...Array(2).fill('agent:2')]);
     expect((await read(`${apps}/daemonsets/agent`)).status).toMatchObject({ numberAvailable: 3 });
     await clock.advance('20s');
@@ -67,14 +67,14 @@ describe('a DaemonSet', () => {
     await create(`${apps}/daemonsets`, 'agent', { selector, template: template('agent:1') });
     api.simulate({ image: 'agent:2' }, { readyAfter: '10s' });
     await change(`${apps}/daemonsets/agent`, { template: template('agent:2') });
-    expect((await places()).filter((place) => place.endsWith(':2'))).toHaveLength(1);
+    expect((await placements()).filter((place) => place.endsWith(':2'))).toHaveLength(1);
     await clock.advance('30s');
-    expect((await places()).filter((place) => place.endsWith(':2'))).toHaveLength(3);
+    expect((await placements()).filter((place) => place.endsWith(':2'))).toHaveLength(3);
     expect((await read(`${apps}/daemonsets/agent`)).status).toMatchObject({ updatedNumberScheduled: 3 });
   });
 });
 
-it('pods move from a node that is gone to others', async () => {
+it('pods of a deleted node are replaced on other nodes', async () => {
   await create(`${apps}/deployments`, 'agent', { replicas: 6, selector, template: template('agent:1') });
   await remove('/api/v1/nodes/node-1');
   const { items } = await read(pods);
@@ -91,7 +91,7 @@ describe('a CronJob', () => {
   const names = async (): Promise<string[]> =>
     (await read(jobs)).items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
 
-  it('starts a Job at each of its times and keeps the last ones', async () => {
+  it('creates a Job at each scheduled time, and keeps successfulJobsHistoryLimit of them', async () => {
     await create(cronJobs, 'report', { schedule: '0 * * * *', successfulJobsHistoryLimit: 2, jobTemplate });
     await clock.advance('59m');
     expect(await names()).toEqual([]);
@@ -107,7 +107,7 @@ describe('a CronJob', () => {
     { concurrencyPolicy: 'Forbid', running: 1, last: 1 },
     { concurrencyPolicy: 'Replace', running: 1, last: 3 },
     { concurrencyPolicy: 'Allow', running: 3, last: 3 },
-  ])('under $concurrencyPolicy has $running Jobs at once', async ({ concurrencyPolicy, running, last }) => {
+  ])('under $concurrencyPolicy has $running concurrent Jobs', async ({ concurrencyPolicy, running, last }) => {
     api.simulate({ image: 'report:1' }, { runsFor: '1h' });
     await create(cronJobs, 'report', { schedule: '* * * * *', concurrencyPolicy, jobTemplate });
     await clock.advance('3m');
@@ -118,7 +118,7 @@ describe('a CronJob', () => {
   });
 });
 
-it('a disruption budget counts what may be evicted now', async () => {
+it('a disruption budget reports how many pods may be evicted now', async () => {
   await create(`${apps}/deployments`, 'agent', { replicas: 3, selector, template: template('agent:1') });
   await create(budgets, 'agent', { maxUnavailable: 1, selector });
   expect((await read(`${budgets}/agent`)).status).toMatchObject({
@@ -140,7 +140,7 @@ it('a disruption budget counts what may be evicted now', async () => {
   expect(await evict(1)).toMatchObject({ status: 201 });
 });
 
-it('a pod that is not ready may be evicted as long as enough others are, and is told why', async () => {
+it('an unready pod may be evicted while enough others are ready, and gets the DisruptionTarget condition', async () => {
   api.simulate({ pod: 'sick-*' }, { readyAfter: 'never' });
   const statefulSets = `${apps}/statefulsets`;
   await create(statefulSets, 'sick', { selector, serviceName: 'sick', template: template('agent:1') });
@@ -159,7 +159,7 @@ it('a pod that is not ready may be evicted as long as enough others are, and is 
   );
 });
 
-it('a custom resource that can be scaled counts for disruption budgets and autoscalers', async () => {
+it('a custom resource with a scale subresource works with disruption budgets and autoscalers', async () => {
   const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
   const anything = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
   const scale = { specReplicasPath: '.spec.size', statusReplicasPath: '.status.size' };
@@ -189,7 +189,7 @@ it('a custom resource that can be scaled counts for disruption budgets and autos
   expect((await read(`${autoscalers}/f`)).status.conditions[0]).toMatchObject({ type: 'AbleToScale', status: 'True' });
 });
 
-it('a disruption budget allows nothing where it can not tell how many pods there should be', async () => {
+it('a disruption budget allows no disruption if the expected number of pods is unknown', async () => {
   await create(`${apps}/daemonsets`, 'agent', { selector, template: template('agent:1') });
   await create(budgets, 'agent', { maxUnavailable: 1, selector });
   const reason = 'SyncFailed';
@@ -203,6 +203,6 @@ it('an autoscaler shows the replicas of its target', async () => {
   expect((await read(`${autoscalers}/agent`)).status).toMatchObject({ currentReplicas: 3, desiredReplicas: 3 });
 });
 
-it('has met no defect on the way', () => {
+it('reported no internal errors', () => {
   expect(errors).toEqual([]);
 });

@@ -10,9 +10,9 @@ const maps = '/api/v1/namespaces/default/configmaps';
 it('serves each path that it lists', async () => {
   const { paths } = (await client.get('/')).body as { paths: string[] };
   expect(paths).toEqual(expect.arrayContaining(['/flagz', '/metrics', '/metrics/slis', '/statusz', '/version']));
-  const answers: string[] = [];
-  for (const path of paths) answers.push(`${path} ${(await client.get(path)).status}`);
-  expect(answers).toEqual(paths.map((path) => `${path} 200`));
+  const responses: string[] = [];
+  for (const path of paths) responses.push(`${path} ${(await client.get(path)).status}`);
+  expect(responses).toEqual(paths.map((path) => `${path} 200`));
   expect((await client.get('/metrics/more')).status).toBe(404);
 });
 
@@ -42,7 +42,7 @@ it('counts requests, open watches and objects for Prometheus', async () => {
   expect((await client.get('/metrics/slis')).body).toContain('kubernetes_healthcheck{name="etcd",type="livez"} 1\n');
 });
 
-it('tells how long it has run, and with which options, but no secrets', async () => {
+it('reports its uptime and its options, but no secrets', async () => {
   await clock.advance('90s');
   expect((await client.get('/statusz')).body).toContain('\nUp: 90 s\n');
   const { body } = await client.get('/flagz');

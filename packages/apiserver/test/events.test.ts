@@ -1,6 +1,6 @@
-/** What a cluster refuses of events, in its words: recorders drop what is refused, so a test has to see it. */
+/** Validation of Events, in Kubernetes' wording: recorders drop rejected Events, so a test has to detect them. */
 import { beforeAll, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const [events, core] = ['/apis/events.k8s.io/v1', '/api/v1'].map((group) => `${group}/namespaces/shop/events`) as [
@@ -25,7 +25,7 @@ beforeAll(async () => {
   await client.create(events, event);
 });
 
-const says = ({ status, body }: Answer): unknown =>
+const resultOf = ({ status, body }: ApiResponse): unknown =>
   status < 300 ? status : body.message.replace(/^Event "\w+" is invalid: /, '');
 const long = 'x'.repeat(129);
 const series = (count: number): object => ({ count, lastObservedTime: time });
@@ -43,9 +43,9 @@ it.each<[object, string | number]>([
   [{ deprecatedCount: 1 }, 'count: Invalid value: "": needs to be unset'],
   [{ series: series(1) }, 'series.count: Invalid value: "": should be at least 2'],
   [{ series: series(2) }, 201],
-])('of events.k8s.io: new with %j', async (fields, answer) => {
+])('of events.k8s.io: create with %j', async (fields, expected) => {
   const created = await client.create(`${events}?dryRun=All`, { ...event, metadata: { name: 'new' }, ...fields });
-  expect(says(created)).toBe(answer);
+  expect(resultOf(created)).toBe(expected);
 });
 
 it.each<[object, string | number]>([
@@ -53,9 +53,9 @@ it.each<[object, string | number]>([
   [{ message: 'x'.repeat(1025), eventTime: null }, 201],
   [{ action: '' }, 'action: Required value'],
   [{ count: 1, series: series(1) }, 201],
-])('of the core group: new with %j', async (fields, answer) => {
+])('of the core group: create with %j', async (fields, expected) => {
   const created = await client.create(`${core}?dryRun=All`, { ...coreEvent, ...fields });
-  expect(says(created)).toBe(answer);
+  expect(resultOf(created)).toBe(expected);
 });
 
 it.each<[object, string | number]>([
@@ -64,11 +64,11 @@ it.each<[object, string | number]>([
   [{ series: series(1) }, 'series.count: Invalid value: "": should be at least 2'],
   [{ note: 'Other' }, 'message: Invalid value: "Other": field is immutable'],
   [{ deprecatedCount: 3 }, 'count: Invalid value: 3: field is immutable'],
-])('of events.k8s.io: changed by %j', async (patch, answer) => {
+])('of events.k8s.io: patch with %j', async (patch, expected) => {
   const changed = await client.merge(`${events}/e?dryRun=All`, patch);
-  expect(says(changed)).toBe(answer);
+  expect(resultOf(changed)).toBe(expected);
 });
 
-it('may change in the core group, as those of older recorders do', async () => {
-  expect(says(await client.merge(`${core}/e`, { count: 2, message: 'Other' }))).toBe(200);
+it('are mutable in the core group, as older recorders require', async () => {
+  expect(resultOf(await client.merge(`${core}/e`, { count: 2, message: 'Other' }))).toBe(200);
 });

@@ -40,7 +40,7 @@ describe('the packed executable', () => {
     expect(await exited).toEqual([0, null]);
   });
 
-  it('lets roles decide with --rbac', async () => {
+  it('enables RBAC with --rbac', async () => {
     const file = join(scratch, 'kubeconfig-rbac');
     const child = spawn(process.execPath, [executable, '--rbac', '--kubeconfig', file], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -55,7 +55,7 @@ describe('the packed executable', () => {
     await once(child, 'exit');
   });
 
-  it('refuses a port that is none with exit code 1 and a sentence', async () => {
+  it('rejects an invalid port with exit code 1 and a message', async () => {
     const failed = await run(process.execPath, [executable, '--port', 'x']).catch((error: unknown) => error);
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('--port x is not a number') });
   });

@@ -3,7 +3,7 @@ import { type ApiServer, type ManualClock, manualClock, startApiServer } from '.
 import { ApiClient, configMap } from './api-client.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
-/** What a client says, depending on how far the answer had come. */
+/** The client's error message, which depends on how much of the response had arrived. */
 const connectionLost = /closed|terminated|aborted|ECONNRESET/;
 let api: ApiServer;
 let client: ApiClient;
@@ -21,7 +21,7 @@ async function revision(): Promise<string> {
 }
 
 describe('injected faults', () => {
-  it('answers a status as often as asked, with Retry-After, then works again', async () => {
+  it('returns a status the given number of times, with Retry-After, then recovers', async () => {
     const fault = api.inject({ verb: 'create', resource: 'configmaps' }, { status: 429, retryAfter: 3, times: 2 });
     const first = await client.create(path, configMap('a'));
     expect(first).toMatchObject({
@@ -34,13 +34,13 @@ describe('injected faults', () => {
     expect(fault.hits).toBe(2);
   });
 
-  it('strikes before authentication', async () => {
+  it('applies before authentication', async () => {
     api.inject({ path: '/api' }, { status: 401, times: 1 });
     expect(await client.get(path)).toMatchObject({ status: 401, body: { reason: 'Unauthorized' } });
     expect((await client.get(path)).status).toBe(200);
   });
 
-  it('answers a conflict, and stops when removed', async () => {
+  it('returns a conflict, and stops when removed', async () => {
     await client.create(path, configMap('c'));
     const fault = api.inject({ verb: 'patch', name: 'c' }, { conflict: true });
     expect(await client.merge(`${path}/c`, {})).toMatchObject({ status: 409, body: { reason: 'Conflict' } });
@@ -48,26 +48,26 @@ describe('injected faults', () => {
     expect((await client.merge(`${path}/c`, { data: { a: '1' } })).status).toBe(200);
   });
 
-  it('drops the connection before the work is done', async () => {
+  it('drops the connection before the request is processed', async () => {
     api.inject({ verb: 'create' }, { drop: 'before', times: 1 });
     await expect(client.create(path, configMap('d'))).rejects.toThrow(connectionLost);
     expect((await client.get(`${path}/d`)).status).toBe(404);
   });
 
-  it('drops the connection after the work is done, so that its outcome is unknown', async () => {
+  it('drops the connection after the request is processed, so that its outcome is unknown', async () => {
     api.inject({ verb: 'create' }, { drop: 'after', times: 1 });
     await expect(client.create(path, configMap('d'))).rejects.toThrow(connectionLost);
     expect((await client.get(`${path}/d`)).status).toBe(200);
   });
 
-  it('cuts a watch stream in the middle of an event', async () => {
+  it('truncates a watch stream in the middle of an event', async () => {
     api.inject({ verb: 'watch' }, { truncate: 40, times: 1 });
     const stream = await client.watch(`${path}?watch=1&resourceVersion=${await revision()}`);
     await client.create(path, configMap('t'));
     await expect(stream.take(1)).rejects.toThrow(connectionLost);
   });
 
-  it('sends a body in slow pieces without losing any of it', async () => {
+  it('sends a body in slow chunks without losing any of it', async () => {
     await client.create(path, configMap('s', { text: 'x'.repeat(500) }));
     api.inject({ verb: 'get' }, { slow: { bytes: 100, everyMs: 1 }, times: 1 });
     expect((await client.get(`${path}/s`)).body.data.text).toHaveLength(500);
@@ -92,20 +92,20 @@ describe('history', () => {
     expect(events).toMatchObject([{ type: 'ERROR', object: { code: 410, reason: 'Expired' } }]);
   });
 
-  it('refuses a compacted continue token, and goes on with the fresh one', async () => {
+  it('rejects a compacted continue token, and continues with the new one from the error', async () => {
     for (const name of ['a', 'b', 'c']) await client.create(path, configMap(name));
     const first = await client.get(`${path}?limit=1`);
     await client.delete(`${path}/c`);
     api.compact();
     const token = encodeURIComponent(first.body.metadata.continue);
-    const refused = await client.get(`${path}?limit=5&continue=${token}`);
-    expect(refused).toMatchObject({ status: 410, body: { reason: 'Expired' } });
-    const fresh = encodeURIComponent(refused.body.metadata.continue);
+    const rejected = await client.get(`${path}?limit=5&continue=${token}`);
+    expect(rejected).toMatchObject({ status: 410, body: { reason: 'Expired' } });
+    const fresh = encodeURIComponent(rejected.body.metadata.continue);
     const rest = await client.get(`${path}?limit=5&continue=${fresh}`);
     expect(rest.body.items.map((item: { metadata: { name: string } }) => item.metadata.name)).toEqual(['b']);
   });
 
-  it('serves pages of one snapshot while objects come and go', async () => {
+  it('serves pages of one snapshot while objects are created and deleted', async () => {
     for (const name of ['a', 'b', 'c']) await client.create(path, configMap(name));
     const first = await client.get(`${path}?limit=2`);
     expect(first.body.metadata.remainingItemCount).toBe(1);
@@ -116,7 +116,7 @@ describe('history', () => {
     expect(second.body.metadata.resourceVersion).toBe(first.body.metadata.resourceVersion);
   });
 
-  it('closes watches in order, only those that match', async () => {
+  it('closes watches cleanly, only those that match', async () => {
     const closing = await client.watch(`${path}?watch=1`);
     const staying = await client.watch('/api/v1/namespaces/default/secrets?watch=1');
     expect(api.closeWatches({ resource: 'configmaps' })).toBe(1);
@@ -128,7 +128,7 @@ describe('history', () => {
 });
 
 describe('restart and snapshots', () => {
-  it('breaks a watch, comes back on the same port with the same state, and replays what was missed', async () => {
+  it('aborts a watch, restarts on the same port with the same state, and replays missed events', async () => {
     await client.create(path, configMap('a'));
     const seen = await revision();
     const broken = await client.watch(`${path}?watch=1&resourceVersion=${seen}`);
@@ -143,7 +143,7 @@ describe('restart and snapshots', () => {
     resumed.close();
   });
 
-  it('hands state, port and authority to the next server', async () => {
+  it('passes state, port and CA to the next server', async () => {
     const { body: created } = await client.create(path, configMap('a'));
     const snapshot = api.snapshot();
     const { port, authority } = api;
@@ -154,7 +154,7 @@ describe('restart and snapshots', () => {
     expect((await client.get(`${path}/a`)).body).toEqual(created);
   });
 
-  it('restores a snapshot without ever lowering the revision, and ends watches', async () => {
+  it('restores a snapshot without lowering the revision, and closes watches', async () => {
     await client.create(path, configMap('kept'));
     const snapshot = api.snapshot();
     await client.create(path, configMap('undone'));
@@ -167,7 +167,7 @@ describe('restart and snapshots', () => {
     expect(Number(body.metadata.resourceVersion)).toBeGreaterThan(later);
   });
 
-  it('resets to the first moment', async () => {
+  it('resets to the initial state', async () => {
     await client.create(path, configMap('a'));
     api.inject({ verb: 'list' }, { status: 500 });
     await api.reset();
@@ -177,7 +177,7 @@ describe('restart and snapshots', () => {
 });
 
 describe('trace', () => {
-  it('tells who did what under which fence', async () => {
+  it('records the user, request and fencing token', async () => {
     await client.create(path, configMap('a'), { headers: { 'k8sop-fence': '7', 'user-agent': 'test/1' } });
     expect(api.trace.requests({ verb: 'create', resource: 'configmaps' })).toEqual([
       expect.objectContaining({ method: 'POST', path, user: 'admin', code: 201, fence: '7', userAgent: 'test/1' }),
@@ -185,8 +185,8 @@ describe('trace', () => {
   });
 });
 
-describe('rights', () => {
-  it('withholds and gives back what a rule denies', async () => {
+describe('deny rules', () => {
+  it('forbids what a rule denies, until the rule is removed', async () => {
     api.deny('admin', [{ verbs: ['list', 'watch'], resources: ['configmaps'] }]);
     expect(await client.get(path)).toMatchObject({
       status: 403,
@@ -228,7 +228,7 @@ describe('time', () => {
     stream.close();
   });
 
-  it('ends a watch after timeoutSeconds', async () => {
+  it('closes a watch after timeoutSeconds', async () => {
     const stream = await client.watch(`${path}?watch=1&timeoutSeconds=7`);
     const ended = stream.rest();
     await clock.advance('7s');

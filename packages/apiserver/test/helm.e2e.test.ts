@@ -24,7 +24,7 @@ describe('helm', { timeout: 120_000 }, () => {
 
   const helm = (command: string): Promise<Run> => program.run([...command.split(' '), '--timeout=60s']);
 
-  it('installs a chart and waits until its workloads are ready and its hook has ended', async () => {
+  it('installs a chart and waits until its workloads are ready and its hook has completed', async () => {
     const installed = await helm(`install shop ${chart} --wait --wait-for-jobs`);
     expect(installed).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining('STATUS: deployed') });
     const { body } = await client.get('/apis/apps/v1/namespaces/default/deployments/shop');
@@ -37,7 +37,7 @@ describe('helm', { timeout: 120_000 }, () => {
     expect(await helm('test shop')).toMatchObject({ code: 1, stdout: expect.stringMatching(/Phase: +Failed/) });
   });
 
-  it('takes an upgrade back that fails', async () => {
+  it('rolls back an upgrade that fails', async () => {
     api.simulate({ image: 'shop:broken' }, { pullFails: true });
     const upgrade = ['upgrade', 'shop', chart, '--set=image=shop:broken', '--rollback-on-failure', '--timeout=3s'];
     const upgraded = await program.run(upgrade);

@@ -49,13 +49,13 @@ describe('keys that JavaScript objects inherit', () => {
   });
 });
 
-it('names a thousand mistakes of a million', async () => {
+it('reports at most a thousand of a million errors', async () => {
   const metadata = { name: 'wrong', finalizers: Array.from({ length: 1_000_000 }, () => '') };
   const { status, body } = await client.create(maps, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
   expect([status, body.reason, body.details.causes.length]).toEqual([422, 'Invalid', 1_000]);
 });
 
-it.each(['constructor', '__proto__'])('takes a Secret of type %s', async (type) => {
+it.each(['constructor', '__proto__'])('accepts a Secret of type %s', async (type) => {
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { generateName: 'odd-' }, type };
   expect(await client.create('/api/v1/namespaces/default/secrets', secret)).toMatchObject({ status: 201 });
 });
@@ -73,22 +73,22 @@ describe('a JSON patch with many operations', () => {
   const additions = (count: number): unknown[] =>
     Array.from({ length: count }, (_, index) => ({ op: 'add', path: `/data/k${index}`, value: 'v' }));
 
-  it('is refused above 10,000', async () => {
+  it('is rejected above 10,000', async () => {
     await client.create(maps, mapWith('refused', '{"a":"b"}'));
-    const answer = await client.send('PATCH', `${maps}/refused`, { body: additions(10_001), headers: jsonPatch });
-    expect(answer.status).toBe(413);
-    expect(answer.body.message).toBe('The allowed maximum operations in a JSON patch is 10000, got 10001');
+    const response = await client.send('PATCH', `${maps}/refused`, { body: additions(10_001), headers: jsonPatch });
+    expect(response.status).toBe(413);
+    expect(response.body.message).toBe('The allowed maximum operations in a JSON patch is 10000, got 10001');
   });
 
-  it('costs time in proportion to its size', async () => {
+  it('takes time linear in its size', async () => {
     await client.create(maps, mapWith('many', '{"a":"b"}'));
-    const answer = await client.send('PATCH', `${maps}/many`, { body: additions(10_000), headers: jsonPatch });
-    expect(Object.keys(answer.body.data)).toHaveLength(10_001);
+    const response = await client.send('PATCH', `${maps}/many`, { body: additions(10_000), headers: jsonPatch });
+    expect(Object.keys(response.body.data)).toHaveLength(10_001);
   });
 });
 
 describe('patterns that make other engines backtrack', () => {
-  it('answer at once, in schemas and in rules', async () => {
+  it('are matched without backtracking, in schemas and in rules', async () => {
     const code = { type: 'string', pattern: '^(a+)+$' };
     const rule = { rule: "self.code.matches('^(([a-z])+.)+[A-Z]([a-z])+$')", message: 'no match' };
     const spec = {

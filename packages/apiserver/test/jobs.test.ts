@@ -1,4 +1,4 @@
-/** What becomes of Jobs when workloads live. */
+/** Jobs with `workloads` enabled. */
 import { describe, expect, it } from 'vitest';
 import { serveWorkloads } from './serve-workloads.ts';
 
@@ -8,11 +8,11 @@ const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const pods = '/api/v1/namespaces/default/pods';
 const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'work:1' }] } };
 
-const ends = async (): Promise<string[]> =>
+const conditionsOf = async (): Promise<string[]> =>
   (await read(`${jobs}/work`)).status.conditions.map(({ type, reason }: Record<string, string>) => `${type} ${reason}`);
 
 describe('a Job', () => {
-  it('is complete when enough pods have succeeded, never more than allowed at once', async () => {
+  it('completes when enough pods have succeeded, never exceeding parallelism', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '10s' });
     await create(jobs, 'work', { completions: 5, parallelism: 2, template });
     expect((await read(`${jobs}/work`)).status).toMatchObject({ active: 2, ready: 2 });
@@ -24,10 +24,10 @@ describe('a Job', () => {
       startTime: '2024-01-01T00:00:00Z',
       completionTime: '2024-01-01T00:00:30Z',
     });
-    expect(await ends()).toEqual(['SuccessCriteriaMet CompletionsReached', 'Complete CompletionsReached']);
+    expect(await conditionsOf()).toEqual(['SuccessCriteriaMet CompletionsReached', 'Complete CompletionsReached']);
   });
 
-  it('tries again after a pause that doubles, until its limit', async () => {
+  it('retries with exponential backoff, up to backoffLimit', async () => {
     api.simulate({ image: 'work:1' }, { exitCode: 1 });
     await create(jobs, 'work', { backoffLimit: 2, template });
     const failed = async (): Promise<number> => (await read(`${jobs}/work`)).status.failed;
@@ -38,18 +38,18 @@ describe('a Job', () => {
     expect(await failed()).toBe(2);
     await clock.advance('1s');
     expect(await failed()).toBe(3);
-    expect(await ends()).toEqual(['FailureTarget BackoffLimitExceeded', 'Failed BackoffLimitExceeded']);
+    expect(await conditionsOf()).toEqual(['FailureTarget BackoffLimitExceeded', 'Failed BackoffLimitExceeded']);
   });
 
-  it('ends at its deadline, and what it runs with it', async () => {
+  it('fails at activeDeadlineSeconds, and deletes its active pods', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: 'forever' });
     await create(jobs, 'work', { activeDeadlineSeconds: 60, template });
     await clock.advance('60s');
-    expect(await ends()).toEqual(['FailureTarget DeadlineExceeded', 'Failed DeadlineExceeded']);
+    expect(await conditionsOf()).toEqual(['FailureTarget DeadlineExceeded', 'Failed DeadlineExceeded']);
     expect((await read(pods)).items).toEqual([]);
   });
 
-  it('gives each pod of an indexed one its part of the work', async () => {
+  it('assigns a completion index to each pod in Indexed mode', async () => {
     api.simulate({ pod: 'work-1-*' }, { exitCode: 1 });
     await create(jobs, 'work', { completionMode: 'Indexed', completions: 4, parallelism: 4, template });
     expect((await read(`${jobs}/work`)).status).toMatchObject({ completedIndexes: '0,2,3', succeeded: 3, failed: 1 });
@@ -60,10 +60,10 @@ describe('a Job', () => {
     });
   });
 
-  describe('with a limit for each index', () => {
+  describe('with backoffLimitPerIndex', () => {
     const indexed = { completionMode: 'Indexed', completions: 4, parallelism: 4, backoffLimitPerIndex: 1, template };
 
-    it('ends the other indexes before it fails', async () => {
+    it('completes the other indexes before it fails', async () => {
       api.simulate({ image: 'work:1' }, { runsFor: '1m' });
       api.simulate({ pod: 'work-1-*' }, { exitCode: 1, runsFor: 0 });
       await create(jobs, 'work', indexed);
@@ -71,11 +71,11 @@ describe('a Job', () => {
       await clock.advance('10s');
       expect((await read(`${jobs}/work`)).status).toMatchObject({ active: 3, failedIndexes: '1', failed: 2 });
       await clock.advance('50s');
-      expect(await ends()).toEqual(['FailureTarget FailedIndexes', 'Failed FailedIndexes']);
+      expect(await conditionsOf()).toEqual(['FailureTarget FailedIndexes', 'Failed FailedIndexes']);
       expect((await read(`${jobs}/work`)).status).toMatchObject({ completedIndexes: '0,2,3', succeeded: 3, failed: 2 });
     });
 
-    it('makes a pause for each index, and counts its failures on its pods', async () => {
+    it('backs off per index, and records the failure count on its pods', async () => {
       api.simulate({ image: 'work:1' }, { exitCode: 1 });
       await create(jobs, 'work', { ...indexed, completions: 1, parallelism: 1, backoffLimitPerIndex: 5 });
       const counts = async (): Promise<string[]> =>
@@ -92,20 +92,23 @@ describe('a Job', () => {
       expect(await counts()).toEqual(['0', '1', '2']);
     });
 
-    it('gives up when too many have failed', async () => {
+    it('fails when maxFailedIndexes is exceeded', async () => {
       api.simulate({ image: 'work:1' }, { runsFor: '1h' });
       api.simulate({ pod: 'work-0-*' }, { exitCode: 1, runsFor: 0 });
       api.simulate({ pod: 'work-2-*' }, { exitCode: 1, runsFor: 0 });
       await create(jobs, 'work', { ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 1 });
-      expect(await ends()).toEqual(['FailureTarget MaxFailedIndexesExceeded', 'Failed MaxFailedIndexesExceeded']);
+      expect(await conditionsOf()).toEqual([
+        'FailureTarget MaxFailedIndexesExceeded',
+        'Failed MaxFailedIndexesExceeded',
+      ]);
     });
 
-    it('fails an index at once when a rule says so', async () => {
+    it('fails an index immediately on a FailIndex rule', async () => {
       const rule = { action: 'FailIndex', onExitCodes: { operator: 'In', values: [42] } };
       api.simulate({ pod: 'work-3-*' }, { exitCode: 42 });
       await create(jobs, 'work', { ...indexed, podFailurePolicy: { rules: [rule] } });
       expect((await read(`${jobs}/work`)).status).toMatchObject({ completedIndexes: '0-2', failedIndexes: '3' });
-      expect(await ends()).toContain('Failed FailedIndexes');
+      expect(await conditionsOf()).toContain('Failed FailedIndexes');
     });
   });
 
@@ -113,10 +116,10 @@ describe('a Job', () => {
     const successPolicy = { rules: [{ succeededIndexes: '1-1999999998', succeededCount: 1 }] };
     const size = { completionMode: 'Indexed', completions: 2_000_000_000, parallelism: 2 };
     await create(jobs, 'work', { ...size, successPolicy, template });
-    expect(await ends()).toContain('Complete SuccessPolicy');
+    expect(await conditionsOf()).toContain('Complete SuccessPolicy');
   });
 
-  it('that gets smaller ends the pods of the indexes that go', async () => {
+  it('that is scaled down deletes the pods of the removed indexes', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '1h' });
     await create(jobs, 'work', { completionMode: 'Indexed', completions: 4, parallelism: 4, template });
     await change(`${jobs}/work`, { completions: 2, parallelism: 2 });
@@ -128,7 +131,7 @@ describe('a Job', () => {
     expect((await read(`${jobs}/work`)).status.failed).toBeUndefined();
   });
 
-  it('says why it lacks pods, and tries again', async () => {
+  it('reports why it cannot create pods, and retries', async () => {
     const quotas = '/api/v1/namespaces/default/resourcequotas';
     api.simulate({ image: 'work:1' }, { runsFor: '1h' });
     await client.create(quotas, { metadata: { name: 'tight' }, spec: { hard: { pods: '1' } } });
@@ -148,12 +151,12 @@ describe('a Job', () => {
     const successPolicy = { rules: [{ succeededIndexes: '0-1' }, { succeededIndexes: '1-3', succeededCount: 1 }] };
     await create(jobs, 'work', { completionMode: 'Indexed', completions: 4, parallelism: 4, successPolicy, template });
     await clock.advance('5s');
-    expect(await ends()).toEqual(['SuccessCriteriaMet SuccessPolicy', 'Complete SuccessPolicy']);
+    expect(await conditionsOf()).toEqual(['SuccessCriteriaMet SuccessPolicy', 'Complete SuccessPolicy']);
     const { status } = await read(`${jobs}/work`);
     expect([status.completedIndexes, status.succeeded, status.failed]).toEqual(['2', 1, undefined]);
   });
 
-  it('follows the rules of its failure policy', async () => {
+  it('applies the rules of its pod failure policy', async () => {
     const podFailurePolicy = {
       rules: [
         { action: 'Ignore', onExitCodes: { operator: 'In', values: [3] } },
@@ -166,10 +169,10 @@ describe('a Job', () => {
     simulation.remove();
     api.simulate({ image: 'work:1' }, { exitCode: 42 });
     await clock.advance('10m');
-    expect(await ends()).toEqual(['FailureTarget PodFailurePolicy', 'Failed PodFailurePolicy']);
+    expect(await conditionsOf()).toEqual(['FailureTarget PodFailurePolicy', 'Failed PodFailurePolicy']);
   });
 
-  it('forgives evictions where its policy says so', async () => {
+  it('ignores evictions if its pod failure policy has an Ignore rule', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '1h' });
     const rule = { action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] };
     await create(jobs, 'work', { backoffLimit: 0, podFailurePolicy: { rules: [rule] }, template });
@@ -181,7 +184,7 @@ describe('a Job', () => {
     expect((await read(pods)).items).toMatchObject([{ metadata: { name: expect.not.stringMatching(name) } }]);
   });
 
-  it('pauses and goes on', async () => {
+  it('can be suspended and resumed', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '10s' });
     await create(jobs, 'work', { template });
     await change(`${jobs}/work`, { suspend: true });
@@ -191,10 +194,10 @@ describe('a Job', () => {
     expect(status.failed).toBeUndefined();
     await change(`${jobs}/work`, { suspend: false });
     await clock.advance('10s');
-    expect(await ends()).toContain('Complete CompletionsReached');
+    expect(await conditionsOf()).toContain('Complete CompletionsReached');
   });
 
-  it('goes with its pods, by itself when its time is over', async () => {
+  it('is deleted with its pods after ttlSecondsAfterFinished', async () => {
     await create(jobs, 'work', { ttlSecondsAfterFinished: 60, template });
     expect((await read(pods)).items).toHaveLength(1);
     await clock.advance('60s');
@@ -202,7 +205,7 @@ describe('a Job', () => {
     expect((await read(pods)).items).toEqual([]);
   });
 
-  it('leaves no pod behind that waits to be counted', async () => {
+  it('leaves no pod with the tracking finalizer when it is deleted', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '1h' });
     await create(jobs, 'work', { template });
     await remove(`${jobs}/work?propagationPolicy=Background`);
@@ -210,6 +213,6 @@ describe('a Job', () => {
   });
 });
 
-it('has met no defect on the way', () => {
+it('reported no internal errors', () => {
   expect(errors).toEqual([]);
 });

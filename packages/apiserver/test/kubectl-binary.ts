@@ -1,6 +1,6 @@
 /**
- * The kubectl and Helm of this machine, for tests. They run with HOME and discovery cache in a directory of their own, so that nothing
- * of the user's configuration takes part.
+ * The kubectl and Helm of this machine, for tests. They run with HOME and discovery cache in a directory of their own,
+ * so that the user's configuration is not used.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -29,7 +29,7 @@ export class Kubectl implements AsyncDisposable {
     this.#variables = variables;
   }
 
-  /** `variables` join its environment, such as `HTTPS_PROXY`. */
+  /** `variables` are added to its environment, such as `HTTPS_PROXY`. */
   static async open(kubeconfig: string, variables: NodeJS.ProcessEnv = {}, tool: Tool = 'kubectl'): Promise<Kubectl> {
     const binary = requireProgram(tool);
     const home = await mkdtemp(join(tmpdir(), 'k8sop-kubectl-'));
@@ -37,7 +37,7 @@ export class Kubectl implements AsyncDisposable {
     return new Kubectl(binary, home, variables);
   }
 
-  /** Runs to the end; `input` is the standard input, for `-f -`. */
+  /** Runs until it exits; `input` is the standard input, for `-f -`. */
   async run(args: readonly string[], input = ''): Promise<Run> {
     return await new Promise((done) => {
       const child = execFile(this.#binary, args, this.#options(), (error, stdout, stderr) => {
@@ -49,7 +49,7 @@ export class Kubectl implements AsyncDisposable {
     });
   }
 
-  /** Starts a command that goes on until it is stopped, and yields its lines. */
+  /** Starts a command that runs until it is stopped, and yields its lines. */
   async *lines(args: readonly string[]): AsyncGenerator<string> {
     const child = spawn(this.#binary, args, { ...this.#options(), stdio: ['ignore', 'pipe', 'ignore'] });
     this.#running.add(child);

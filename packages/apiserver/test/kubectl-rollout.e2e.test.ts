@@ -1,4 +1,4 @@
-/** A real kubectl waits for workloads, and takes a rollout back. */
+/** A real kubectl waits for workloads, and undoes a rollout. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiServer, startApiServer } from '../src/index.ts';
 import { Kubectl } from './kubectl-binary.ts';
@@ -30,7 +30,7 @@ describe('kubectl rollout', { timeout: 60_000 }, () => {
     expect(await run('get deployment shop --no-headers')).toMatch(/^shop +3\/3 +3 +3 /);
   });
 
-  it('tells that a rollout is stuck, and undoes it', async () => {
+  it('reports that a rollout is stuck, and undoes it', async () => {
     api.simulate({ image: 'shop:broken' }, { pullFails: true });
     await run('patch deployment shop -p {"spec":{"progressDeadlineSeconds":1,"minReadySeconds":0}}');
     await run('set image deployment/shop shop=shop:broken');

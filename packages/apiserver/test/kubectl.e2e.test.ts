@@ -137,12 +137,12 @@ describe('kubectl', { timeout: 180_000 }, () => {
       expect(await replicas('patched')).toBe('4');
     });
 
-    it('explains who owns a field that a patch has taken, and takes it back by force', async () => {
+    it('reports a conflict with the manager of a patch, and resolves it with --force-conflicts', async () => {
       await succeed('apply', '--server-side', '-f', '-').with(manifest('conflict'));
       await succeed('patch', kind, 'conflict', '--type=merge', '-p', '{"spec":{"replicas":7}}').alone();
-      const refused = await fail(['apply', '--server-side', '-f', '-'], manifest('conflict'));
-      expect(refused.code).toBe(1);
-      expect(refused.stderr).toMatch(
+      const rejected = await fail(['apply', '--server-side', '-f', '-'], manifest('conflict'));
+      expect(rejected.code).toBe(1);
+      expect(rejected.stderr).toMatch(
         /Apply failed with 1 conflict: conflict with "kubectl-patch" using \S+: \.spec\.replicas/,
       );
       await succeed('apply', '--server-side', '--force-conflicts', '-f', '-').with(manifest('conflict'));
@@ -195,7 +195,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
     });
   });
 
-  it('applies a list, which it checks against the old form of the definitions', async () => {
+  it('applies a List, which it validates against OpenAPI v2', async () => {
     const items = [JSON.parse(deployment('listed', 1)), JSON.parse(webApp('listed', { image: 'a:1' }))];
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
     expect(await succeed('apply', '-f', '-').with(list)).toBe(
@@ -203,7 +203,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
     );
   });
 
-  it('applies a custom resource from the client side, twice', async () => {
+  it('applies a custom resource client-side, twice', async () => {
     const apply = succeed('apply', '-f', '-');
     expect(await apply.with(webApp('client', { image: 'a:1', replicas: 1 }))).toBe(
       'webapp.example.dev/client created\n',
@@ -214,7 +214,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
     expect(spec).toBe('a:2 1');
   });
 
-  it('hands fields over from client-side to server-side apply without conflict', async () => {
+  it('upgrades from client-side to server-side apply without conflict', async () => {
     await succeed('apply', '-f', '-').with(webApp('handover', { image: 'a:1', replicas: 2 }));
     await succeed('apply', '--server-side', '-f', '-').with(webApp('handover', { image: 'a:2' }));
     expect(await succeed('get', 'wa', 'handover', '-o', 'jsonpath={.spec.image} {.spec.replicas}').alone()).toBe(
@@ -222,7 +222,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
     );
   });
 
-  it('says what is wrong with a custom resource', async () => {
+  it('reports the validation errors of a custom resource', async () => {
     const invalid = await fail(['apply', '-f', '-'], webApp('bad', { replicas: -1 }));
     expect(invalid.stderr).toContain('* spec.image: Required value');
     expect(invalid.stderr).toContain('spec.replicas in body should be greater than or equal to 0');
@@ -258,7 +258,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
     expect(await succeed('create', ...what.split(' '), '-o', `jsonpath=${path}`).alone()).toBe(expected);
   });
 
-  it('tells who asks and what they may do', async () => {
+  it('supports auth whoami and auth can-i', async () => {
     expect(await succeed('auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}').alone()).toBe('admin');
     expect(await succeed('auth', 'can-i', 'create', 'deployments').alone()).toBe('yes\n');
     api.deny('admin', [{ verbs: ['create'], resources: ['deployments.apps'] }]);
@@ -272,7 +272,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
 
   it('drains a node, unless a budget forbids it', async () => {
     await succeed('apply', '-f', '-').with(JSON.stringify({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }));
-    await succeed('delete', 'quota', 'made', '--ignore-not-found').alone(); // it would refuse pods without requests
+    await succeed('delete', 'quota', 'made', '--ignore-not-found').alone(); // it would reject pods without requests
     const overrides = '{"spec":{"nodeName":"n"}}';
     await succeed('run', 'drained', '--image=nginx:1', `--overrides=${overrides}`).alone();
     await succeed('create', 'poddisruptionbudget', 'strict', '--selector=run=drained', '--min-available=1').alone();
@@ -295,10 +295,10 @@ describe('kubectl', { timeout: 180_000 }, () => {
       '-p',
       JSON.stringify({ status: { observedGeneration: 1, disruptionsAllowed } }),
     ];
-    await succeed(...allow(0)).alone(); // of a budget that is new kubectl asks again for 100 s
+    await succeed(...allow(0)).alone(); // kubectl retries for 100 s while a budget has not been observed
     const drain = ['drain', 'n', '--force', '--disable-eviction=false', '--grace-period=0'];
-    const refused = await fail([...drain, '--timeout=1s'], '');
-    expect(refused.stderr).toContain("Cannot evict pod as it would violate the pod's disruption budget");
+    const rejected = await fail([...drain, '--timeout=1s'], '');
+    expect(rejected.stderr).toContain("Cannot evict pod as it would violate the pod's disruption budget");
     await succeed(...allow(1)).alone();
     expect((await fail(drain, '')).stdout).toContain('node/n drained');
     expect(await succeed('get', 'pods', '-o', 'name').alone()).toBe('');
@@ -323,15 +323,15 @@ describe('kubectl', { timeout: 180_000 }, () => {
     expect(await succeed('scale', 'deployment', 'scaled', '--replicas=3').alone()).toBe(
       'deployment.apps/scaled scaled\n',
     );
-    const refused = await fail(['apply', '--server-side', '-f', '-'], deployment('scaled', 1));
-    expect(refused.stderr).toContain('conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas');
+    const rejected = await fail(['apply', '--server-side', '-f', '-'], deployment('scaled', 1));
+    expect(rejected.stderr).toContain('conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas');
   });
 
-  describe('a Deployment from the client side', () => {
+  describe('a Deployment with client-side apply', () => {
     const read = (name: string, path: string): Promise<string> =>
       succeed('get', 'deployment', name, '-o', `jsonpath=${path}`).alone();
 
-    it('applies it twice with an edit between, and leaves alone what others set', async () => {
+    it('applies it twice with an edit between, and keeps fields that others set', async () => {
       const apply = succeed('apply', '-f', '-');
       expect(await apply.with(deployment('local', 1))).toBe('deployment.apps/local created\n');
       await succeed('annotate', 'deployment', 'local', 'note=kept').alone();
@@ -362,7 +362,7 @@ describe('kubectl', { timeout: 180_000 }, () => {
       );
     });
 
-    it('tries out and compares without changing anything', async () => {
+    it('runs a dry run and a diff without changing anything', async () => {
       await succeed('apply', '-f', '-').with(deployment('tried', 1));
       const revision = await read('tried', '{.metadata.resourceVersion}');
       expect(await succeed('apply', '--dry-run=server', '-f', '-').with(deployment('tried', 4))).toBe(
@@ -377,11 +377,11 @@ describe('kubectl', { timeout: 180_000 }, () => {
       expect((await fail(['diff', '-f', '-'], deployment('tried', 1))).code).toBe(0);
     });
 
-    it('refuses a misspelled field', async () => {
+    it('rejects a misspelled field', async () => {
       const misspelled = deployment('misspelled', 1).replace('"image"', '"imagee"');
-      const refused = await fail(['apply', '-f', '-'], misspelled);
-      expect(refused.code).toBe(1);
-      expect(refused.stderr).toContain('unknown field "spec.template.spec.containers[0].imagee"');
+      const rejected = await fail(['apply', '-f', '-'], misspelled);
+      expect(rejected.code).toBe(1);
+      expect(rejected.stderr).toContain('unknown field "spec.template.spec.containers[0].imagee"');
     });
   });
 
@@ -396,11 +396,12 @@ describe('kubectl', { timeout: 180_000 }, () => {
     const apply = succeed('apply', '-f', '-');
     const first = await apply.with(stdout);
     expect(first).toMatch(/ created$/m);
-    // a NetworkPolicy with an empty list is written again each time, on a cluster, too
+    // a NetworkPolicy with an empty list is rewritten each time, on a cluster, too
     const calm = 'jsonpath={.items[?(@.kind!="NetworkPolicy")].metadata.resourceVersion}';
     const revisions = succeed('get', '-f', '-', '-o', calm);
     const before = await revisions.with(stdout);
-    // kubectl says "configured" of lists and selectors it always sends whole; what counts is that nothing was written.
+    // kubectl prints "configured" for lists and selectors that it always sends whole; what counts is that nothing was
+    // written.
     expect(await apply.with(stdout)).not.toMatch(/ created$/m);
     expect(await revisions.with(stdout)).toBe(before);
   });

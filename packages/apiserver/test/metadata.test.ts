@@ -30,7 +30,7 @@ const advice = (name: string): string =>
   String.raw`299 - "metadata.finalizers: \"${name}\": prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers"`;
 
 describe('finalizers without a slash', () => {
-  it('are taken from custom resources, with a warning from the write that adds them', async () => {
+  it('are accepted on custom resources, with a warning from the write that adds them', async () => {
     const created = await client.create(
       gadgets,
       gadget('held', { finalizers: ['one.example.com', 'example.com/two'] }),
@@ -48,10 +48,10 @@ describe('finalizers without a slash', () => {
     });
   });
 
-  it('are refused on most built-in kinds, apart from those of Kubernetes', async () => {
+  it('are rejected on most built-in kinds, except for the standard ones', async () => {
     expect((await client.create(maps, configMap('f', {}, { finalizers: ['orphan'] }))).status).toBe(201);
-    const refused = await client.create(maps, configMap('g', {}, { finalizers: ['one.example.com'] }));
-    expect(refused.body.details.causes).toEqual([
+    const rejected = await client.create(maps, configMap('g', {}, { finalizers: ['one.example.com'] }));
+    expect(rejected.body.details.causes).toEqual([
       {
         field: 'metadata.finalizers[0]',
         reason: 'FieldValueInvalid',
@@ -64,7 +64,7 @@ describe('finalizers without a slash', () => {
   });
 });
 
-it('takes owners that are named twice once, with a warning', async () => {
+it('deduplicates owner references, with a warning', async () => {
   const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'o', uid: 'u1' };
   const ownerReferences = [owner, { ...owner, uid: 'u2' }, owner];
   const created = await client.create(`${maps}?dryRun=All`, configMap('owned', {}, { ownerReferences }));
@@ -87,7 +87,7 @@ describe('the namespace in the body', () => {
     expect(updated.body.metadata).not.toHaveProperty('namespace');
   });
 
-  it('may be left out of the subjects of a RoleBinding, but not of a ClusterRoleBinding', async () => {
+  it('may be omitted from the subjects of a RoleBinding, but not of a ClusterRoleBinding', async () => {
     const rbac = '/apis/rbac.authorization.k8s.io/v1';
     const binding = {
       metadata: { name: 'readers' },
@@ -95,17 +95,17 @@ describe('the namespace in the body', () => {
       subjects: [{ kind: 'ServiceAccount', name: 'app' }],
     };
     expect((await client.create(`${rbac}/namespaces/default/rolebindings`, binding)).status).toBe(201);
-    const refused = await client.create(`${rbac}/clusterrolebindings`, binding);
-    expect(refused.body.details.causes).toMatchObject([
+    const rejected = await client.create(`${rbac}/clusterrolebindings`, binding);
+    expect(rejected.body.details.causes).toMatchObject([
       { reason: 'FieldValueRequired', field: 'subjects[0].namespace' },
     ]);
   });
 
-  it('has to be that of the request for namespaced objects, whichever way they are written', async () => {
+  it('must match that of the request for namespaced objects, with every verb', async () => {
     await client.create(maps, configMap('here'));
     const elsewhere = configMap('here', {}, { namespace: 'elsewhere' });
     const headers = { 'content-type': 'application/apply-patch+yaml' };
-    const answers = [
+    const responses = [
       await client.create(maps, elsewhere),
       await client.put(`${maps}/here`, elsewhere),
       await client.merge(`${maps}/here`, elsewhere),
@@ -113,6 +113,6 @@ describe('the namespace in the body', () => {
       await client.merge(`${maps}/new?fieldManager=t`, configMap('new', {}, { namespace: 'elsewhere' }), { headers }),
     ];
     const message = 'the namespace of the provided object does not match the namespace sent on the request';
-    expect(answers.map(({ status, body }) => [status, body.message])).toEqual(answers.map(() => [400, message]));
+    expect(responses.map(({ status, body }) => [status, body.message])).toEqual(responses.map(() => [400, message]));
   });
 });

@@ -1,12 +1,12 @@
 /** Pods and workloads as kube-apiserver admits them. `npm run fidelity` sends such requests to a real one, too. */
 import { describe, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const { client } = await serveTests();
 
 const container = { name: 'app', image: 'app:1' };
-const createPod = (spec: object, namespace = 'default'): Promise<Answer> =>
+const createPod = (spec: object, namespace = 'default'): Promise<ApiResponse> =>
   client.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, {
     metadata: { name: 'p' },
     spec: { containers: [container], ...spec },
@@ -48,8 +48,8 @@ it.each([
   expect(body.spec.containers[0].imagePullPolicy).toBe(policy);
 });
 
-it('a quantity is trimmed, and a wrong suffix is named', async () => {
-  const limited = (memory: string): Promise<Answer> =>
+it('a quantity is trimmed, and an invalid suffix is reported', async () => {
+  const limited = (memory: string): Promise<ApiResponse> =>
     createPod({ containers: [{ ...container, resources: { limits: { memory } } }] });
   expect((await limited('1Gi ')).body.spec.containers[0].resources.limits).toEqual({ memory: '1Gi' });
   expect((await limited('128mi')).body.message).toContain("unable to parse quantity's suffix");

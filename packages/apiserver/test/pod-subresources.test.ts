@@ -1,4 +1,4 @@
-/** What the server can say about pods without a kubelet. */
+/** Pod subresources on a server without a kubelet. */
 import { expect, it } from 'vitest';
 import { serveTests } from './serve-tests.ts';
 
@@ -14,13 +14,13 @@ const create = async (name: string, ...containers: string[]): Promise<string> =>
 const bind = (path: string): Promise<unknown> =>
   client.create(`${path}/binding`, { metadata: { name: path.split('/').at(-1) }, target: { kind: 'Node', name: 'n' } });
 
-it('logs are empty and commands refused while a pod runs nowhere', async () => {
+it('logs are empty and exec is rejected while a pod is not scheduled', async () => {
   const path = await create('waiting', 'a', 'b');
   expect(await client.get(`${path}/log?container=a`)).toMatchObject({ status: 204 });
-  const answers = [`exec?container=a&command=ls`, 'attach?container=c', 'exec', 'portforward?ports=80'].map(
+  const responses = [`exec?container=a&command=ls`, 'attach?container=c', 'exec', 'portforward?ports=80'].map(
     async (rest) => (await client.get(`${path}/${rest}`)).body.message,
   );
-  expect(await Promise.all(answers)).toEqual([
+  expect(await Promise.all(responses)).toEqual([
     'pod waiting does not have a host assigned',
     'container c is not valid for pod waiting',
     'a container name must be specified for pod waiting, choose one of: [a b]',
@@ -30,17 +30,17 @@ it('logs are empty and commands refused while a pod runs nowhere', async () => {
   expect(await client.get(`${path}/log?container=a`)).toMatchObject({ status: 501 });
 });
 
-it('resizing changes the resources of containers alone, and not their quality of service', async () => {
+it('resize changes only the resources of containers, and not the QoS class', async () => {
   const path = await create('sized', 'a');
   const resize = (container: object): ReturnType<typeof client.merge> =>
     client.merge(`${path}/resize`, { spec: { containers: [{ name: 'a', ...container }] } });
   const { body } = await resize({ image: 'other', resources: { requests: { cpu: '200m' } } });
   expect(body.spec.containers[0]).toMatchObject({ image: 'i', resources: { requests: { cpu: '200m' } } });
-  const { status, body: refused } = await resize({ image: 'i', resources: { requests: null } });
-  expect([status, refused.message]).toEqual([422, expect.stringContaining('Pod QOS Class may not change')]);
+  const { status, body: rejected } = await resize({ image: 'i', resources: { requests: null } });
+  expect([status, rejected.message]).toEqual([422, expect.stringContaining('Pod QOS Class may not change')]);
 });
 
-it('a pod is seen to terminate before it goes', async () => {
+it('a watch sees a pod terminating before it is deleted', async () => {
   const path = await create('leaving', 'a');
   const { body: list } = await client.get(pods);
   const watch = await client.watch(`${pods}?watch=true&resourceVersion=${list.metadata.resourceVersion}`);

@@ -1,6 +1,6 @@
-/** What policies of a namespace refuse or change: LimitRanges, ResourceQuotas, and the Pod Security Standards. */
+/** Admission by the policies of a namespace: LimitRanges, ResourceQuotas, and the Pod Security Standards. */
 import { describe, expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const { client } = await serveTests();
@@ -18,7 +18,7 @@ const pod = (resources: object = {}, spec: object = {}): object => ({
   metadata: { generateName: 'p-' },
   spec: { containers: [{ ...container, resources }], ...spec },
 });
-const message = ({ body }: Answer): string => String(body.message).replace(/^.* is forbidden: /, '');
+const message = ({ body }: ApiResponse): string => String(body.message).replace(/^.* is forbidden: /, '');
 
 describe('a LimitRange', () => {
   const within = async (limit: object): Promise<string> => {
@@ -27,7 +27,7 @@ describe('a LimitRange', () => {
     return core;
   };
 
-  it('gives containers what they leave open', async () => {
+  it('defaults the resources that containers omit', async () => {
     const core = await within({
       type: 'Container',
       default: { cpu: '1', memory: '1Gi' },
@@ -64,25 +64,25 @@ describe('a LimitRange', () => {
       resources: { limits: { cpu: '1' }, requests: { cpu: '400m' } },
       says: 'cpu max limit to request ratio per Container is 2, but provided ratio is 2.500000',
     },
-  ])('refuses a pod: $says', async ({ limit, resources, says }) => {
+  ])('rejects a pod: $says', async ({ limit, resources, says }) => {
     const core = await within(limit);
-    const answer = await client.create(`${core}/pods`, pod(resources));
-    expect([answer.status, message(answer)]).toEqual([403, says]);
+    const response = await client.create(`${core}/pods`, pod(resources));
+    expect([response.status, message(response)]).toEqual([403, says]);
   });
 
-  it('of pods looks at what a pod says as a whole', async () => {
+  it('of type Pod checks pod-level resources', async () => {
     const core = await within({ type: 'Pod', max: { cpu: '2' } });
-    const whole = (cpu: string): Promise<Answer> =>
+    const whole = (cpu: string): Promise<ApiResponse> =>
       client.create(`${core}/pods`, pod({}, { resources: { limits: { cpu } } }));
     expect((await whole('2')).status).toBe(201);
     expect(message(await whole('3'))).toBe('maximum cpu usage per Pod is 2, but limit is 3');
   });
 
-  it('bounds claims', async () => {
+  it('limits claims', async () => {
     const core = await within({ type: 'PersistentVolumeClaim', max: { storage: '1Gi' } });
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '2Gi' } } };
-    const answer = await client.create(`${core}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
-    expect(message(answer)).toBe('maximum storage usage per PersistentVolumeClaim is 1Gi, but request is 2Gi');
+    const response = await client.create(`${core}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
+    expect(message(response)).toBe('maximum storage usage per PersistentVolumeClaim is 1Gi, but request is 2Gi');
   });
 });
 
@@ -96,9 +96,9 @@ describe('a ResourceQuota', () => {
   const status = async (core: string): Promise<{ hard: object; used: object }> =>
     (await client.get(`${core}/resourcequotas/q`)).body.status;
 
-  it('counts what is created and deleted, and refuses more than it allows', async () => {
+  it('tracks creates and deletes, and rejects what exceeds it', async () => {
     const core = await within({ 'count/configmaps': '2' });
-    const create = (name: string, query = ''): Promise<Answer> =>
+    const create = (name: string, query = ''): Promise<ApiResponse> =>
       client.create(`${core}/configmaps${query}`, { metadata: { name } });
     expect((await create('a')).status).toBe(201);
     expect((await create('tried', '?dryRun=All')).status).toBe(201);
@@ -111,7 +111,7 @@ describe('a ResourceQuota', () => {
     expect((await create('c')).status).toBe(201);
   });
 
-  it('of CPU wants every container to ask for some, and frees what ended pods had', async () => {
+  it('of CPU requires a request from every container, and releases the usage of terminated pods', async () => {
     const core = await within({ 'requests.cpu': '1', pods: '5' });
     expect(message(await client.create(`${core}/pods`, pod()))).toBe(
       'failed quota: q: must specify requests.cpu for: c',
@@ -125,13 +125,13 @@ describe('a ResourceQuota', () => {
       .toEqual({ 'requests.cpu': '0', pods: '0' });
   });
 
-  it('counts what a pod asks for as a whole, and what a running one asks for in addition', async () => {
+  it('counts pod-level resources, and the resize of a running pod', async () => {
     const core = await within({ 'requests.cpu': '2', 'limits.cpu': '4' });
     const resources = { limits: { cpu: '1500m' } };
     const { body, status: created } = await client.create(`${core}/pods`, pod({}, { resources }));
     expect([created, body.spec.resources.requests]).toEqual([201, { cpu: '1500m' }]);
     expect((await status(core)).used).toEqual({ 'requests.cpu': '1500m', 'limits.cpu': '1500m' });
-    const resize = (cpu: string): Promise<Answer> => {
+    const resize = (cpu: string): Promise<ApiResponse> => {
       const amounts = { limits: { cpu }, requests: { cpu } };
       return client.merge(`${core}/pods/${body.metadata.name}/resize`, { spec: { resources: amounts } });
     };
@@ -140,13 +140,13 @@ describe('a ResourceQuota', () => {
     expect((await status(core)).used).toEqual({ 'requests.cpu': '2', 'limits.cpu': '2' });
   });
 
-  it('of a scope leaves other pods alone', async () => {
+  it('with a scope ignores other pods', async () => {
     const core = await within({ pods: '0' }, { scopes: ['BestEffort'] });
     expect((await client.create(`${core}/pods`, pod())).status).toBe(403);
     expect((await client.create(`${core}/pods`, pod({ requests: { cpu: '1' } }))).status).toBe(201);
   });
 
-  it('counts custom resources and a growing claim', async () => {
+  it('counts custom resources and an expanded claim', async () => {
     const core = await within({ 'requests.storage': '3Gi' });
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '2Gi' } } };
     await client.create(`${core}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
@@ -183,18 +183,18 @@ describe('a Pod Security Standard', () => {
       spec: { securityContext: { sysctls: [{ name: 'kernel.msgmax', value: '1' }] } },
       says: 'forbidden sysctls (kernel.msgmax)',
     },
-  ])('baseline refuses $spec', async ({ spec, says }) => {
+  ])('baseline rejects $spec', async ({ spec, says }) => {
     const core = await namespace({ [`${label}/enforce`]: 'baseline' });
-    const answer = await client.create(`${core}/pods`, pod({}, spec));
-    expect([answer.status, message(answer)]).toEqual([403, `violates PodSecurity "baseline:latest": ${says}`]);
+    const response = await client.create(`${core}/pods`, pod({}, spec));
+    expect([response.status, message(response)]).toEqual([403, `violates PodSecurity "baseline:latest": ${says}`]);
   });
 
-  it('baseline takes a plain pod', async () => {
+  it('baseline accepts a plain pod', async () => {
     const core = await namespace({ [`${label}/enforce`]: 'baseline' });
     expect((await client.create(`${core}/pods`, pod())).status).toBe(201);
   });
 
-  it('is that of the version which the namespace names', async () => {
+  it('uses the version in the enforce-version label', async () => {
     const probed = { ...container, livenessProbe: { tcpSocket: { host: 'h', port: 1 } } };
     const core = await namespace({ [`${label}/enforce`]: 'baseline', [`${label}/enforce-version`]: 'v1.33' });
     expect((await client.create(`${core}/pods`, pod({}, { containers: [probed] }))).status).toBe(201);
@@ -204,21 +204,21 @@ describe('a Pod Security Standard', () => {
     );
   });
 
-  it('holds for containers that are added to debug a pod', async () => {
+  it('applies to ephemeral containers', async () => {
     const core = await namespace({ [`${label}/enforce`]: 'baseline' });
     const { body } = await client.create(`${core}/pods`, pod());
     const debug = { name: 'debug', image: 'i', securityContext: { privileged: true } };
     const path = `${core}/pods/${body.metadata.name}/ephemeralcontainers`;
-    const answer = await client.merge(path, { spec: { ephemeralContainers: [debug] } });
-    expect(message(answer)).toContain('privileged (container "debug" must not set');
+    const response = await client.merge(path, { spec: { ephemeralContainers: [debug] } });
+    expect(message(response)).toContain('privileged (container "debug" must not set');
   });
 
-  it('must exist, and names the pods that already break it', async () => {
+  it('must be a known level, and warns of existing pods that violate it', async () => {
     const core = await namespace();
     for (const name of ['a', 'b']) {
       await client.create(`${core}/pods`, { metadata: { name }, spec: { hostPID: true, containers: [container] } });
     }
-    const enforce = (level: string): Promise<Answer> =>
+    const enforce = (level: string): Promise<ApiResponse> =>
       client.merge(core, { metadata: { labels: { [`${label}/enforce`]: level } } });
     expect((await enforce('strict')).body.message).toContain('must be one of privileged, baseline, restricted');
     const { status, headers } = await enforce('baseline');
@@ -228,7 +228,7 @@ describe('a Pod Security Standard', () => {
     ]);
   });
 
-  it('warns the author of a template', async () => {
+  it('warns about the pod template of a workload', async () => {
     const core = await namespace({ [`${label}/warn`]: 'restricted', [`${label}/enforce`]: 'restricted' });
     const selector = { matchLabels: { a: 'b' } };
     const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [container] } };

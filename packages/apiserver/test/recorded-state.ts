@@ -1,4 +1,4 @@
-/** Compares a recorded answer with one of this server: what every run makes up anew counts as equal. */
+/** Compares a recorded response with one of this server; values that differ in every run are normalized. */
 
 export interface RecordedState {
   readonly name: string;
@@ -43,11 +43,11 @@ function plain(value: unknown, field = ''): unknown {
   return Object.fromEntries(fields.toSorted(([a], [b]) => (String(a) < String(b) ? -1 : 1)));
 }
 
-/** Each difference as `path: recorded != answered`. */
-export function differences({ response: recorded }: RecordedState, { response: answered }: RecordedState): string[] {
+/** Each difference as `path: recorded != actual`. */
+export function differences({ response: recorded }: RecordedState, { response: actual }: RecordedState): string[] {
   const found: string[] = [];
-  compare(recorded.status, answered.status, 'status', found);
-  compare(plain(recorded.body), plain(answered.body), 'body', found);
+  compare(recorded.status, actual.status, 'status', found);
+  compare(plain(recorded.body), plain(actual.body), 'body', found);
   return found;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Has this server go through what a real controller manager was recorded at, where the recording lies beside the checkout (or
- * in K8SOP_STATES): rollouts, stuck and undone ones too, jobs with retries, cron jobs, claims, deletions.
+ * Replays scenarios that were recorded from a real controller manager, if the recording is next to the checkout (or in
+ * K8SOP_STATES): rollouts, stuck and undone ones too, jobs with retries, cron jobs, claims, deletions.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -16,7 +16,7 @@ const recorded = resolve(import.meta.dirname, '../../..', given);
 const scripts = join(dirname(recorded), 'recorder');
 const player = join(import.meta.dirname, 'fixtures/play-recorded-states.ts');
 
-/** What differs, and why. */
+/** Known differences, and their reasons. */
 const known: Readonly<Record<string, string>> = {
   'ns-root-ca': 'has an annotation that describes it',
   'deploy-available-table': 'has other texts about the columns',
@@ -56,7 +56,7 @@ describe.skipIf(!existsSync(recorded))(`recorded workloads (skipped unless they 
   it.each([
     { script: 'controllers.mjs', least: 40 },
     { script: 'workloads.mjs', least: 30 },
-  ])('of $script come to the same states', { timeout: 120_000 }, async ({ script, least }) => {
+  ])('of $script reach the same states', { timeout: 120_000 }, async ({ script, least }) => {
     const folder = await mkdtemp(join(tmpdir(), 'k8sop-states-'));
     const environment = { ...process.env, OUT: folder };
     const conditions = '--conditions=@k8sop/source';

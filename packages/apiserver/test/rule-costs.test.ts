@@ -1,4 +1,7 @@
-/** CEL rules in definitions, builder against server: the builder warns of exactly those that the server refuses for their cost. */
+/**
+ * CEL rules in CRDs, builder against server: the builder warns about exactly those that the server rejects for their
+ * cost.
+ */
 import { type CustomResourceDefinition, crdWarnings } from '@k8sop/builders/crd';
 import { describe, expect, it } from 'vitest';
 import { crdRuleErrors } from '../src/cel/crd-rule-errors.ts';
@@ -61,7 +64,7 @@ const rules = [
   'quantity(self.code).isGreaterThan(quantity("1"))',
 ];
 
-/** Where the object with the fields stands: once, in a short list, or in lists without bounds. */
+/** Where the object with the fields is: at the top, in a short list, or in unbounded lists. */
 const places: Readonly<Record<string, (schema: object) => object>> = {
   'in the spec': (schema) => schema,
   'in a short list': (items) => ({ type: 'array', maxItems: 20, items }),

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { decodeProtobuf } from '../src/codec/decode-protobuf.ts';
-import { type Answer, configMap } from './api-client.ts';
+import { type ApiResponse, configMap } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const maps = '/api/v1/namespaces/rules/configmaps';
@@ -16,13 +16,13 @@ beforeAll(async () => {
 
 interface Refusal {
   readonly what: string;
-  readonly act: () => Promise<Answer>;
+  readonly act: () => Promise<ApiResponse>;
   readonly code: number;
   readonly reason?: string;
   readonly message: string;
 }
 
-const refusals: Refusal[] = [
+const errorCases: Refusal[] = [
   {
     what: 'a missing object',
     act: () => client.get(`${maps}/none`),
@@ -193,7 +193,7 @@ const refusals: Refusal[] = [
     message: 'ConfigMap "taken" is invalid: metadata.uid: Invalid value: "other": field is immutable',
   },
   {
-    what: 'a time of deletion that a client sets',
+    what: 'a deletionTimestamp that a client sets',
     act: () => client.merge(`${maps}/taken`, { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }),
     code: 422,
     reason: 'Invalid',
@@ -229,7 +229,7 @@ const refusals: Refusal[] = [
     message: 'Unknown patch type: "drop" in map; use "delete", "merge" or "replace"',
   },
   {
-    what: 'CBOR as the only acceptable answer',
+    what: 'CBOR as the only accepted media type',
     act: () => client.get(`${maps}/taken`, { headers: { accept: 'application/cbor' } }),
     code: 406,
     reason: 'NotAcceptable',
@@ -289,21 +289,21 @@ const refusals: Refusal[] = [
   },
 ];
 
-describe('refusals', () => {
-  it.each(refusals)('$code for $what', async ({ act, code, reason, message }) => {
+describe('errors', () => {
+  it.each(errorCases)('$code for $what', async ({ act, code, reason, message }) => {
     const { status, body } = await act();
     expect(status).toBe(code);
     expect(body).toMatchObject({ kind: 'Status', status: 'Failure', code, message });
     expect(body.reason).toBe(reason);
   });
 
-  it('answers an unknown group in plain text', async () => {
+  it('responds to an unknown group in plain text', async () => {
     expect(await client.get('/apis/nope.example/v1/foos')).toMatchObject({ status: 404, body: '404 page not found\n' });
   });
 });
 
 describe('writes', () => {
-  it('keeps resourceVersion and stays silent when nothing changes', async () => {
+  it('keeps resourceVersion and sends no event when nothing changes', async () => {
     const { body: created } = await client.create(maps, configMap('same', { a: '1' }));
     const stream = await client.watch(`${maps}?watch=1&resourceVersion=${created.metadata.resourceVersion}`);
     const again = await client.merge(`${maps}/same`, { data: { a: '1' } });
@@ -313,7 +313,7 @@ describe('writes', () => {
     stream.close();
   });
 
-  it('counts generations on spec changes only, and keeps status to its subresource', async () => {
+  it('increments the generation on spec changes only, and writes status only through its subresource', async () => {
     const labels = { app: 'd' };
     const spec = {
       selector: { matchLabels: labels },
@@ -339,7 +339,7 @@ describe('writes', () => {
     expect(scale.body).toMatchObject({ kind: 'Scale', spec: { replicas: 5 }, status: { selector: 'app=d' } });
   });
 
-  it('/status takes annotations of its writer, but no spec and no labels of a Deployment', async () => {
+  it('/status accepts annotations, but ignores the spec and labels of a Deployment', async () => {
     const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
     const metadata = { name: 'reported', labels: { a: 'b' }, annotations: { old: '1' } };
     const spec = { selector: { matchLabels: { a: 'b' } }, template };
@@ -360,7 +360,7 @@ describe('writes', () => {
     expect(created.status).toBe(201);
   });
 
-  it('drops from a Service what its new type has no use for', async () => {
+  it('clears the fields of a Service that its new type does not use', async () => {
     const services = '/api/v1/namespaces/rules/services';
     const spec = { type: 'LoadBalancer', loadBalancerClass: 'example.com/lb', ports: [{ port: 80 }] };
     const { body: balanced } = await client.create(services, { metadata: { name: 's' }, spec });
@@ -396,7 +396,7 @@ describe('writes', () => {
     expect(back.body.spec.clusterIP).toMatch(/^10\.96\./);
   });
 
-  it('binds a pod to a node once, and keeps it there', async () => {
+  it('binds a pod to a node once, and rejects a second binding', async () => {
     const pods = '/api/v1/namespaces/rules/pods';
     const spec = { containers: [{ name: 'c', image: 'i' }] };
     await client.create(pods, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'bound' }, spec });
@@ -421,7 +421,7 @@ describe('writes', () => {
     });
   });
 
-  it('warns of variables and ports that hide each other, and of Endpoints', async () => {
+  it('warns about duplicate variables and ports, and about the deprecated Endpoints API', async () => {
     const env = [
       { name: 'A', value: '1' },
       { name: 'A', value: '2' },
@@ -451,14 +451,14 @@ describe('writes', () => {
     expect(old.headers['warning']).toContain('v1 Endpoints is deprecated in v1.33+');
   });
 
-  it('deletes only after the last finalizer, and takes no new ones meanwhile', async () => {
+  it('deletes only after the last finalizer is removed, and rejects new ones meanwhile', async () => {
     await client.create(maps, configMap('fin', {}, { finalizers: ['example.com/a'] }));
     const marked = await client.delete(`${maps}/fin`);
     expect(marked.body.metadata.deletionTimestamp).toMatch(/Z$/);
-    const refused = await client.merge(`${maps}/fin`, {
+    const rejected = await client.merge(`${maps}/fin`, {
       metadata: { finalizers: ['example.com/a', 'example.com/b'] },
     });
-    expect(refused.body.message).toContain('metadata.finalizers: Forbidden: no new finalizers can be added');
+    expect(rejected.body.message).toContain('metadata.finalizers: Forbidden: no new finalizers can be added');
     const early = await client.create(maps, configMap('fin'));
     expect(early.body.message).toBe('object is being deleted: configmaps "fin" already exists');
     await client.merge(`${maps}/fin`, { metadata: { finalizers: null } });
@@ -474,14 +474,14 @@ describe('writes', () => {
     expect((await client.get(`${maps}/dry`)).status).toBe(404);
   });
 
-  it('lets the last delete decide what becomes of dependents', async () => {
+  it('uses the propagation policy of the last delete', async () => {
     await client.create(maps, configMap('parent', {}, { finalizers: ['example.com/a'] }));
     await client.delete(`${maps}/parent?propagationPolicy=Orphan`);
     const { body } = await client.delete(`${maps}/parent?propagationPolicy=Foreground`);
     expect(body.metadata.finalizers).toEqual(['example.com/a', 'foregroundDeletion']);
   });
 
-  it('counts the templates of a DaemonSet, whatever its writers say', async () => {
+  it('increments the template generation of a DaemonSet, whatever clients set', async () => {
     const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
     const set = { metadata: { name: 'counted' }, spec: { selector: { matchLabels: { a: 'b' } }, template } };
     const sets = '/apis/apps/v1/namespaces/default/daemonsets';
@@ -506,7 +506,7 @@ describe('writes', () => {
     }
   });
 
-  it('reads the options of a delete from its query only if it has no body', async () => {
+  it('reads DeleteOptions from the query only if the request has no body', async () => {
     await client.create(maps, configMap('gone'));
     const options = { kind: 'DeleteOptions', apiVersion: 'v1' };
     await client.delete(`${maps}/gone`, { body: { ...options, dryRun: ['All'] } });
@@ -516,7 +516,7 @@ describe('writes', () => {
     expect((await client.get(`${maps}/gone`)).status).toBe(404);
   });
 
-  it('creates a Lease that is replaced but gone, whatever version its writer knew', async () => {
+  it('creates a missing Lease on update, whatever its resourceVersion', async () => {
     const lease = { metadata: { name: 'gone', resourceVersion: '5' }, spec: { holderIdentity: 'a' } };
     const leases = '/apis/coordination.k8s.io/v1/namespaces/default/leases';
     expect((await client.put(`${leases}/gone`, lease)).status).toBe(201);
@@ -525,13 +525,13 @@ describe('writes', () => {
     expect((await client.put(`${slices}/gone`, slice)).status).toBe(404);
   });
 
-  it('reports conflicts of an apply and takes fields over by force', async () => {
+  it('reports conflicts of an apply, and takes ownership with force', async () => {
     const headers = { 'content-type': 'application/apply-patch+yaml' };
     const at = (manager: string, extra = ''): string => `${maps}/ssa?fieldManager=${manager}${extra}`;
     const first = await client.merge(at('one'), configMap('ssa', { k: '1' }), { headers });
     expect(first).toMatchObject({ status: 201, body: { data: { k: '1' } } });
-    const refused = await client.merge(at('two'), configMap('ssa', { k: '2' }), { headers });
-    expect(refused).toMatchObject({
+    const rejected = await client.merge(at('two'), configMap('ssa', { k: '2' }), { headers });
+    expect(rejected).toMatchObject({
       status: 409,
       body: { message: 'Apply failed with 1 conflict: conflict with "one": .data.k' },
     });
@@ -581,7 +581,7 @@ describe('selector transitions', () => {
 });
 
 describe('projections', () => {
-  it('answers tables and metadata alone', async () => {
+  it('returns Table and PartialObjectMetadata', async () => {
     const table = await client.get(`${maps}/taken`, {
       headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
     });
@@ -602,12 +602,12 @@ describe('projections', () => {
     { agent: 'curl/8.5.0', query: '?pretty=false', begins: '{"kind":"ConfigMap",' },
     { agent: 'gop/1.0', query: '', begins: '{"kind":"ConfigMap",' },
     { agent: 'gop/1.0', query: '?pretty=true', begins: '{\n  "kind": "ConfigMap",' },
-  ])('answers $agent with $begins$query', async ({ agent, query, begins }) => {
+  ])('responds to $agent with $begins$query', async ({ agent, query, begins }) => {
     const { body } = await client.open('GET', `${maps}/taken${query}`, { headers: { 'user-agent': agent } });
     expect((await body.text()).slice(0, begins.length)).toBe(begins);
   });
 
-  it('answers in protobuf where nothing else is accepted', async () => {
+  it('responds in protobuf if nothing else is accepted', async () => {
     const accept = 'application/vnd.kubernetes.protobuf';
     const read = async (path: string): Promise<object> => {
       const { headers, body } = await client.open('GET', path, { headers: { accept } });
@@ -621,7 +621,7 @@ describe('projections', () => {
     expect((await client.get(`${maps}?watch=1`, { headers: { accept } })).status).toBe(406);
   });
 
-  it('answers discovery with two requests, and 304 to those who know it', async () => {
+  it('serves aggregated discovery in two requests, and 304 for a matching ETag', async () => {
     const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json';
     const groups = await client.get('/apis', { headers: { accept } });
     expect(groups.headers['content-type']).toBe('application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList');
@@ -630,7 +630,7 @@ describe('projections', () => {
     expect(again.status).toBe(304);
   });
 
-  it('names a content hash for every OpenAPI document', async () => {
+  it('lists a content hash for every OpenAPI document', async () => {
     const index = await client.get('/openapi/v3');
     const { serverRelativeURL } = JSON.parse(index.body).paths['apis/apps/v1'] as { serverRelativeURL: string };
     const document = await client.get(serverRelativeURL);
@@ -640,7 +640,7 @@ describe('projections', () => {
 });
 
 describe('views of one storage', () => {
-  it('shows an event of events.k8s.io in core/v1, and finds it by what it is about', async () => {
+  it('serves an Event of events.k8s.io in core/v1, and selects it by its involved object', async () => {
     const event = {
       metadata: { name: 'e', namespace: 'rules' },
       eventTime: '2024-01-01T00:00:00.000000Z',
@@ -664,7 +664,7 @@ describe('views of one storage', () => {
     expect(again.body).toEqual(created.body);
   });
 
-  it('keeps what autoscaling/v1 has no fields for when an autoscaler is changed through it', async () => {
+  it('keeps fields that autoscaling/v1 lacks when an autoscaler is updated through it', async () => {
     const utilisation = (name: string, averageUtilization: number): object => ({
       type: 'Resource',
       resource: { name, target: { type: 'Utilization', averageUtilization } },

@@ -1,4 +1,4 @@
-/** One server and its client for all tests of a file: ready before the first one, gone after the last. */
+/** One server and its client for all tests of a file: started before the first one, stopped after the last. */
 import { afterAll } from 'vitest';
 import { type ApiServer, type ApiServerOptions, startApiServer } from '../src/index.ts';
 import { ApiClient } from './api-client.ts';

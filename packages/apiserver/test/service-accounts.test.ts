@@ -1,8 +1,8 @@
-/** Accounts of pods: what each namespace has for them, and the tokens by which they are known. */
+/** ServiceAccounts: the defaults of each namespace, and their tokens. */
 import { createPublicKey, verify } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { manualClock } from '../src/index.ts';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const clock = manualClock();
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 
 describe('each namespace', () => {
-  it('has an account and the certificate of the server, which come back when they are deleted', async () => {
+  it('has a default ServiceAccount and kube-root-ca.crt, which are restored when they are deleted or changed', async () => {
     const has = async (): Promise<unknown[]> => [
       (await client.get(`${core}/serviceaccounts/default`)).status,
       (await client.get(`${core}/configmaps/kube-root-ca.crt`)).body.data,
@@ -23,7 +23,7 @@ describe('each namespace', () => {
     const both = [200, { 'ca.crt': api.ca }];
     await expect.poll(has, { interval: 5 }).toEqual(both);
     const [listed] = (await client.get(`${core}/serviceaccounts`)).body.items;
-    expect(Object.keys(listed)).toEqual(['metadata']); // the list says what its items are
+    expect(Object.keys(listed)).toEqual(['metadata']); // list items have no apiVersion and kind
     await client.delete(`${core}/serviceaccounts/default`);
     await client.merge(`${core}/configmaps/kube-root-ca.crt`, { data: { 'ca.crt': 'other' } });
     await expect.poll(has, { interval: 5 }).toEqual(both);
@@ -35,7 +35,7 @@ describe('each namespace', () => {
     await expect.poll(async () => (await client.get('/api/v1/namespaces/short')).status, { interval: 5 }).toBe(404);
   });
 
-  it('refuses pods of an account that it does not have', async () => {
+  it('rejects pods whose ServiceAccount does not exist', async () => {
     const spec = { serviceAccountName: 'nobody', containers: [container] };
     const { status, body } = await client.create(`${core}/pods`, { metadata: { name: 'p' }, spec });
     expect([status, body.message]).toEqual([
@@ -47,16 +47,16 @@ describe('each namespace', () => {
 
 describe('tokens', () => {
   const token = `${core}/serviceaccounts/worker/token`;
-  const whoIs = (text: string, spec: object = {}): Promise<Answer> =>
+  const whoIs = (text: string, spec: object = {}): Promise<ApiResponse> =>
     client.create('/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token: text, ...spec } });
   beforeAll(async () => {
     await client.create(`${core}/serviceaccounts`, { metadata: { name: 'worker' } });
   });
 
-  it('let their account do what its roles allow', async () => {
+  it('have the RBAC permissions of their ServiceAccount', async () => {
     const { body } = await client.create(token, {});
     const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings';
-    const pods = (): Promise<Answer> => client.get(`${core}/pods`, { token: body.status.token });
+    const pods = (): Promise<ApiResponse> => client.get(`${core}/pods`, { token: body.status.token });
     expect((await pods()).body.message).toContain('User "system:serviceaccount:team:worker" cannot list');
     await client.create(rbac, {
       metadata: { name: 'worker' },
@@ -66,13 +66,13 @@ describe('tokens', () => {
     expect((await pods()).status).toBe(200);
   });
 
-  it('come in the kubeconfig of an account', () => {
+  it('are in the kubeconfig of a ServiceAccount', () => {
     const user = 'system:serviceaccount:team:worker';
     expect(api.kubeconfig(user)).toMatch(/token: eyJ[^]*namespace: team/);
     expect(() => api.token(`${user}s`)).toThrow('no token belongs to user');
   });
 
-  it('end with their time', async () => {
+  it('expire after expirationSeconds', async () => {
     const { body } = await client.create(token, { spec: { expirationSeconds: 600 } });
     const isGood = async (): Promise<boolean> => (await whoIs(body.status.token)).body.status.authenticated === true;
     expect(await isGood()).toBe(true);
@@ -82,12 +82,12 @@ describe('tokens', () => {
     expect(await isGood()).toBe(false);
   });
 
-  it('have a lifetime in seconds', async () => {
+  it('need a valid expirationSeconds', async () => {
     expect(await client.create(token, { spec: { expirationSeconds: '1h' } })).toMatchObject({ status: 400 });
     expect(await client.create(token, { spec: { expirationSeconds: 60 } })).toMatchObject({ status: 422 });
   });
 
-  it('end with the account, even when another one gets its name', async () => {
+  it('are invalidated with their ServiceAccount, even if it is recreated under the same name', async () => {
     const account = { metadata: { name: 'brief' } };
     await client.create(`${core}/serviceaccounts`, account);
     const { body } = await client.create(`${core}/serviceaccounts/brief/token`, {});
@@ -96,7 +96,7 @@ describe('tokens', () => {
     expect((await client.get('/api', { token: body.status.token })).status).toBe(401);
   });
 
-  it('end with the pod that they are bound to', async () => {
+  it('are invalidated with the pod that they are bound to', async () => {
     const spec = { serviceAccountName: 'worker', containers: [container] };
     await client.create(`${core}/pods`, { metadata: { name: 'bound' }, spec });
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'bound' };
@@ -107,7 +107,7 @@ describe('tokens', () => {
     expect((await whoIs(body.status.token)).body.status.authenticated).toBeUndefined();
   });
 
-  it('fill the Secrets made for them, and end with these', async () => {
+  it('populate legacy token Secrets, and are invalidated with them', async () => {
     const annotations = { 'kubernetes.io/service-account.name': 'worker' };
     const secret = { metadata: { name: 'old', annotations }, type: 'kubernetes.io/service-account-token' };
     await client.create(`${core}/secrets`, secret);
@@ -119,7 +119,7 @@ describe('tokens', () => {
     expect((await whoIs(text)).body.status.authenticated).toBeUndefined();
   });
 
-  it('for others are of no use here, and checked by the published key', async () => {
+  it('for another audience are rejected here, and can be verified with the published key', async () => {
     const { body } = await client.create(token, { spec: { audiences: ['vault'] } });
     const text: string = body.status.token;
     expect((await client.get('/api', { token: text })).status).toBe(401);

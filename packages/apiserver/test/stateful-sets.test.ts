@@ -1,4 +1,4 @@
-/** What becomes of StatefulSets and their claims when workloads live. */
+/** StatefulSets and their claims with `workloads` enabled. */
 import { describe, expect, it } from 'vitest';
 import { serveWorkloads } from './serve-workloads.ts';
 
@@ -24,12 +24,12 @@ const storage = { accessModes: ['ReadWriteOnce'], resources: { requests: { stora
 
 const states = async (): Promise<string[]> =>
   (await read(pods)).items.map(
-    // oxlint-disable-next-line typescript/no-explicit-any -- tests read answers of every shape
+    // oxlint-disable-next-line typescript/no-explicit-any -- tests read responses of every shape
     ({ metadata, spec }: any) => `${metadata.name} ${spec.containers[0].image}`,
   );
 
 describe('a StatefulSet', () => {
-  it('starts each pod when the one before is ready', async () => {
+  it('creates each pod when the previous one is ready', async () => {
     api.simulate({ image: 'db:1' }, { readyAfter: '10s' });
     await create(sets, 'db', database('db:1'));
     expect(await states()).toEqual(['db-0 db:1']);
@@ -39,13 +39,13 @@ describe('a StatefulSet', () => {
     expect((await read(`${sets}/db`)).status).toMatchObject({ replicas: 3, readyReplicas: 3, currentReplicas: 3 });
   });
 
-  it('starts all at once where the order does not matter', async () => {
+  it('creates all pods concurrently with podManagementPolicy Parallel', async () => {
     api.simulate({ image: 'db:1' }, { readyAfter: '10s' });
     await create(sets, 'db', database('db:1', { podManagementPolicy: 'Parallel' }));
     expect(await states()).toHaveLength(3);
   });
 
-  it('is updated from the last pod down to the partition', async () => {
+  it('is updated from the highest ordinal down to the partition', async () => {
     await create(sets, 'db', database('db:1', { updateStrategy: { rollingUpdate: { partition: 1 } } }));
     api.simulate({ image: 'db:2' }, { readyAfter: '10s' });
     await change(`${sets}/db`, database('db:2'));
@@ -56,14 +56,14 @@ describe('a StatefulSet', () => {
     expect(await states()).toContain('db-0 db:1');
   });
 
-  it('counts the partition from its first ordinal on', async () => {
+  it('counts the partition from its start ordinal', async () => {
     const parts = { ordinals: { start: 5 }, updateStrategy: { rollingUpdate: { partition: 2 } } };
     await create(sets, 'db', database('db:1', parts));
     await change(`${sets}/db`, database('db:2'));
     expect(await states()).toEqual(['db-5 db:1', 'db-6 db:1', 'db-7 db:2']);
   });
 
-  it('keeps the claims of its pods, or lets them go with a scale-down', async () => {
+  it('retains the claims of its pods, or deletes them on scale-down', async () => {
     const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: storage }];
     const persistentVolumeClaimRetentionPolicy = { whenScaled: 'Delete', whenDeleted: 'Retain' };
     await create(sets, 'db', database('db:1', { volumeClaimTemplates, persistentVolumeClaimRetentionPolicy }));
@@ -77,7 +77,7 @@ describe('a StatefulSet', () => {
     expect(await names()).toEqual(['data-db-0']);
   });
 
-  it('takes its claims along when a later policy says so', async () => {
+  it('deletes its claims with it after whenDeleted is changed to Delete', async () => {
     const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: storage }];
     await create(sets, 'db', database('db:1', { replicas: 1, volumeClaimTemplates }));
     await change(`${sets}/db`, { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
@@ -97,7 +97,7 @@ describe('a StatefulSet', () => {
 });
 
 describe('a claim', () => {
-  it('gets a volume of its own, which goes with it', async () => {
+  it('gets a provisioned volume, which is deleted with it', async () => {
     await create(claims, 'data', storage);
     const { spec, status } = await read(`${claims}/data`);
     expect(spec.storageClassName).toBe('standard');
@@ -107,7 +107,7 @@ describe('a claim', () => {
     expect((await read(volumes)).items).toEqual([]);
   });
 
-  it('takes the smallest volume that is large enough', async () => {
+  it('binds to the smallest volume that is large enough', async () => {
     for (const [name, size] of Object.entries({ small: '500Mi', right: '2Gi', large: '1Ti' })) {
       const source = { hostPath: { path: `/${name}` }, persistentVolumeReclaimPolicy: 'Retain' };
       await create(volumes, name, { accessModes: ['ReadWriteOnce'], capacity: { storage: size }, ...source });
@@ -119,7 +119,7 @@ describe('a claim', () => {
   });
 
   it.each(['disks.example.com', 'rancher.io/local-path'])(
-    'waits for its first pod where its class says so, with volumes of %s',
+    'waits for its first pod under WaitForFirstConsumer, with volumes of %s',
     async (provisioner) => {
       const local = {
         metadata: { name: 'local' },
@@ -147,7 +147,7 @@ it('a claim may name its class in the annotation of older manifests', async () =
   expect(await read(`${claims}/old`)).toMatchObject({ status: { phase: 'Bound' } });
 });
 
-it('a pod brings a claim that goes with it', async () => {
+it('the claim of a generic ephemeral volume is deleted with its pod', async () => {
   await create(pods, 'one', {
     containers: [{ name: 'main', image: 'db:1' }],
     volumes: [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: storage } } }],
@@ -158,6 +158,6 @@ it('a pod brings a claim that goes with it', async () => {
   expect(await client.get(`${claims}/one-scratch`)).toMatchObject({ status: 404 });
 });
 
-it('has met no defect on the way', () => {
+it('reported no internal errors', () => {
   expect(errors).toEqual([]);
 });

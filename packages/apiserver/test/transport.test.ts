@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiServer, type CertificateAuthority, startApiServer } from '../src/index.ts';
-import { type Answer, ApiClient, configMap } from './api-client.ts';
+import { type ApiResponse, ApiClient, configMap } from './api-client.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 
@@ -73,12 +73,12 @@ describe('limits and credentials', () => {
     await api.stop();
   });
 
-  it('refuses an unknown token with 401', async () => {
-    const answer = await client.get(path, { token: 'nobody' });
-    expect(answer).toMatchObject({ status: 401, body: { reason: 'Unauthorized', message: 'Unauthorized' } });
+  it('rejects an unknown token with 401', async () => {
+    const response = await client.get(path, { token: 'nobody' });
+    expect(response).toMatchObject({ status: 401, body: { reason: 'Unauthorized', message: 'Unauthorized' } });
   });
 
-  it('lets the anonymous see health and version only', async () => {
+  it('allows anonymous requests to health and version only', async () => {
     const agent = new Agent({ connect: { ca: api.ca } });
     const version = await request(`${api.url}/version`, { dispatcher: agent });
     const list = await request(api.url + path, { dispatcher: agent });
@@ -90,44 +90,44 @@ describe('limits and credentials', () => {
     await agent.destroy();
   });
 
-  it('believes client certificates of its own authority: CN is the user, O the groups', async () => {
+  it('accepts client certificates of its own CA: CN is the user, O the groups', async () => {
     const { certificate, key } = await authorityOf(api).issueClient('root', ['system:masters']);
     const agent = new Agent({ connect: { ca: api.ca, cert: certificate, key } });
-    const answer = await request(api.url + path, { dispatcher: agent });
-    expect(answer.statusCode).toBe(200);
+    const response = await request(api.url + path, { dispatcher: agent });
+    expect(response.statusCode).toBe(200);
     expect(api.trace.requests({ user: 'root' })).toHaveLength(1);
-    await answer.body.dump();
+    await response.body.dump();
     await agent.destroy();
   });
 
-  it('tells users who they are and what they may do, and lets only some ask as others', async () => {
+  it('serves self reviews, and allows impersonation only with the permission', async () => {
     await using server = await startApiServer({
       auth: 'rbac',
       tokens: { root: { name: 'root', groups: ['system:masters'] }, eve: { name: 'eve' } },
     });
     await using asked = new ApiClient(server);
     const question = { spec: { resourceAttributes: { verb: 'list', resource: 'pods' } } };
-    const mayList = async (token: string, headers = {}): Promise<Answer> =>
+    const mayList = async (token: string, headers = {}): Promise<ApiResponse> =>
       await asked.create('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', question, { token, headers });
     expect(await mayList('root')).toMatchObject({ status: 201, body: { status: { allowed: true } } });
     expect(await mayList('eve')).toMatchObject({ status: 201, body: { status: { allowed: false } } });
     expect(await mayList('root', { 'impersonate-user': 'eve' })).toMatchObject({
       body: { status: { allowed: false } },
     });
-    const refused =
+    const rejected =
       'User "eve" cannot impersonate-on:user-info:create resource "selfsubjectaccessreviews" in API group';
     expect(await mayList('eve', { 'impersonate-user': 'root' })).toMatchObject({
       status: 403,
-      body: { message: expect.stringContaining(refused) },
+      body: { message: expect.stringContaining(rejected) },
     });
   });
 
-  it('refuses bodies over 3 MiB', async () => {
-    const answer = await client.create(path, configMap('big', { text: 'x'.repeat(3_200_000) }));
-    expect(answer).toMatchObject({ status: 413, body: { reason: 'RequestEntityTooLarge' } });
+  it('rejects bodies over 3 MiB', async () => {
+    const response = await client.create(path, configMap('big', { text: 'x'.repeat(3_200_000) }));
+    expect(response).toMatchObject({ status: 413, body: { reason: 'RequestEntityTooLarge' } });
   });
 
-  it('cuts a watcher with more than 8 MiB unsent, and only that one', async () => {
+  it('disconnects a watcher with more than 8 MiB unsent, and only that one', async () => {
     const stuck = await client.open('GET', `${path}?watch=1`);
     stuck.body.on('error', () => undefined);
     const lively = await client.watch(`${path}?watch=1`);
@@ -144,7 +144,7 @@ describe('limits and credentials', () => {
     lively.close();
   });
 
-  it('says which port it could not have', async () => {
+  it('reports a port that it cannot listen on', async () => {
     await expect(startApiServer({ port: api.port })).rejects.toMatchObject({ code: 'APISERVER_LISTEN_FAILED' });
   });
 });
@@ -159,12 +159,12 @@ it.each([
   { options: { history: { events: 0 } }, names: 'option history.events is 0' },
   { options: { traceSize: -1 }, names: 'option traceSize is -1' },
   { options: { auth: 'RBAC' as 'rbac' }, names: "option auth is RBAC: choose 'allow' or 'rbac'" },
-])('refuses to start: $names', async ({ options, names }) => {
+])('fails to start: $names', async ({ options, names }) => {
   await expect(startApiServer(options)).rejects.toThrow(names);
   await expect(startApiServer(options)).rejects.toMatchObject({ code: 'APISERVER_OPTION_INVALID' });
 });
 
-it('says that a user has no token', async () => {
+it('throws for a user without a token', async () => {
   await using api = await startApiServer({ tls: false });
   expect(() => api.kubeconfig('nobody')).toThrow('no token belongs to user nobody');
   expect(api.url).toMatch(/^http:/);
@@ -175,7 +175,7 @@ it('stops although a client has connected and never begins its TLS handshake', a
   await using client = new ApiClient(api);
   const silent = connect(api.port, '127.0.0.1').on('error', () => undefined);
   await once(silent, 'connect');
-  await client.get('/readyz'); // the server takes connections in order: it has the silent one by now
+  await client.get('/readyz'); // the server accepts connections in order, so it has the silent one by now
   await expect(api.stop()).resolves.toBeUndefined();
 });
 
@@ -185,7 +185,7 @@ describe('the certificate', () => {
   );
 
   it.each(['localhost', ...addresses.map(({ address }) => address)])(
-    'names the host that was chosen: %s',
+    'is valid for the configured host: %s',
     async (host) => {
       await using api = await startApiServer({ host });
       await using client = new ApiClient(api);
@@ -193,7 +193,7 @@ describe('the certificate', () => {
     },
   );
 
-  it.each(['0.0.0.0', '0', '::', '::0'])('names every address when all were chosen: %s', async (host) => {
+  it.each(['0.0.0.0', '0', '::', '::0'])('is valid for every address when listening on all: %s', async (host) => {
     await using api = await startApiServer({ host });
     const dispatcher = new Agent({ connect: { ca: api.ca } });
     for (const { address } of addresses.filter(({ family }) => family === 'IPv4')) {

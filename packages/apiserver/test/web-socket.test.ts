@@ -27,7 +27,7 @@ it('delivers the same events as an HTTP watch, one message each', async () => {
   socket.close();
 });
 
-it('takes the token as a subprotocol', async () => {
+it('accepts the token as a subprotocol', async () => {
   const token = Buffer.from(api.token()).toString('base64url');
   const protocols = [`base64url.bearer.authorization.k8s.io.${token}`, 'v5.channel.k8s.io'];
   const socket = new WebSocket(url('watch=1'), protocols, { ca: api.ca });
@@ -36,7 +36,7 @@ it('takes the token as a subprotocol', async () => {
   socket.close();
 });
 
-it('refuses an unknown token with 401 and a Status', async () => {
+it('rejects an unknown token with 401 and a Status', async () => {
   const socket = new WebSocket(url('watch=1'), { ca: api.ca, headers: { authorization: 'Bearer nobody' } });
   const status = await new Promise((done) => {
     socket.once('unexpected-response', (_request, response) => done(response.statusCode));

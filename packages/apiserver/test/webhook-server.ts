@@ -1,4 +1,4 @@
-/** A real webhook for tests: HTTPS on loopback, one answer a path, and a record of its calls. */
+/** A real webhook for tests: HTTPS on loopback, one handler per path, and a record of its calls. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -9,18 +9,18 @@ import { createCertificateAuthority } from '../src/rest/http/serving-certificate
 // oxlint-disable-next-line typescript/no-explicit-any -- tests read reviews of every shape
 export type ReviewRequest = any;
 
-/** The `response` of the review; without one, the function has answered by itself. */
+/** The `response` of the review; without one, the handler has written the HTTP response itself. */
 export type Answer = (request: ReviewRequest, response: ServerResponse) => object | undefined | Promise<object>;
 
 export interface WebhookServer {
   readonly url: string;
   /** For `clientConfig`, in base64. */
   readonly caBundle: string;
-  /** What each call since the last `take` asked. */
+  /** The requests since the last `take`. */
   take(): ReviewRequest[];
 }
 
-export async function serveWebhooks(answers: Readonly<Record<string, Answer>>): Promise<WebhookServer> {
+export async function serveWebhooks(handlers: Readonly<Record<string, Answer>>): Promise<WebhookServer> {
   const authority = createCertificateAuthority(Date.now());
   const { certificate: cert, key } = await authority.issueServing('hook.ops.svc');
   let calls: ReviewRequest[] = [];
@@ -28,9 +28,9 @@ export async function serveWebhooks(answers: Readonly<Record<string, Answer>>): 
     const { kind, apiVersion, request } = JSON.parse(await text(incoming));
     const { pathname } = new URL(incoming.url ?? '', 'https://webhook');
     calls.push({ path: pathname, ...request });
-    const answer = await answers[pathname]?.(request, response);
-    if (answer !== undefined) {
-      response.end(JSON.stringify({ kind, apiVersion, response: { uid: request.uid, ...answer } }));
+    const result = await handlers[pathname]?.(request, response);
+    if (result !== undefined) {
+      response.end(JSON.stringify({ kind, apiVersion, response: { uid: request.uid, ...result } }));
     }
   };
   const server = createServer({ cert, key }, (incoming, response) => void reply(incoming, response));
@@ -50,7 +50,7 @@ export async function serveWebhooks(answers: Readonly<Record<string, Answer>>): 
   };
 }
 
-/** The answer of a mutating webhook. */
+/** The response of a mutating webhook. */
 export function patch(...operations: readonly object[]): object {
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(operations)).toString('base64') };
 }

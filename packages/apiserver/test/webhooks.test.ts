@@ -1,4 +1,4 @@
-/** Admission webhooks, with real servers: who is asked, what follows from the answers, and what of no answer. */
+/** Admission webhooks, with real servers: which are called, the effect of their responses, and failed calls. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { ApiClient, configMap } from './api-client.ts';
 import { manualClock, startApiServer } from '../src/index.ts';
@@ -8,11 +8,11 @@ import { patch, serveWebhooks } from './webhook-server.ts';
 const label = (name: string) => (request: { object: { metadata: { labels?: object } } }) =>
   patch({ op: 'add', path: '/metadata/labels', value: { ...request.object.metadata.labels, [name]: 'yes' } });
 
-type LetGo = (answer: object) => void;
-let think: (letGo: LetGo) => void = () => undefined;
-/** Resolves with the way to answer, once `/wait` has been asked. */
-const thinking = new Promise<LetGo>((resolve) => {
-  think = resolve;
+type Respond = (response: object) => void;
+let onCall: (respond: Respond) => void = () => undefined;
+/** Resolves with the function that responds, once `/wait` has been called. */
+const pendingCall = new Promise<Respond>((resolve) => {
+  onCall = resolve;
 });
 
 const hooks = await serveWebhooks({
@@ -50,7 +50,7 @@ const hooks = await serveWebhooks({
   '/half': (_, response) => void response.write('{', () => response.destroy()),
   '/hang': () => undefined,
   '/other-uid': () => ({ uid: 'z', allowed: true }),
-  '/wait': () => new Promise<object>((letGo) => think(letGo)),
+  '/wait': () => new Promise<object>((respond) => onCall(respond)),
   '/call-back': async ({ name }) => {
     const { status } = await client.create(maps, configMap(`${name}-companion`));
     return { allowed: status === 201 };
@@ -100,7 +100,7 @@ afterEach(async () => {
 const messageOf = async (name = 'm'): Promise<string> => (await client.create(maps, configMap(name))).body.message;
 
 describe('a validating webhook', () => {
-  it('is shown where a pod is evicted, though the request does not say so', async () => {
+  it('gets the namespace of an Eviction, even if the request omits it', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     await client.create(pods, { metadata: { name: 'p' }, spec: { containers: [{ name: 'a', image: 'a' }] } });
     const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['*'], resources: ['pods/eviction'] }];
@@ -109,7 +109,7 @@ describe('a validating webhook', () => {
     expect(hooks.take()).toMatchObject([{ object: { metadata: { name: 'p', namespace: 'default' } } }]);
   });
 
-  it('is shown the whole object, who writes it and how', async () => {
+  it('gets the whole object, the user and the options', async () => {
     await configure('Validating', { path: '/allow' });
     const { status, headers } = await client.create(`${maps}?fieldManager=me`, configMap('m', { k: 'v' }));
     expect(status).toBe(201);
@@ -151,22 +151,22 @@ describe('a validating webhook', () => {
     { path: '/deny', status: 418, reason: 'Teapot', says: ': no tea' },
     { path: '/deny-plainly', status: 400, reason: undefined, says: ' without explanation' },
     { path: '/deny-oddly', status: 400, reason: undefined, says: ' without explanation' },
-  ])('refuses with $status in its own words: $path', async ({ path, status, reason, says }) => {
+  ])('denies with $status and its own message: $path', async ({ path, status, reason, says }) => {
     await configure('Validating', { path });
-    const answer = await client.create(maps, configMap('m'));
-    expect(answer).toMatchObject({ status, body: { kind: 'Status', code: status } });
-    expect(answer.body.reason).toBe(reason);
-    expect(answer.body.message).toBe(`admission webhook "a.example.com" denied the request${says}`);
+    const response = await client.create(maps, configMap('m'));
+    expect(response).toMatchObject({ status, body: { kind: 'Status', code: status } });
+    expect(response.body.reason).toBe(reason);
+    expect(response.body.message).toBe(`admission webhook "a.example.com" denied the request${says}`);
     expect((await client.get(`${maps}/m`)).status).toBe(404);
   });
 
-  it('is asked at the same time as the others, and the first refusal counts', async () => {
+  it('is called concurrently with the others, and the first denial is reported', async () => {
     await configure('Validating', { path: '/allow' }, { path: '/deny' }, { path: '/deny-plainly' });
     expect(await messageOf()).toContain('"b.example.com"');
     expect(hooks.take().map(({ path }) => path)).toHaveLength(3);
   });
 
-  it('can keep an object from being deleted, one or all', async () => {
+  it('can deny a delete and a deletecollection', async () => {
     await client.create(maps, configMap('m'));
     await configure('Validating', { path: '/deny' });
     expect((await client.delete(`${maps}/m`)).status).toBe(418);
@@ -174,7 +174,7 @@ describe('a validating webhook', () => {
     expect((await client.get(`${maps}/m`)).status).toBe(200);
   });
 
-  it('is found behind a Service, by its name in the cluster', async () => {
+  it('is resolved through a Service reference', async () => {
     const service = { namespace: 'ops', name: 'hook', path: '/deny' };
     await configure('Validating', { path: '', clientConfig: { service, caBundle: hooks.caBundle } });
     expect((await client.create(maps, configMap('m'))).status).toBe(418);
@@ -182,7 +182,7 @@ describe('a validating webhook', () => {
 });
 
 describe('mutating webhooks', () => {
-  it('change the object one after another, and no manager owns what they set', async () => {
+  it('mutate the object in order, and no manager owns what they set', async () => {
     await configure('Mutating', { path: '/label-a' }, { path: '/label-b' });
     const { body } = await client.create(maps, configMap('m', { k: 'v' }, { labels: { own: '1' } }));
     expect(body.metadata.labels).toEqual({ own: '1', a: 'yes', b: 'yes' });
@@ -192,13 +192,13 @@ describe('mutating webhooks', () => {
     expect(calls[0].object.metadata).not.toHaveProperty('uid');
   });
 
-  it('are asked again when others have changed the object since, if they wish', async () => {
+  it('are reinvoked with IfNeeded when later ones have changed the object', async () => {
     await configure('Mutating', { path: '/count', reinvocationPolicy: 'IfNeeded' }, { path: '/label-a' });
     expect((await client.create(maps, configMap('m'))).body.metadata.annotations).toEqual({ labels: 'a' });
     expect(hooks.take().map(({ path }) => path)).toEqual(['/count', '/label-a', '/count']);
   });
 
-  it('add containers that the server then completes', async () => {
+  it('add containers that the server then defaults', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }];
     await client.create('/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'default' } });
@@ -215,12 +215,12 @@ describe('mutating webhooks', () => {
   it.each([
     { path: '/misfit', says: 'remove operation does not apply: doc is missing path: "/data/none/deep": missing value' },
     { path: '/no-json-patch', says: "invalid character 'g' looking for beginning of value" },
-  ])('whose patch is of no use fail the request: $path', async ({ path, says }) => {
+  ])('whose patch is invalid fail the request: $path', async ({ path, says }) => {
     await configure('Mutating', { path });
     expect(await messageOf()).toBe(`Internal error occurred: ${says}`);
   });
 
-  it('may neither move an object to another namespace nor take its name', async () => {
+  it('may neither change the namespace of an object nor remove its name', async () => {
     await configure('Mutating', { path: '/elsewhere' });
     const { status, body } = await client.create(maps, configMap('m'));
     expect([status, body.message]).toEqual([400, expect.stringContaining('does not match the namespace sent')]);
@@ -230,14 +230,17 @@ describe('mutating webhooks', () => {
   });
 });
 
-describe('a webhook is only asked about', () => {
+describe('a webhook is only called for', () => {
   const everything = { apiGroups: ['*'], apiVersions: ['*'], operations: ['*'], resources: ['*'] };
 
   it.each([
     ['operations of its rules', { rules: [{ ...everything, operations: ['DELETE'] }] }],
     ['objects with its labels', { objectSelector: { matchLabels: { a: 'b' } } }],
     ['namespaces with its labels', { namespaceSelector: { matchLabels: { a: 'b' } } }],
-    ['what its conditions say', { matchConditions: [{ name: 'x', expression: "object.metadata.name == 'x'" }] }],
+    [
+      'requests that meet its match conditions',
+      { matchConditions: [{ name: 'x', expression: "object.metadata.name == 'x'" }] },
+    ],
   ])('%s', async (_what, options) => {
     await configure('Validating', { path: '/deny', rules: [everything], ...options });
     expect((await client.create(maps, configMap('m'))).status).toBe(201);
@@ -293,7 +296,7 @@ describe('a webhook is only asked about', () => {
   });
 });
 
-describe('a webhook that gives no answer', () => {
+describe('a failed webhook call', () => {
   it.each([
     { path: '/error', says: 'an error on the server ("boom") has prevented the request from succeeding' },
     {
@@ -309,76 +312,78 @@ describe('a webhook that gives no answer', () => {
     },
   ])('fails the request: $path', async ({ path, says }) => {
     await configure('Validating', { path });
-    const answer = await client.create(maps, configMap('m'));
-    expect(answer).toMatchObject({ status: 500, body: { reason: 'InternalError' } });
+    const response = await client.create(maps, configMap('m'));
+    expect(response).toMatchObject({ status: 500, body: { reason: 'InternalError' } });
     const start = 'Internal error occurred: failed calling webhook "a.example.com": failed to call webhook: ';
-    expect(answer.body.message).toContain(start + says);
+    expect(response.body.message).toContain(start + says);
   });
 
-  it('or one to another question fails the request', async () => {
+  it('with the uid of another review fails the request', async () => {
     await configure('Validating', { path: '/other-uid' });
     expect(await messageOf()).toMatch(/received invalid webhook response: expected response.uid="[-\w]+", got "z"$/);
   });
 
-  it('in time fails the request', async () => {
+  it('that times out fails the request', async () => {
     await configure('Validating', { path: '/hang', timeoutSeconds: 1 });
     expect(await messageOf()).toContain('/hang?timeout=1s": context deadline exceeded');
   });
 
   it.each([
     { why: 'its certificate is unknown', config: {}, says: 'x509: certificate signed by unknown authority' },
-    { why: 'its bundle is none', config: { caBundle: 'YQ==' }, says: 'unable to parse bytes as PEM block' },
+    { why: 'its caBundle is invalid', config: { caBundle: 'YQ==' }, says: 'unable to parse bytes as PEM block' },
     {
       why: 'no one listens',
       config: { url: 'https://127.0.0.1:1/x' },
       says: 'dial tcp 127.0.0.1:1: connect: connection refused',
     },
-  ])('because $why fails the request', async ({ config, says }) => {
+  ])('fails the request when $why', async ({ config, says }) => {
     await configure('Validating', { path: '', clientConfig: { url: `${hooks.url}/allow`, ...config } });
     expect(await messageOf()).toContain(says);
   });
 
-  it('because its Service is nowhere fails the request', async () => {
+  it('fails the request when its Service does not exist', async () => {
     const service = { namespace: 'ops', name: 'lost' };
     await configure('Validating', { path: '', clientConfig: { service } });
     expect(await messageOf()).toContain('Post "https://lost.ops.svc:443/?timeout=10s": service "lost" not found');
   });
 
-  it.each(['Mutating', 'Validating'] as const)('is ignored if its configuration says so: %s', async (kind) => {
+  it.each(['Mutating', 'Validating'] as const)('is ignored with failurePolicy Ignore: %s', async (kind) => {
     await configure(kind, { path: '/error', failurePolicy: 'Ignore' });
     expect((await client.create(maps, configMap('m'))).status).toBe(201);
   });
 });
 
-it('a webhook may write to the server while it is asked', async () => {
+it('a webhook may write to the server while it is being called', async () => {
   const matchConditions = [{ name: 'first', expression: "!object.metadata.name.endsWith('companion')" }];
   await configure('Validating', { path: '/call-back', matchConditions });
   expect((await client.create(maps, configMap('m'))).status).toBe(201);
   expect((await client.get(`${maps}/m-companion`)).status).toBe(200);
 });
 
-it('a change that meets another while a webhook thinks is made, and reviewed, on the newer state', async () => {
+it('a write that conflicts with another during a webhook call is retried and reviewed on the newer state', async () => {
   await client.create(maps, configMap('m', { a: '1' }));
   await configure('Validating', { path: '/allow' });
-  const answers = await Promise.all(['b', 'c', 'd'].map((key) => client.merge(`${maps}/m`, { data: { [key]: '2' } })));
-  expect(answers.map(({ status }) => status)).toEqual([200, 200, 200]);
+  const responses = await Promise.all(
+    ['b', 'c', 'd'].map((key) => client.merge(`${maps}/m`, { data: { [key]: '2' } })),
+  );
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 200]);
   expect((await client.get(`${maps}/m`)).body.data).toEqual({ a: '1', b: '2', c: '2', d: '2' });
 });
 
-it('a write whose client has left while a webhook thinks is not made', async () => {
+it('a write is dropped if its client disconnects during a webhook call', async () => {
   await configure('Validating', { path: '/wait' });
   const leaving = new ApiClient(api);
   const write = leaving.create(maps, configMap('m'));
-  const letGo = await thinking;
+  const respond = await pendingCall;
   await leaving[Symbol.asyncDispose]();
   await expect(write).rejects.toThrow('destroyed');
-  await client.get(maps); // the server has heard of the end by then
-  letGo({ allowed: true });
+  await client.get(maps); // the server has noticed the disconnect by then
+  respond({ allowed: true });
   await expect.poll(() => api.trace.requests({ verb: 'create' }).at(-1)?.code, { interval: 5 }).toBe(0);
   expect((await client.get(`${maps}/m`)).status).toBe(404);
 });
 
-it('a namespace says which webhook keeps its objects, and is deleted once that lets go', async () => {
+it('a namespace reports the webhook that denies deleting its objects, and is deleted once that allows it', async () => {
   const clock = manualClock();
   await using server = await startApiServer({ clock });
   await using other = new ApiClient(server);

@@ -1,4 +1,4 @@
-/** What becomes of Deployments and pods when workloads live, on simulated nodes. Time stands still unless a test moves it. */
+/** Deployments and pods with `workloads` enabled, on simulated nodes and a manual clock. */
 import { describe, expect, it } from 'vitest';
 import { startApiServer } from '../src/index.ts';
 import { ApiClient } from './api-client.ts';
@@ -17,7 +17,7 @@ const template = (image: string, spec: object = {}): object => ({
 
 async function podStates(): Promise<string[]> {
   const { items } = await read(pods);
-  // oxlint-disable-next-line typescript/no-explicit-any -- tests read answers of every shape
+  // oxlint-disable-next-line typescript/no-explicit-any -- tests read responses of every shape
   return items.map(({ status }: any) => {
     const { state, ready } = status.containerStatuses?.[0] ?? {};
     return `${status.phase} ${state?.waiting?.reason ?? Object.keys(state ?? {})[0]} ${ready ? 'ready' : 'not ready'}`;
@@ -33,7 +33,7 @@ describe('a Deployment', () => {
     expect(await podStates()).toEqual(Array(3).fill('Running running ready'));
   });
 
-  it('replaces its pods step by step, never with fewer than allowed', async () => {
+  it('replaces its pods step by step, within maxUnavailable', async () => {
     const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
     await create(deployments, 'web', { replicas: 3, selector: web, template: template('web:1'), strategy });
     const watch = await client.watch(`${deployments}?watch=1`);
@@ -54,7 +54,7 @@ describe('a Deployment', () => {
     });
   });
 
-  it('says that it is stuck when an image fails, and recovers when it is taken back', async () => {
+  it('reports ProgressDeadlineExceeded when an image fails, and recovers after a rollback', async () => {
     await create(deployments, 'web', {
       replicas: 2,
       progressDeadlineSeconds: 60,
@@ -76,7 +76,7 @@ describe('a Deployment', () => {
     expect(await podStates()).toEqual(Array(2).fill('Running running ready'));
   });
 
-  it('ends all old pods first under Recreate', async () => {
+  it('terminates all old pods first under Recreate', async () => {
     const strategy = { type: 'Recreate' };
     await create(deployments, 'web', { replicas: 2, selector: web, template: template('web:1'), strategy });
     api.simulate({ image: 'web:1' }, { stopsAfter: '5s' });
@@ -97,7 +97,7 @@ describe('a Deployment', () => {
     expect(Object.keys(status.fieldsV1)).toEqual(['f:status']);
   });
 
-  it('stands still while it is paused, and scales all the same', async () => {
+  it('does not roll out while it is paused, but still scales', async () => {
     await create(deployments, 'web', { replicas: 1, selector: web, template: template('web:1') });
     await change(`${deployments}/web`, { paused: true, replicas: 2, template: template('web:2') });
     expect((await read(sets)).items).toMatchObject([{ spec: { replicas: 2 }, status: { availableReplicas: 2 } }]);
@@ -105,7 +105,7 @@ describe('a Deployment', () => {
     expect((await read(`${deployments}/web`)).status).toMatchObject({ updatedReplicas: 2, replicas: 2 });
   });
 
-  it('keeps as many old revisions as it should', async () => {
+  it('keeps revisionHistoryLimit old revisions', async () => {
     await create(deployments, 'web', { revisionHistoryLimit: 1, selector: web, template: template('web:1') });
     for (const image of ['web:2', 'web:3', 'web:4']) await change(`${deployments}/web`, { template: template(image) });
     const revisions = (await read(sets)).items.map(
@@ -117,7 +117,7 @@ describe('a Deployment', () => {
 });
 
 describe('a ReplicaSet', () => {
-  it('says why it lacks pods, and tries again', async () => {
+  it('reports why it cannot create pods, and retries', async () => {
     const quotas = '/api/v1/namespaces/default/resourcequotas';
     await client.create(quotas, { metadata: { name: 'tight' }, spec: { hard: { pods: '1' } } });
     await create(sets, 'web', { replicas: 2, selector: web, template: template('web:1') });
@@ -141,7 +141,7 @@ describe('a ReplicaSet', () => {
 describe('a ReplicationController', () => {
   const controllers = '/api/v1/namespaces/default/replicationcontrollers';
 
-  it('keeps as many pods as it should', async () => {
+  it('maintains the desired number of pods', async () => {
     await create(controllers, 'web', { replicas: 3, selector: { app: 'web' }, template: template('web:1') });
     expect(await read(`${controllers}/web`)).toMatchObject({
       status: { replicas: 3, readyReplicas: 3, availableReplicas: 3, fullyLabeledReplicas: 3, observedGeneration: 1 },
@@ -189,12 +189,12 @@ describe('a pod', () => {
     expect(await podStates()).toEqual(['Running running ready']);
   });
 
-  it('has init containers that end by themselves', async () => {
+  it('has init containers that complete by default', async () => {
     await run({ initContainers: [{ name: 'prepare', image: 'prepare:1' }] });
     expect(await podStates()).toEqual(['Running running ready']);
   });
 
-  it('is restarted ever later when it crashes', async () => {
+  it('is restarted with exponential backoff when it crashes', async () => {
     api.simulate({ image: 'web:*' }, { exitCode: 3 });
     await run({});
     expect(await podStates()).toEqual(['Running CrashLoopBackOff not ready']);
@@ -208,7 +208,7 @@ describe('a pod', () => {
     expect(await restarts()).toBe(3);
   });
 
-  it('restarts a container by the rules of that container', async () => {
+  it('restarts a container by its restartPolicyRules', async () => {
     const exitCodes = { operator: 'In', values: [3] };
     const restartPolicyRules = [{ action: 'Restart', exitCodes }];
     const container = { name: 'main', image: 'web:1', restartPolicy: 'Never', restartPolicyRules };
@@ -221,7 +221,7 @@ describe('a pod', () => {
     expect(await podStates()).toEqual(['Failed terminated not ready']);
   });
 
-  it('fails when it runs for longer than it may', async () => {
+  it('fails after activeDeadlineSeconds', async () => {
     await run({ activeDeadlineSeconds: 30 });
     await clock.advance('29s');
     expect(await podStates()).toEqual(['Running running ready']);
@@ -229,7 +229,7 @@ describe('a pod', () => {
     expect((await read(`${pods}/one`)).status).toMatchObject({ phase: 'Failed', reason: 'DeadlineExceeded' });
   });
 
-  it('goes when it is deleted before its init containers have ended', async () => {
+  it('is removed when it is deleted before its init containers have completed', async () => {
     api.simulate({ container: 'prepare' }, { runsFor: '1h' });
     await run({ initContainers: [{ name: 'prepare', image: 'prepare:1' }] });
     await client.delete(`${pods}/one`);
@@ -237,7 +237,7 @@ describe('a pod', () => {
     expect(await client.get(`${pods}/one`)).toMatchObject({ status: 404 });
   });
 
-  it('becomes ready when a behaviour is taken back', async () => {
+  it('becomes ready when a simulation is removed', async () => {
     const simulation = api.simulate({ pod: 'one' }, { readyAfter: 'never' });
     await run({});
     await clock.advance('1h');
@@ -261,7 +261,7 @@ describe('a pod', () => {
     expect(await read(`${pods}/one`)).toMatchObject({ spec: { nodeName: 'quick' }, status: { phase: 'Running' } });
   });
 
-  it('waits for others to free what it needs', async () => {
+  it('waits for other pods to free the resources that it requests', async () => {
     const resources = { requests: { cpu: '600' } };
     const containers = [{ name: 'main', image: 'web:1', resources }];
     await create(pods, 'first', { containers });
@@ -274,7 +274,7 @@ describe('a pod', () => {
     expect(await read(`${pods}/second`)).toMatchObject({ status: { phase: 'Running' } });
   });
 
-  it('is replaced when its node is out of reach for five minutes', async () => {
+  it('is replaced when its node is unreachable for five minutes', async () => {
     await create('/api/v1/nodes', 'spare', {});
     await create(deployments, 'web', { selector: web, template: template('web:1') });
     const [{ spec, metadata }] = (await read(pods)).items;
@@ -298,7 +298,7 @@ describe('a pod', () => {
     expect((await read(pods)).items).toHaveLength(1);
   });
 
-  it('is ready once its gates are open', async () => {
+  it('is ready once its readiness gates are True', async () => {
     const type = 'example.com/served';
     await run({ readinessGates: [{ conditionType: type }] });
     const { conditions } = (await read(`${pods}/one`)).status;
@@ -310,7 +310,7 @@ describe('a pod', () => {
     expect(await ready()).toMatchObject({ status: 'True' });
   });
 
-  it('does not come to a node that is cordoned or short of memory', async () => {
+  it('is not scheduled on a node that is cordoned or under memory pressure', async () => {
     await client.merge('/api/v1/nodes/node-1/status', {
       status: {
         conditions: [
@@ -328,8 +328,8 @@ describe('a pod', () => {
     expect((await read(`${pods}/one`)).spec.nodeName).toBeUndefined();
   });
 
-  it.each(['Always', 'Never'])('is sent away by a taint that it does not tolerate: %s', async (restartPolicy) => {
-    await run({ restartPolicy }); // those that are never restarted have ended
+  it.each(['Always', 'Never'])('is evicted by a taint that it does not tolerate: %s', async (restartPolicy) => {
+    await run({ restartPolicy }); // those that are never restarted have terminated
     await change('/api/v1/nodes/node-1', { taints: [{ key: 'broken', effect: 'NoExecute' }] });
     expect(await client.get(`${pods}/one`)).toMatchObject({ status: 404 });
   });
@@ -346,7 +346,7 @@ describe('a pod', () => {
 });
 
 describe('a namespace in which pods run', () => {
-  it('goes when it is deleted, though no events may be written there any more', async () => {
+  it('is deleted, although Events can no longer be created in it', async () => {
     await client.create('/api/v1/namespaces', { metadata: { name: 'shop' } });
     const spec = { replicas: 2, selector: web, template: template('web:1') };
     await create('/apis/apps/v1/namespaces/shop/deployments', 'web', spec);
@@ -391,7 +391,7 @@ describe('a Service', () => {
     expect(items.map(({ endpoints }: { endpoints: object[] }) => endpoints.length).toSorted()).toEqual([100, 20]);
   });
 
-  it('gets an address outside of the cluster when it is a load balancer', async () => {
+  it('gets an external address when it is of type LoadBalancer', async () => {
     await create(services, 'web', { type: 'LoadBalancer', clusterIP: '10.96.1.2', ports: [{ port: 80 }] });
     expect((await read(`${services}/web`)).status).toEqual({
       loadBalancer: { ingress: [{ ip: '198.18.1.2', ipMode: 'VIP' }] },
@@ -399,17 +399,17 @@ describe('a Service', () => {
   });
 });
 
-it('a number with too many zeros keeps no client waiting', async () => {
-  await using living = await startApiServer({ workloads: true });
-  await using impatient = new ApiClient(living);
+it('a huge replica count does not block clients', async () => {
+  await using server = await startApiServer({ workloads: true });
+  await using ownClient = new ApiClient(server);
   const spec = { replicas: 1_000_000, selector: web, template: template('web:1') };
-  await impatient.create(sets, { metadata: { name: 'web' }, spec });
-  await impatient.merge(`${sets}/web`, { spec: { replicas: 1 } });
-  expect((await impatient.get(`${sets}/web`)).body.status.replicas).toBeLessThan(10_000);
+  await ownClient.create(sets, { metadata: { name: 'web' }, spec });
+  await ownClient.merge(`${sets}/web`, { spec: { replicas: 1 } });
+  expect((await ownClient.get(`${sets}/web`)).body.status.replicas).toBeLessThan(10_000);
 });
 
-describe('a simulation is refused', () => {
-  it('when its time cannot be read', () => {
+describe('a simulation is rejected', () => {
+  it('when its duration is malformed', () => {
     expect(() => api.simulate({}, { readyAfter: 'soon' })).toThrow(/duration "soon" is not like/);
   });
 
@@ -422,6 +422,6 @@ describe('a simulation is refused', () => {
   });
 });
 
-it('has met no defect on the way', () => {
+it('reported no internal errors', () => {
   expect(errors).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Answer } from './api-client.ts';
+import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -13,7 +13,7 @@ interface Names {
   readonly shortNames?: readonly string[];
 }
 
-function define(group: string, names: Names): Promise<Answer> {
+function define(group: string, names: Names): Promise<ApiResponse> {
   const schema = { openAPIV3Schema: { type: 'object' } };
   return client.create(definitions, {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -71,7 +71,7 @@ it.each<[what: string, names: Names, reason: string, acceptedNames: object]>([
     { plural: 'ships', singular: 'ship', kind: 'Ship' },
   ],
 ])(
-  'does not serve a definition whose %s another one has, until that one is gone',
+  'does not serve a CRD whose %s conflicts with that of another, until that one is deleted',
   async (what, names, reason, accepted) => {
     const group = `${what.replaceAll(' ', '-')}.example.com`;
     const objects = `/apis/${group}/v1/${names.plural}`;
@@ -96,7 +96,7 @@ it('accepts one name in two groups, and one for a kind and a resource', async ()
   expect((await statusOf('ships.two.example.com')).conditions).toEqual(served);
 });
 
-it('serves an established definition under its old names while the new ones are in use', async () => {
+it('serves an established CRD under its old names while the new ones are in use', async () => {
   const group = 'renamed.example.com';
   const ships = `${definitions}/ships.${group}`;
   await define(group, boat);
@@ -112,7 +112,7 @@ it('serves an established definition under its old names while the new ones are 
   expect(await statusOf(`ships.${group}`)).toMatchObject({ conditions: served, acceptedNames: { shortNames: ['bt'] } });
 });
 
-it('lets a definition go that was never served', async () => {
+it('deletes a CRD that was never served', async () => {
   const group = 'unserved.example.com';
   await define(group, boat);
   await define(group, { plural: 'ships', kind: 'Boat' });
@@ -121,7 +121,7 @@ it('lets a definition go that was never served', async () => {
   expect((await statusOf(`boats.${group}`)).conditions).toEqual(served);
 });
 
-it('takes a name back when the state before is restored', async () => {
+it('restores the accepted names with a snapshot', async () => {
   const group = 'restored.example.com';
   const ships = `/apis/${group}/v1/ships`;
   await define(group, boat);

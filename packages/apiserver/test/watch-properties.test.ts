@@ -1,4 +1,4 @@
-/** What a watcher may rely on, checked on random histories: it rebuilds the server's state from events alone. */
+/** The guarantees of a watch, checked on random histories: a watcher rebuilds the server's state from events alone. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { configMap, type WatchEvent } from './api-client.ts';
@@ -29,7 +29,7 @@ async function play([name, action, on]: Step): Promise<void> {
   await acts[action]();
 }
 
-/** The objects a watcher believes in after these events, and whether each event fitted what it knew. */
+/** The watcher's cache after these events; checks that each event is consistent with it. */
 function rebuild(known: Map<string, string>, events: readonly WatchEvent[]): void {
   let last = 0;
   for (const { type, object } of events) {
@@ -48,7 +48,7 @@ async function listed(): Promise<{ state: Map<string, string>; revision: string 
   return { state: new Map(entries), revision: body.metadata.resourceVersion };
 }
 
-it('rebuilds the listed state from events, also across a reconnect, without loss, repeat or disorder', async () => {
+it('rebuilds the listed state from events, also across a reconnect, without loss, duplicates or reordering', async () => {
   await fc.assert(
     fc.asyncProperty(steps, steps, async (before, after) => {
       const start = await listed();
