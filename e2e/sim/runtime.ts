@@ -28,6 +28,8 @@ const failures: Record<string, number> = {};
 let violations = 0;
 
 for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+  const done = seed - firstSeed;
+  if (done > 0 && done % 100 === 0) console.error(`${done} runs, ${violations} violations`);
   const history = generateHistory(seed);
   const [violation] = await runHistory(history);
   if (violation === undefined) continue;

@@ -6,6 +6,8 @@ export interface Setup {
   readonly scope: 'Namespaced' | 'Cluster';
   /** `named`: two controllers reconcile each Site. `shards`: two controllers split the Sites by label. */
   readonly layout: 'single' | 'named' | 'shards';
+  /** In the layout `named`, the first controller has no name. */
+  readonly unnamedFirst: boolean;
   /** Selects the namespace `one` always, and `two` while it has the label. */
   readonly namespaceSelector: boolean;
   readonly degraded: boolean;
@@ -88,6 +90,7 @@ export function generateHistory(seed: number): History {
   const setup: Setup = {
     scope: pick('Namespaced', 'Namespaced', 'Cluster'),
     layout: pick('single', 'named', 'shards'),
+    unnamedFirst: seed % 3 === 0,
     namespaceSelector: chance(0.4),
     degraded: chance(0.6),
     extra: pick('database', 'monitor', 'routes', 'self'),

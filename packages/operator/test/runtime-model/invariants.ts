@@ -89,7 +89,7 @@ export class Invariants {
         continue;
       }
       const wanted = controllers.map((index) => this.#finalizer(index));
-      const holds = isDeepStrictEqual(finalizers.toSorted(), wanted);
+      const holds = isDeepStrictEqual(finalizers.toSorted(), wanted.toSorted());
       this.#expect(holds, 'finalizer', `${idOf(site)} holds [${finalizers.join()}] instead of [${wanted.join()}]`);
       if (annotations?.['k8sop.dev/paused'] !== undefined || controllers.length === 0) continue;
       const entries = controllers.map((index) => this.#journal.last.get(`${index} ${uid}`));

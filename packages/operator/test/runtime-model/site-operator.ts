@@ -62,8 +62,8 @@ export class Journal {
 }
 
 /** The names of the controllers; undefined for the one without a name. */
-export function controllersOf({ layout }: Setup): readonly (string | undefined)[] {
-  return layout === 'single' ? [undefined] : ['a', 'b'];
+export function controllersOf({ layout, unnamedFirst }: Setup): readonly (string | undefined)[] {
+  return layout === 'single' ? [undefined] : [layout === 'named' && unnamedFirst ? undefined : 'a', 'b'];
 }
 
 /** The second controller has pages of its own. */

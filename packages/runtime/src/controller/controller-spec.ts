@@ -183,10 +183,10 @@ export const CONTROLLER_DEFAULTS = {
   errorRequeueMs: 60_000,
 } as const;
 
-/** The informer of a watched kind. */
+/** The informer of an owned or watched kind. */
 export function informerOfWatch(
   spec: Pick<ControllerSpec, 'namespaces' | 'namespaceSelector'>,
-  { kind, namespaces, labels, metadataOnly }: Omit<WatchedKind, 'map'>,
+  { kind, namespaces, labels, metadataOnly }: Omit<WatchedKind, 'map' | 'where'>,
 ): InformerSpec<KubeObject> {
   return {
     kind,

@@ -249,12 +249,7 @@ export class Sources {
 
   #startOwned(owned: OwnedKind): void {
     const { spec, informers, queue, isStandby } = this.#options;
-    const lease = informers.acquire<KubeObject>({
-      kind: owned.kind,
-      ...namespacesOf(spec, owned.kind),
-      ...(owned.metadataOnly === undefined ? {} : { metadataOnly: owned.metadataOnly }),
-      ...(owned.labels === undefined ? {} : { labelSelector: owned.labels }),
-    });
+    const lease = informers.acquire(informerOfWatch(spec, owned));
     this.#tellMetadataOnly(owned, lease);
     this.#owned.push(lease.informer);
     this.#subscribe(
@@ -280,11 +275,13 @@ export class Sources {
    * A cluster-scoped owner keeps its children in a namespace that leaves the selector, and `ctx.prune` has to find them. Their changes
    * trigger nothing, because another shard may write them.
    */
-  #cacheUnselectedChildren({ kind, labels, optional }: OwnedKind): void {
+  #cacheUnselectedChildren({ deletable, ...owned }: OwnedKind): void {
     const { spec, informers } = this.#options;
+    const { kind, optional } = owned;
     if (spec.namespaceSelector === undefined || spec.kind.namespaced || !kind.namespaced) return;
-    const selection = labels === undefined ? {} : { labelSelector: labels };
-    const lease = informers.acquire<KubeObject>({ kind, metadataOnly: true, ...selection });
+    const deletes = spec.extraRequests?.some((used) => isSameKind(used.kind, kind) && used.verbs.includes('delete'));
+    if (deletable !== true && deletes !== true) return;
+    const lease = informers.acquire(informerOfWatch({ namespaces: [] }, owned));
     this.#unsubscribe.push(() => lease.release());
     if (optional !== true) this.#required.push(lease.informer);
   }

@@ -52,7 +52,9 @@ export class DegradedCondition {
     const succeeded = !('error' in outcome) && outcome.type !== 'gone' && outcome.type !== 'skipped';
     if (object === undefined || (failure === undefined && !succeeded)) return outcome;
     try {
-      await this.#show(object, failure && fitText(failure, MAX_MESSAGE_BYTES), leadership);
+      const line =
+        failure === undefined ? undefined : fitText(failure || 'an error without a message', MAX_MESSAGE_BYTES);
+      await this.#show(object, line, leadership);
     } catch (error) {
       if (succeeded) return outcomeOfError(asError(error), key.namespace);
       this.#logUnwritten(item.key, error);

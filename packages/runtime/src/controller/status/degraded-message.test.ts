@@ -9,6 +9,7 @@ const object = { ...kind, metadata };
 
 it.each([
   { why: 'an unnamed controller writes only its error', name: 'sites', failure: 'no', after: 'no' },
+  { why: "a success leaves another controller's plain message as it is", name: 'web.sites', before: 'no', after: 'no' },
   { why: 'an unnamed controller clears a plain message', name: 'sites', before: 'no', after: '' },
   {
     why: 'a named controller clears the plain message of its earlier release',

@@ -24,9 +24,8 @@ export function degradedMessage(
   const unnamed = controllerName(spec.kind);
   const ownNames = [name, fieldManager, ...(earlier?.fieldManagers ?? [])];
   const author = name === unnamed ? name : (managerOfMessage(object) ?? unnamed);
-  const others = message
-    .split('\n')
-    .filter((line) => line !== '')
+  const before = message.split('\n').filter((line) => line !== '');
+  const others = before
     .map((line) => (namesController(line) ? line : `controller ${author}: ${line}`))
     .filter((line) => !ownNames.includes(linePattern.exec(line)?.[1] ?? ''));
   const selector = labelSelector === undefined ? '' : ` [${labelSelector}]`;
@@ -34,6 +33,7 @@ export function degradedMessage(
   const lines = [...others, ...own].filter((line) =>
     matchesSelection(linePattern.exec(line)?.[2] ?? '', object.metadata.labels ?? {}),
   );
+  if (failure === undefined && lines.length === before.length) return message;
   const isAlone = name === unnamed && lines.length === 1 && lines[0] === own[0];
   return isAlone && failure !== undefined && !namesController(failure) ? failure : lines.sort().join('\n');
 }
