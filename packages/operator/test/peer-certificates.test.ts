@@ -1,4 +1,4 @@
-/** `certificates: 'managed'`: the manifests, and the peers' Secret. `ha-managed-certificates.e2e.test.ts` runs replicas with them. */
+/** `certificates: 'managed'`: the manifests, and the peers' Secret. `e2e/test/raft` runs replicas with them. */
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { RaftConfig, TlsConfig } from '@k8sop/operator';
