@@ -74,6 +74,11 @@ export interface ApiServerOptions {
    * @default none: no Service has an endpoint
    */
   readonly services?: Readonly<Record<string, string>>;
+  /**
+   * Conversion webhooks in this process, by their `clientConfig.url`. A function turns the JSON of a ConversionReview into that of its
+   * response, which is several times faster than HTTPS. The map may change while the server runs. @default none
+   */
+  readonly conversionWebhooks?: ReadonlyMap<string, (review: string) => string>;
   /** @default the system's clock */
   readonly clock?: Clock;
   /** Seed for uids and generated names. @default true randomness */
@@ -106,6 +111,7 @@ export interface ResolvedOptions {
   readonly serviceAccounts: boolean;
   readonly workloads: WorkloadOptions | undefined;
   readonly services: Readonly<Record<string, string>>;
+  readonly conversionWebhooks: ApiServerOptions['conversionWebhooks'];
   readonly clock: Clock;
   readonly random: RandomSource;
   readonly history: HistoryLimits;
@@ -148,6 +154,7 @@ export function resolveOptions(options: ApiServerOptions): ResolvedOptions {
     controllers: resolveControllers(options.controllers ?? 'default'),
     serviceAccounts: options.serviceAccounts ?? false,
     workloads: resolveWorkloads(options.workloads ?? false),
+    conversionWebhooks: options.conversionWebhooks,
     services: checkServices(options.services ?? {}),
     clock: options.clock ?? systemClock,
     random,

@@ -153,6 +153,7 @@ class RunningServer implements ApiServer {
       webhooks: new WebhookClient({
         clock,
         services: options.services,
+        inProcess: options.conversionWebhooks,
         hasService: (key) => store.collection('services').get(key) !== undefined,
       }),
       clock: steps.clock,

@@ -34,6 +34,8 @@ const typeOf: Readonly<Record<string, object>> = {
   address: { type: 'string' },
   host: { type: 'string' },
   port: { type: 'integer' },
+  zones: { type: 'object', additionalProperties: { type: 'integer' } },
+  limits: { type: 'object', properties: { rate: { type: 'integer', default: 5 } } },
 };
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const [v1, v2] = ['v1', 'v2'].map((version) => `/apis/example.com/${version}/namespaces/default/places`) as [
@@ -61,7 +63,7 @@ beforeAll(async () => {
           name: 'v2',
           served: true,
           storage: false,
-          schema: { openAPIV3Schema: spec('host', 'port') },
+          schema: { openAPIV3Schema: spec('host', 'port', 'zones', 'limits') },
           selectableFields: [{ jsonPath: '.spec.host' }],
         },
       ],
@@ -141,6 +143,50 @@ describe('an object in another version than the stored one', () => {
     expect((await client.get(`${v1}/m`)).body.metadata.managedFields).toMatchObject([
       { manager: 'two', apiVersion: 'example.com/v2', fieldsV1: { 'f:spec': { 'f:host': {}, 'f:port': {} } } },
     ]);
+  });
+
+  /** Adds `fields` to each result in v2. */
+  const adding =
+    (fields: object): Answer =>
+    ({ objects, desiredAPIVersion }) => ({
+      result: { status: 'Success' },
+      convertedObjects: objects.map((object: Place) => {
+        const converted = convertPlace(object, desiredAPIVersion) as Place;
+        return desiredAPIVersion.endsWith('/v2') ? { ...converted, spec: { ...converted.spec, ...fields } } : converted;
+      }),
+    });
+
+  it('has sorted keys on its way to the webhook and back', async () => {
+    const received: string[][] = [];
+    answer = (request, response) => {
+      received.push(Object.keys({ ...request.objects[0].spec.zones }));
+      return adding({ zones: { west: 1, east: 2 } })(request, response);
+    };
+    const { body } = await client.create(v2, { ...newPlace('s'), spec: { host: 's', port: 1, zones: { b: 1, a: 2 } } });
+    expect([received.find((keys) => keys.length > 0), Object.keys(body.spec.zones)]).toEqual([
+      ['a', 'b'],
+      ['east', 'west'],
+    ]);
+  });
+
+  it('gets no defaults of that version in a read or a watch', async () => {
+    answer = adding({ limits: {} });
+    await client.create(v1, place('n'));
+    const watch = await client.watch(`${v2}?watch=1`);
+    const [event] = await watch.take(1);
+    watch.close();
+    expect([event.object.spec.limits, (await client.get(`${v2}/n`)).body.spec.limits]).toEqual([{}, {}]);
+  });
+
+  it('fails an apply if the webhook returns a field that the schema lacks', async () => {
+    await client.create(v2, newPlace('u'));
+    answer = adding({ unknown: 1 });
+    const headers = { 'content-type': 'application/apply-patch+yaml' };
+    const { status, body } = await client.send('PATCH', `${v1}/u?fieldManager=one`, {
+      headers,
+      body: place('u', 'u:1'),
+    });
+    expect([status, body.message]).toEqual([500, '.spec.unknown: field not declared in schema']);
   });
 
   it('is watched from its list on, in order', async () => {

@@ -1,5 +1,5 @@
 /**
- * Turns custom resources into other versions by asking the webhook of their definition.
+ * Converts custom resources to other versions by calling the webhook of their CRD.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definition-versioning/#webhook-conversion
  */
@@ -11,7 +11,8 @@ import { annotationErrors } from '../schema/object-meta-validation.ts';
 import { objectAt, textAt } from '../store/read-member.ts';
 import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 
-export type Conversion = (object: KubeObject, apiVersion: string) => KubeObject;
+/** The webhook sees the `resourceVersion` only of an object that the field manager converts. */
+export type Conversion = (object: KubeObject, apiVersion: string, caller?: 'field manager') => KubeObject;
 
 interface Outside {
   readonly steps: AtomicSteps;
@@ -20,37 +21,57 @@ interface Outside {
 
 const timeoutSeconds = 30;
 
-/** The conversion that a definition asks for; `undefined` when its versions have one shape. */
+/** The conversion of a CRD; `undefined` when its versions have one shape. */
 export function conversionOf(core: Outside, definition: JsonObject): Conversion | undefined {
   const conversion = objectAt(definition, 'spec', 'conversion');
   if (conversion['strategy'] !== 'Webhook') return undefined;
   const webhook = objectAt(conversion, 'webhook');
   const versions = Array.isArray(webhook['conversionReviewVersions']) ? webhook['conversionReviewVersions'] : [];
   const reviewVersion = versions.find((version) => version === 'v1' || version === 'v1beta1') ?? 'v1';
-  const identity = JSON.stringify(webhook);
-  return (object, apiVersion) => {
-    // the version in the store isn't part of an object yet when it is converted
+  const clientConfig = objectAt(webhook, 'clientConfig');
+  const identity = randomUUID();
+  return (object, apiVersion, caller) => {
     const { resourceVersion, ...metadata } = objectAt(object, 'metadata') as KubeObject['metadata']; // an apply may prune it
-    const plain: KubeObject = { ...object, metadata };
-    const content = `"desiredAPIVersion":${JSON.stringify(apiVersion)},"objects":[${JSON.stringify(plain)}]`;
-    const converted = core.steps.ask(`${identity} ${content}`, async () => {
-      const uid = randomUUID();
-      const review = `"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/${String(reviewVersion)}"`;
-      const body = `{${review},"request":{"uid":"${uid}",${content}},${emptyResponse}}`;
-      const failed = `conversion webhook for ${object.apiVersion}, Kind=${object.kind}`;
-      let answer: JsonObject;
-      try {
-        answer = await core.webhooks.post(objectAt(webhook, 'clientConfig'), body, timeoutSeconds);
-      } catch (error) {
-        throw internalError(`${failed} failed: ${(error as Error).message}`);
-      }
-      const outcome = readAnswer(answer, { uid, reviewVersion: String(reviewVersion), plain, apiVersion });
+    const isAsGiven = caller !== undefined && resourceVersion !== undefined;
+    const plain: KubeObject = { ...object, metadata: isAsGiven ? object.metadata : metadata };
+    const failed = `conversion webhook for ${object.apiVersion}, Kind=${object.kind}`;
+    const bodyOf = (uid: string): string => {
+      const review = `"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/${reviewVersion}"`;
+      const content = `"desiredAPIVersion":${JSON.stringify(apiVersion)},"objects":[${JSON.stringify(sortedContent(plain))}]`;
+      return `{${review},"request":{"uid":"${uid}",${content}},${emptyResponse}}`;
+    };
+    const read = (response: JsonObject, uid: string): KubeObject => {
+      const outcome = readAnswer(response, { uid, reviewVersion, plain, apiVersion });
       if (typeof outcome === 'string') throw internalError(`${failed} ${outcome}`);
       return outcome;
-    });
+    };
+    const post = async (): Promise<KubeObject> => {
+      const uid = randomUUID();
+      const response = await core.webhooks.post(clientConfig, bodyOf(uid), timeoutSeconds).catch((error: unknown) => {
+        throw internalError(`${failed} failed: ${(error as Error).message}`);
+      });
+      return read(response, uid);
+    };
+    const respond = core.webhooks.inProcess(clientConfig);
+    const converted =
+      respond === undefined
+        ? core.steps.ask(`${identity} ${apiVersion} ${JSON.stringify(plain)}`, post)
+        : read(JSON.parse(respond(bodyOf(identity))) as JsonObject, identity);
     if (resourceVersion === undefined) return converted;
     return { ...converted, metadata: canonicalMetadata({ ...converted.metadata, resourceVersion }) };
   };
+}
+
+/** Go keeps a custom resource in maps, and encodes those with sorted keys. */
+function sortedContent({ metadata, ...content }: JsonObject): JsonObject {
+  return { ...(withSortedKeys(content) as JsonObject), metadata: metadata ?? {} };
+}
+
+function withSortedKeys(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  const keys = Object.keys(value).sort();
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys((value as JsonObject)[key])]));
 }
 
 /** Kubernetes sends one along. */
@@ -83,7 +104,7 @@ function readAnswer(review: JsonObject, { uid, reviewVersion, plain, apiVersion 
   const [converted] = objects;
   if (objects.length !== 1) return `returned ${objects.length} objects, expected 1`;
   if (!isJsonObject(converted)) return 'returned invalid object at index 0: it is not an object';
-  return checkObject(converted, plain, apiVersion);
+  return checkObject(sortedContent(converted), plain, apiVersion);
 }
 
 /** Only labels and annotations of the metadata are the webhook's to change. */

@@ -268,7 +268,7 @@ function storedManagers({ live }: ApplyPatchOptions): Managers {
 
 /** The managers of the stored object; the fields of an untracked object belong to `before-first-apply`. */
 function liveManagers(options: ApplyPatchOptions, live: JsonObject | undefined): Managers {
-  const managers = reconcileManagers(storedManagers(options), options.schema);
+  const managers = reconcileManagers(storedManagers(options), options.schema, options.inVersion);
   if (options.subresource === 'scale') return withOwnedReplicas(managers, options);
   if (managers.size > 0 || live === undefined) {
     return managers;
@@ -301,7 +301,8 @@ function prune(merged: JsonObject, last: Manager, managers: Managers, options: A
   const viewOf = (version: string): VersionView =>
     inVersion?.(version) ?? { schema: options.schema, convert: (object) => object };
   const applied = managers.get(managerId(identityOf(options)))?.fields ?? EMPTY_SET;
-  if (versionOf(last) === apiVersion && isSubset(last.fields, applied)) return merged;
+  const hasOneVersion = [last, ...managers.values()].every((manager) => versionOf(manager) === apiVersion);
+  if (hasOneVersion && isSubset(last.fields, applied)) return merged;
 
   // Kubernetes counts the applied apiVersion, kind and name as owned until the apply is over.
   const owned = new Map([
@@ -320,9 +321,10 @@ function prune(merged: JsonObject, last: Manager, managers: Managers, options: A
   const lastMerged = lastView.convert(merged);
   const lastNamed = withNamedFields(last.fields, lastView.schema);
   let pruned = without(lastMerged, lastNamed, lastView);
+  let whole = lastMerged;
   for (const [version, fields] of owned) {
     const view = viewOf(version);
-    const whole = view.convert(merged);
+    whole = view.convert(whole);
     const kept = unionSets(pathsOf(view.convert(pruned), view), withNamedFields(fields, view.schema));
     pruned = without(whole, subtractSets(pathsOf(whole, view), kept), view);
   }

@@ -4,6 +4,7 @@
  * fields start without any.
  */
 import type { SchemaNode } from '../schema/schema-node.ts';
+import type { ViewOfVersion } from './compare.ts';
 import { type FieldSet, LEAF_SET } from './field-set.ts';
 import type { Manager, Managers } from './managers.ts';
 import { withFields } from './managers.ts';
@@ -12,14 +13,18 @@ import { fieldType, type TypeNode } from './type-view.ts';
 
 const reconciled = new WeakMap<SchemaNode, WeakMap<FieldSet, FieldSet>>();
 
-/** The managers themselves when nothing has to change, which is nearly always. */
-export function reconcileManagers(managers: Managers, schema: SchemaNode | undefined): Managers {
+/** The managers themselves when nothing has to change, which is nearly always. Each has the schema of its own version. */
+export function reconcileManagers(
+  managers: Managers,
+  schema: SchemaNode | undefined,
+  inVersion?: ViewOfVersion,
+): Managers {
   if (schema === undefined) {
     return managers;
   }
   let changed: Map<string, Manager> | undefined;
   for (const [id, manager] of managers) {
-    const fields = reconcileOnce(manager.fields, schema);
+    const fields = reconcileOnce(manager.fields, inVersion?.(manager.apiVersion)?.schema ?? schema);
     if (fields !== manager.fields) {
       changed ??= new Map(managers);
       changed.set(id, withFields(manager, fields));

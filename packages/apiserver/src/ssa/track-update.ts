@@ -53,7 +53,7 @@ export interface TrackUpdateOptions {
  */
 export function trackUpdate(options: TrackUpdateOptions): { readonly object: KubeObject } {
   const liveList = asMap(options.old?.['metadata'])?.['managedFields'];
-  const before = reconcileManagers(requestedManagers(options, liveList), options.schema);
+  const before = reconcileManagers(requestedManagers(options, liveList), options.schema, options.inVersion);
   const isReadable = lostVersion(before, options.versions) === undefined;
   if ((before.size === 0 || !isReadable) && options.old !== undefined) {
     return { object: withManagedFields(options.new, undefined) };

@@ -17,6 +17,8 @@ export interface WebhookClientOptions {
   readonly clock: Clock;
   /** The addresses of Services: `namespace/name` → `https://127.0.0.1:9443`. */
   readonly services: Readonly<Record<string, string>>;
+  /** By URL. */
+  readonly inProcess?: ReadonlyMap<string, (review: string) => string> | undefined;
   readonly hasService: (key: string) => boolean;
 }
 
@@ -77,6 +79,11 @@ export class WebhookClient {
   /** Aborts the calls in progress. */
   close(): void {
     this.#agent.destroy();
+  }
+
+  /** The function that replaces `post` for this webhook, if any. */
+  inProcess(clientConfig: JsonObject): ((review: string) => string) | undefined {
+    return this.#options.inProcess?.get(textAt(clientConfig, 'url'));
   }
 
   #locate(url: URL, service: JsonObject): URL {

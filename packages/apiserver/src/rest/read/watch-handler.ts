@@ -29,12 +29,13 @@ export function handleWatch(
   const revision = parseRevision(options.resourceVersion, true);
   const watched = served.conversion?.watched;
   const collection = watched?.start() ?? served.collection;
+  const shown = watched === undefined ? served : { ...served, isConverted: true };
   const subject: WatchSubject = {
     collection,
     revision: watched && (() => watched.revision),
     namespace,
-    match: selectorOf(served, options) ?? (() => true),
-    encode: encoderFor(served, format),
+    match: selectorOf(shown, options) ?? (() => true),
+    encode: encoderFor(shown, format),
     encodeBookmark: (at, initialEventsEnd) => encodeBookmark(served, representation, at, initialEventsEnd),
     groupKey: representation.as === 'Table' ? undefined : groupKey(served, namespace, options, representation),
     afterRevision: options.sendInitialEvents === true ? 0 : revision,

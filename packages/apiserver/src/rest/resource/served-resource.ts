@@ -32,6 +32,8 @@ export interface ServedResource {
   readonly view: ObjectView | undefined;
   /** Set when a webhook converts between the versions of a custom resource. */
   readonly conversion?: { readonly convert: Conversion; readonly watched: ConvertedCollection } | undefined;
+  /** Set for reading `conversion.watched`. Its objects are in this version already, and get none of its defaults. */
+  readonly isConverted?: boolean;
 }
 
 /** Two versions of one storage whose shapes differ, such as both kinds of Event. */
@@ -64,7 +66,7 @@ export function validationSubject(served: ServedResource): { readonly group: str
 /** The stored object in the version that this resource serves. */
 export function inServedVersion(served: ServedResource, object: KubeObject): KubeObject {
   if (served.view !== undefined) return served.view.fromStorage(object) as KubeObject;
-  if (served.custom !== undefined) return customInVersion(served, object);
+  if (served.custom !== undefined && served.isConverted !== true) return customInVersion(served, object);
   if (object.apiVersion === served.groupVersion) return object;
   return { ...object, apiVersion: served.groupVersion };
 }

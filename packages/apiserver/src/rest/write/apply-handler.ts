@@ -117,7 +117,7 @@ function applyTo(
     schema: served.schema,
     now: timestamp(core.clock.nowMs()),
     hasStatus: served.info.hasStatus,
-    inVersion: versionViews(served),
+    inVersion: versionViews(served, live),
     versions: served.custom?.siblings,
   });
   if (result.outcome === 'applied') return result.object;

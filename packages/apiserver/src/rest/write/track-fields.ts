@@ -1,8 +1,10 @@
 /** Keeps `metadata.managedFields` in step with every write that isn't an apply. */
 import type { ViewOfVersion } from '../../ssa/compare.ts';
 import { trackUpdate, withManagedFields } from '../../ssa/track-update.ts';
+import { describeTypeErrors } from '../../ssa/validate-applied.ts';
 import { timestamp } from '../../store/clock.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
+import { objectAt } from '../../store/read-member.ts';
 import type { ApiCore } from '../api-core.ts';
 import { StatusError } from '../reply/status-error.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
@@ -42,17 +44,26 @@ export function trackFields(
   }
 }
 
-/** How managers of each version, served or not, see an object; `undefined` where all versions have one shape. */
-export function versionViews({ custom, conversion }: ServedResource): ViewOfVersion | undefined {
+/**
+ * How managers of each version, served or not, see an object; `undefined` where all versions have one shape. In an apply, the webhook
+ * sees the `managedFields` of `live`, unless they were pruned together with the `uid`.
+ */
+export function versionViews({ custom, conversion }: ServedResource, live?: KubeObject): ViewOfVersion | undefined {
   if (conversion === undefined) return undefined;
   return (apiVersion) => {
     const schema = custom?.schemas.get(apiVersion);
     if (schema === undefined) return undefined;
     const convert = (object: JsonObject): JsonObject => {
       if (object['apiVersion'] === apiVersion) return object;
-      const converted = conversion.convert(object as KubeObject, apiVersion);
-      const pruned = schema.decode(converted);
-      return pruned.ok ? pruned.value : converted;
+      const hasEntries = live !== undefined && objectAt(object, 'metadata')['uid'] !== undefined;
+      const sent = hasEntries ? withManagedFields(object, live.metadata.managedFields) : object;
+      const converted = withManagedFields(
+        conversion.convert(sent as KubeObject, apiVersion, 'field manager'),
+        undefined,
+      );
+      const problem = describeTypeErrors(converted, schema.node); // nothing prunes the result here
+      if (problem !== undefined) throw new StatusError(500, undefined, problem);
+      return converted;
     };
     return { schema: schema.node, convert };
   };
