@@ -1,5 +1,5 @@
 /** Rewrites one object, so that nothing in it needs a version that is no longer served. */
-import { type AnyKind, isDenied, isStatusError, type KubeClient, type KubeObject } from '@k8sop/runtime';
+import { type AnyKind, isDenied, isStatusError, type KubeClient, type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
 import type { Converter, VersionedObject } from '../webhooks/conversion/converter.ts';
 
@@ -60,6 +60,7 @@ export async function migrateObject(listed: KubeObject, migration: ObjectMigrati
       return undefined;
     } catch (error) {
       if (isDenied(error) || (isStatusError(error) && rejections.includes(error.code))) return error.message;
+      if (error instanceof RuntimeError && error.code === 'INTEGER_ROUNDED') return error.message;
       if (!isStatusError(error, 409) && !isStatusError(error, 404)) throw error;
       object = await client.get(kind, key, { signal });
     }

@@ -34,6 +34,7 @@ import { ListReader } from './list-reader.ts';
 import { RequestSender } from './request-sender.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
+import { assertNotRounded } from './rounded-integers.ts';
 
 export interface HttpKubeClientOptions {
   readonly auth: ClusterAuth;
@@ -303,6 +304,7 @@ export class HttpKubeClient implements KubeClient {
   }
 
   async #write<T extends KubeObject>(kind: ResourceKind<T>, call: ApiCall): Promise<WriteResult<T>> {
+    assertNotRounded(call.body ?? '');
     const response = await this.#sender.send(call);
     return { object: objectOf(kind, response), created: response.status === 201 };
   }

@@ -3,6 +3,7 @@
  * chunks.
  */
 import { RuntimeError } from '../errors.ts';
+import { recordRoundedIntegers } from './rounded-integers.ts';
 
 /** A longer line cannot be a watch event: objects are limited to a few MiB by the server's storage. */
 const defaultMaxLineBytes = 32 * 1024 * 1024;
@@ -76,7 +77,9 @@ function nothing(): undefined {
 
 function parseLine(line: Buffer): unknown {
   try {
-    return JSON.parse(line.toString('utf8'));
+    const json = line.toString('utf8');
+    recordRoundedIntegers(json);
+    return JSON.parse(json);
   } catch (cause) {
     throw new RuntimeError('STREAM_CORRUPT', `a line of ${line.length} B is not valid JSON; reconnect`, { cause });
   }

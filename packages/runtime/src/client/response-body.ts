@@ -6,6 +6,7 @@ import type { ResourceKind } from '../object/resource-kind.ts';
 import type { HttpResponse } from './http-exchange.ts';
 import type { DeleteResult, ListPage } from './kube-client.ts';
 import type { StatusBody } from './status-error.ts';
+import { recordRoundedIntegers } from './rounded-integers.ts';
 
 interface ListBody {
   readonly items?: KubeObject[] | null;
@@ -19,6 +20,7 @@ export function parseBody<T>(response: HttpResponse): T {
 
 /** @throws RuntimeError `API_UNREACHABLE` */
 export function parseJson<T>(json: string): T {
+  recordRoundedIntegers(json);
   try {
     return JSON.parse(json) as T;
   } catch (cause) {
