@@ -1,11 +1,14 @@
 /** The pure conversion, and the checks of `k8sop/testing`. */
+import { randomUUID } from 'node:crypto';
 import { customResource, Quantity } from '@k8sop/operator';
 import { checkConversions } from '@k8sop/operator/testing';
-import { Type } from 'typebox';
+import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import { conversionFailureOf } from '../src/webhooks/conversion/conversion-marks.ts';
 import { Converter, type VersionedObject } from '../src/webhooks/conversion/converter.ts';
+import type { DefinedKind } from '../src/webhooks/webhook-needs.ts';
 import { convertedDatabase } from './fixtures/databases.ts';
+import { kindOf } from './versions/releases.ts';
 
 const [v1, v2] = ['example.com/v1', 'example.com/v2'];
 const databases = new Converter(convertedDatabase());
@@ -24,10 +27,16 @@ describe('a round trip', () => {
     ['fields of v2', fast, v1],
     ['fields of v1', object(v1, { spec: { size: 1, replicas: 1, legacy: 'x' } }, { annotations: { a: 'b' } }), v2],
     ['an object without spec', object(v2, { status: { volume: 'a' } }), v1],
-    ['a partial spec', object(v2, { spec: { storage: { class: 'fast' } } }), v1],
-    ['an empty spec', object(v1, { spec: {} }), v2],
   ])('keeps %s', (_, original, other) => {
     expect(databases.convert(databases.convert(original, other), original.apiVersion)).toEqual(original);
+  });
+
+  it.each([
+    ['a partial spec', object(v2, { spec: { storage: { class: 'fast' } } }), v1],
+    ['an empty spec', object(v1, { spec: {} }), v2],
+  ])('adds no default to %s of an apply', (_, original, other) => {
+    const converted = databases.convert(original, other, { isApply: true });
+    expect(databases.convert(converted, original.apiVersion, { isApply: true })).toEqual(original);
   });
 
   it('stores only the difference, and no annotation without one', () => {
@@ -54,11 +63,29 @@ describe('a round trip', () => {
     '{"v2":7}',
     '{"v2":{"fields":null}}',
     '{"v2":{"fields":{"storage":{"fields":{"class":{"value":5}}}}}}',
-    '{"v2":{"fields":{"unknown":{"value":1},"__proto__":{"value":{"script":"x"}}}}}',
     '{"v2":{"fields":{"replicas":{"value":9}}}}',
   ])('ignores the annotation %s', (text) => {
     const given = object(v1, { spec: { size: 1, replicas: 1 } }, { annotations: { 'k8sop.dev/conversion': text } });
     expect(databases.convert(given, v2)).toStrictEqual(object(v2, { spec: { storage: { size: 1 }, replicas: 1 } }));
+  });
+
+  it('keeps the fields of a later release in the annotation, unless the API server prunes the result', () => {
+    const annotations = {
+      'k8sop.dev/conversion': '{"v2":{"fields":{"__proto__":{"value":{"script":"x"}},"backup":{"value":1}}}}',
+    };
+    const given = object(v1, { spec: { size: 1, replicas: 1 } }, { annotations });
+    const converted = databases.convert(given, v2);
+    expect(converted.spec).toStrictEqual({ storage: { size: 1 }, replicas: 1 });
+    expect(databases.convert(converted, v1)).toEqual(given);
+    expect(databases.convert(given, v2, { keepsUnknownFields: true }).spec).toMatchObject({ backup: 1 });
+  });
+
+  it('ignores only the field whose type is wrong', () => {
+    const annotations = {
+      'k8sop.dev/conversion': '{"v2":{"fields":{"script":{"value":"x"},"storage":{"fields":{"class":{"value":5}}}}}}',
+    };
+    const given = object(v1, { spec: { size: 1, replicas: 1 } }, { annotations });
+    expect(databases.convert(given, v2).spec).toEqual({ storage: { size: 1 }, replicas: 1, script: 'x' });
   });
 
   it('leaves out and marks what exceeds the limit of annotations', () => {
@@ -104,10 +131,49 @@ describe('list items edited in the other version', () => {
     ['removed', [b, c], [undefined, false]],
     ['inserted and changed', [{ port: 9 }, { ...a, port: 8 }, b, c], [undefined, true, undefined, false]],
     ['changed without a name', [a, b, { port: 4 }], [true, undefined, false]],
+    [
+      'changed without a name, and another appended',
+      [a, b, { port: 4 }, { port: 5 }],
+      [true, undefined, false, undefined],
+    ],
     ['replaced by another name', [{ name: 'z', port: 1 }, b, c], [undefined, undefined, false]],
   ])('keep their own fields when %s', (_, edited, tls) => {
     const { spec } = gateways.convert({ ...view, spec: { address: 'h:1', routes: edited } }, v2);
     expect(spec).toEqual({ host: 'h', port: 1, routes: edited.map((route, index) => ({ ...route, tls: tls[index] })) });
+  });
+});
+
+describe('a Site that an earlier release of k8sop stored as v1', () => {
+  const release = { own: 2, stored: 1, v1: 'served', maxKeepDays: 30 } as const;
+  const [two, three] = ([2, 3] as const).map(
+    (own) => new Converter(kindOf('example.com', { ...release, own }) as DefinedKind),
+  ) as [Converter, Converter];
+  const rules = '{"items":[{"base":"hvWeWmXfo1Z","rest":{"fields":{"login":{"value":true}}}}]}';
+  const stored = object(
+    v1,
+    {
+      spec: { domain: 'a', rules: [{ path: 'shop', port: 1 }] },
+      status: { k8sopConversion: '{"fields":{"url":{"value":"b"}}}' },
+    },
+    { annotations: { 'k8sop.dev/conversion': `{"v2":{"fields":{"keepDays":{"value":90},"rules":${rules}}}}` } },
+  );
+  const fields = { keepDays: 90, rules: [{ path: 'shop', port: 1, login: true }] };
+  const inV2 = { spec: { host: 'a', ...fields }, status: { url: 'b' } };
+
+  it('has all of its fields in v2, also one that a stricter schema rejects', () => {
+    expect(two.convert(stored, v2)).toMatchObject(inV2);
+  });
+
+  it('has them in a new version, and in v2 again after a write and a rollback', () => {
+    const inV3 = three.convert(stored, 'example.com/v3');
+    expect(inV3).toMatchObject({ spec: { web: { host: 'a' }, ...fields }, status: { address: 'b' } });
+    expect(two.convert(three.convert(inV3, v1), v2)).toMatchObject(inV2);
+  });
+
+  it('keeps the order of a list that is a map in v2 when an entry is removed there', () => {
+    const converted = two.convert(object(v1, { spec: { domain: 'a', zones: ['west', 'north', 'east'] } }), v2);
+    const edited = { ...converted, spec: { host: 'a', zones: { east: {}, south: {}, west: {} } } };
+    expect(two.convert(edited, v1).spec).toEqual({ domain: 'a', zones: ['west', 'east', 'south'] });
   });
 });
 
@@ -131,7 +197,9 @@ describe('a partial object', () => {
 
   it('fails its apply if the conversion throws, since a stand-in would remove applied fields', () => {
     const partial = object(v1, { spec: { size: '13Gi' } }, { resourceVersion: '5' });
-    expect(() => databases.convert(partial, v2)).toThrow(/partial Database of a server-side apply.*unlucky size/);
+    expect(() => databases.convert(partial, v2, { isApply: true })).toThrow(
+      /partial Database of a server-side apply.*unlucky size/,
+    );
   });
 });
 
@@ -190,9 +258,36 @@ describe('checkConversions', () => {
     disks: spec['disks'].filter(({ fast }: Spec) => fast !== true),
   });
 
+  const where = ({ spec }: Spec): boolean =>
+    !Array.isArray(spec.zones) || new Set(spec.zones).size === spec.zones.length;
+
   it('accepts lossless conversions, and fields that are dropped on purpose', () => {
     expect(() => checkConversions(kindWith(same, same))).not.toThrow();
     expect(() => checkConversions(convertedDatabase({ unlucky: '' }), { dropped: ['spec.legacy'] })).not.toThrow();
+  });
+
+  it('accepts three versions, and a list that is a map in the others', () => {
+    const sites = kindOf('example.com', { own: 3, stored: 1, v1: 'served', maxKeepDays: 30 });
+    expect(() => checkConversions(sites, { dropped: ['spec.legacy', 'spec.debug'], where, count: 2 })).not.toThrow();
+  });
+
+  it('reports a fault that shows only between two older versions', () => {
+    const spec = (name: TSchema) => Type.Object({ name });
+    const kind = customResource({
+      group: 'example.com',
+      version: 'v3',
+      kind: 'Cache',
+      spec: spec(Type.String()),
+      versions: {
+        v1: {
+          spec: spec(Type.String()),
+          up: ({ spec: { name } }) => ({ spec: { name: `legacy/${name}` } }),
+          down: ({ spec: { name } }) => ({ spec: { name: String(name).replace('legacy/', '') } }),
+        },
+        v2: { spec: spec(Type.String({ pattern: '^[^/]*$' })), up: (same) => same, down: (same) => same },
+      },
+    });
+    expect(() => checkConversions(kind)).toThrow(/v1 → v2: down returns an invalid object: spec\.name/);
   });
 
   it('prints the smallest object that loses a field', () => {
@@ -204,7 +299,13 @@ describe('checkConversions', () => {
   it.each([
     ['a throw', (spec: Spec) => ({ ...spec, note: spec['note'].trim() }), same, /throws TypeError/],
     ['an invalid result', (spec: Spec) => ({ ...spec, size: 'big' }), same, /up returns an invalid object: spec\.size/],
-    ['a loss after an edit', same, unique, /v2 → v1: editing spec\.disks\[\]\.id in v1 loses spec\.disks/],
+    [
+      'a result that is not repeatable',
+      (spec: Spec) => ({ ...spec, note: randomUUID() }),
+      same,
+      /spec\.note differs between two calls/,
+    ],
+    ['a loss after an edit', same, unique, /v2 → v1: (editing|adding to) spec\.disks\S* in v1 loses spec\.disks/],
   ])('reports %s', (_, up, down, message) => {
     expect(() => checkConversions(kindWith(up, down))).toThrow(message);
   });

@@ -54,7 +54,10 @@ it('keep Raft as the election, and limit admission to the namespaces of the oper
   expect(JSON.stringify(find(bundle, 'StatefulSet', 'db'))).toContain('K8SOP_WEBHOOK_NAME');
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject({
     metadata: { annotations: { 'admissions.enforcer/disabled': 'true' } }, // or AKS edits the selector
-    webhooks: [{ namespaceSelector: { matchExpressions: [{ values: ['a'] }] } }],
+    webhooks: [
+      { name: 'refresh.databases.example.com' },
+      { namespaceSelector: { matchExpressions: [{ values: ['a'] }] } },
+    ],
   });
 });
 

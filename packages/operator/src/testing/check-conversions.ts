@@ -1,13 +1,19 @@
 /** Property checks for `up` and `down`: generates objects from the schemas, and shrinks the first object that fails. */
-import { defaultValue, type StructuralSchema, valueProblem, type VersionContent } from '@k8sop/builders/crd';
+import {
+  defaultValue,
+  pruneValue,
+  type StructuralSchema,
+  valueProblem,
+  type VersionContent,
+} from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
 import { Converter, type Version, type VersionedObject } from '../webhooks/conversion/converter.ts';
 import { isJsonObject, memberOf, objectFrom } from '../webhooks/conversion/json-object.ts';
 import { fieldSchema } from '../webhooks/conversion/remainder.ts';
+import { sampleValue } from '../webhooks/conversion/sample-values.ts';
 import type { DefinedKind } from '../webhooks/webhook-needs.ts';
-import { sampleValue } from './sample-values.ts';
 
 export interface ConversionCheckOptions {
   /**
@@ -30,11 +36,12 @@ interface Direction {
   readonly from: Version;
   readonly to: Version;
   readonly dropped: readonly string[];
+  readonly where: NonNullable<ConversionCheckOptions['where']>;
 }
 
 /**
- * Checks the `up` and `down` functions of a kind in both directions: results are valid, `up` loses no field, round trips keep spec and
- * status, an edit in the other version keeps the fields that it cannot express, and partial objects convert.
+ * Checks the `up` and `down` functions of a kind between every two versions: results are valid and repeatable, `up` loses no field, round
+ * trips change nothing, edits of fields and lists in the other version keep the fields that it cannot express, and partial objects convert.
  * @throws RuntimeError `CONVERSION_FAILED` with the smallest failing object that was found
  */
 export function checkConversions(kind: AnyKind, options: ConversionCheckOptions = {}): void {
@@ -46,9 +53,12 @@ export function checkConversions(kind: AnyKind, options: ConversionCheckOptions 
   const { own } = converter;
   const others = converter.versions.filter((version) => version !== own);
   const directions = others.flatMap((other): Direction[] => [
-    { converter, dropped, from: other, to: own },
-    { converter, dropped, from: own, to: other },
+    { converter, dropped, where, from: other, to: own },
+    { converter, dropped, where, from: own, to: other },
   ]);
+  for (const from of others) {
+    for (const to of others) if (to !== from) directions.push({ converter, dropped, where, from, to });
+  }
   for (const direction of directions) {
     const { from, to } = direction;
     const random = seededRandom(seed);
@@ -73,26 +83,37 @@ export function checkConversions(kind: AnyKind, options: ConversionCheckOptions 
 }
 
 function problemOf(content: VersionContent, direction: Direction): string | undefined {
-  const { converter, from, to } = direction;
-  const isDown = from === converter.own;
+  const { converter, to } = direction;
+  const isUp = to === converter.own;
   try {
-    const result = converter.call(content, from, to);
+    const result = plainly(content, direction);
     const invalid = valueProblem(defaultValue(result, to.schema), to.schema);
     if (invalid !== undefined)
-      return `${isDown ? 'down' : 'up'} returns an invalid object: ${invalid.replace(/^[.:] ?/, '')}`;
-    const loss = isDown ? roundTripLoss(content, direction) : upLoss(content, result, direction);
+      return `${isUp ? 'up' : 'down'} returns an invalid object: ${invalid.replace(/^[.:] ?/, '')}`;
+    const [unstable] = changedLeaves(result, plainly(content, direction));
+    if (unstable !== undefined)
+      return `${nameOf(unstable)} differs between two calls, so every apply would change the object`;
+    const loss = (isUp ? upLoss(content, direction) : undefined) ?? roundTripLoss(content, direction);
     return loss ?? partialProblem(content, direction);
   } catch (error) {
     return `the conversion throws ${String(error)}`;
   }
 }
 
-function upLoss(
-  { spec }: VersionContent,
-  result: VersionContent,
-  { converter, from, to, dropped }: Direction,
-): string | undefined {
-  const back = converter.call(defaultValue(result, to.schema) as VersionContent, to, from);
+/** The result of `up` and `down` alone. */
+function plainly(content: VersionContent, { converter, from, to }: Direction): VersionContent {
+  const { own } = converter;
+  const inOwn = from === own ? content : converter.call(content, from, own);
+  return to === own ? inOwn : converter.call(defaultValue(inOwn, own.schema) as VersionContent, own, to);
+}
+
+/** Keeps the order of keys, because k8sop restores the order of a list that `up` turns into a map. */
+function upLoss(content: VersionContent, { from, to, dropped }: Direction): string | undefined {
+  const { spec } = content;
+  const asSent = (value: unknown, { schema }: Version): VersionContent =>
+    pruneValue(JSON.parse(JSON.stringify(value)), schema) as VersionContent;
+  const result = { status: content.status, ...from.up(asSent(content, from)) };
+  const back = asSent(from.down(defaultValue(asSent(result, to), to.schema) as VersionContent), from);
   const isDropped = (path: Path): boolean =>
     path.some((_, index) => dropped.includes(nameOf(path.slice(0, index + 1))));
   const lost = changedLeaves({ spec }, defaultValue(back, from.schema)).find((path) => !isDropped(path));
@@ -101,7 +122,9 @@ function upLoss(
   return `up and down lose ${nameOf(lost)}: ${values}; convert it, or list it in \`dropped\``;
 }
 
-function roundTripLoss(content: VersionContent, { converter, from, to }: Direction): string | undefined {
+function roundTripLoss(given: VersionContent, direction: Direction): string | undefined {
+  const { converter, from, to } = direction;
+  const content = from === converter.own ? given : { spec: given.spec }; // only the operator's version keeps all of its status
   const convert = (object: VersionedObject, version: Version): VersionedObject => {
     const converted = converter.convert(object, version.apiVersion);
     const failure = conversionFailureOf(converted);
@@ -115,41 +138,70 @@ function roundTripLoss(content: VersionContent, { converter, from, to }: Directi
   const [lost] = changedLeaves(content, convert(view, from));
   if (lost !== undefined) return `a round trip loses ${nameOf(lost)}`;
 
-  const plain = converter.call(converter.call(content, from, to), to, from);
-  const inexpressible = changedLeaves({ spec: content.spec }, plain).filter(
-    (path) => valueAt(plain, path) === undefined,
-  );
-  for (const path of leavesOf({ spec: view.spec })) {
-    const edited = editAt(view, path, to.schema);
-    const result = edited === undefined ? undefined : convert(edited, from);
-    const gone = result && inexpressible.find((kept) => valueAt(result, kept) === undefined);
-    if (gone !== undefined) return `editing ${nameOf(path)} in ${to.name} loses ${nameOf(gone)}`;
+  const plain = plainly(plainly(content, direction), { ...direction, from: to, to: from });
+  const hidden = leavesOf({ spec: content.spec }).filter((path) => valueAt(plain, path) === undefined);
+  const fieldOf = (object: unknown, path: Path): string => `${nameOf(path)}=${JSON.stringify(valueAt(object, path))}`;
+  for (const [action, edited] of editsOf(view, to.schema)) {
+    if (!direction.where({ apiVersion: to.apiVersion, spec: edited.spec })) continue;
+    const result = convert(edited, from);
+    const left = new Set(leavesOf({ spec: result.spec }).map((path) => fieldOf(result, path)));
+    const gone = hidden.find((path) => !left.has(fieldOf(content, path)) && valueAt(result, path) === undefined);
+    if (gone !== undefined) return `${action} in ${to.name} loses ${nameOf(gone)}`;
   }
   return undefined;
 }
 
-/** `object` with another value at `path`. Undefined for a list key or an enum: such an edit may rightly discard other fields. */
-function editAt(object: VersionedObject, path: Path, root: StructuralSchema): VersionedObject | undefined {
-  const schemaAt = (steps: Path): StructuralSchema | undefined =>
-    steps.reduce<StructuralSchema | undefined>(
-      (schema, step) => (typeof step === 'number' ? schema?.items : fieldSchema(schema, step)),
-      root,
-    );
-  const schema = schemaAt(path);
-  const keys =
-    typeof path.at(-2) === 'number' ? (schemaAt(path.slice(0, -2))?.['x-kubernetes-list-map-keys'] ?? ['name']) : [];
-  if (schema === undefined || schema.enum !== undefined || keys.includes(String(path.at(-1)))) return undefined;
-  const value = sampleValue(schema, seededRandom(path.length));
-  const edited = replaced(object, path, value) as VersionedObject;
-  return typeof value !== 'object' && isValid({ spec: edited.spec }, root) ? edited : undefined;
+/** Valid edits that remove nothing. */
+function* editsOf(
+  object: VersionedObject,
+  root: StructuralSchema,
+): Generator<readonly [action: string, VersionedObject]> {
+  for (const path of pathsOf({ spec: object.spec })) {
+    const [value, name] = [valueAt(object, path), nameOf(path)];
+    const edits = Array.isArray(value)
+      ? {
+          [`reordering ${name}`]: value.toReversed(),
+          [`adding to ${name}`]: [
+            ...value,
+            sampleValue(schemaAt(root, [...path, 0]) ?? {}, seededRandom(value.length)),
+          ],
+        }
+      : { [`editing ${name}`]: typeof value === 'object' ? undefined : otherValue(root, path) };
+    for (const [action, next] of Object.entries(edits)) {
+      const edited = replaced(object, path, next) as VersionedObject;
+      if (next !== undefined && isValid({ spec: edited.spec }, root)) yield [action, edited];
+    }
+  }
 }
 
-function partialProblem(content: VersionContent, { converter, from, to }: Direction): string | undefined {
+function schemaAt(root: StructuralSchema, path: Path): StructuralSchema | undefined {
+  return path.reduce<StructuralSchema | undefined>(
+    (schema, step) => (typeof step === 'number' ? schema?.items : fieldSchema(schema, step)),
+    root,
+  );
+}
+
+/** Undefined for a list item, a list key or an enum: such an edit may rightly discard other fields. */
+function otherValue(root: StructuralSchema, path: Path): unknown {
+  const schema = schemaAt(root, path);
+  const keys =
+    typeof path.at(-2) === 'number'
+      ? (schemaAt(root, path.slice(0, -2))?.['x-kubernetes-list-map-keys'] ?? ['name'])
+      : [];
+  const isIdentity = typeof path.at(-1) === 'number' || keys.includes(String(path.at(-1)));
+  const value =
+    schema === undefined || schema.enum !== undefined || isIdentity
+      ? undefined
+      : sampleValue(schema, seededRandom(path.length));
+  return typeof value === 'object' ? undefined : value;
+}
+
+function partialProblem(content: VersionContent, direction: Direction): string | undefined {
   for (const path of pathsOf(content)) {
     try {
-      converter.call(replaced(content, path, undefined) as VersionContent, from, to);
+      plainly(replaced(content, path, undefined) as VersionContent, direction);
     } catch (error) {
-      const why = 'server-side apply sends such objects, and k8sop fills in placeholders';
+      const why = 'server-side apply sends such objects';
       return `the conversion of a partial object without ${nameOf(path)} throws ${String(error)}; ${why}`;
     }
   }

@@ -2,7 +2,8 @@
 import type { ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest } from './admission-handlers.ts';
 import type { VersionedObject } from './conversion/converter.ts';
-import { isJsonObject, memberOf, parseJson } from './conversion/json-object.ts';
+import { parseExact } from './conversion/exact-json.ts';
+import { isJsonObject, memberOf } from './conversion/json-object.ts';
 import type { PatchOperation } from './json-patch.ts';
 import type { ReviewOutcomes } from './review-outcomes.ts';
 import { notJson, type Route } from './webhook-route.ts';
@@ -69,15 +70,18 @@ export function admissionRoute(
     }
   };
   return async (body) => {
-    const review = parseJson(body);
+    const review = parseExact(body);
     if (review === undefined) return notJson;
-    const request = memberOf(review, 'request');
+    const request = memberOf(review.value, 'request');
     const [uid, next, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
     const object = memberOf(request, 'operation') === 'DELETE' ? old : next;
     if (typeof uid !== 'string' || !isObject(object) || (old !== undefined && !isObject(old))) {
       return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
     }
-    const response = { uid, ...(await admit({ ...(request as ReviewRequest), object })) };
+    const verdict = await admit({ ...(request as ReviewRequest), object });
+    // Digits are single bytes, so the patch needs no decoding from UTF-8.
+    const patch = verdict.patch && btoa(review.withDigits(atob(verdict.patch)));
+    const response = { uid, ...verdict, patch };
     return {
       code: 200,
       body: JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response }),

@@ -3,7 +3,7 @@ import { type AnyKind, CachedObjects, type KubeClient, type Logger, type Metrics
 import { applyDefaults, guardScale, validate } from './admission.ts';
 import type { AdmissionCache } from './admission-handlers.ts';
 import { admissionRoute, type Decide } from './admission-review.ts';
-import { guardConversion } from './conversion/conversion-guard.ts';
+import { guardConversion, guardRemainders, refreshRemainders } from './conversion/conversion-guard.ts';
 import { conversionRoute } from './conversion/conversion-review.ts';
 import { Converter } from './conversion/converter.ts';
 import { ReviewOutcomes } from './review-outcomes.ts';
@@ -16,7 +16,15 @@ import {
   type OperatorAccess,
   type WebhookSpec,
 } from './webhook-needs.ts';
-import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
+import {
+  conversionPath,
+  defaultingPath,
+  guardPath,
+  refreshPath,
+  remainderGuardPath,
+  scaleGuardPath,
+  validationPath,
+} from './webhook-paths.ts';
 import type { Reply } from './webhook-route.ts';
 
 export interface ReviewPorts {
@@ -69,8 +77,11 @@ function* decisions(
   const client = async (): Promise<KubeClient> => (await operator).client;
   yield [guardPath, guardConversion];
   for (const converter of converters) {
+    const { name } = converter.crd.metadata;
+    yield [remainderGuardPath + name, (request) => guardRemainders(request, converter)];
+    yield [refreshPath + name, (request) => refreshRemainders(request, converter), 'Ignore'];
     yield [
-      scaleGuardPath + converter.crd.metadata.name,
+      scaleGuardPath + name,
       (request) => withTimeout(timeoutMs, (signalOf) => guardScale(request, { converter, client, signalOf })),
     ];
   }

@@ -10,10 +10,18 @@ import {
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { losesData, specChanged } from './conversion/conversion-guard.ts';
+import { editsBesideRemainder, losesData, setsRemainder, specChanged } from './conversion/conversion-guard.ts';
 import { type Installation, matchOf, ruleWebhooks } from './rule-webhooks.ts';
 import { convertedKinds, type DefinedKind, hasOwnAdmission, type WebhookSpec } from './webhook-needs.ts';
-import { conversionPath, defaultingPath, guardPath, scaleGuardPath, validationPath } from './webhook-paths.ts';
+import {
+  conversionPath,
+  defaultingPath,
+  guardPath,
+  refreshPath,
+  remainderGuardPath,
+  scaleGuardPath,
+  validationPath,
+} from './webhook-paths.ts';
 
 export interface ClientConfig {
   readonly url?: string;
@@ -64,12 +72,38 @@ export function webhookConfigurations(
     const stored = crd.spec.versions.filter(({ storage }) => storage);
     const rest = { matchPolicy: 'Equivalent', rules: [ruleOf(crd, stored, ['status'])] };
     const guard = webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
+    const remainderGuard = webhook(
+      `remainder.${crd.metadata.name}`,
+      remainderGuardPath + crd.metadata.name,
+      setsRemainder,
+      {
+        matchPolicy: 'Exact',
+        rules: [ruleOf(crd, crd.spec.versions, ['status'])],
+      },
+    );
     const scaled = convertedScales(crd);
-    if (scaled.length === 0) return [guard];
+    if (scaled.length === 0) return [guard, remainderGuard];
     const rules = [{ ...ruleOf(crd, scaled, []), resources: [`${crd.spec.names.plural}/scale`] }];
     const path = scaleGuardPath + crd.metadata.name;
-    return [guard, webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules })];
+    return [
+      guard,
+      remainderGuard,
+      webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules }),
+    ];
   };
+  /** `Ignore`: after a rollback to a release without webhooks, objects still have remainders. */
+  const refresh = (crd: CustomResourceDefinition): object =>
+    webhook(`refresh.${crd.metadata.name}`, refreshPath + crd.metadata.name, editsBesideRemainder, {
+      failurePolicy: 'Ignore',
+      matchPolicy: 'Exact',
+      rules: [
+        ruleOf(
+          crd,
+          crd.spec.versions.filter(({ storage }) => storage),
+          ['status'],
+        ),
+      ],
+    });
   const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] => {
     const hasSelector = webhooks.some((hook) => 'namespaceSelector' in hook);
     const metadata = { name: own.name, ...(hasSelector ? { annotations: keepsSelectors } : {}) };
@@ -87,6 +121,7 @@ export function webhookConfigurations(
   return [
     ...crds.map((crd) => ({ ...crd, spec: { ...crd.spec, conversion } }) as KubeObject),
     ...configuration('MutatingWebhookConfiguration', [
+      ...crds.map(refresh),
       ...admitted.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
       ...ofRules('mutate'),
     ]),

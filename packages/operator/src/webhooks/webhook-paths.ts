@@ -2,8 +2,10 @@
 
 export const conversionPath = '/convert';
 export const guardPath = '/guard';
-/** Followed by the CRD's name. */
+/** These three are followed by the CRD's name. */
 export const scaleGuardPath = '/guard/scale/';
+export const remainderGuardPath = '/guard/remainder/';
+export const refreshPath = '/guard/refresh/';
 /** Followed by the controller's name. */
 export const validationPath = '/validate/';
 export const defaultingPath = '/default/';

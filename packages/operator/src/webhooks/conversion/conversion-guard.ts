@@ -1,7 +1,7 @@
 /** What admission needs to know about conversions: which writes would lose data, and how handlers see an object. */
-import { defaultValue } from '@k8sop/builders/crd';
+import { defaultValue, statusRemainderField, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
 import type { KubeObject } from '@k8sop/runtime';
-import { denied, type ReviewRequest, type Verdict } from '../admission-review.ts';
+import { allowed, denied, patched, type ReviewRequest, type Verdict } from '../admission-review.ts';
 import {
   conversionFailureOf,
   failedAnnotation,
@@ -9,6 +9,9 @@ import {
   remainderAnnotation,
 } from './conversion-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
+import { memberOf } from './json-object.ts';
+import { fieldSchema } from './remainder.ts';
+import { withoutRemainders } from './whole-object.ts';
 
 const annotation = (object: string, key: string): string =>
   `(has(${object}.metadata.annotations) && '${key}' in ${object}.metadata.annotations ? ${object}.metadata.annotations['${key}'] : '')`;
@@ -26,6 +29,71 @@ export const specChanged: string = [
 
 /** CEL. A stand-in that stays the same passes, so that its finalizers can be removed. */
 export const losesData: string = `${has(incompleteAnnotation)} || ${has(failedAnnotation)} && (oldObject == null || ${changed(failedAnnotation)})`;
+
+const statusRemainder = (object: string): string =>
+  `(has(${object}.status) && has(${object}.status.${statusRemainderField}) ? ${object}.status.${statusRemainderField} : '')`;
+const isStatusWrite = "has(request.subResource) && request.subResource == 'status'";
+
+/** CEL. Clients normally leave the remainders as they are. */
+export const setsRemainder: string =
+  `${isStatusWrite} ? ${statusRemainder('object')} != '' && ${statusRemainder('object')} != ${statusRemainder('oldObject')}` +
+  ` : ${has(remainderAnnotation)} && (oldObject == null || ${changed(remainderAnnotation)})`;
+
+/** CEL. */
+export const editsBesideRemainder: string =
+  `${isStatusWrite} ? ${statusRemainder('object')} != '' && (!has(oldObject.status) || object.status != oldObject.status)` +
+  ` : ${has(remainderAnnotation)} && (${specChanged})`;
+
+/** Denies a write whose remainders newly violate the schema of their version, which the API server does not check. */
+export function guardRemainders({ object, oldObject }: ReviewRequest, converter: Converter): Verdict {
+  const others = converter.versions.filter(({ apiVersion }) => apiVersion !== object.apiVersion);
+  for (const { apiVersion, name, schema } of others) {
+    const problemsIn = (source: VersionedObject): readonly string[] => {
+      const converted = converter.convert(source, apiVersion);
+      return conversionFailureOf(converted) === undefined ? problemsOf(converted, schema, '') : [];
+    };
+    const problems = problemsIn(object);
+    if (problems.length === 0) continue;
+    const known = new Set([withoutRemainders(object), oldObject ?? []].flat().flatMap(problemsIn));
+    const added = problems.find((problem) => !known.has(problem));
+    if (added === undefined) continue;
+    const fix = `write the object in ${name}, or correct ${remainderAnnotation}`;
+    return denied(422, `with the fields that k8sop keeps for ${name}, ${added.replace(/^[.:] ?/, '')}; ${fix}`);
+  }
+  return allowed;
+}
+
+/**
+ * A write in the storage version passes no conversion. Without this, the remainder of a removed list item would stay, and apply to a
+ * later item of the same name.
+ */
+export function refreshRemainders(review: ReviewRequest, converter: Converter): Verdict {
+  const { object, subResource } = review;
+  const verdict = guardRemainders(review, converter);
+  if (!verdict.allowed || conversionFailureOf(object) !== undefined) return verdict;
+  const [path, remainderIn] =
+    subResource === 'status'
+      ? [`/status/${statusRemainderField}`, ({ status }: VersionedObject) => memberOf(status, statusRemainderField)]
+      : [
+          `/metadata/annotations/${remainderAnnotation.replace('/', '~1')}`,
+          ({ metadata }: VersionedObject) => metadata.annotations?.[remainderAnnotation],
+        ];
+  const value = remainderIn(converter.refresh(object));
+  if (value === remainderIn(object)) return allowed;
+  return patched([value === undefined ? { op: 'remove', path } : { op: 'add', path, value }]);
+}
+
+/** Every violation, without list indexes, so that moving an item adds none. */
+function problemsOf(value: unknown, schema: StructuralSchema | undefined, path: string): readonly string[] {
+  if (schema === undefined) return [];
+  const { properties: _p, additionalProperties: _a, items, ...rules } = schema;
+  const inner = Object.entries(typeof value === 'object' ? (value ?? {}) : {}).flatMap(([name, member]) =>
+    Array.isArray(value)
+      ? problemsOf(member, items, `${path}[]`)
+      : problemsOf(member, fieldSchema(schema, name), `${path}.${name}`),
+  );
+  return [valueProblem(value, rules, path.slice(-200)) ?? [], inner].flat();
+}
 
 /** Denies a write that would store an object without all of its data. The API server sends only objects that match `losesData`. */
 export function guardConversion({ object }: ReviewRequest): Verdict {

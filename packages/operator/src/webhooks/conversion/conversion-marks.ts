@@ -20,3 +20,11 @@ export function conversionFailureOf(object: KubeObject): string | undefined {
   });
   return `cannot convert ${object.kind} from ${version} to ${object.apiVersion}: ${error}`;
 }
+
+/** The API server limits all keys and values of an object's annotations to 256 KiB. */
+export function fitsAnnotations(annotations: Readonly<Record<string, string>>): boolean {
+  return (
+    Object.entries(annotations).reduce((sum, [key, value]) => sum + key.length + Buffer.byteLength(value), 0) <=
+    256 * 1024
+  );
+}

@@ -3,33 +3,46 @@ import { RuntimeError } from '@k8sop/runtime';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
 import { conversionPath } from '../webhook-paths.ts';
 import { notJson, type Route } from '../webhook-route.ts';
+import { convertForFieldManager, isForFieldManager, withoutApplyMarks } from './apply-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
-import { memberOf, parseJson } from './json-object.ts';
+import { type ExactJson, hasLargeIntegers, parseExact } from './exact-json.ts';
+import { memberOf } from './json-object.ts';
 
 export function conversionRoute(converters: readonly Converter[], outcomes: ReviewOutcomes): Route {
-  const convert = (objects: readonly VersionedObject[], apiVersion: string): object => {
+  const convert = (given: VersionedObject, apiVersion: string): VersionedObject => {
+    const { annotations, ...metadata } = { ...given.metadata }; // an apply may prune either to null
+    const object = { ...given, metadata: annotations ? { ...metadata, annotations } : metadata };
+    const converter = converterOf(converters, object);
+    if (isForFieldManager(object)) return convertForFieldManager(converter, object, apiVersion);
+    return converter.convert(withoutApplyMarks(object), apiVersion, { keepsUnknownFields: true });
+  };
+  const respond = (objects: readonly ExactJson[], apiVersion: string): string => {
     try {
-      const convertedObjects = objects.map((object) =>
-        converterOf(converters, object).convert({ ...object, metadata: { ...object.metadata } }, apiVersion),
+      const converted = objects.map(({ value, withDigits }) =>
+        withDigits(JSON.stringify(convert(value as VersionedObject, apiVersion))),
       );
       outcomes.decided(conversionPath, 'allowed');
-      return { result: { status: 'Success' }, convertedObjects };
+      return `"result":{"status":"Success"},"convertedObjects":[${converted.join()}]`;
     } catch (error) {
-      return { result: { status: 'Failure', message: outcomes.failed(conversionPath, error) } };
+      return `"result":${JSON.stringify({ status: 'Failure', message: outcomes.failed(conversionPath, error) })}`;
     }
   };
   return (body) => {
-    const review = parseJson(body);
+    const review = parseExact(body);
     if (review === undefined) return notJson;
-    const request = memberOf(review, 'request');
+    const request = memberOf(review.value, 'request');
     const [uid, objects, desired] = ['uid', 'objects', 'desiredAPIVersion'].map((name) => memberOf(request, name));
     if (typeof uid !== 'string' || typeof desired !== 'string' || !Array.isArray(objects) || !objects.every(isObject)) {
       return { code: 400, body: 'expected a ConversionReview with request.uid, desiredAPIVersion and objects' };
     }
-    const response = { uid, ...convert(objects, desired) };
+    // Each object is parsed on its own, so that its result does not depend on the large integers of the others.
+    const exact = hasLargeIntegers(body)
+      ? objects.map((object) => parseExact(review.withDigits(JSON.stringify(object))) as ExactJson)
+      : objects.map((value) => ({ value, withDigits: String }));
+    const response = `{"uid":${JSON.stringify(uid)},${respond(exact, desired)}}`;
     return {
       code: 200,
-      body: JSON.stringify({ apiVersion: 'apiextensions.k8s.io/v1', kind: 'ConversionReview', response }),
+      body: `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","response":${response}}`,
     };
   };
 }

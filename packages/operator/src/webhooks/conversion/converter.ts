@@ -3,47 +3,40 @@
  *
  * Guarantees: a round trip returns the same spec, and the same status of the operator's version. A stored object always converts:
  * if `up` or `down` throws, the result is a stand-in that carries the original.
+ * Not here: where the remainders are kept (whole-object.ts), and how server-side apply removes fields from them (apply-marks.ts).
  */
 import {
   type CustomResourceDefinition,
   pruneValue,
-  statusRemainderField,
   type StructuralSchema,
   valueProblem,
   type VersionContent,
-  type VersionConversion,
 } from '@k8sop/builders/crd';
+import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import type { DefinedKind } from '../webhook-needs.ts';
 import {
   conversionFailureOf,
   failedAnnotation,
+  fitsAnnotations,
   incompleteAnnotation,
   remainderAnnotation,
 } from './conversion-marks.ts';
+import { roundedField } from './exact-json.ts';
 import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
-import { convertPartial, isComplete, partialSchema, withoutNulls } from './partial-object.ts';
-import { type Remainder, remainderOf, restore } from './remainder.ts';
+import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
+import type { Version, VersionedObject, Versions } from './version.ts';
+import { encodeWhole, type Purpose, wholeOf } from './whole-object.ts';
 
-export type VersionedObject = KubeObject & VersionContent;
+export type { Version, VersionedObject };
 
-export interface Version extends VersionConversion {
-  readonly name: string;
-  readonly apiVersion: string;
-  /** Of `{ spec, status }`. */
-  readonly schema: StructuralSchema;
-  readonly partial: StructuralSchema;
-}
-
-/** The API server's limit for all keys and values of an object's annotations. */
-const maxAnnotationBytes = 256 * 1024;
 const maxErrorLength = 500;
 
 const withoutMarks = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
 
 const unchanged = (content: VersionContent): VersionContent => content;
 
-export class Converter {
+export class Converter implements Versions {
   /** The operator's version. */
   readonly own: Version;
   readonly versions: readonly Version[];
@@ -70,19 +63,31 @@ export class Converter {
   }
 
   /** @throws RuntimeError `CONVERSION_FAILED` for an unknown version, and for a partial object of an apply that does not convert. */
-  convert(given: VersionedObject, apiVersion: string): VersionedObject {
+  convert(given: VersionedObject, apiVersion: string, purpose: Purpose = {}): VersionedObject {
     const object = this.#originalOf(given);
     const [from, to] = [this.version(object.apiVersion), this.version(apiVersion)];
     if (from === to) return object;
     try {
-      const own = from === this.own ? object : this.#step(object, from, this.own);
-      return to === this.own ? own : this.#step(own, this.own, to);
+      return this.#encode(object, from, to, purpose);
     } catch (error) {
       const message = (error instanceof Error ? error.message : String(error)).slice(0, maxErrorLength);
-      if (!isPartOfApply(object, from)) return standIn(object, from, to, message);
-      // The API server would take a stand-in for an object without fields, and remove fields that are still applied.
+      if (purpose.isApply !== true || isComplete({ spec: object.spec, status: object.status }, from.schema)) {
+        return standIn(object, from, to, message);
+      }
+      // The API server would treat a stand-in as an object without fields, and remove fields that are still applied.
       const subject = `a partial ${object.kind} of a server-side apply from ${from.name} to ${to.name}`;
       throw new RuntimeError('CONVERSION_FAILED', `cannot convert ${subject}: ${message}`, { cause: error });
+    }
+  }
+
+  /** `object` without the parts of its remainders that edits have made obsolete; as it is if it does not convert. */
+  refresh(object: VersionedObject): VersionedObject {
+    const version = this.version(object.apiVersion);
+    try {
+      const fresh = this.#encode(object, version, version, { keepsUnknownFields: true });
+      return fresh.metadata.annotations?.[incompleteAnnotation] === undefined ? fresh : object;
+    } catch {
+      return object;
     }
   }
 
@@ -97,49 +102,30 @@ export class Converter {
       const status = 'status' in result ? result['status'] : memberOf(input, 'status');
       return pruneValue(copyOf({ spec: result['spec'], status }), to.schema);
     };
-    if (isComplete(content, from.schema)) return convert(content) as VersionContent;
+    if (isComplete(content, from.schema)) {
+      const result = convert(content);
+      const field = roundedField(result, content);
+      if (field === undefined) return result as VersionContent;
+      throw new RangeError(
+        `${field} of ${to.name} is computed above 2^53, so it may be rounded; declare it as a string`,
+      );
+    }
     const { spec, status } = (convertPartial(content, from.schema, convert) ?? {}) as VersionContent;
     return {
       spec: content.spec === undefined ? undefined : (spec ?? {}),
-      status: content.status === undefined ? status : (status ?? {}),
+      status: content.status === undefined && sameJson(status, {}) ? undefined : (status ?? (content.status && {})),
     };
   }
 
-  #step(object: VersionedObject, from: Version, to: Version): VersionedObject {
-    const remainders = parseJson(object.metadata.annotations?.[remainderAnnotation]);
-    const given = { spec: object.spec, status: withStatusField(object.status, undefined) };
-    const content = isComplete(given, from.schema) ? given : (withoutNulls(given, from.schema) as VersionContent);
-    const plain = this.call(content, from, to);
-    const spec = restored(plain.spec, memberOf(remainders, to.name), to, 'spec');
-    const statusRemainder = parseJson(memberOf(object.status, statusRemainderField));
-    let status = to === this.own ? restored(plain.status, statusRemainder, to, 'status') : plain.status;
-
-    const back = this.#callBack({ spec, status }, to, from);
-    if (from === this.own) {
-      const rest = remainderOf(content.status, back.status, from.schema.properties?.['status']);
-      if (rest !== undefined) status = withStatusField(status ?? {}, JSON.stringify(rest));
-    }
-    const kept = objectFrom(
-      this.versions.filter((version) => version !== to).map(({ name }) => name),
-      (name) =>
-        name === from.name
-          ? remainderOf(content.spec, back.spec, from.schema.properties?.['spec'])
-          : memberOf(remainders, name),
-    );
-    const annotations = {
-      [remainderAnnotation]: Object.keys(kept).length === 0 ? undefined : JSON.stringify(kept),
+  #encode(object: VersionedObject, from: Version, to: Version, purpose: Purpose): VersionedObject {
+    const encoded = encodeWhole(this, wholeOf(this, object, from, purpose), to, purpose);
+    const marks = (remainders: string | undefined) => ({
+      [remainderAnnotation]: remainders,
       [failedAnnotation]: undefined,
-    };
-    return assemble(object, to, { spec, status }, annotations, from);
-  }
-
-  /** If the way back throws, the remainder holds everything. */
-  #callBack(content: VersionContent, from: Version, to: Version): VersionContent {
-    try {
-      return this.call(content, from, to);
-    } catch {
-      return {};
-    }
+    });
+    const result = assemble(object, to, encoded.content, marks(encoded.annotation('all')), from);
+    if (result.metadata.annotations?.[incompleteAnnotation] === undefined) return result;
+    return assemble(object, to, encoded.content, marks(encoded.annotation('without hints')), from);
   }
 
   /** The object that a stand-in carries; any other object as it is. */
@@ -163,13 +149,6 @@ export class Converter {
   }
 }
 
-/** The field manager strips `managedFields` from the objects that it converts, and may prune all metadata. Stored objects have no `resourceVersion` yet. */
-function isPartOfApply({ metadata, spec, status }: VersionedObject, { schema }: Version): boolean {
-  const isLive =
-    (metadata.resourceVersion !== undefined || metadata.name === undefined) && metadata.managedFields === undefined;
-  return isLive && !isComplete({ spec, status }, schema);
-}
-
 function standIn(object: VersionedObject, from: Version, to: Version, error: string): VersionedObject {
   const mark = (spec: unknown): string => JSON.stringify({ version: from.name, error, spec });
   const content = { status: fittingStatus(object, to) };
@@ -181,29 +160,6 @@ function standIn(object: VersionedObject, from: Version, to: Version, error: str
 function fittingStatus({ status }: VersionContent, { schema, partial }: Version): unknown {
   const pruned = pruneValue(copyOf({ status }), schema) as VersionContent;
   return valueProblem(pruned, partial) === undefined ? pruned.status : undefined;
-}
-
-/** `value` with its remainder, unless the remainder is malformed or makes the value invalid. */
-function restored(value: unknown, remainder: unknown, version: Version, part: 'spec' | 'status'): unknown {
-  const [schema, partial] = [version.schema.properties?.[part], version.partial.properties?.[part]];
-  if (remainder === undefined || schema === undefined || partial === undefined) return value;
-  try {
-    const result = pruneValue(restore(value, remainder as Remainder, schema), schema);
-    if (result === undefined) return part === 'status' || version.schema.required?.length === 0 ? undefined : value;
-    if (valueProblem(result, schema) === undefined) return result;
-    const isPartial = valueProblem(value, schema) !== undefined && valueProblem(result, partial) === undefined;
-    return isPartial ? result : value;
-  } catch {
-    return value;
-  }
-}
-
-function withStatusField(status: unknown, remainder: string | undefined): unknown {
-  if (!isJsonObject(status)) return status;
-  if (remainder === undefined && !Object.hasOwn(status, statusRemainderField)) return status;
-  return objectFrom([...Object.keys(status), statusRemainderField], (name) =>
-    name === statusRemainderField ? remainder : status[name],
-  );
 }
 
 /** `object` in version `to`. Annotations that do not fit are left out, and a mark names `complete`, the version that has the data. */
@@ -218,7 +174,7 @@ function assemble(
   const fitting = (change: JsonObject): Record<string, string> | undefined => {
     const all: JsonObject = { ...present, ...change };
     const changed = objectFrom(Object.keys(all), (key) => all[key]) as Record<string, string>;
-    return sizeOf(changed) <= maxAnnotationBytes ? changed : undefined;
+    return fitsAnnotations(changed) ? changed : undefined;
   };
   const annotations =
     fitting(changes) ?? fitting({ ...withoutMarks, [incompleteAnnotation]: complete.name }) ?? present ?? {};
@@ -229,8 +185,4 @@ function assemble(
     ...(spec === undefined ? {} : { spec }),
     ...(status === undefined ? {} : { status }),
   };
-}
-
-function sizeOf(annotations: Readonly<Record<string, string>>): number {
-  return Object.entries(annotations).reduce((sum, [key, value]) => sum + key.length + Buffer.byteLength(value), 0);
 }

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { stringify } from 'safe-stable-stringify';
 import { expect, it } from 'vitest';
 import { copyOf } from './json-object.ts';
 
@@ -15,7 +16,7 @@ it('copyOf gives the same JSON as a round trip through JSON, whatever a conversi
   });
   fc.assert(
     fc.property(fc.dictionary(key, value), (object) => {
-      expect(JSON.stringify(copyOf(object))).toBe(JSON.stringify(object));
+      expect(stringify(copyOf(object))).toBe(stringify(JSON.parse(JSON.stringify(object))));
     }),
   );
 });

@@ -18,7 +18,7 @@ export function objectFrom(names: Iterable<string>, value: (name: string) => unk
   return object;
 }
 
-/** What `JSON.parse(JSON.stringify(value))` returns, several times faster. */
+/** What `JSON.parse(JSON.stringify(value))` returns, several times faster, and with sorted keys as the API server sends them. */
 export function copyOf(value: unknown): unknown {
   if (
     typeof value === 'string' ||
@@ -33,7 +33,7 @@ export function copyOf(value: unknown): unknown {
     return parseJson(JSON.stringify(value));
   }
   const copy: Record<string, unknown> = {};
-  for (const name of Object.keys(value)) setMember(copy, name, copyOf(value[name]));
+  for (const name of Object.keys(value).sort()) setMember(copy, name, copyOf(value[name]));
   return copy;
 }
 

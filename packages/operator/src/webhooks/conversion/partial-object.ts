@@ -7,6 +7,7 @@
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { isJsonObject, memberOf, objectFrom } from './json-object.ts';
+import { placeholder } from './placeholders.ts';
 import { fieldSchema } from './remainder.ts';
 
 /** Whether `value` has every field that is required or has a default, at any depth. */
@@ -19,13 +20,18 @@ export function isComplete(value: unknown, schema: StructuralSchema | undefined)
   return Object.keys(value).every((name) => isComplete(value[name], fieldSchema(schema, name)));
 }
 
-/** An apply turns an object or list into null when it prunes its last member. Such a null means that the field is absent. */
+/** An apply turns an object or list into null when it prunes its last member. Such a field counts as absent, but a map keeps the entry. */
 export function withoutNulls(value: unknown, schema: StructuralSchema | undefined): unknown {
   if (schema === undefined) return value;
   if (value === null) return schema.nullable === true ? null : undefined;
   if (Array.isArray(value)) return value.map((item) => withoutNulls(item, schema.items));
   if (!isJsonObject(value)) return value;
-  return objectFrom(Object.keys(value), (name) => withoutNulls(value[name], fieldSchema(schema, name)));
+  const entry = schema.additionalProperties;
+  const empty = entry?.type === 'object' ? {} : entry?.type === 'array' ? [] : undefined;
+  return objectFrom(Object.keys(value), (name) => {
+    const member = withoutNulls(value[name], fieldSchema(schema, name));
+    return member === undefined && value[name] === null ? empty : member;
+  });
 }
 
 /** The part of the result of `convert` that does not depend on the fields that `value` lacks. */
@@ -34,7 +40,24 @@ export function convertPartial(
   schema: StructuralSchema,
   convert: (value: unknown) => unknown,
 ): unknown {
-  return commonPart(convert(completed(value, schema, 0)), convert(completed(value, schema, 1)));
+  const [first, second] = ([0, 1] as const).map((variant) => {
+    const invented: string[] = [];
+    const input = completed(value, schema, (field, path) => {
+      const made = placeholder(field, variant);
+      if (invented.length < 5) invented.push(`${path.slice(1)}=${JSON.stringify(made)}`);
+      return made;
+    });
+    try {
+      return convert(input);
+    } catch (cause) {
+      if (invented.length === 0) throw cause;
+      const fix = 'give the field a `pattern` and an `example`, or limits, that your function accepts';
+      const values = invented.join(', ').slice(0, 200);
+      const message = cause instanceof Error ? cause.message : String(cause);
+      throw new Error(`${message.slice(0, 150)} (k8sop invented ${values}, which the object lacks; ${fix})`, { cause });
+    }
+  });
+  return commonPart(first, second);
 }
 
 /** `schema` without the rules that a partial object cannot meet. */
@@ -62,64 +85,29 @@ function expectedFields(schema: StructuralSchema): readonly string[] {
   return names;
 }
 
-function completed(value: unknown, schema: StructuralSchema | undefined, variant: 0 | 1): unknown {
+function completed(
+  value: unknown,
+  schema: StructuralSchema | undefined,
+  invent: (schema: StructuralSchema, path: string) => unknown,
+  path = '',
+): unknown {
   if (schema === undefined) return value;
-  if (value === undefined) return placeholder(schema, variant);
-  if (Array.isArray(value)) return value.map((item) => completed(item, schema.items, variant));
+  if (value === undefined) return invent(schema, path);
+  if (Array.isArray(value))
+    return value.map((item, index) => completed(item, schema.items, invent, `${path}[${index}]`));
   if (!isJsonObject(value)) return value;
   return objectFrom([...Object.keys(value), ...expectedFields(schema)], (name) =>
-    completed(memberOf(value, name), fieldSchema(schema, name), variant),
+    completed(memberOf(value, name), fieldSchema(schema, name), invent, `${path}.${name}`),
   );
-}
-
-/** Variant 0 is as small as possible. Variant 1 differs from it everywhere. */
-function placeholder(schema: StructuralSchema, variant: 0 | 1): unknown {
-  if (schema.enum !== undefined) return schema.enum.at(-variant);
-  switch (schema.type) {
-    case 'object': {
-      const names = variant === 0 ? expectedFields(schema) : Object.keys(schema.properties ?? { key: {} });
-      return objectFrom(names, (name) => placeholder(fieldSchema(schema, name) ?? {}, variant));
-    }
-    case 'array':
-      return Array.from({ length: (schema.minItems ?? 0) + variant }, () => placeholder(schema.items ?? {}, variant));
-    case 'boolean':
-      return variant === 1;
-    case 'integer':
-    case 'number':
-      return variant === 0 ? (schema.minimum ?? 0) : (schema.maximum ?? (schema.minimum ?? 0) + 2 ** 30);
-    case 'string':
-    case undefined:
-      return placeholderString(schema, variant);
-  }
-}
-
-/** Pairs of strings in the forms that conversions commonly parse. */
-const stringPairs = [
-  ['1', '2048000000000'],
-  ['1Gi', '2048Gi'],
-  ['1s', '48h'],
-  ['a', 'bb'],
-  ['a:1', 'bb:2'],
-  ['a/a', 'bb/bb'],
-  ['1.1.1', '2.2.2'],
-] as const;
-
-function placeholderString({ pattern, format, example }: StructuralSchema, variant: 0 | 1): unknown {
-  if (format === 'date-time') return `200${variant}-01-01T00:00:00Z`;
-  if (format === 'uri') return `https://example-${variant}.invalid:${variant + 1}/${variant}`;
-  if (pattern === undefined) return ['1:1/1', '2:2/2'][variant];
-  const expression = new RegExp(pattern.replace(/^\(\?[ims]+\)/, ''));
-  const pair = stringPairs.find((strings) => strings.every((text) => expression.test(text)));
-  return (pair ?? [example ?? 'a', 'bb'])[variant];
 }
 
 function commonPart(first: unknown, second: unknown): unknown {
   if (sameJson(first, second)) return first;
   if (Array.isArray(first) && Array.isArray(second) && first.length === second.length) {
-    const items = first.map((item, index) => commonPart(item, second[index])).filter((item) => item !== undefined);
+    const common = first.map((item, index) => commonPart(item, second[index]));
+    const items = common.filter((item) => item !== undefined && !sameJson(item, {}));
     return items.length === 0 ? undefined : items;
   }
   if (!isJsonObject(first) || !isJsonObject(second)) return undefined;
-  const common = objectFrom(Object.keys(first), (name) => commonPart(first[name], memberOf(second, name)));
-  return Object.keys(common).length === 0 ? undefined : common;
+  return objectFrom(Object.keys(first), (name) => commonPart(first[name], memberOf(second, name)));
 }

@@ -6,21 +6,31 @@ import { hash } from 'node:crypto';
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
-import { isJsonObject, memberOf, objectFrom } from './json-object.ts';
+import { copyOf, isJsonObject, memberOf, objectFrom } from './json-object.ts';
 
-/** Stored in clusters: later releases must read this format. */
+/** Stored in clusters, and read by earlier and later releases. Earlier releases ignore the members that begin with `~`. */
 export type Remainder =
-  | { readonly fields: Readonly<Record<string, Remainder>> }
+  | { readonly fields: Readonly<Record<string, Remainder | undefined>> }
   | { readonly items: readonly ItemRemainder[] }
-  /** `value` replaces the value with the digest `base`. A missing member stands for a missing field. */
-  | { readonly base?: string; readonly value?: unknown };
+  /**
+   * `value` replaces the value with the digest `base`. A missing member stands for a missing field. `~order` is for a list that comes
+   * back in another order, and applies once the list has been edited.
+   */
+  | { readonly base?: string; readonly value?: unknown; readonly '~order'?: readonly ItemRemainder[] };
 
 interface ItemRemainder {
   readonly base: string;
   /** Digest of the item's list-map keys, or of its `name`. */
   readonly key?: string;
-  readonly rest?: Remainder;
+  /** Digests of the fields of an item without a key. */
+  readonly '~parts'?: string;
+  /** The index in the original list, if the order differs. */
+  readonly at?: number;
+  readonly rest?: Remainder | undefined;
 }
+
+/** Comparing edited items by their fields takes quadratic time. */
+const maxComparedItems = 200;
 
 type Schema = StructuralSchema | undefined;
 
@@ -34,12 +44,15 @@ export function remainderOf(original: unknown, back: unknown, schema: Schema): R
     return { fields: fields as Record<string, Remainder> };
   }
   if (Array.isArray(original) && Array.isArray(back) && original.length === back.length) {
-    const items = back.map((item: unknown, index): ItemRemainder => {
-      const key = keyOf(item, schema);
-      const rest = remainderOf(original[index], item, schema?.items);
-      return { base: digest(item), ...(key === undefined ? {} : { key }), ...(rest === undefined ? {} : { rest }) };
+    const known = back.map((item: unknown) => identityOf(item, schema));
+    const matches = back.length > 1 ? matchItems(original, known, schema) : known;
+    const indexes = new Map(matches.map((match, index) => [match, index]));
+    const isReordered = !indexes.has(undefined) && matches.some((match, index) => match !== known[index]);
+    const items = known.map((item, index): ItemRemainder => {
+      const at = isReordered ? (indexes.get(item) ?? index) : index;
+      return { ...item, ...(isReordered && { at }), rest: remainderOf(original[at], back[index], schema?.items) };
     });
-    return { items };
+    return isReordered ? { base: digest(back), value: original, '~order': items } : { items };
   }
   return { ...(back === undefined ? {} : { base: digest(back) }), value: original };
 }
@@ -53,13 +66,20 @@ export function restore(current: unknown, remainder: Remainder | undefined, sche
       restore(memberOf(current, name), memberOf(remainder.fields, name) as Remainder, fieldSchema(schema, name)),
     );
   }
-  if ('items' in remainder) {
-    if (!Array.isArray(current)) return current;
-    const matches = matchItems(current, remainder.items, schema);
-    return current.map((item: unknown, index) => restore(item, matches[index]?.rest, schema?.items));
-  }
+  if ('items' in remainder) return restoreItems(current, remainder.items, schema);
   if (remainder.base === undefined) return withDefaults(current, remainder.value);
-  return current !== undefined && digest(current) === remainder.base ? remainder.value : current;
+  if (current !== undefined && digest(current) === remainder.base) return remainder.value;
+  return remainder['~order'] === undefined ? current : restoreItems(current, remainder['~order'], schema);
+}
+
+/** If the order is restored, new items come last. */
+function restoreItems(current: unknown, known: readonly ItemRemainder[], schema: Schema): unknown {
+  if (!Array.isArray(current)) return current;
+  const matches = matchItems(current, known, schema);
+  return current
+    .map((item: unknown, index) => ({ item, match: matches[index] }))
+    .sort((a, b) => (a.match?.at ?? known.length) - (b.match?.at ?? known.length))
+    .map(({ item, match }) => restore(item, match?.rest, schema?.items));
 }
 
 /** `value` with the fields of `defaults` that it lacks, at any depth. */
@@ -74,14 +94,14 @@ export function fieldSchema(schema: Schema, name: string): Schema {
   return (memberOf(schema?.properties, name) as Schema) ?? schema?.additionalProperties;
 }
 
-/** Finds each item again: unchanged in place, moved, or by its key. An edited item without a key is found by position, if the length is the same. */
+/** Finds each item again: unchanged in place, moved, or by its key. An edited item without a key is found by its other fields, else by position. */
 function matchItems(
   current: readonly unknown[],
   known: readonly ItemRemainder[],
   schema: Schema,
 ): readonly (ItemRemainder | undefined)[] {
   const unmatched = new Set(known);
-  const matches: (ItemRemainder | undefined)[] = [];
+  const matches = current.map((): ItemRemainder | undefined => undefined);
   const match = (
     idOfKnown: (item: ItemRemainder) => unknown,
     idOfCurrent: (item: unknown, index: number) => unknown,
@@ -108,12 +128,45 @@ function matchItems(
     ({ key }) => key,
     (item) => keyOf(item, schema),
   );
-  if (current.length !== known.length) return matches;
+  const pairs = unmatched.size > maxComparedItems ? [] : [...current.entries()].filter(([index]) => !matches[index]);
+  const similar = pairs.slice(0, maxComparedItems).flatMap(([index, item]) => {
+    const parts = keyOf(item, schema) === undefined ? partsOf(item) : [];
+    return [...unmatched].map((other) => ({
+      index,
+      other,
+      score: similarity(parts, other),
+      isInPlace: other === known[index],
+    }));
+  });
+  const best = similar.filter(({ score }) => score >= 0.5);
+  for (const { index, other } of best.sort((a, b) => b.score - a.score || Number(b.isInPlace) - Number(a.isInPlace))) {
+    if (matches[index] === undefined && unmatched.delete(other)) matches[index] = other;
+  }
   match(
-    (item) => (item.key === undefined ? item : undefined),
+    (item) => (item.key === undefined && (item.at === undefined || item.rest !== undefined) ? item : undefined),
     (_, index) => known[index],
   );
   return matches;
+}
+
+function identityOf(item: unknown, list: Schema): ItemRemainder {
+  const [base, key] = [digest(item), keyOf(item, list)];
+  if (key !== undefined) return { base, key };
+  return isJsonObject(item) ? { base, '~parts': partsOf(item).join(' ') } : { base };
+}
+
+/** A string counts twice, because it identifies an item better than a number or a boolean does. */
+function partsOf(item: unknown): readonly string[] {
+  return Object.entries(isJsonObject(item) ? (copyOf(item) as object) : {}).flatMap((field) => {
+    const part = digest(field).slice(0, 4);
+    return typeof field[1] === 'string' ? [part, part] : [part];
+  });
+}
+
+/** The share of the known item's fields that are unchanged. */
+function similarity(parts: readonly string[], known: ItemRemainder): number {
+  const before = known['~parts']?.split(' ') ?? [];
+  return before.filter((part) => parts.includes(part)).length / Math.max(1, before.length);
 }
 
 function keyOf(item: unknown, list: Schema): string | undefined {

@@ -1,11 +1,12 @@
 /** Random values of a structural schema. CEL rules are not evaluated. */
 import { defaultValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
 import type { Random } from '@k8sop/runtime';
-import { objectFrom } from '../webhooks/conversion/json-object.ts';
+import { objectFrom } from './json-object.ts';
 
 const attempts = 50;
 
-const byFormat: Readonly<Record<string, readonly string[]>> = {
+/** Two valid strings for each format. */
+export const byFormat: Readonly<Record<string, readonly string[]>> = {
   'date-time': ['2024-02-29T12:00:00Z', '2031-12-31T23:59:59Z'],
   date: ['2024-02-29', '2031-12-31'],
   duration: ['90s', '2h'],

@@ -1,0 +1,223 @@
+/**
+ * Lets server-side apply remove a field that another version keeps in a remainder, or inside an atomic list.
+ *
+ * To find what an applier dropped, the API server converts two objects to the version of each other manager: the merged object, and a
+ * pruned copy. It keeps the paths of the first that the second has or that this version's managers own, and converts the result back.
+ * Only paths count, and a remainder is a single path. So these conversions add one empty annotation, a mark, per path of the other
+ * versions. A mark that is missing on the way back names a pruned path. Marks are valid for one `resourceVersion`.
+ *
+ * @see prune() in https://github.com/kubernetes-sigs/structured-merge-diff/blob/v6.3.0/merge/update.go
+ */
+import { hash } from 'node:crypto';
+import { statusRemainderField, type StructuralSchema, type VersionContent } from '@k8sop/builders/crd';
+import { sameJson } from '@k8sop/builders/syntax';
+import { stringify } from 'safe-stable-stringify';
+import { conversionFailureOf, fitsAnnotations, remainderAnnotation } from './conversion-marks.ts';
+import type { Converter, Version, VersionedObject } from './converter.ts';
+import { isJsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+import { fieldSchema } from './remainder.ts';
+import { withoutRemainders } from './whole-object.ts';
+
+const stateAnnotation = `${remainderAnnotation}-apply`;
+const markPrefix = 'k8sop.dev/f-';
+
+/** Values come from the merged object, so this is its state even when marks are missing. */
+interface State {
+  readonly resourceVersion?: string | undefined;
+  /** The applier's version. The API server has accepted the fields that the object had there, also those unknown to this pod. */
+  readonly origin: string;
+  /** Whether to mark a conversion back to `origin`. Its result may be stored, or shown by a dry run, so that needs a reason. */
+  readonly marksOrigin: boolean;
+  readonly marked?: {
+    readonly apiVersion: string;
+    readonly count: number;
+    readonly content: VersionContent;
+    /** Marks of the paths that managers of this version own. Undefined in `origin`, where the applier's new paths are unknown. */
+    readonly owned?: readonly string[] | undefined;
+  };
+}
+
+type Entry = NonNullable<VersionedObject['metadata']['managedFields']>[number];
+
+/** Objects on their way from or to storage have a `uid`, or `managedFields`, and no `resourceVersion`. Pruning may remove all three. */
+export function isForFieldManager(object: VersionedObject): boolean {
+  return object.metadata.resourceVersion !== undefined || isStripped(object);
+}
+
+function isStripped({ metadata }: VersionedObject): boolean {
+  return metadata.uid === undefined && metadata.managedFields === undefined;
+}
+
+export function withoutApplyMarks(object: VersionedObject): VersionedObject {
+  const { annotations, ...metadata } = object.metadata;
+  if (annotations?.[stateAnnotation] === undefined) return object;
+  const kept = Object.entries(annotations).filter(([key]) => key !== stateAnnotation && !key.startsWith(markPrefix));
+  return { ...object, metadata: kept.length === 0 ? metadata : { ...metadata, annotations: Object.fromEntries(kept) } };
+}
+
+/** @throws RuntimeError `CONVERSION_FAILED` */
+export function convertForFieldManager(
+  converter: Converter,
+  given: VersionedObject,
+  apiVersion: string,
+): VersionedObject {
+  const [from, to] = [converter.version(given.apiVersion), converter.version(apiVersion)];
+  const { resourceVersion, annotations = {}, managedFields = [] } = given.metadata;
+  const object = withoutApplyMarks(given);
+  const found = parseJson(annotations[stateAnnotation]) as State | null | undefined;
+  const isCurrent = resourceVersion === undefined || found?.resourceVersion === resourceVersion;
+  const {
+    origin = from.name,
+    marksOrigin = hasSharedRemainder(converter, object),
+    marked,
+  } = (isCurrent && found) || ({} as Partial<State>);
+  const convert = (source: VersionedObject, version: Version): VersionedObject =>
+    converter.convert(source, version.apiVersion, { isApply: true, keepsUnknownFields: version.name === origin });
+  const present = new Set(Object.keys(annotations).filter((key) => key.startsWith(markPrefix)));
+  const isPruned = marked?.apiVersion === from.apiVersion && present.size < marked.count;
+
+  const viewIn = (version: Version): VersionedObject => {
+    if (!isPruned || version === from) return convert(object, version);
+    const whole = convert({ ...object, spec: undefined, status: undefined, ...marked.content }, version);
+    const owned = marked.owned && new Set(marked.owned);
+    const ownedPart = select(object, from, (path) => owned?.has(markOf(from, path)) !== false || path.endsWith('[]'));
+    const plain = (content: VersionContent): VersionedObject =>
+      convert(withoutRemainders({ ...object, ...content }), version);
+    // `up` and `down` may return some fields for any object. No manager owns those.
+    const constant = attempt(() => plain({ spec: {}, status: object.status && {} }));
+    const derived =
+      attempt(() => (beyond(plain(ownedPart), constant) as VersionContent | undefined) ?? {}) ?? plain({});
+    const addedBack = new Set(pathsOf({ ...whole, spec: derived.spec, status: derived.status }, version));
+    const has = (path: string): boolean => present.has(markOf(from, path));
+    const isKept = (path: string): boolean =>
+      has(path) || (path.endsWith('[]') ? !has(path.slice(0, -2)) : addedBack.has(path));
+    return has(version.name) ? { ...whole, ...select(whole, version, isKept) } : whole;
+  };
+
+  const result = viewIn(to);
+  const isPrunedCopy = isPruned || isStripped(given);
+  const isApplied = (version: Version): boolean =>
+    managedFields.some((entry) => entry.operation === 'Apply' && entry.apiVersion === version.apiVersion);
+  const isMarked = isPrunedCopy || (to.name === origin ? marksOrigin : converter.versions.some(isApplied));
+  if (!isMarked) return result;
+  const state: State = { resourceVersion, origin, marksOrigin };
+  const foreign = converter.versions.filter((version) => version !== to);
+  const hasEntry = (version: Version): boolean =>
+    managedFields.some((entry) => entry.apiVersion === version.apiVersion);
+  const others = isPrunedCopy ? foreign : foreign.some(isApplied) ? foreign.filter(hasEntry) : [];
+  const marks = others.flatMap((version) =>
+    (attempt(() => pathsOf(viewIn(version), version)) ?? []).map((path) => markOf(to, path)),
+  );
+  const ownedPaths = managedFields
+    .filter((entry) => entry.apiVersion === to.apiVersion)
+    .flatMap((entry) => pathsOfEntry(entry, to));
+  const owned = to.name === origin ? undefined : ownedPaths.map((path) => markOf(to, path));
+  const content = { spec: result.spec, status: result.status };
+  const withMarks = {
+    ...result.metadata.annotations,
+    ...objectFrom(marks, () => ''),
+    [stateAnnotation]: JSON.stringify({ ...state, marked: { apiVersion, count: new Set(marks).size, content, owned } }),
+  } as Record<string, string>;
+  const withState = { ...result.metadata.annotations, [stateAnnotation]: JSON.stringify(state) };
+  const fitting = [withMarks, withState].find(fitsAnnotations);
+  return fitting === undefined ? result : { ...result, metadata: { ...result.metadata, annotations: fitting } };
+}
+
+/** Whether an applier of another version has fields in a remainder that may hold more. Otherwise the remainder is pruned as a whole. */
+function hasSharedRemainder(converter: Converter, object: VersionedObject): boolean {
+  const entries = (object.metadata.managedFields ?? []).filter(({ apiVersion }) => apiVersion !== object.apiVersion);
+  const appliesHiddenField = (entry: Entry): boolean => {
+    const version = converter.versions.find(({ apiVersion }) => apiVersion === entry.apiVersion);
+    if (version === undefined || entry.operation !== 'Apply') return false;
+    const [all, plain] = [object, withoutRemainders(object)].map(
+      (source) =>
+        new Set(attempt(() => pathsOf(converter.convert(source, version.apiVersion, { isApply: true }), version))),
+    );
+    return pathsOfEntry(entry, version).some((path) => all?.has(path) === true && plain?.has(path) === false);
+  };
+  return ['f:spec', 'f:status'].some((part) => {
+    const peers = entries.filter(({ fieldsV1 }) => memberOf(fieldsV1, part) !== undefined);
+    const mayHoldMore = peers.length > 1 || (part === 'f:spec' && converter.versions.length > 2);
+    return mayHoldMore && peers.some(appliesHiddenField);
+  });
+}
+
+/** The part of `value` that differs from `base`. */
+function beyond(value: unknown, base: unknown): unknown {
+  if (!isJsonObject(value) || !isJsonObject(base)) return sameJson(value, base) ? undefined : value;
+  const rest = objectFrom(Object.keys(value), (name) => beyond(value[name], memberOf(base, name)));
+  return Object.keys(rest).length === 0 ? undefined : rest;
+}
+
+function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
+/** `shownIn` is part of it, because an earlier release copies marks into other versions. */
+function markOf(shownIn: Version, path: string): string {
+  return markPrefix + child(path, shownIn.name);
+}
+
+/** A path is the name of a version, or the digest of a path and an element of `fieldsV1`. */
+function child(path: string, element: string): string {
+  return hash('sha256', `${path} ${element}`).slice(0, 12);
+}
+
+/** A stand-in has none. */
+function pathsOf(object: VersionedObject, version: Version): readonly string[] {
+  if (conversionFailureOf(object) !== undefined) return [];
+  const paths = [version.name];
+  select(object, version, (path) => paths.push(path) > 0);
+  return paths;
+}
+
+function pathsOfEntry({ fieldsV1 }: Entry, { name }: Version): readonly string[] {
+  const below = (node: unknown, path: string): readonly string[] =>
+    Object.entries(node ?? {}).flatMap(([element, inner]) => {
+      const at = child(
+        path,
+        element.startsWith('f:') ? element : element.slice(0, 2) + stringify(parseJson(element.slice(2))),
+      );
+      return element === '.' ? [] : [at, ...below(inner, at)];
+    });
+  return below(fieldsV1, name);
+}
+
+/**
+ * The spec and status with the paths that `keeps` accepts. Before the items of a list, it is asked for the list's path with `[]`, and
+ * the list stays whole if it declines: a pod that does not know the list's keys marks no items.
+ */
+function select({ spec, status }: VersionContent, version: Version, keeps: (path: string) => boolean): VersionContent {
+  const visit = (
+    value: unknown,
+    schema: StructuralSchema | undefined,
+    path: string,
+    keys: readonly string[] = [],
+  ): unknown => {
+    if (isJsonObject(value) && schema?.['x-kubernetes-map-type'] !== 'atomic') {
+      return objectFrom(Object.keys(value), (name) => {
+        const [member, at] = [value[name], child(path, `f:${name}`)];
+        if (keys.includes(name) || name === statusRemainderField) return member;
+        return member !== undefined && keeps(at) ? visit(member, fieldSchema(schema, name), at) : undefined;
+      });
+    }
+    const { 'x-kubernetes-list-type': type = 'atomic', 'x-kubernetes-list-map-keys': names = [] } = schema ?? {};
+    if (type === 'atomic' || !keeps(`${path}[]`) || !Array.isArray(value)) return value;
+    return value.flatMap((item: unknown) => {
+      const at = child(
+        path,
+        type === 'set' ? `v:${stringify(item)}` : `k:${stringify(objectFrom(names, (name) => memberOf(item, name)))}`,
+      );
+      return keeps(at) ? [type === 'set' ? item : visit(item, schema?.items, at, names)] : [];
+    });
+  };
+  return {
+    spec: undefined,
+    status: undefined,
+    ...(visit({ spec, status }, version.schema, version.name) as VersionContent),
+  };
+}

@@ -1,0 +1,85 @@
+/** The tests that run on both the embedded API server and a real control plane. */
+import { seededRandom } from '@k8sop/runtime';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { Release } from './releases.ts';
+import { describeFailure, runHistories } from './run-histories.ts';
+import { type Server, SiteCluster } from './site-cluster.ts';
+
+const release: Release = { own: 2, stored: 1, v1: 'served', maxKeepDays: 30 };
+
+export function describeVersions(title: string, open: () => Promise<Server>): void {
+  describe(`a kind with several versions on ${title}`, { timeout: 180_000 }, () => {
+    let server: Server;
+    let cluster: SiteCluster;
+    beforeAll(async () => {
+      server = await open();
+      cluster = new SiteCluster(server, seededRandom(1));
+      await cluster.deploy({ crd: release, pods: [release] });
+    }, 180_000);
+    afterAll(async () => {
+      await cluster[Symbol.asyncDispose]();
+      await server[Symbol.asyncDispose]();
+    }, 60_000);
+
+    const apply = (version: number, name: string, manager: string, spec: object, query = '', annotations?: object) => {
+      const object = {
+        apiVersion: `${cluster.group}/v${version}`,
+        kind: 'Site',
+        metadata: { name, annotations },
+        spec,
+      };
+      return cluster.api.patch(`${cluster.path(version)}/${name}?fieldManager=${manager}${query}`, object, 'apply');
+    };
+    const specOf = async (version: number, name: string): Promise<unknown> =>
+      (await cluster.api.get(`${cluster.path(version)}/${name}`))?.['spec'];
+
+    it('matches the reference in seeded histories of writes and releases', async () => {
+      const { failures, events } = await runHistories(server, { seed: 10, runs: 10 });
+      expect(failures.map(describeFailure)).toEqual([]);
+      expect(events['apply of spec']).toBeGreaterThan(10);
+    });
+
+    it('removes a field and a map entry of v2 that their applier dropped, beside a manager of v1', async () => {
+      await apply(1, 'drop', 'git', { domain: 'a' });
+      await apply(2, 'drop', 'team', { tier: 'gold', public: true, zones: { east: {}, west: {} } });
+      await apply(2, 'drop', 'team', { tier: 'gold', zones: { west: {} } });
+      expect(await specOf(2, 'drop')).toEqual({ host: 'a', tier: 'gold', zones: { west: {} } });
+    });
+
+    it('keeps a dropped map entry that a manager of v1 owns as part of a list', async () => {
+      await apply(1, 'shared', 'git', { domain: 'a', zones: ['west', 'east'] });
+      await apply(2, 'shared', 'team', { zones: { east: {}, west: {} } });
+      await apply(2, 'shared', 'team', { zones: { west: {} } });
+      expect(await specOf(1, 'shared')).toEqual({ domain: 'a', zones: ['west', 'east'] });
+    });
+
+    it('shows no marks of server-side apply in the result of an apply or a dry run', async () => {
+      await apply(1, 'clean', 'git', { domain: 'a', legacy: 'x' });
+      await apply(2, 'clean', 'team', { tier: 'gold', public: true });
+      const results = [
+        await apply(2, 'clean', 'team', { tier: 'gold' }, '&dryRun=All'),
+        await apply(1, 'clean', 'team', { note: 'a' }),
+      ];
+      expect(results.map(({ metadata }) => Object.keys({ ...metadata.annotations }))).toEqual([
+        ['k8sop.dev/conversion'],
+        [],
+      ]);
+    });
+
+    it('denies an annotation that would bypass the schema of v2, and names the field', async () => {
+      const annotations = { 'k8sop.dev/conversion': '{"v2":{"fields":{"keepDays":{"value":90}}}}' };
+      const write = () => apply(1, 'forged', 'git', { domain: 'a' }, '&dryRun=All', annotations);
+      // Admission configurations take effect asynchronously.
+      await vi.waitFor(() => expect(write()).rejects.toThrow(/422 .*spec\.keepDays: 90 is above 30/), {
+        timeout: 30_000,
+      });
+    });
+
+    it('does not give a new list item the fields of a removed item with the same key', async () => {
+      await apply(2, 'again', 'git', { host: 'a', ports: [{ name: 'web', port: 1, protocol: 'UDP' }] });
+      await cluster.api.patch(`${cluster.path(1)}/again`, { spec: { ports: null } });
+      await cluster.api.patch(`${cluster.path(1)}/again`, { spec: { ports: [{ name: 'web', port: 2 }] } });
+      expect(await specOf(2, 'again')).toEqual({ host: 'a', ports: [{ name: 'web', port: 2 }] });
+    });
+  });
+}
