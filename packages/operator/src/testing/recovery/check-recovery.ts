@@ -68,7 +68,7 @@ export async function checkRecovery<K extends AnyKind>(
   await check.addBaseline();
   const faults = selected(faultsOf(planned), options.only);
   for (const fault of faults) await check.inject(fault, planned);
-  return { writes: planned.writes, faults: faults.map(nameOf) };
+  return { writes: planned.writes.map(({ name }) => name), faults: faults.map(nameOf) };
 }
 
 class RecoveryCheck<K extends AnyKind> {

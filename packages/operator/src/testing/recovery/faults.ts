@@ -1,7 +1,7 @@
 /** The faults that `checkRecovery` injects, one in each run. Pure. */
 
 export type Fault =
-  | { readonly type: 'crash-before' | 'crash-after' | 'lost-response'; readonly write: number }
+  | { readonly type: 'crash-before' | 'crash-after' | 'lost-response'; readonly write: number; readonly id: string }
   /** `down`: the operator starts again after the step. `missed`: only after the next one, so it never sees the state in between. */
   | { readonly type: 'down' | 'missed'; readonly step: number }
   | { readonly type: 'delayed'; readonly resource: string };
@@ -14,9 +14,17 @@ export interface Step {
   isRead: boolean;
 }
 
+/** A write of the operator. */
+export interface Write {
+  /** Like `patch databases/status default/shop`. */
+  readonly name: string;
+  /** Identifies the write in other runs, in which names are generated differently and unrelated writes are more or fewer. */
+  readonly id: string;
+}
+
 /** What happened in a run. */
 export interface RunLog {
-  readonly writes: string[];
+  readonly writes: Write[];
   readonly steps: Step[];
   /** The resources that the operator watches. */
   readonly watched: Set<string>;
@@ -25,7 +33,7 @@ export interface RunLog {
 export function faultsOf({ writes, steps, watched }: RunLog): readonly Fault[] {
   const atWrite = ['crash-before', 'crash-after', 'lost-response'] as const;
   return [
-    ...writes.flatMap((_, index) => atWrite.map((type) => ({ type, write: index + 1 }))),
+    ...writes.flatMap(({ id }, index) => atWrite.map((type) => ({ type, write: index + 1, id }))),
     ...steps.map((_, index) => ({ type: 'down', step: index + 1 }) as const),
     ...steps
       .slice(0, -1)
@@ -51,5 +59,6 @@ export function describeFault(fault: Fault, log: RunLog, planned: RunLog): strin
     'crash-after': 'a crash following',
     'lost-response': 'a lost response to',
   };
-  return `After ${event[fault.type]} write ${fault.write} of ${planned.writes.length} (${log.writes[fault.write - 1] ?? 'never sent'})`;
+  const struck = log.writes.find(({ id }) => id === fault.id)?.name ?? 'never sent';
+  return `After ${event[fault.type]} write ${fault.write} of ${planned.writes.length} (${struck})`;
 }

@@ -188,9 +188,12 @@ export class ScenarioRun implements AsyncDisposable {
   }
 
   async #write(name: string, send: () => Promise<unknown>): Promise<unknown> {
-    const number = this.log.writes.push(name);
+    const { steps, writes } = this.log;
+    const group = `${steps.length} ${name.split(' ', 2).join(' ')} `;
+    const id = group + writes.filter((earlier) => earlier.id.startsWith(group)).length;
+    writes.push({ name, id });
     const fault = this.#fault;
-    if (fault === undefined || !('write' in fault) || fault.write !== number) return send();
+    if (fault === undefined || !('write' in fault) || fault.id !== id) return send();
     if (fault.type !== 'crash-before') await send().catch(() => {});
     if (fault.type === 'lost-response') {
       throw new RuntimeError(
