@@ -59,7 +59,7 @@ describe('on a real control plane', { timeout: 120_000 }, () => {
 
   it('ctx.removeCondition removes the last field of a status, and a condition of another field manager', () =>
     inReconcile('conditions', async (ctx) => {
-      const conditions = async () => (await ctx.get(Note, ctx.name, { from: 'live' }))?.status?.conditions ?? [];
+      const conditions = async () => (await ctx.get(Note, ctx.name, { from: 'live' }))?.status?.conditions;
       await ctx.setCondition(Condition.ready(true, 'A'));
       await ctx.removeCondition('Ready');
       expect(await conditions()).toEqual([]);

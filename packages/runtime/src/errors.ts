@@ -39,6 +39,7 @@ export interface RuntimeErrorOptions {
   readonly details?: unknown;
 }
 
+/** An error of k8sop itself. Its `code` is API, and its message is not; test it with `isRuntimeError(error, code)`. */
 export class RuntimeError extends Error {
   override readonly name = 'RuntimeError';
   readonly code: RuntimeErrorCode;

@@ -15,6 +15,7 @@ import { fieldSchema } from '../webhooks/conversion/remainder.ts';
 import { sampleValue } from '../webhooks/conversion/sample-values.ts';
 import type { DefinedKind } from '../webhooks/webhook-needs.ts';
 
+/** Options of `checkConversions`. */
 export interface ConversionCheckOptions {
   /**
    * Fields of other versions that `up` drops or rewrites on purpose, such as `spec.legacy` or `spec.ports[].protocol`. k8sop preserves
