@@ -103,7 +103,7 @@ export async function startApiServer(options: ApiServerOptions = {}): Promise<Ap
   return server;
 }
 
-/** A day, like the longest test. */
+/** One day, enough for the longest test. */
 const accountTokenSeconds = 86_400;
 
 class RunningServer implements ApiServer {
@@ -204,7 +204,7 @@ class RunningServer implements ApiServer {
     this.#initial = this.snapshot();
   }
 
-  /** Their code is loaded where they are asked for. */
+  /** The workload controllers are imported only when they are enabled. */
   async #startWorkloads(): Promise<void> {
     const { workloads, onError } = this.#options;
     if (workloads === undefined) return;

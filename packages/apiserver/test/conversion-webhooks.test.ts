@@ -1,7 +1,7 @@
 /** Custom resources whose versions differ in shape, with a real webhook between them. */
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { serveTests } from './serve-tests.ts';
-import { type Answer, serveWebhooks } from './webhook-server.ts';
+import { type WebhookHandler, serveWebhooks } from './webhook-server.ts';
 
 interface Place {
   readonly apiVersion: string;
@@ -17,13 +17,13 @@ function convertPlace(place: Place, apiVersion: string): object {
   return { ...place, apiVersion, spec };
 }
 
-let answer: Answer;
-const convert: Answer = ({ objects, desiredAPIVersion }) => ({
+let handler: WebhookHandler;
+const convert: WebhookHandler = ({ objects, desiredAPIVersion }) => ({
   result: { status: 'Success' },
   convertedObjects: objects.map((object: Place) => convertPlace(object, desiredAPIVersion)),
 });
-answer = convert;
-const hooks = await serveWebhooks({ '/convert': (request, response) => answer(request, response) });
+handler = convert;
+const hooks = await serveWebhooks({ '/convert': (request, response) => handler(request, response) });
 const { client } = await serveTests();
 
 const spec = (...fields: readonly string[]): object => ({
@@ -87,12 +87,12 @@ const place = (name: string, address = `${name}:80`, metadata: object = {}): obj
 });
 
 afterEach(async () => {
-  answer = convert;
+  handler = convert;
   await client.delete(v1);
 });
 
 describe('an object in another version than the stored one', () => {
-  it('is read whole, alone and in lists', async () => {
+  it('is converted on get and on list', async () => {
     await client.create(v1, place('a'));
     await client.create(v1, place('b'));
     expect((await client.get(`${v2}/a`)).body).toMatchObject({
@@ -109,7 +109,7 @@ describe('an object in another version than the stored one', () => {
     expect(body.items).toMatchObject([{ metadata: { name: 'b' } }]);
   });
 
-  it('is written whole, and shown as it is stored', async () => {
+  it('is converted on write, and returned as it is stored', async () => {
     const { body } = await client.create(v2, newPlace('c'));
     expect(body).toMatchObject({ apiVersion: 'example.com/v2', spec: { host: 'c', port: 1 } });
     expect((await client.merge(`${v2}/c`, { spec: { port: 2 } })).body.spec).toEqual({ host: 'c', port: 2 });
@@ -119,7 +119,7 @@ describe('an object in another version than the stored one', () => {
     expect(unchanged.body.metadata.resourceVersion).toBe(stored.metadata.resourceVersion);
   });
 
-  it('is deleted at once, or when its finalizers are gone', async () => {
+  it('is deleted immediately, or when its finalizers are removed', async () => {
     await client.create(v1, place('d', 'd:1', { finalizers: ['example.com/x'] }));
     const { body } = await client.delete(`${v2}/d`);
     expect(body).toMatchObject({ metadata: { deletionTimestamp: expect.any(String) }, spec: { host: 'd' } });
@@ -127,7 +127,7 @@ describe('an object in another version than the stored one', () => {
     expect((await client.get(`${v1}/d`)).status).toBe(404);
   });
 
-  it('has managers that own fields of the version that they write', async () => {
+  it('has managers that own fields in the version that they write', async () => {
     const headers = { 'content-type': 'application/apply-patch+yaml' };
     const one = { apiVersion: 'example.com/v1', kind: 'Place', spec: { address: 'm:1' } };
     await client.send('PATCH', `${v1}/m?fieldManager=one`, { headers, body: one });
@@ -147,7 +147,7 @@ describe('an object in another version than the stored one', () => {
 
   /** Adds `fields` to each result in v2. */
   const adding =
-    (fields: object): Answer =>
+    (fields: object): WebhookHandler =>
     ({ objects, desiredAPIVersion }) => ({
       result: { status: 'Success' },
       convertedObjects: objects.map((object: Place) => {
@@ -158,7 +158,7 @@ describe('an object in another version than the stored one', () => {
 
   it('has sorted keys on its way to the webhook and back', async () => {
     const received: string[][] = [];
-    answer = (request, response) => {
+    handler = (request, response) => {
       received.push(Object.keys({ ...request.objects[0].spec.zones }));
       return adding({ zones: { west: 1, east: 2 } })(request, response);
     };
@@ -170,7 +170,7 @@ describe('an object in another version than the stored one', () => {
   });
 
   it('gets no defaults of that version in a read or a watch', async () => {
-    answer = adding({ limits: {} });
+    handler = adding({ limits: {} });
     await client.create(v1, place('n'));
     const watch = await client.watch(`${v2}?watch=1`);
     const [event] = await watch.take(1);
@@ -180,7 +180,7 @@ describe('an object in another version than the stored one', () => {
 
   it('fails an apply if the webhook returns a field that the schema lacks', async () => {
     await client.create(v2, newPlace('u'));
-    answer = adding({ unknown: 1 });
+    handler = adding({ unknown: 1 });
     const headers = { 'content-type': 'application/apply-patch+yaml' };
     const { status, body } = await client.send('PATCH', `${v1}/u?fieldManager=one`, {
       headers,
@@ -189,7 +189,7 @@ describe('an object in another version than the stored one', () => {
     expect([status, body.message]).toEqual([500, '.spec.unknown: field not declared in schema']);
   });
 
-  it('is watched from its list on, in order', async () => {
+  it('is watched in order from the resourceVersion of a list', async () => {
     await client.create(v1, place('e'));
     const { resourceVersion } = (await client.get(v2)).body.metadata;
     await client.create(v2, newPlace('f'));
@@ -221,7 +221,7 @@ describe('an object in another version than the stored one', () => {
 describe('a conversion that fails', () => {
   const failed = 'conversion webhook for example.com/v1, Kind=Place';
 
-  it.each<[string, Answer, string]>([
+  it.each<[string, WebhookHandler, string]>([
     [
       'with an error',
       (_, response) => void response.writeHead(500).end('boom'),
@@ -242,27 +242,27 @@ describe('a conversion that fails', () => {
       }),
       'returned invalid object: must have the same name: g != z',
     ],
-  ])('%s fails reads and writes, and loses nothing', async (_how, failing, says) => {
+  ])('%s fails reads and writes, and loses nothing', async (_how, failing, message) => {
     await client.create(v1, place('g'));
-    answer = failing;
+    handler = failing;
     for (const read of [await client.get(`${v2}/g`), await client.get(v2), await client.merge(`${v2}/g`, {})]) {
-      expect(read).toMatchObject({ status: 500, body: { message: expect.stringContaining(`${failed} ${says}`) } });
+      expect(read).toMatchObject({ status: 500, body: { message: expect.stringContaining(`${failed} ${message}`) } });
     }
     expect((await client.get(`${v1}/g`)).body.spec).toEqual({ address: 'g:80' });
-    answer = convert;
+    handler = convert;
     expect((await client.get(`${v2}/g`)).body.spec).toEqual({ host: 'g', port: 80 });
   });
 
-  it('keeps the object from being deleted in that version', async () => {
+  it('prevents deleting the object in that version', async () => {
     await client.create(v1, place('k'));
-    answer = () => ({ result: { status: 'Failure' } });
+    handler = () => ({ result: { status: 'Failure' } });
     expect((await client.delete(`${v2}/k`)).status).toBe(500);
     expect((await client.delete(`${v1}/k`)).status).toBe(200);
   });
 
   it('wipes managedFields on an update, if a manager has another version', async () => {
     await client.create(v2, newPlace('w'));
-    answer = () => ({ result: { status: 'Failure' } });
+    handler = () => ({ result: { status: 'Failure' } });
     const { status, body } = await client.merge(`${v1}/w`, { spec: { address: 'w:2' } });
     expect([status, body.metadata.managedFields]).toEqual([200, undefined]);
   });
@@ -270,7 +270,7 @@ describe('a conversion that fails', () => {
   it('includes one whose annotations exceed 256 KiB', async () => {
     await client.create(v1, place('big'));
     const annotations = { big: 'x'.repeat(256 * 1024) };
-    answer = ({ objects: [object], desiredAPIVersion: apiVersion }) => ({
+    handler = ({ objects: [object], desiredAPIVersion: apiVersion }) => ({
       result: { status: 'Success' },
       convertedObjects: [{ ...object, apiVersion, metadata: { ...object.metadata, annotations } }],
     });
@@ -279,10 +279,10 @@ describe('a conversion that fails', () => {
 
   it('delays the events of watches', async () => {
     const watch = await client.watch(`${v2}?watch=1`);
-    answer = () => ({ result: { status: 'Failure' } });
+    handler = () => ({ result: { status: 'Failure' } });
     await client.create(v1, place('h'));
     expect((await client.get(`${v2}/h`)).status).toBe(500);
-    answer = convert;
+    handler = convert;
     expect(await watch.take(1)).toMatchObject([{ type: 'ADDED', object: { spec: { host: 'h' } } }]);
     watch.close();
   });

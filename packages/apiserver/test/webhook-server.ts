@@ -10,7 +10,7 @@ import { createCertificateAuthority } from '../src/rest/http/serving-certificate
 export type ReviewRequest = any;
 
 /** The `response` of the review; without one, the handler has written the HTTP response itself. */
-export type Answer = (request: ReviewRequest, response: ServerResponse) => object | undefined | Promise<object>;
+export type WebhookHandler = (request: ReviewRequest, response: ServerResponse) => object | undefined | Promise<object>;
 
 export interface WebhookServer {
   readonly url: string;
@@ -20,7 +20,7 @@ export interface WebhookServer {
   take(): ReviewRequest[];
 }
 
-export async function serveWebhooks(handlers: Readonly<Record<string, Answer>>): Promise<WebhookServer> {
+export async function serveWebhooks(handlers: Readonly<Record<string, WebhookHandler>>): Promise<WebhookServer> {
   const authority = createCertificateAuthority(Date.now());
   const { certificate: cert, key } = await authority.issueServing('hook.ops.svc');
   let calls: ReviewRequest[] = [];

@@ -10,10 +10,10 @@ it('blocked work delays only its own key, and work that a webhook denies is retr
   const reported: unknown[] = [];
   const worker = new KeyedWorker(steps, (error) => reported.push(error));
   const done: string[] = [];
-  const ask = vi.fn<() => Promise<string>>();
+  const call = vi.fn<() => Promise<string>>();
   const { promise, reject: refuse } = Promise.withResolvers<string>();
-  ask.mockReturnValueOnce(promise).mockResolvedValueOnce('yes');
-  worker.add('a', () => done.push(steps.ask('may a?', ask)));
+  call.mockReturnValueOnce(promise).mockResolvedValueOnce('yes');
+  worker.add('a', () => done.push(steps.call('may a?', call)));
   worker.run();
   worker.add('a', () => done.push('later a'));
   worker.add('b', () => done.push('b'));

@@ -84,7 +84,7 @@ export class NamespaceController {
       seen.add(served.collection);
       const entries: StoreEntry[] = [];
       served.collection.forEach(namespace, (entry) => entries.push(entry));
-      this.#core.steps.askAhead(entries, ({ object }) =>
+      this.#core.steps.prefetch(entries, ({ object }) =>
         admitDeletion(this.#core, served, object, options, asController),
       );
       for (const entry of entries) {

@@ -14,7 +14,7 @@ import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } fro
 /** The webhook sees the `resourceVersion` only of an object that the field manager converts. */
 export type Conversion = (object: KubeObject, apiVersion: string, caller?: 'field manager') => KubeObject;
 
-interface Outside {
+interface Dependencies {
   readonly steps: AtomicSteps;
   readonly webhooks: WebhookClient;
 }
@@ -22,7 +22,7 @@ interface Outside {
 const timeoutSeconds = 30;
 
 /** The conversion of a CRD; `undefined` when its versions have one shape. */
-export function conversionOf(core: Outside, definition: JsonObject): Conversion | undefined {
+export function conversionOf(core: Dependencies, definition: JsonObject): Conversion | undefined {
   const conversion = objectAt(definition, 'spec', 'conversion');
   if (conversion['strategy'] !== 'Webhook') return undefined;
   const webhook = objectAt(conversion, 'webhook');
@@ -41,7 +41,7 @@ export function conversionOf(core: Outside, definition: JsonObject): Conversion 
       return `{${review},"request":{"uid":"${uid}",${content}},${emptyResponse}}`;
     };
     const read = (response: JsonObject, uid: string): KubeObject => {
-      const outcome = readAnswer(response, { uid, reviewVersion, plain, apiVersion });
+      const outcome = readResponse(response, { uid, reviewVersion, plain, apiVersion });
       if (typeof outcome === 'string') throw internalError(`${failed} ${outcome}`);
       return outcome;
     };
@@ -55,7 +55,7 @@ export function conversionOf(core: Outside, definition: JsonObject): Conversion 
     const respond = core.webhooks.inProcess(clientConfig);
     const converted =
       respond === undefined
-        ? core.steps.ask(`${identity} ${apiVersion} ${JSON.stringify(plain)}`, post)
+        ? core.steps.call(`${identity} ${apiVersion} ${JSON.stringify(plain)}`, post)
         : read(JSON.parse(respond(bodyOf(identity))) as JsonObject, identity);
     if (resourceVersion === undefined) return converted;
     return { ...converted, metadata: canonicalMetadata({ ...converted.metadata, resourceVersion }) };
@@ -74,26 +74,26 @@ function withSortedKeys(value: unknown): unknown {
   return Object.fromEntries(keys.map((key) => [key, withSortedKeys((value as JsonObject)[key])]));
 }
 
-/** Kubernetes sends one along. */
+/** kube-apiserver includes an empty response in its request. */
 const emptyResponse = '"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}';
 
-interface Asked {
+interface SentRequest {
   readonly uid: string;
   readonly reviewVersion: string;
   readonly plain: KubeObject;
   readonly apiVersion: string;
 }
 
-/** The converted object, or what is wrong with the answer. */
-function readAnswer(review: JsonObject, { uid, reviewVersion, plain, apiVersion }: Asked): KubeObject | string {
+/** The converted object, or what is wrong with the response. */
+function readResponse(review: JsonObject, { uid, reviewVersion, plain, apiVersion }: SentRequest): KubeObject | string {
   const { response } = review;
   const wanted = `apiextensions.k8s.io/${reviewVersion}, Kind=ConversionReview`;
   const given = `${textAt(review, 'apiVersion')}, Kind=${textAt(review, 'kind')}`;
   if (reviewVersion === 'v1' && given !== wanted) return `failed: expected webhook response of ${wanted}, got ${given}`;
   if (!isJsonObject(response)) return 'failed: no response provided';
-  const answered = textAt(response, 'uid');
-  if (reviewVersion === 'v1' && answered !== uid) {
-    return `failed: expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(answered)}`;
+  const responseUid = textAt(response, 'uid');
+  if (reviewVersion === 'v1' && responseUid !== uid) {
+    return `failed: expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(responseUid)}`;
   }
   const result = objectAt(response, 'result');
   const status = textAt(result, 'status');
@@ -107,7 +107,7 @@ function readAnswer(review: JsonObject, { uid, reviewVersion, plain, apiVersion 
   return checkObject(sortedContent(converted), plain, apiVersion);
 }
 
-/** Only labels and annotations of the metadata are the webhook's to change. */
+/** Of the metadata, the webhook may change only labels and annotations. */
 function checkObject(converted: JsonObject, plain: KubeObject, apiVersion: string): KubeObject | string {
   const got = textAt(converted, 'apiVersion');
   if (got !== apiVersion) {
@@ -129,10 +129,10 @@ function checkObject(converted: JsonObject, plain: KubeObject, apiVersion: strin
   const { labels: _l, annotations: _a, ...kept } = plain.metadata;
   const own: Record<string, Record<string, string>> = {};
   for (const field of ['labels', 'annotations'] as const) {
-    const texts = objectAt(metadata, field);
-    const wrong = Object.keys(texts).find((key) => typeof texts[key] !== 'string');
+    const entries = objectAt(metadata, field);
+    const wrong = Object.keys(entries).find((key) => typeof entries[key] !== 'string');
     if (wrong !== undefined) return `returned invalid metadata: metadata.${field}[${wrong}] must be a string`;
-    own[field] = texts as Record<string, string>;
+    own[field] = entries as Record<string, string>;
   }
   const [tooLong] = annotationErrors(own['annotations'], 'metadata.annotation').filter(
     ({ type }) => type === 'FieldValueTooLong',

@@ -9,7 +9,7 @@ import { ConvertedCollection } from './converted-collection.ts';
 
 const object = (name: string, size: number): KubeObject => ({ apiVersion: 'v1', kind: 'A', metadata: { name }, size });
 
-it('remembers no more than the last state of each object while a webhook stays away', async () => {
+it('buffers only the last state of each object while a webhook is unavailable', async () => {
   const clock = manualClock();
   const store = new ObjectStore({ history: { events: 10, ms: 1000 }, nowMs: () => clock.nowMs() });
   const source = store.collection('a');

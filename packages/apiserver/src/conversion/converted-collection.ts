@@ -1,9 +1,10 @@
 /**
- * The objects of a definition in one version, after a webhook has converted them: what watches of this version read, since
- * events can't wait for each other's conversions.
+ * The objects of a CRD in one version, converted by a webhook. Watches of this version read from here, like the watch
+ * cache of kube-apiserver, since delivering an event can't wait for its conversion.
  *
- * Guarantees: all events from its first use on, in order and under the revisions of the store. While the webhook fails,
- * events wait, and it is asked again every second. Of more than 10,000 that wait, only the last ones of each object stay.
+ * Guarantees: all events from its first use on, in order and with the revisions of the store. While the webhook fails,
+ * events are buffered, and it is retried every second. Beyond 10,000 buffered events, only the last ones of each object
+ * are kept.
  */
 import type { AtomicSteps } from '../rest/atomic-steps.ts';
 import { Collection } from '../store/collection.ts';
@@ -12,7 +13,7 @@ import type { KubeObject } from '../store/kube-object.ts';
 import type { ObjectStore } from '../store/object-store.ts';
 import type { StoreEntry, StoreEvent } from '../store/store-entry.ts';
 
-interface Surroundings {
+interface Dependencies {
   readonly steps: AtomicSteps;
   readonly store: ObjectStore;
 }
@@ -22,18 +23,18 @@ const retryMs = 1000;
 const history = { events: 10_000, ms: 300_000 };
 
 export class ConvertedCollection {
-  readonly #core: Surroundings;
+  readonly #core: Dependencies;
   readonly #source: Collection;
   readonly #convert: (object: KubeObject) => KubeObject;
   #target: Collection | undefined;
-  /** What has happened and isn't converted yet. */
+  /** The events that are not converted yet. */
   #waiting: StoreEvent[] = [];
   #revision = 0;
   #working: Promise<void> | undefined;
   #unsubscribe: (() => void) | undefined;
 
-  /** @param convert In a step. */
-  constructor(core: Surroundings, source: Collection, convert: (object: KubeObject) => KubeObject) {
+  /** @param convert Is called within an atomic step. */
+  constructor(core: Dependencies, source: Collection, convert: (object: KubeObject) => KubeObject) {
     this.#core = core;
     this.#source = source;
     this.#convert = convert;
@@ -45,7 +46,7 @@ export class ConvertedCollection {
     return next === undefined ? this.#core.store.revision : next.revision - 1;
   }
 
-  /** Begins to follow the store, so that watches can start from now on. */
+  /** Subscribes to the store, so that watches can start from now on. */
   start(): Collection {
     if (this.#target !== undefined) return this.#target;
     const { store, steps } = this.#core;
@@ -72,13 +73,13 @@ export class ConvertedCollection {
     return target;
   }
 
-  /** Resolves when it holds all that is in the store. Rejects when the webhook fails. */
+  /** Resolves when it has caught up with the store. Rejects when the webhook fails. */
   async upToDate(): Promise<void> {
     this.start();
     while (this.#waiting.length > 0) await this.#work();
   }
 
-  /** Forgets everything. The next use starts anew. */
+  /** Drops all state. The next use starts from scratch. */
   stop(): void {
     this.#unsubscribe?.();
     this.#target = undefined;
@@ -86,7 +87,7 @@ export class ConvertedCollection {
   }
 
   #continue(): void {
-    if (this.#waiting.length > 0) this.#work().catch(() => undefined); // tried again by itself
+    if (this.#waiting.length > 0) this.#work().catch(() => undefined); // a timer retries it
   }
 
   /** One run at a time. */
@@ -105,7 +106,7 @@ export class ConvertedCollection {
         const batch = this.#waiting.slice(0, batchSize);
         const convert = ({ entry }: StoreEvent): KubeObject => this.#convert(entry.object);
         const objects = await steps.run(() => {
-          steps.askAhead(batch, convert);
+          steps.prefetch(batch, convert);
           return batch.map(convert);
         });
         if (this.#target !== target) return;
@@ -130,7 +131,7 @@ export class ConvertedCollection {
   }
 }
 
-/** The last state of each object, and its last deletion: one that is created anew is another object. */
+/** The last state of each object, and its last deletion: a recreated object is a different one. */
 function lastEvents(events: readonly StoreEvent[]): StoreEvent[] {
   const idOf = ({ type, entry }: StoreEvent): string => `${type === 'DELETED'}/${entry.key}`;
   const last = new Map(events.map((event) => [idOf(event), event]));

@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ApiCore } from './api-core.ts';
-import { Unanswered } from './atomic-steps.ts';
+import { CallPending } from './atomic-steps.ts';
 import type { Authenticator, Credentials } from './auth/authenticator.ts';
 import { requester } from './auth/impersonation.ts';
 import { ReviewHandler } from './auth/review-handler.ts';
@@ -87,7 +87,7 @@ export class ApiHandler {
           : this.#reviews.handle(review, request, format);
       return { user, reply: withWarnings(reply, warnings) };
     } catch (error) {
-      if (error instanceof Unanswered) throw error;
+      if (error instanceof CallPending) throw error;
       if (error instanceof InStreamError) return { user, reply: streamedError(error) };
       const failure = asStatusError(error);
       const reply = statusReply(failure, failure.code === 406 ? errorFormat(info, headers.accept, this.#core) : format);

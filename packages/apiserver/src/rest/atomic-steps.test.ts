@@ -16,27 +16,27 @@ describe('a step', () => {
   });
 
   it('is rerun from the start once its call returns, and makes each call once', async () => {
-    const asked: string[] = [];
-    const answer = (text: string): Promise<string> => Promise.resolve(`${text}!`).finally(() => asked.push(text));
+    const calls: string[] = [];
+    const respond = (text: string): Promise<string> => Promise.resolve(`${text}!`).finally(() => calls.push(text));
     let tries = 0;
     const done = steps.run(() => {
       tries++;
-      const first = steps.ask('a', () => answer('a'));
-      return steps.ask(first, () => answer(first));
+      const first = steps.call('a', () => respond('a'));
+      return steps.call(first, () => respond(first));
     });
     expect(await done).toBe('a!!');
-    expect({ asked, tries }).toEqual({ asked: ['a', 'a!'], tries: 3 });
+    expect({ calls, tries }).toEqual({ calls: ['a', 'a!'], tries: 3 });
   });
 
   it('receives the error of a failed call', async () => {
-    const done = steps.run(() => steps.ask('a', () => Promise.reject(new RangeError('far'))));
+    const done = steps.run(() => steps.call('a', () => Promise.reject(new RangeError('far'))));
     await expect(done).rejects.toThrow('far');
   });
 
   it('is rerun even if it caught the pending call as a failure', async () => {
     const done = steps.run(() => {
       try {
-        return steps.ask('a', () => Promise.resolve('answered'));
+        return steps.call('a', () => Promise.resolve('answered'));
       } catch {
         return 'failed';
       }
@@ -45,23 +45,23 @@ describe('a step', () => {
   });
 
   it('makes independent calls concurrently', async () => {
-    const asked: number[] = [];
+    const calls: number[] = [];
     let tries = 0;
-    const double = (n: number): number => steps.ask(`${n}`, () => Promise.resolve(2 * n).finally(() => asked.push(n)));
+    const double = (n: number): number => steps.call(`${n}`, () => Promise.resolve(2 * n).finally(() => calls.push(n)));
     const done = steps.run(() => {
       tries++;
-      steps.askAhead([1, 2, 2, 3], double);
+      steps.prefetch([1, 2, 2, 3], double);
       return [1, 2, 3].map(double);
     });
     expect(await done).toEqual([2, 4, 6]);
-    expect({ asked, tries }).toEqual({ asked: [1, 2, 3], tries: 2 });
+    expect({ calls, tries }).toEqual({ calls: [1, 2, 3], tries: 2 });
   });
 
   it('keeps its time and its random values when it is rerun', async () => {
     const seen: unknown[] = [];
     const done = steps.run(() => {
       seen.push([steps.clock.nowMs(), steps.random.uuid(), steps.random.below(100)]);
-      steps.ask('a', () => clock.advance('1s'));
+      steps.call('a', () => clock.advance('1s'));
     });
     await done;
     expect(seen[1]).toEqual(seen[0]);
@@ -73,7 +73,7 @@ describe('a step', () => {
     await steps.run(() => {
       while (stored.length < 3) {
         const uid = steps.random.uuid();
-        steps.ask(uid, () => Promise.resolve());
+        steps.call(uid, () => Promise.resolve());
         stored.push(uid);
         steps.committed();
       }
@@ -82,13 +82,13 @@ describe('a step', () => {
   });
 
   it('times out after 34 seconds, or when it keeps making new calls', async () => {
-    const slow = steps.run(() => steps.ask(`${Math.random()}`, () => clock.advance('20s')));
+    const slow = steps.run(() => steps.call(`${Math.random()}`, () => clock.advance('20s')));
     await expect(slow).rejects.toMatchObject({ code: 504, message: expect.stringContaining('deadline exceeded') });
-    const endless = steps.run(() => steps.ask(`${Math.random()}`, () => Promise.resolve()));
+    const endless = steps.run(() => steps.call(`${Math.random()}`, () => Promise.resolve()));
     await expect(endless).rejects.toMatchObject({ code: 504 });
   });
 });
 
 it('an external call outside of a step throws', () => {
-  expect(() => steps.ask('a', () => Promise.resolve())).toThrow(TypeError);
+  expect(() => steps.call('a', () => Promise.resolve())).toThrow(TypeError);
 });

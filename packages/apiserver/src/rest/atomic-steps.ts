@@ -12,7 +12,7 @@ import type { RandomSource } from '../store/random-source.ts';
 import { StatusError } from './reply/status-error.ts';
 
 /** Aborts a step whose call is still pending. Don't catch it; the step is rerun regardless. */
-export class Unanswered extends Error {}
+export class CallPending extends Error {}
 
 type CallResult = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: unknown };
 
@@ -66,14 +66,14 @@ export class AtomicSteps {
    * Returns the result of an external call. `key` must identify all of the call's inputs.
    * @throws The error that `start` rejects with; StatusError 504 when the step has taken too long.
    */
-  ask<Value>(key: string, start: () => Promise<Value>): Value {
+  call<Value>(key: string, start: () => Promise<Value>): Value {
     const step = this.#current;
     if (step === undefined) throw new TypeError('only a step can wait for a response');
     const { results, pending } = (step.calls ??= { results: new Map(), pending: new Map() });
     const cached = results.get(key);
     if (cached?.ok === true) return cached.value as Value;
     if (cached !== undefined) throw cached.error;
-    if (pending.has(key)) throw new Unanswered(key);
+    if (pending.has(key)) throw new CallPending(key);
     if (step.tries === maxTries || this.#clock.nowMs() - step.startedMs > timeoutMs) throw tooSlow();
     pending.set(
       key,
@@ -82,19 +82,19 @@ export class AtomicSteps {
         (error: unknown) => void results.set(key, { ok: false, error }),
       ),
     );
-    throw new Unanswered(key);
+    throw new CallPending(key);
   }
 
   /**
    * Starts the calls that `work` makes for each of the items concurrently. Its results and other errors are discarded.
    */
-  askAhead<Item>(items: Iterable<Item>, work: (item: Item) => unknown): void {
-    let pendingCall: Unanswered | undefined;
+  prefetch<Item>(items: Iterable<Item>, work: (item: Item) => unknown): void {
+    let pendingCall: CallPending | undefined;
     for (const item of items) {
       try {
         work(item);
       } catch (error) {
-        if (error instanceof Unanswered) pendingCall = error;
+        if (error instanceof CallPending) pendingCall = error;
       }
     }
     if (pendingCall !== undefined) throw pendingCall;

@@ -1,6 +1,6 @@
 /**
- * Server-side apply: merges a configuration into an object, removes what its manager no longer applies, and keeps
- * account of who owns which field.
+ * Server-side apply: merges a configuration into an object, removes what its manager no longer applies, and tracks
+ * field ownership.
  *
  * Not here: reading the request, the checks of uid, resourceVersion and name, defaulting and validation of the result.
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/
@@ -11,7 +11,7 @@ import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { type Comparison, compareObjects, type VersionView, type ViewOfVersion } from './compare.ts';
 import { type ApplyConflict, conflictMessage, conflictsOf } from './conflict.ts';
 import {
-  EMPTY_SET,
+  emptySet,
   type FieldSet,
   fieldSetOf,
   intersectSets,
@@ -20,9 +20,9 @@ import {
   subtractSets,
   unionSets,
 } from './field-set.ts';
-import { LAST_APPLIED_MANAGER, lastAppliedFields, withLastApplied } from './last-applied.ts';
+import { lastAppliedManager, lastAppliedFields, withLastApplied } from './last-applied.ts';
 import {
-  BEFORE_FIRST_APPLY,
+  beforeFirstApply,
   decodeManagers,
   encodeManagers,
   equalOwnership,
@@ -48,7 +48,7 @@ export interface ApplyPatchOptions {
   readonly applied: JsonObject;
   /** The `fieldManager` of the request. */
   readonly manager: string;
-  /** Take fields from other managers instead of reporting conflicts. */
+  /** Take ownership of conflicting fields instead of reporting conflicts. */
   readonly force: boolean;
   /** The version of the endpoint, such as `apps/v1`. */
   readonly apiVersion: string;
@@ -70,9 +70,9 @@ export interface ApplyPatchOptions {
 export type ApplyResult =
   /** `object` is `live` itself when the apply changes neither values nor ownership. */
   | { readonly outcome: 'applied'; readonly object: KubeObject }
-  /** A 409: nothing was taken; with `force` the same apply succeeds. */
+  /** A 409: nothing was applied; with `force` the same apply succeeds. */
   | { readonly outcome: 'conflict'; readonly conflicts: readonly ApplyConflict[]; readonly message: string }
-  /** The configuration is unusable. 400 has the reason BadRequest, 500 has none. */
+  /** The configuration is invalid. 400 has the reason BadRequest, 500 has none. */
   | RejectedApply;
 
 export interface RejectedApply {
@@ -81,8 +81,8 @@ export interface RejectedApply {
   readonly message: string;
 }
 
-/** Fields of the server: what a configuration says about them is a precondition at most, never a value. */
-const SERVER_METADATA = [
+/** Server-set metadata: in a configuration these fields are at most preconditions, never values. */
+const serverMetadata = [
   'creationTimestamp',
   'selfLink',
   'uid',
@@ -92,23 +92,23 @@ const SERVER_METADATA = [
 ] as const;
 
 /** Fields that identify the object or belong to the server. No manager owns them. */
-const UNOWNED: FieldSet = fieldSetOf(
+const unownedFields: FieldSet = fieldSetOf(
   ['f:apiVersion'],
   ['f:kind'],
   ['f:metadata'],
-  ...['name', 'namespace', ...SERVER_METADATA].map((field) => ['f:metadata', `f:${field}`]),
+  ...['name', 'namespace', ...serverMetadata].map((field) => ['f:metadata', `f:${field}`]),
 );
 
-const IDENTITY: FieldSet = fieldSetOf(['f:apiVersion'], ['f:kind'], ['f:metadata', 'f:name']);
+const identityFields: FieldSet = fieldSetOf(['f:apiVersion'], ['f:kind'], ['f:metadata', 'f:name']);
 
-const REPLICAS: FieldSet = fieldSetOf(['f:spec', 'f:replicas']);
+const replicasField: FieldSet = fieldSetOf(['f:spec', 'f:replicas']);
 
 /**
  * Applies a configuration.
  *
- * Guarantees: inputs stay untouched; applying the same configuration again changes nothing, times included; a field
- * goes when its last applier drops it and stays while another manager owns it; a manager's time moves only when the
- * object changes.
+ * Guarantees: inputs stay untouched; applying the same configuration again changes nothing, times included; a field is
+ * removed when its last applier drops it and stays while another manager owns it; a manager's timestamp changes only
+ * when the object changes.
  */
 export function applyPatch(options: ApplyPatchOptions): ApplyResult {
   const rejection = rejectionOf(options);
@@ -121,13 +121,13 @@ export function applyPatch(options: ApplyPatchOptions): ApplyResult {
     return { outcome: 'rejected', code: 500, message };
   }
   const result = applyOnce(options, options.force);
-  if (result.outcome === 'conflict' && options.manager === LAST_APPLIED_MANAGER && options.live !== undefined) {
-    return applyWithHandover(options, options.live, result.owners);
+  if (result.outcome === 'conflict' && options.manager === lastAppliedManager && options.live !== undefined) {
+    return applyWithUpgrade(options, options.live, result.owners);
   }
   return finish(options, result);
 }
 
-/** Why a configuration is unusable in itself, if it is. */
+/** Why a configuration is invalid in itself, if it is. */
 export function rejectionOf({
   live,
   applied,
@@ -189,7 +189,7 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
   const id = managerId(identity);
   const last = before.get(id);
   const applied = writableConfiguration(options.applied, isIgnored);
-  const owned = subtractSets(toFieldSet(applied, schema), UNOWNED);
+  const owned = subtractSets(toFieldSet(applied, schema), unownedFields);
   const managers = new Map(before);
   managers.set(
     id,
@@ -210,7 +210,7 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
   };
   const owners = new Map<string, Owner>();
   for (const [otherId, manager] of managers) {
-    const fields = otherId === id ? EMPTY_SET : intersectSets(manager.fields, changedFields(comparisonFor(manager)));
+    const fields = otherId === id ? emptySet : intersectSets(manager.fields, changedFields(comparisonFor(manager)));
     if (!isEmptySet(fields)) {
       owners.set(otherId, { manager, fields });
     }
@@ -221,7 +221,7 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
   for (const [otherId, manager] of managers) {
     if (otherId !== id) {
       const change = comparisonFor(manager);
-      const lost = unionSets(changedFields(change), change?.removed ?? EMPTY_SET);
+      const lost = unionSets(changedFields(change), change?.removed ?? emptySet);
       managers.set(otherId, withFields(manager, subtractSets(manager.fields, lost)));
     }
   }
@@ -229,7 +229,7 @@ function applyOnce(options: ApplyPatchOptions, force: boolean): Attempt {
 }
 
 function changedFields(comparison: Comparison | undefined): FieldSet {
-  return comparison === undefined ? EMPTY_SET : unionSets(comparison.modified, comparison.added);
+  return comparison === undefined ? emptySet : unionSets(comparison.modified, comparison.added);
 }
 
 function ignoredFields({ subresource, hasStatus }: ApplyPatchOptions): (field: string) => boolean {
@@ -241,8 +241,8 @@ function ignoredFields({ subresource, hasStatus }: ApplyPatchOptions): (field: s
 function writableConfiguration(applied: JsonObject, isIgnored: (field: string) => boolean): JsonObject {
   const writable = Object.fromEntries(Object.entries(applied).filter(([field]) => !isIgnored(field)));
   const metadata = asMap(writable['metadata']);
-  if (metadata !== undefined && SERVER_METADATA.some((field) => field in metadata)) {
-    const fields = Object.entries(metadata).filter(([field]) => !SERVER_METADATA.some((name) => name === field));
+  if (metadata !== undefined && serverMetadata.some((field) => field in metadata)) {
+    const fields = Object.entries(metadata).filter(([field]) => !serverMetadata.some((name) => name === field));
     writable['metadata'] = Object.fromEntries(fields);
   }
   return writable;
@@ -276,17 +276,17 @@ function liveManagers(options: ApplyPatchOptions, live: JsonObject | undefined):
   const comparison = compareObjects(undefined, live, options.schema, ignoredFields(options));
   return comparison === undefined
     ? managers
-    : recordUpdate(managers, comparison, { ...options, manager: BEFORE_FIRST_APPLY });
+    : recordUpdate(managers, comparison, { ...options, manager: beforeFirstApply });
 }
 
 /** Through `/scale`, replicas that nobody owns are all that an untracked object holds. */
 function withOwnedReplicas(managers: Managers, { apiVersion, subresource }: ApplyPatchOptions): Managers {
-  if ([...managers.values()].some(({ fields }) => isSubset(REPLICAS, fields))) return managers;
-  const identity = { name: BEFORE_FIRST_APPLY, operation: 'Update', apiVersion, subresource } as const;
+  if ([...managers.values()].some(({ fields }) => isSubset(replicasField, fields))) return managers;
+  const identity = { name: beforeFirstApply, operation: 'Update', apiVersion, subresource } as const;
   return new Map(managers).set(managerId(identity), {
     ...identity,
     time: undefined,
-    fields: REPLICAS,
+    fields: replicasField,
     json: undefined,
   });
 }
@@ -300,17 +300,17 @@ function prune(merged: JsonObject, last: Manager, managers: Managers, options: A
   const versionOf = (manager: Manager): string => (inVersion === undefined ? apiVersion : manager.apiVersion);
   const viewOf = (version: string): VersionView =>
     inVersion?.(version) ?? { schema: options.schema, convert: (object) => object };
-  const applied = managers.get(managerId(identityOf(options)))?.fields ?? EMPTY_SET;
+  const applied = managers.get(managerId(identityOf(options)))?.fields ?? emptySet;
   const hasOneVersion = [last, ...managers.values()].every((manager) => versionOf(manager) === apiVersion);
   if (hasOneVersion && isSubset(last.fields, applied)) return merged;
 
   // Kubernetes counts the applied apiVersion, kind and name as owned until the apply is over.
   const owned = new Map([
-    [versionOf(last), EMPTY_SET],
-    [apiVersion, IDENTITY],
+    [versionOf(last), emptySet],
+    [apiVersion, identityFields],
   ]);
   for (const manager of managers.values()) {
-    owned.set(versionOf(manager), unionSets(owned.get(versionOf(manager)) ?? EMPTY_SET, manager.fields));
+    owned.set(versionOf(manager), unionSets(owned.get(versionOf(manager)) ?? emptySet, manager.fields));
   }
   const pathsOf = (object: JsonObject, { schema }: VersionView): FieldSet =>
     withNamedFields(toFieldSet(object, schema), schema);
@@ -333,21 +333,21 @@ function prune(merged: JsonObject, last: Manager, managers: Managers, options: A
   return viewOf(apiVersion).convert(without(lastMerged, intersectSets(gone, lastNamed), lastView));
 }
 
-/** Fields `kubectl` applied from the client side before are taken without conflict. */
-function applyWithHandover(
+/** Upgrade from client-side apply: `kubectl` takes ownership of the fields that it applied before, without conflict. */
+function applyWithUpgrade(
   options: ApplyPatchOptions,
   live: JsonObject,
   owners: ReadonlyMap<string, Owner>,
 ): ApplyResult {
   const allowed = lastAppliedFields(withManagedFields(live, undefined), options.apiVersion, options.schema);
-  const refused = new Map<string, Owner>();
+  const conflicting = new Map<string, Owner>();
   for (const [id, { manager, fields }] of owners) {
     if (!isSubset(fields, allowed)) {
-      refused.set(id, { manager, fields: subtractSets(fields, allowed) });
+      conflicting.set(id, { manager, fields: subtractSets(fields, allowed) });
     }
   }
-  return refused.size > 0
-    ? finish(options, { outcome: 'conflict', owners: refused })
+  return conflicting.size > 0
+    ? finish(options, { outcome: 'conflict', owners: conflicting })
     : finish(options, applyOnce(options, true));
 }
 
@@ -359,7 +359,7 @@ function finish(options: ApplyPatchOptions, attempt: Attempt): ApplyResult {
   const live = options.live;
   const before = decodeManagers(asMap(live?.['metadata'])?.['managedFields']);
   const merged =
-    options.manager === LAST_APPLIED_MANAGER ? withLastApplied(attempt.object, options.applied) : attempt.object;
+    options.manager === lastAppliedManager ? withLastApplied(attempt.object, options.applied) : attempt.object;
   const isSame = live !== undefined && sameJson(withManagedFields(live, undefined), merged);
   if (isSame && before !== undefined && equalOwnership(before, attempt.managers)) {
     return { outcome: 'applied', object: live };
@@ -367,10 +367,10 @@ function finish(options: ApplyPatchOptions, attempt: Attempt): ApplyResult {
   const managers = new Map(attempt.managers);
   const id = managerId(identityOf(options));
   const own = managers.get(id);
-  // as after any write through /scale (track-update.ts), the entry gets no time
+  // as after any write through /scale (track-update.ts), the entry gets no timestamp
   if (own !== undefined && attempt.hasChanged && options.subresource !== 'scale') {
     managers.set(id, { ...own, time: options.now, json: undefined });
   }
-  // Merging keeps what makes the configuration a Kubernetes object; types cannot follow that.
+  // The merge keeps apiVersion, kind and metadata, but the types cannot express that.
   return { outcome: 'applied', object: withManagedFields(merged, encodeManagers(managers)) as KubeObject };
 }

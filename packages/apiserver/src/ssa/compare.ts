@@ -7,7 +7,7 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
-import { EMPTY_SET, type FieldSet, fieldNode, LEAF_SET } from './field-set.ts';
+import { emptySet, type FieldSet, fieldNode, leafSet } from './field-set.ts';
 import { fieldElement, type PathElement } from './path-element.ts';
 import { everyPath } from './to-field-set.ts';
 import {
@@ -46,7 +46,7 @@ interface Difference {
   readonly removed: FieldSet | undefined;
 }
 
-const leafModified: Difference = { added: undefined, modified: LEAF_SET, removed: undefined };
+const leafModified: Difference = { added: undefined, modified: leafSet, removed: undefined };
 
 /** Metadata that belongs to the server: never compared, never owned. */
 const serverMetadata: ReadonlySet<string> = new Set(
@@ -116,9 +116,9 @@ export function compare(
 function complete(difference: Difference | undefined): Comparison | undefined {
   return (
     difference && {
-      added: difference.added ?? EMPTY_SET,
-      modified: difference.modified ?? EMPTY_SET,
-      removed: difference.removed ?? EMPTY_SET,
+      added: difference.added ?? emptySet,
+      modified: difference.modified ?? emptySet,
+      removed: difference.removed ?? emptySet,
     }
   );
 }
@@ -223,8 +223,8 @@ function compareAcrossShapes(old: JsonValue, current: JsonValue, node: TypeNode)
   const oldMap = asMap(old);
   const fields = everyPath(oldMap ?? current, node).children;
   return oldMap === undefined
-    ? { added: fieldNode(false, fields), modified: LEAF_SET, removed: undefined }
-    : { added: undefined, modified: LEAF_SET, removed: fieldNode(false, fields) };
+    ? { added: fieldNode(false, fields), modified: leafSet, removed: undefined }
+    : { added: undefined, modified: leafSet, removed: fieldNode(false, fields) };
 }
 
 function compareMaps(
@@ -338,10 +338,10 @@ function compareItems(
   }
   if (old.length > 1) {
     const added = current[0] === undefined ? undefined : everyPath(current[0], node.items);
-    return { added, modified: undefined, removed: LEAF_SET };
+    return { added, modified: undefined, removed: leafSet };
   }
   const removed = old[0] === undefined ? undefined : everyPath(old[0], node.items);
-  return { added: LEAF_SET, modified: undefined, removed };
+  return { added: leafSet, modified: undefined, removed };
 }
 
 function equalLists(a: readonly JsonValue[], b: readonly JsonValue[]): boolean {

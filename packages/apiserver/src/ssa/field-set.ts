@@ -26,8 +26,8 @@ export interface FieldSetBuilder {
   children: Map<PathElement, FieldSetBuilder> | undefined;
 }
 
-export const EMPTY_SET: FieldSet = Object.freeze({ member: false, children: undefined });
-export const LEAF_SET: FieldSet = Object.freeze({ member: true, children: undefined });
+export const emptySet: FieldSet = Object.freeze({ member: false, children: undefined });
+export const leafSet: FieldSet = Object.freeze({ member: true, children: undefined });
 
 /** A node, or `undefined` when it holds nothing. */
 export function fieldNode(
@@ -35,7 +35,7 @@ export function fieldNode(
   children: ReadonlyMap<PathElement, FieldSet> | undefined,
 ): FieldSet | undefined {
   if (children === undefined || children.size === 0) {
-    return member ? LEAF_SET : undefined;
+    return member ? leafSet : undefined;
   }
   return { member, children };
 }
@@ -90,7 +90,7 @@ export function unionSets(a: FieldSet, b: FieldSet): FieldSet {
   }
   const member = a.member || b.member;
   if (a.children === undefined || b.children === undefined) {
-    return fieldNode(member, a.children ?? b.children) ?? EMPTY_SET;
+    return fieldNode(member, a.children ?? b.children) ?? emptySet;
   }
   const children = new Map(a.children);
   for (const [element, right] of b.children) {
@@ -109,20 +109,20 @@ export function intersectSets(a: FieldSet, b: FieldSet): FieldSet {
   if (a.children !== undefined && b.children !== undefined) {
     for (const [element, left] of a.children) {
       const right = b.children.get(element);
-      const both = right === undefined ? EMPTY_SET : intersectSets(left, right);
+      const both = right === undefined ? emptySet : intersectSets(left, right);
       if (!isEmptySet(both)) {
         children.set(element, both);
       }
     }
   }
-  return fieldNode(a.member && b.member, children) ?? EMPTY_SET;
+  return fieldNode(a.member && b.member, children) ?? emptySet;
 }
 
 /** Paths of `a` that are not in `b`; members below a path of `b` stay. Returns `a` itself when nothing is removed. */
 export function subtractSets(a: FieldSet, b: FieldSet): FieldSet {
   const member = a.member && !b.member;
   if (a.children === undefined || b.children === undefined) {
-    return member === a.member ? a : (fieldNode(member, a.children) ?? EMPTY_SET);
+    return member === a.member ? a : (fieldNode(member, a.children) ?? emptySet);
   }
   return withChangedChildren(a, member, b.children, (left, right) => subtractSets(left, right));
 }
@@ -133,7 +133,7 @@ export function excludeSet(a: FieldSet, b: FieldSet): FieldSet {
     return a;
   }
   return withChangedChildren(a, a.member, b.children, (left, right) =>
-    right.member ? EMPTY_SET : excludeSet(left, right),
+    right.member ? emptySet : excludeSet(left, right),
   );
 }
 
@@ -161,15 +161,15 @@ function withChangedChildren(
     }
   }
   if (children === undefined) {
-    return member === a.member ? a : (fieldNode(member, a.children) ?? EMPTY_SET);
+    return member === a.member ? a : (fieldNode(member, a.children) ?? emptySet);
   }
-  return fieldNode(member, children) ?? EMPTY_SET;
+  return fieldNode(member, children) ?? emptySet;
 }
 
 /** Members that are not the beginning of a longer member. */
 export function leavesOf(set: FieldSet): FieldSet {
   if (set.children === undefined) {
-    return set.member ? LEAF_SET : EMPTY_SET;
+    return set.member ? leafSet : emptySet;
   }
   const children = new Map<PathElement, FieldSet>();
   for (const [element, child] of set.children) {

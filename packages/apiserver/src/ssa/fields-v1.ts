@@ -6,7 +6,7 @@
  */
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
-import { EMPTY_SET, type FieldSet, fieldNode, LEAF_SET } from './field-set.ts';
+import { emptySet, type FieldSet, fieldNode, leafSet } from './field-set.ts';
 import { comparePathElements, parsePathElement, type PathElement } from './path-element.ts';
 
 const decoded = new WeakMap<object, FieldSet>();
@@ -48,7 +48,7 @@ function decodeNode(json: JsonObject, isRoot: boolean): FieldSet | undefined {
     children.set(element, child);
   }
   if (children === undefined) {
-    return isRoot ? EMPTY_SET : LEAF_SET;
+    return isRoot ? emptySet : leafSet;
   }
   return fieldNode(member, children);
 }
@@ -74,7 +74,7 @@ function encodeNode(set: FieldSet, isMember: boolean): JsonObject {
     elements.sort(elements.every(isField) ? undefined : comparePathElements);
   }
   for (const element of elements) {
-    const child = children.get(element) ?? EMPTY_SET;
+    const child = children.get(element) ?? emptySet;
     json[element] = child.children === undefined ? nothingBelow : encodeNode(child, child.member);
   }
   set.json = json;

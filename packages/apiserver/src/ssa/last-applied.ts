@@ -6,20 +6,20 @@
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import { type JsonObject, isJsonObject } from '../store/kube-object.ts';
 import { compare } from './compare.ts';
-import { EMPTY_SET, type FieldSet, subtractSets } from './field-set.ts';
+import { emptySet, type FieldSet, subtractSets } from './field-set.ts';
 import { toFieldSet } from './to-field-set.ts';
 import { asMap } from './type-view.ts';
 
-export const LAST_APPLIED_ANNOTATION = 'kubectl.kubernetes.io/last-applied-configuration';
+export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** The only field manager that is upgraded; any other name opts out. */
-export const LAST_APPLIED_MANAGER = 'kubectl';
+export const lastAppliedManager = 'kubectl';
 
 /** The fields `kubectl` applied from the client and that still have the applied values. */
 export function lastAppliedFields(live: JsonObject, apiVersion: string, schema: SchemaNode | undefined): FieldSet {
-  const text = annotationsOf(live)?.[LAST_APPLIED_ANNOTATION];
+  const text = annotationsOf(live)?.[lastAppliedAnnotation];
   const applied = typeof text === 'string' ? parseObject(text) : undefined;
   if (applied === undefined || applied['apiVersion'] !== apiVersion) {
-    return EMPTY_SET;
+    return emptySet;
   }
   const fields = toFieldSet(applied, schema);
   const comparison = compare(applied, live, schema);
@@ -32,12 +32,12 @@ export function lastAppliedFields(live: JsonObject, apiVersion: string, schema: 
 /** The object with the annotation set to the configuration applied now; unchanged when it has no such annotation. */
 export function withLastApplied(object: JsonObject, applied: JsonObject): JsonObject {
   const annotations = annotationsOf(object);
-  if (annotations === undefined || !(LAST_APPLIED_ANNOTATION in annotations)) {
+  if (annotations === undefined || !(lastAppliedAnnotation in annotations)) {
     return object;
   }
   const text = `${JSON.stringify(withoutAnnotation(applied))}\n`;
   const metadata = asMap(object['metadata']);
-  return { ...object, metadata: { ...metadata, annotations: { ...annotations, [LAST_APPLIED_ANNOTATION]: text } } };
+  return { ...object, metadata: { ...metadata, annotations: { ...annotations, [lastAppliedAnnotation]: text } } };
 }
 
 function withoutAnnotation(applied: JsonObject): JsonObject {
@@ -45,7 +45,7 @@ function withoutAnnotation(applied: JsonObject): JsonObject {
   if (annotations === undefined) {
     return applied;
   }
-  const { [LAST_APPLIED_ANNOTATION]: _, ...rest } = annotations;
+  const { [lastAppliedAnnotation]: _, ...rest } = annotations;
   const { annotations: __, ...metadata } = asMap(applied['metadata']) ?? {};
   return { ...applied, metadata: Object.keys(rest).length === 0 ? metadata : { ...metadata, annotations: rest } };
 }

@@ -36,11 +36,11 @@ export interface Manager {
 export type Managers = ReadonlyMap<string, Manager>;
 
 /** The number of Update managers that an object may have before the oldest are merged. */
-export const MAX_UPDATE_MANAGERS = 10;
+export const maxUpdateManagers = 10;
 /** The manager that stands for merged old updates. */
-export const ANCIENT_CHANGES = 'ancient-changes';
+export const ancientChanges = 'ancient-changes';
 /** The manager of everything an untracked object held before its first apply. */
-export const BEFORE_FIRST_APPLY = 'before-first-apply';
+export const beforeFirstApply = 'before-first-apply';
 
 const noManagers: Managers = new Map();
 const decodedLists = new WeakMap<object, Managers>();
@@ -182,19 +182,19 @@ export function withFields(manager: Manager, fields: FieldSet): Manager {
  * The first of a version only moves there when a second one follows.
  */
 export function capUpdateManagers(managers: Managers): Managers {
-  if (managers.size <= MAX_UPDATE_MANAGERS) {
+  if (managers.size <= maxUpdateManagers) {
     return managers;
   }
   const updaters = [...managers].filter(([, manager]) => manager.operation === 'Update');
   let count = updaters.length;
-  if (count <= MAX_UPDATE_MANAGERS) {
+  if (count <= maxUpdateManagers) {
     return managers;
   }
   updaters.sort(([a, left], [b, right]) => compareText(left.time ?? '', right.time ?? '') || compareText(a, b));
   const capped = new Map(managers);
   const firstOf = new Map<string, string>();
   for (const [id, manager] of updaters) {
-    if (count <= MAX_UPDATE_MANAGERS) {
+    if (count <= maxUpdateManagers) {
       break;
     }
     const first = firstOf.get(manager.apiVersion);
@@ -202,7 +202,7 @@ export function capUpdateManagers(managers: Managers): Managers {
       firstOf.set(manager.apiVersion, id);
       continue;
     }
-    const bucket: Manager = { ...manager, name: ANCIENT_CHANGES, subresource: '', json: undefined };
+    const bucket: Manager = { ...manager, name: ancientChanges, subresource: '', json: undefined };
     const bucketId = managerId(bucket);
     const earlier = capped.get(bucketId) ?? capped.get(first);
     capped.delete(first);

@@ -1,11 +1,11 @@
 /**
- * Brings recorded ownership in line with a schema that has since changed. A manager that owned fields of a value that
- * has become atomic owns the whole value. A value that has become granular keeps its recorded owners, so its inner
- * fields start without any.
+ * Reconciles recorded ownership with a schema that has since changed. A manager that owned fields of a value that has
+ * become atomic owns the whole value. A value that has become granular keeps its recorded owners, so its inner fields
+ * start without any.
  */
 import type { SchemaNode } from '../schema/schema-node.ts';
 import type { ViewOfVersion } from './compare.ts';
-import { type FieldSet, LEAF_SET } from './field-set.ts';
+import { type FieldSet, leafSet } from './field-set.ts';
 import type { Manager, Managers } from './managers.ts';
 import { withFields } from './managers.ts';
 import type { PathElement } from './path-element.ts';
@@ -13,7 +13,7 @@ import { fieldType, type TypeNode } from './type-view.ts';
 
 const reconciled = new WeakMap<SchemaNode, WeakMap<FieldSet, FieldSet>>();
 
-/** The managers themselves when nothing has to change, which is nearly always. Each has the schema of its own version. */
+/** Reconciles each manager with the schema of its own version. Returns its input if nothing changes, as is usual. */
 export function reconcileManagers(
   managers: Managers,
   schema: SchemaNode | undefined,
@@ -52,7 +52,7 @@ function reconcile(set: FieldSet, node: TypeNode): FieldSet {
     return set;
   }
   if ((node.type === 'object' && node.mapType === 'atomic') || (node.type === 'array' && node.listType === 'atomic')) {
-    return LEAF_SET;
+    return leafSet;
   }
   let children: Map<PathElement, FieldSet> | undefined;
   for (const [element, child] of set.children) {

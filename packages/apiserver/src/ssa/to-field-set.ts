@@ -4,7 +4,7 @@
  * Not here: differences between two values (compare.ts).
  */
 import type { JsonValue } from '../schema/schema-node.ts';
-import { EMPTY_SET, type FieldSet, fieldNode, LEAF_SET } from './field-set.ts';
+import { emptySet, type FieldSet, fieldNode, leafSet } from './field-set.ts';
 import { fieldElement, type PathElement } from './path-element.ts';
 import { asList, asMap, fieldType, isDeclaredField, itemElement, shapeOf, type TypeNode } from './type-view.ts';
 
@@ -13,13 +13,13 @@ import { asList, asMap, fieldType, isDeclaredField, itemElement, shapeOf, type T
  * is owned itself only while that object is empty or null.
  */
 export function toFieldSet(value: JsonValue, node: TypeNode): FieldSet {
-  return ownedPaths(value, node) ?? EMPTY_SET;
+  return ownedPaths(value, node) ?? emptySet;
 }
 
 function ownedPaths(value: JsonValue, node: TypeNode): FieldSet | undefined {
   switch (shapeOf(node, value)) {
     case 'leaf':
-      return LEAF_SET;
+      return leafSet;
     case 'map':
       return ownedFields(value, node);
     case 'list':
@@ -57,7 +57,7 @@ function ownedItems(list: readonly JsonValue[], node: TypeNode): FieldSet | unde
     const element = node === undefined ? '' : itemElement(node, item);
     const isDuplicate = children.has(element);
     const paths = isDuplicate ? undefined : ownedPaths(item, node?.items);
-    children.set(element, fieldNode(true, paths?.children) ?? LEAF_SET);
+    children.set(element, fieldNode(true, paths?.children) ?? leafSet);
   }
   return fieldNode(false, children);
 }
@@ -66,22 +66,22 @@ function ownedItems(list: readonly JsonValue[], node: TypeNode): FieldSet | unde
 export function everyPath(value: JsonValue, node: TypeNode): FieldSet {
   switch (shapeOf(node, value)) {
     case 'leaf':
-      return LEAF_SET;
+      return leafSet;
     case 'map': {
       const map = asMap(value);
       const children = new Map<PathElement, FieldSet>();
       for (const key in map) {
         children.set(fieldElement(key), everyPath(map[key] ?? null, fieldType(node, key)));
       }
-      return fieldNode(true, children) ?? LEAF_SET;
+      return fieldNode(true, children) ?? leafSet;
     }
     case 'list': {
       const children = new Map<PathElement, FieldSet>();
       for (const item of asList(value) ?? []) {
         const element = node === undefined ? '' : itemElement(node, item);
-        children.set(element, children.has(element) ? LEAF_SET : everyPath(item, node?.items));
+        children.set(element, children.has(element) ? leafSet : everyPath(item, node?.items));
       }
-      return fieldNode(true, children) ?? LEAF_SET;
+      return fieldNode(true, children) ?? leafSet;
     }
   }
 }

@@ -30,7 +30,7 @@ export interface TrackUpdateOptions {
   readonly old?: KubeObject | undefined;
   /** The object about to be stored, defaulted; its `metadata.managedFields` is what the client sent, if anything. */
   readonly new: KubeObject;
-  /** `fieldManager`, else the text before the first `/` of the User-Agent, else `unknown`. */
+  /** `fieldManager`, else the part before the first `/` of the User-Agent, else `unknown`. */
   readonly manager: string;
   readonly apiVersion: string;
   /** '' for the main resource. */
@@ -59,7 +59,7 @@ export function trackUpdate(options: TrackUpdateOptions): { readonly object: Kub
     return { object: withManagedFields(options.new, undefined) };
   }
   const hasStatus = options.hasStatus ?? true;
-  // of metadata, `options.new` already holds what the endpoint lets its writer say
+  // `options.new` already holds only the metadata changes that the endpoint allows
   const isIgnored = (field: string): boolean =>
     field !== 'metadata' && isResetField(field, { subresource: options.subresource, hasStatus });
   const comparison = compareObjects(options.old, options.new, options.schema, isIgnored);
@@ -98,7 +98,10 @@ function requestedManagers(options: TrackUpdateOptions, liveList: JsonValue | un
   return managers === undefined || managers.size === 0 ? live : managers;
 }
 
-/** Ownership after an update with this difference; `comparisonIn` tells what it is in the version of another manager. */
+/**
+ * Ownership after an update with this difference; `comparisonIn` returns the difference in the version of another
+ * manager.
+ */
 export function recordUpdate(
   before: Managers,
   comparison: Comparison,

@@ -47,7 +47,7 @@ export function callWebhook(
     object: inVersion(request, request.object, matched) ?? null,
     oldObject: inVersion(request, request.old, matched) ?? null,
   });
-  return core.steps.ask(`${id} ${content}`, async () => {
+  return core.steps.call(`${id} ${content}`, async () => {
     const uid = randomUUID();
     const body = `{"kind":"AdmissionReview","apiVersion":"${apiVersion}","request":{"uid":"${uid}",${content.slice(1)}}`;
     let review: JsonObject;

@@ -9,6 +9,6 @@ export function runValidatingWebhooks(core: ApiCore, request: AdmissionRequest, 
     const matched = versionFor(core, request, webhook);
     return matched === undefined ? [] : [{ webhook, matched }];
   });
-  core.steps.askAhead(concerned, ({ webhook, matched }) => invokeWebhook(core, request, webhook, matched, undefined));
+  core.steps.prefetch(concerned, ({ webhook, matched }) => invokeWebhook(core, request, webhook, matched, undefined));
   for (const { webhook, matched } of concerned) invokeWebhook(core, request, webhook, matched, warnings);
 }

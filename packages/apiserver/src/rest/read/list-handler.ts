@@ -109,7 +109,7 @@ export function readPage(
 
 /** Starts the webhook conversions concurrently, which is faster than one after another. */
 function convertAhead({ steps }: ApiCore, served: ServedResource, entries: readonly StoreEntry[]): void {
-  if (served.conversion !== undefined) steps.askAhead(entries, ({ object }) => inServedVersion(served, object));
+  if (served.conversion !== undefined) steps.prefetch(entries, ({ object }) => inServedVersion(served, object));
 }
 
 interface Location {

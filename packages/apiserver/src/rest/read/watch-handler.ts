@@ -1,4 +1,4 @@
-/** Watches: where they start, what they match, how their events look. */
+/** Watch requests: their start revision, selectors and event encoding. */
 import { partialObject } from '../../projection/partial-object.ts';
 import type { JsonObject } from '../../store/kube-object.ts';
 import type { Collection } from '../../store/collection.ts';
@@ -24,24 +24,25 @@ export function handleWatch(
 ): WatchReply {
   const { representation } = format;
   const { query, name, namespace } = request.info;
-  const asked = readListOptions(query, true);
-  const options = name === undefined ? asked : { ...asked, fieldSelector: withName(asked.fieldSelector, name) };
+  const requested = readListOptions(query, true);
+  const options =
+    name === undefined ? requested : { ...requested, fieldSelector: withName(requested.fieldSelector, name) };
   const revision = parseRevision(options.resourceVersion, true);
   const watched = served.conversion?.watched;
   const collection = watched?.start() ?? served.collection;
-  const shown = watched === undefined ? served : { ...served, isConverted: true };
+  const source = watched === undefined ? served : { ...served, isConverted: true };
   const subject: WatchSubject = {
     collection,
     revision: watched && (() => watched.revision),
     namespace,
-    match: selectorOf(shown, options) ?? (() => true),
-    encode: encoderFor(shown, format),
+    match: selectorOf(source, options) ?? (() => true),
+    encode: encoderFor(source, format),
     encodeBookmark: (at, initialEventsEnd) => encodeBookmark(served, representation, at, initialEventsEnd),
     groupKey: representation.as === 'Table' ? undefined : groupKey(served, namespace, options, representation),
     afterRevision: options.sendInitialEvents === true ? 0 : revision,
   };
   const start = startOf(core, collection, options, revision);
-  if (watched !== undefined) core.steps.ask('converted objects to watch', () => watched.upToDate());
+  if (watched !== undefined) core.steps.call('converted objects to watch', () => watched.upToDate());
   return { type: 'watch', contentType: 'application/json', subject, start };
 }
 
@@ -50,7 +51,7 @@ function withName(selector: string, name: string): string {
   return selector === '' ? term : `${selector},${term}`;
 }
 
-/** @throws StatusError 410 when history has moved on; the transport shows it as an event. */
+/** @throws StatusError 410 when the revision has been compacted; the transport sends it as an event. */
 function startOf(core: ApiCore, collection: Collection, options: ListOptions, revision: number): WatchStart {
   const initialState = options.sendInitialEvents ?? revision === 0;
   const current = core.store.revision;
@@ -67,7 +68,7 @@ function startOf(core: ApiCore, collection: Collection, options: ListOptions, re
   };
 }
 
-/** Marks a refusal that Kubernetes delivers inside a started stream. */
+/** Marks an error that Kubernetes delivers as an event of a started stream. */
 export class InStreamError extends StatusError {}
 
 function tooOld(revision: number, floor: number): StatusError {
@@ -96,7 +97,7 @@ function encoderFor(
   return (type, entry) => eventLine(type, entryJson(served, entry));
 }
 
-/** The first event of a stream brings the columns. */
+/** The first event of a stream includes the column definitions. */
 function tableEncoder(
   served: ServedResource,
   table: TableRequest,

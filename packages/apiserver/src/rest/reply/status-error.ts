@@ -89,7 +89,12 @@ export function conflict(subject: ResourceName, name: string, detail: string): S
 }
 
 /** A write for an object that has since been deleted, or replaced by another of its name. */
-export function otherUid(resource: ResourceName, name: string, given: string, found: string | undefined): StatusError {
+export function uidConflict(
+  resource: ResourceName,
+  name: string,
+  given: string,
+  found: string | undefined,
+): StatusError {
   return conflict(
     resource,
     name,

@@ -1,4 +1,4 @@
-/** One resource in one group-version, with all that serving it takes. */
+/** One resource in one group-version, with everything needed to serve it. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Conversion } from '../../conversion/conversion-webhook.ts';
 import type { ConvertedCollection } from '../../conversion/converted-collection.ts';
@@ -26,9 +26,9 @@ export interface ServedResource {
   readonly schema: SchemaNode | undefined;
   /** Set for custom resources. */
   readonly custom: CrdVersion | undefined;
-  /** Text of the Warning header that every use of this version gets. */
+  /** The Warning header that every request to this version gets. */
   readonly deprecation: string | undefined;
-  /** Set when this version shows stored objects in another shape. */
+  /** Set when this version serves stored objects in another shape. */
   readonly view: ObjectView | undefined;
   /** Set when a webhook converts between the versions of a custom resource. */
   readonly conversion?: { readonly convert: Conversion; readonly watched: ConvertedCollection } | undefined;
@@ -53,12 +53,12 @@ export function existing(served: ServedResource, namespace: string | undefined, 
   return entry;
 }
 
-/** The group that objects have in the store; validation names it, whichever group showed the object. */
+/** The group that objects have in the store; validation errors use it, whichever group served the object. */
 export function storageGroup({ storageVersion }: Pick<ServedResource, 'storageVersion'>): string {
   return storageVersion.includes('/') ? storageVersion.slice(0, storageVersion.indexOf('/')) : '';
 }
 
-/** What errors of validation call the object. */
+/** The group and kind that validation errors report. */
 export function validationSubject(served: ServedResource): { readonly group: string; readonly kind: string } {
   return { group: storageGroup(served), kind: served.info.kind };
 }
@@ -72,8 +72,8 @@ export function inServedVersion(served: ServedResource, object: KubeObject): Kub
 }
 
 /**
- * Schemas change under stored custom resources: what is read is pruned and defaulted by the current one of the version in
- * which it is stored.
+ * The schema of a stored custom resource may have changed: on read it is pruned and defaulted by the current schema of
+ * its storage version.
  */
 function customInVersion(served: ServedResource, object: KubeObject): KubeObject {
   const rules = served.custom?.schemas.get(object.apiVersion);
@@ -96,12 +96,12 @@ function inVersion({ conversion, custom }: ServedResource, object: KubeObject, a
   return decoded?.ok === true ? (decoded.value as KubeObject) : converted;
 }
 
-/** Asks for what showing an object will take, as long as nothing is committed: a step can't wait afterwards. */
-export function foresee(served: ServedResource, stored: KubeObject): void {
+/** Converts an object for the response before anything is committed: a step can't wait for a webhook afterwards. */
+export function prefetchConversion(served: ServedResource, stored: KubeObject): void {
   if (served.conversion !== undefined) inServedVersion(served, stored);
 }
 
-/** JSON of one entry in the served version; made once per entry where that is the storage version. */
+/** JSON of one entry in the served version; cached per entry where that is the storage version. */
 export function entryJson(served: ServedResource, entry: StoreEntry): string {
   const isShared = served.groupVersion === served.storageVersion && served.view === undefined;
   if (isShared && entry.json !== undefined && entry.jsonBy === served.custom) return entry.json;
@@ -114,7 +114,7 @@ export function entryJson(served: ServedResource, entry: StoreEntry): string {
   return json;
 }
 
-/** Custom resources are shown with sorted fields; here down to the entries of managedFields. */
+/** Custom resources are serialized with sorted fields; here down to the entries of managedFields. */
 function sortedFields(object: KubeObject): JsonObject {
   const metadata: JsonObject = { ...object.metadata };
   const { managedFields } = object.metadata;

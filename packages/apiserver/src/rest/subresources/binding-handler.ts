@@ -5,7 +5,7 @@ import { objectAt, objectsAt, textAt } from '../../store/read-member.ts';
 import type { ApiCore } from '../api-core.ts';
 import type { ApiRequest, BodyReply } from '../reply/api-reply.ts';
 import { type ReplyFormat, successReply } from '../reply/encode-reply.ts';
-import { conflict, internalError, otherUid, staleObject } from '../reply/status-error.ts';
+import { conflict, internalError, uidConflict, staleObject } from '../reply/status-error.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 import { existing } from '../resource/served-resource.ts';
 import { admitSubresource } from './admit-subresource.ts';
@@ -38,7 +38,7 @@ export function handleBinding(
 
 function checkPreconditions(served: ServedResource, { metadata }: KubeObject, given: JsonObject): void {
   const [name, uid, revision] = [metadata.name ?? '', textAt(given, 'uid'), textAt(given, 'resourceVersion')];
-  if (uid !== '' && uid !== metadata.uid) throw otherUid(served.info, name, uid, metadata.uid);
+  if (uid !== '' && uid !== metadata.uid) throw uidConflict(served.info, name, uid, metadata.uid);
   if (revision !== '' && revision !== metadata.resourceVersion) throw conflict(served.info, name, staleObject);
 }
 

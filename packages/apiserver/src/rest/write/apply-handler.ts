@@ -15,7 +15,7 @@ import {
   conflict,
   differentName,
   notFound,
-  otherUid,
+  uidConflict,
   staleObject,
   StatusError,
 } from '../reply/status-error.ts';
@@ -121,19 +121,19 @@ function applyTo(
     versions: served.custom?.siblings,
   });
   if (result.outcome === 'applied') return result.object;
-  throw refusal(result);
+  throw applyError(result);
 }
 
-/** @throws StatusError 400 or 500 when the configuration isn't of the kind that the endpoint takes. */
+/** @throws StatusError 400 or 500 when the configuration isn't of the kind that the endpoint accepts. */
 export function checkConfiguration(
   applied: JsonObject,
   expected: { readonly apiVersion: string; readonly kind: string; readonly schema: SchemaNode | undefined },
 ): void {
   const rejection = rejectionOf({ applied, ...expected });
-  if (rejection !== undefined) throw refusal(rejection);
+  if (rejection !== undefined) throw applyError(rejection);
 }
 
-function refusal(result: Exclude<ApplyResult, { outcome: 'applied' }>): StatusError {
+function applyError(result: Exclude<ApplyResult, { outcome: 'applied' }>): StatusError {
   if (result.outcome === 'rejected') {
     return new StatusError(result.code, result.code === 400 ? 'BadRequest' : undefined, result.message);
   }
@@ -141,7 +141,7 @@ function refusal(result: Exclude<ApplyResult, { outcome: 'applied' }>): StatusEr
   return new StatusError(409, 'Conflict', result.message, { causes });
 }
 
-/** What a configuration says about identity and version of the object are preconditions. */
+/** The name, uid and resourceVersion in a configuration are preconditions. */
 function checkMetadata(
   served: ServedResource,
   { name = '', subresource }: ApiRequest['info'],
@@ -153,7 +153,7 @@ function checkMetadata(
   if (given !== '' && given !== name) throw differentName(given, name);
   const uid = textOf(metadata['uid']);
   if (uid !== '' && uid !== live?.metadata.uid && !ignoresPatchedUid(served, subresource)) {
-    if (live !== undefined) throw otherUid(served.info, name, uid, live.metadata.uid);
+    if (live !== undefined) throw uidConflict(served.info, name, uid, live.metadata.uid);
     const detail = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
     throw conflict(served.info, name, detail);
   }

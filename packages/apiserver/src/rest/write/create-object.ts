@@ -16,7 +16,7 @@ import type { StoreEntry } from '../../store/store-entry.ts';
 import type { ApiCore } from '../api-core.ts';
 import { alreadyExists, internalError, invalid, StatusError } from '../reply/status-error.ts';
 import {
-  foresee,
+  prefetchConversion,
   inStorageVersion,
   type ServedResource,
   storeKey,
@@ -76,7 +76,7 @@ function createOnce(core: ApiCore, served: ServedResource, requested: KubeObject
   if (context.creates === true) authorizeCreate(core, served, complete, context);
   const chargeQuota = admitObject(core, admissionOf(served, complete, undefined, context), context.warnings);
   const stored = inStorageVersion(served, complete);
-  if (context.warnings !== undefined) foresee(served, stored);
+  if (context.warnings !== undefined) prefetchConversion(served, stored);
   const { resourceVersion } = requested.metadata;
   const entry = context.dryRun
     ? dryRunCreate(served, stored, resourceVersion)

@@ -40,7 +40,7 @@ export function handleDeleteCollection(
   const page = readPage(core, served, request.info.namespace, readListOptions(request.info.query, false));
   const context = { ...contextOf(request, options), ofCollection: true };
   const silent = { ...context, warnings: [] };
-  core.steps.askAhead(page.entries, ({ object }) => admitDeletion(core, served, object, options, silent));
+  core.steps.prefetch(page.entries, ({ object }) => admitDeletion(core, served, object, options, silent));
   const entries = page.entries.map((entry) => deleteObject(core, served, entry, options, context).entry);
   request.warnings.push(...deletionWarnings(served, options));
   return pageReply(served, { ...page, entries }, format);

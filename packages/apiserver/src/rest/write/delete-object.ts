@@ -12,7 +12,7 @@ import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } fro
 import type { StoreEntry } from '../../store/store-entry.ts';
 import type { ApiCore } from '../api-core.ts';
 import { conflict } from '../reply/status-error.ts';
-import { foresee, type ServedResource } from '../resource/served-resource.ts';
+import { prefetchConversion, type ServedResource } from '../resource/served-resource.ts';
 import type { DeleteOptions, Propagation } from './delete-options.ts';
 import { orphansByDefault } from './kind-rules.ts';
 import { systemWrite, type WriteContext } from './write-context.ts';
@@ -34,7 +34,7 @@ export function deleteObject(
   return removeObject(core, served, entry, options, (left) => {
     admitDeletion(core, served, entry.object, options, context);
     // Kubernetes reads the object in the requested version first, so an object that does not convert cannot be deleted.
-    if (context.warnings !== undefined) foresee(served, left ?? entry.object);
+    if (context.warnings !== undefined) prefetchConversion(served, left ?? entry.object);
   });
 }
 

@@ -1,4 +1,4 @@
-/** Keeps `metadata.managedFields` in step with every write that isn't an apply. */
+/** Updates `metadata.managedFields` on every write that isn't an apply. */
 import type { ViewOfVersion } from '../../ssa/compare.ts';
 import { trackUpdate, withManagedFields } from '../../ssa/track-update.ts';
 import { describeTypeErrors } from '../../ssa/validate-applied.ts';
@@ -11,7 +11,7 @@ import type { ServedResource } from '../resource/served-resource.ts';
 import { statusWriterMetadata } from './object-metadata.ts';
 import type { WriteContext } from './write-context.ts';
 
-/** `next` with the managers that its difference to `old` calls for. */
+/** `next` with managedFields updated for its difference to `old`. */
 export function trackFields(
   core: ApiCore,
   served: ServedResource,
@@ -20,13 +20,13 @@ export function trackFields(
   context: WriteContext,
 ): KubeObject {
   if (context.fieldsTracked === true) return next;
-  const heard =
+  const writable =
     context.subresource === 'status' && old !== undefined
       ? { ...next, metadata: statusWriterMetadata(served, next.metadata, old.metadata) }
       : next;
   const options = {
     old,
-    new: heard,
+    new: writable,
     manager: context.manager,
     apiVersion: served.groupVersion,
     subresource: context.subresource ?? '',
@@ -40,7 +40,7 @@ export function trackFields(
     return trackUpdate(options).object;
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
-    return withManagedFields(heard, undefined); // a conversion failed: Kubernetes stores the update, and wipes all managers
+    return withManagedFields(writable, undefined); // a conversion failed: Kubernetes stores the update, and wipes all managers
   }
 }
 

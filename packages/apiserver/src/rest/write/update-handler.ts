@@ -2,7 +2,7 @@
 import type { ApiCore } from '../api-core.ts';
 import type { ApiRequest, BodyReply } from '../reply/api-reply.ts';
 import { entryReply, type ReplyFormat } from '../reply/encode-reply.ts';
-import { badRequest, differentName, notFound, otherUid } from '../reply/status-error.ts';
+import { badRequest, differentName, notFound, uidConflict } from '../reply/status-error.ts';
 import { type ServedResource, storeKey } from '../resource/served-resource.ts';
 import { createObject } from './create-object.ts';
 import { decodeObject } from './decode-object.ts';
@@ -31,7 +31,7 @@ export function handleUpdate(
   if (current === undefined) {
     if (!createsOnUpdate(served)) throw notFound(served.info, name);
     const { uid = '', resourceVersion: _, ...metadata } = object.metadata;
-    if (uid !== '') throw otherUid(served.info, name, uid, undefined);
+    if (uid !== '') throw uidConflict(served.info, name, uid, undefined);
     const created = createObject(core, served, info.namespace, { ...object, metadata }, { ...context, creates: true });
     return entryReply(201, served, created, format);
   }

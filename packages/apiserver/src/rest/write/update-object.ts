@@ -15,10 +15,10 @@ import { objectAt } from '../../store/read-member.ts';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { StoreEntry } from '../../store/store-entry.ts';
 import type { ApiCore } from '../api-core.ts';
-import { conflict, internalError, invalid, otherUid, staleObject } from '../reply/status-error.ts';
+import { conflict, internalError, invalid, uidConflict, staleObject } from '../reply/status-error.ts';
 import { scalePaths, scaleView } from '../resource/scale-view.ts';
 import {
-  foresee,
+  prefetchConversion,
   inServedVersion,
   inStorageVersion,
   type ServedResource,
@@ -75,7 +75,7 @@ export function commitUpdate(
   if (subresource === undefined) context.warnings?.push(...objectWarnings(served, complete, old));
   const chargeQuota = admitObject(core, admissionRequestOf(served, complete, old, context), context.warnings);
   const stored = inStorageVersion(served, complete);
-  if (context.warnings !== undefined) foresee(served, stored);
+  if (context.warnings !== undefined) prefetchConversion(served, stored);
   const isSame = context.emptied?.['metadata'] === undefined && sameJson(complete, old);
   if (isSame && isStoredAs(served, current, stored)) return current;
   const unsaved: StoreEntry = { key: current.key, object: stored, revision: current.revision, json: undefined };
@@ -138,7 +138,7 @@ function checkIdentity(
   const name = old.metadata.name ?? '';
   const { uid, resourceVersion, deletionTimestamp } = next.metadata;
   if (uid !== undefined && uid !== '' && uid !== old.metadata.uid && uidCheck !== 'ignored') {
-    if (uidCheck === 'precondition') throw otherUid(info, name, uid, old.metadata.uid);
+    if (uidCheck === 'precondition') throw uidConflict(info, name, uid, old.metadata.uid);
     const error = {
       path: 'metadata.uid',
       type: 'FieldValueInvalid',
