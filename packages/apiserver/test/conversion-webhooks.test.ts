@@ -175,7 +175,7 @@ describe('an object in another version than the stored one', () => {
     const watch = await client.watch(`${v2}?watch=1`);
     const [event] = await watch.take(1);
     watch.close();
-    expect([event.object.spec.limits, (await client.get(`${v2}/n`)).body.spec.limits]).toEqual([{}, {}]);
+    expect([event?.object.spec.limits, (await client.get(`${v2}/n`)).body.spec.limits]).toEqual([{}, {}]);
   });
 
   it('fails an apply if the webhook returns a field that the schema lacks', async () => {
