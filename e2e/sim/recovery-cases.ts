@@ -69,7 +69,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
       { pages: ['c'], public: true },
     ),
   },
-  { file: children, marker: 'randomUUID', scenario: edits('Database', {}) },
+  { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
   {
     file: children,
     marker: 'SecretMissing',

@@ -14,5 +14,5 @@ it('the patterns of the manual pass checkRecovery', async () => {
     'patterns.md',
     '--json',
   ]).catch((error: { readonly stdout: string }) => error);
-  expect(stdout).toMatch(/\n{"operators":4,"runs":\d+,"violations":0}\n$/);
+  expect(stdout).toMatch(/\n{"operators":5,"runs":\d+,"violations":0}\n$/);
 }, 300_000);
