@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Install } from './install.ts';
+import type { until } from './shell.ts';
 
 interface Write {
   readonly object: string;
@@ -30,10 +31,12 @@ export class Traffic implements AsyncDisposable {
   readonly #running: Promise<unknown>;
   readonly #writes: Write[] = [];
   readonly #problems: string[] = [];
+  readonly #losses: string[] = [];
   readonly #counts = new Map<string, number>();
   /** The client writes one object in each, and reads it back in the next. */
   #versions: readonly string[];
-  #size = 0;
+  /** Starts above the sizes of an earlier client. */
+  #size = Math.round(performance.now());
   #requests = 0;
   /** Rounds since the last failure. */
   #successes = 0;
@@ -65,14 +68,14 @@ export class Traffic implements AsyncDisposable {
   async use(versions: readonly string[]): Promise<void> {
     this.#versions = versions;
     const last = this.#size + versions.length;
-    await this.#install.until(`the client has used ${versions.join(' and ')}`, () => this.#size > last);
+    await this.#until(`the client has used ${versions.join(' and ')}`, () => this.#size > last);
     await this.reconciled();
   }
 
   /** Waits until a spec that is written after this call has been reconciled. Returns the pod that did so. */
   async reconciled(): Promise<string> {
     const after = this.#size;
-    const write = await this.#install.until('a new spec is reconciled', () =>
+    const write = await this.#until('a new spec is reconciled', () =>
       this.#writes.findLast(({ size }) => size > after),
     );
     return write.pod;
@@ -83,22 +86,21 @@ export class Traffic implements AsyncDisposable {
     this.#isDisrupted = true;
     await disruption();
     this.#successes = 0;
-    await this.#install
-      .until('requests succeed again', () => this.#successes >= 10)
-      .catch((error: Error) => {
-        throw new Error(error.message, { cause: this.#lastFailure });
-      });
+    await this.#until('requests succeed again', () => this.#successes >= 10);
     this.#isDisrupted = false;
   }
 
-  /** The scenario is about to discard `ctx.replicated`. Call this while no pod leads. */
-  forgetReplicated(): void {
-    this.#counts.clear();
-  }
-
-  /** Asserts one writer at a time, no lost value of `ctx.replicated`, no failed request, and that the operator still reconciles. */
-  async verify(): Promise<void> {
+  /**
+   * Asserts one writer at a time, no failed request, and that the operator still reconciles. A value of `ctx.replicated` must have
+   * been lost if the scenario has discarded that map, and none otherwise.
+   */
+  async verify({ discardedReplicated = false } = {}): Promise<void> {
     await this.reconciled();
+    assert.equal(
+      this.#losses.length > 0,
+      discardedReplicated,
+      `lost values of ctx.replicated: [${this.#losses.join()}]`,
+    );
     assert.deepEqual(this.#problems.slice(0, 10), []);
     const pauses = this.#writes.flatMap((write, index) => {
       const before = this.#writes[index - 1];
@@ -110,6 +112,12 @@ export class Traffic implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.#running;
+  }
+
+  #until<T>(what: string, check: () => T): ReturnType<typeof until<T>> {
+    return this.#install.until(what, check).catch((error: Error) => {
+      throw new Error([error.message, ...this.#problems.slice(0, 10)].join('\n'), { cause: this.#lastFailure });
+    });
   }
 
   async #send(): Promise<void> {
@@ -150,13 +158,15 @@ export class Traffic implements AsyncDisposable {
 
   async #watch(): Promise<void> {
     const { cluster, objectNamespace } = this.#install;
-    const path = `/api/v1/namespaces/${objectNamespace}/configmaps?watch=true`;
+    // Without a resourceVersion, a watch fails if the API server's cache lags.
+    const path = `/api/v1/namespaces/${objectNamespace}/configmaps?watch=true&resourceVersion=0`;
     const input = await cluster.send('GET', path, undefined, this.#stop.signal);
     for await (const line of createInterface({ input })) {
       const { type, object } = JSON.parse(line) as {
         type: string;
         object: { metadata: { name: string }; data?: Record<string, string> };
       };
+      if (type === 'ERROR') throw new Error(line);
       const { pod = '', writer, size, count } = object.data ?? {};
       if (type === 'DELETED' || writer === undefined) continue;
       this.#judge({
@@ -177,7 +187,7 @@ export class Traffic implements AsyncDisposable {
     if (writer !== last && this.#writes.some((earlier) => earlier.writer === writer))
       this.#problems.push(`two writers: ${writer} wrote again after ${last}`);
     const before = this.#counts.get(object) ?? 0;
-    if (count <= before) this.#problems.push(`ctx.replicated lost a value: ${writer} counted ${count} after ${before}`);
+    if (count <= before) this.#losses.push(`${writer} counted ${count} after ${before}`);
     this.#counts.set(object, count);
     this.#writes.push(write);
   }

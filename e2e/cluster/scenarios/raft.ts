@@ -102,7 +102,6 @@ export const scenarios: readonly Scenario[] = [
       await sleep(20_000);
       const logged = (await install.log(survivor)).split('\n').slice(linesBefore - 1, -1);
       assert.ok(logged.length <= 5, `the member without a leader logged in 20 s:\n${logged.join('\n')}`);
-      traffic.forgetReplicated();
       const recover = [
         'node_modules/k8sop/dist/bin/k8sop-raft.js',
         'recover',
@@ -113,7 +112,7 @@ export const scenarios: readonly Scenario[] = [
       await install.kubectl('exec', survivor, '--', 'node', ...recover, '--accept-data-loss');
       await install.settled(3);
       assert.equal((await votersRecorded(install, 3)).generation, 2);
-      await traffic.verify();
+      await traffic.verify({ discardedReplicated: true });
     },
   },
   {
@@ -125,12 +124,11 @@ export const scenarios: readonly Scenario[] = [
         await install.helm('uninstall');
         await install.kubectl('delete', 'persistentvolumeclaims', '--all');
         await install.settled(0);
-        traffic.forgetReplicated();
         await install.helm('install', await install.chart());
         await firstRollout(install);
       });
       await assertNoAdviceToRecover(install);
-      await traffic.verify();
+      await traffic.verify({ discardedReplicated: true });
     },
   },
 ];

@@ -1,0 +1,137 @@
+/** What happens to the pods of an operator with webhooks, with a Lease and with Raft. */
+import assert from 'node:assert/strict';
+import { type Election, firstRollout, installDatabase, prepareDatabase } from '../database.ts';
+import type { Install } from '../install.ts';
+import { createPeerSecret, loseVolumes, membership, votersRecorded } from '../raft.ts';
+import type { Scenario } from '../scenario.ts';
+import { Traffic } from '../traffic.ts';
+
+type Event = (install: Install, traffic: Traffic, election: Election) => Promise<void>;
+
+/** Installs the operator, lets `event` happen under traffic, and verifies the traffic. */
+function during(event: Event, tool: 'kubectl' | 'helm' = 'kubectl', env: Readonly<Record<string, string>> = {}) {
+  return async (install: Install, election: Election): Promise<void> => {
+    Object.assign(install.env, env);
+    await installDatabase(install, election, tool);
+    await using traffic = await Traffic.start(install);
+    const before = election === 'raft' ? await votersRecorded(install, 3) : undefined;
+    await event(install, traffic, election);
+    await install.settled(3);
+    await traffic.verify();
+    if (before === undefined) return;
+    const after = await votersRecorded(install, 3);
+    assert.deepEqual([after.clusterId, after.generation], [before.clusterId, 1]);
+  };
+}
+
+type Runs = Readonly<Record<string, (install: Install, election: Election) => Promise<void>>>;
+
+const withBoth: Runs = {
+  'three-five-three': during(async (install, traffic, election) => {
+    for (const replicas of [5, 3]) {
+      install.flags = [`--replicas=${replicas}`];
+      await install.apply();
+      await install.settled(replicas);
+      if (election === 'raft') await votersRecorded(install, replicas);
+      await traffic.reconciled();
+    }
+  }),
+
+  helm: during(async (install, traffic) => {
+    install.env['REVISION'] = '2';
+    for (const command of [['upgrade', await install.chart()], ['rollback']] as const) {
+      const before = (await install.pods()).map(({ metadata }) => metadata.uid);
+      await install.helm(command[0], ...command.slice(1));
+      await install.rolledOut();
+      await install.settled(3);
+      await traffic.reconciled();
+      assert.deepEqual(
+        (await install.pods()).filter(({ metadata }) => before.includes(metadata.uid)),
+        [],
+      );
+    }
+  }, 'helm'),
+
+  // The pods stop for longer than the leader takes to confirm a lower number of replicas.
+  'three-zero-three': during(
+    (install, traffic, election) =>
+      traffic.disrupted(async () => {
+        const before = election === 'raft' ? await membership(install) : undefined;
+        await install.kubectl('scale', await install.workload(), '--replicas=0');
+        await install.settled(0);
+        if (before !== undefined) assert.deepEqual(await membership(install), before);
+        await install.kubectl('scale', await install.workload(), '--replicas=3');
+        await install.settled(3);
+      }),
+    'kubectl',
+    { SLOW_STOP: '15' },
+  ),
+
+  'rolling-update': during(async (install) => {
+    await install.apply({ REVISION: '2' });
+    await install.rolledOut();
+  }),
+
+  // The volumes stay, and so must `ctx.replicated`.
+  reinstall: during(
+    (install, traffic) =>
+      traffic.disrupted(async () => {
+        await install.helm('uninstall');
+        await install.settled(0);
+        await install.helm('install', await install.chart());
+        await install.settled(3);
+      }),
+    'helm',
+  ),
+
+  sigkill: during((install, traffic) =>
+    traffic.disrupted(async () => {
+      await install.crash(await traffic.reconciled());
+      await install.settled(3);
+    }),
+  ),
+
+  'deleted-leader': during(async (install, traffic) => {
+    await install.kubectl('delete', 'pod', await traffic.reconciled());
+  }),
+};
+
+const withRaft: Runs = {
+  'all-pods-deleted': during((install, traffic) =>
+    traffic.disrupted(async () => {
+      await install.kubectl('delete', 'pods', '--all');
+      await install.settled(3);
+    }),
+  ),
+
+  'lost-volume': during(async (install, traffic) => {
+    const ordinal = Number((await traffic.reconciled()).split('-').at(-1));
+    const uuidOf = async () => (await membership(install)).voters.find(({ id }) => id === ordinal + 1)?.uuid;
+    const lost = await uuidOf();
+    await loseVolumes(install, ordinal);
+    await install.until('the new disk votes', async () => ((await uuidOf()) ?? lost) !== lost);
+  }),
+
+  'deleted-secrets': async (install, election) => {
+    const peerFiles = await prepareDatabase(install, election);
+    await install.apply();
+    await firstRollout(install);
+    await using traffic = await Traffic.start(install);
+    await install.kubectl('delete', 'secrets', '--all');
+    await install.until('the Secret of the webhooks exists again', () =>
+      install.kubectl('get', 'secret', `${install.name}-webhooks-tls`),
+    );
+    const leader = await traffic.reconciled();
+    if (peerFiles !== undefined) await createPeerSecret(install, peerFiles);
+    await install.kubectl('delete', 'pod', leader);
+    await install.settled(3);
+    await traffic.verify();
+  },
+};
+
+export const scenarios: readonly Scenario[] = (['raft', 'lease'] as const).flatMap((election) =>
+  Object.entries({ ...withBoth, ...(election === 'raft' && withRaft) }).map(([name, run]) => ({
+    name: `${election}-${name}`,
+    run: (install) => run(install, election),
+  })),
+);
