@@ -1,6 +1,6 @@
 /**
- * Port: time. The runtime reads clocks and starts timers only through this, so tests run on a
- * manual clock (`testing/manual-clock.ts`) without sleeping.
+ * The clock interface. The runtime reads clocks and starts timers only through this, so tests run on a manual clock
+ * (`testing/manual-clock.ts`) without sleeping.
  */
 import { performance } from 'node:perf_hooks';
 import { onAbort } from './on-abort.ts';
@@ -20,15 +20,15 @@ export interface Clock {
   setTimer(delayMs: number, callback: () => void): Timer;
 }
 
-/** Longest delay `setTimeout` accepts without firing at once (2^31 - 1 ms). */
-const MAX_DELAY_MS = 2_147_483_647;
+/** Longest delay `setTimeout` accepts without firing immediately (2^31 - 1 ms). */
+const maxDelayMs = 2_147_483_647;
 
 /** The machine's clocks. */
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   nowMs: () => performance.now(),
   setTimer: (delayMs, callback) => {
-    const handle = setTimeout(callback, Math.min(Math.max(delayMs, 0), MAX_DELAY_MS));
+    const handle = setTimeout(callback, Math.min(Math.max(delayMs, 0), maxDelayMs));
     return { cancel: () => clearTimeout(handle) };
   },
 };

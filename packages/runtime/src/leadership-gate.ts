@@ -1,6 +1,6 @@
 /**
- * Port: leadership. A gate runs the controllers while this process may write; `Leadership` is the
- * proof every mutation carries. Only the operator package turns an election into a gate.
+ * The leadership interface. A gate runs the controllers while this process may write; `Leadership` is the proof every
+ * mutation carries. Only the operator package turns an election into a gate.
  */
 
 export interface Leadership {

@@ -1,6 +1,6 @@
 /**
- * Port: structured logs. Messages are constant sentences; everything that varies is a field, so a
- * log can be searched by message. A pino logger satisfies it through the operator package's adapter.
+ * The structured logging interface. Messages are constant sentences; everything that varies is a field, so a log can be
+ * searched by message. A pino logger satisfies it through the operator package's adapter.
  */
 
 /** Lower-case field names; values must be JSON. `err` holds an Error. Never credentials. */

@@ -1,7 +1,7 @@
 /**
- * Port: metrics. Layers below the manager declare what they count; the manager binds the port to a
- * Prometheus registry. Label values never hold object names or namespaces, so the number of series
- * does not grow with the number of objects.
+ * The metrics interface. Layers below the manager declare what they count; the manager binds it to a Prometheus
+ * registry. Label values never hold object names or namespaces, so the number of series does not grow with the number
+ * of objects.
  */
 
 export type MetricLabels = Readonly<Record<string, string>>;

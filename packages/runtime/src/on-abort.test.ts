@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { onAbort } from './on-abort.ts';
 
-it('calls every follower once, in order, until it stopped listening', () => {
+it('calls every callback once, in order, unless it unsubscribed', () => {
   const stop = new AbortController();
   const called: string[] = [];
   onAbort(stop.signal, () => called.push('a'));
@@ -15,13 +15,13 @@ it('calls every follower once, in order, until it stopped listening', () => {
   expect(called).toEqual(['a', 'c']);
 });
 
-it('calls at once when the signal has aborted', () => {
+it('calls immediately when the signal has already aborted', () => {
   let calls = 0;
   onAbort(AbortSignal.abort(), () => (calls += 1))();
   expect(calls).toBe(1);
 });
 
-it('a follower that leaves while the others are called is not called', () => {
+it('a callback that unsubscribes while the others are called is not called', () => {
   const stop = new AbortController();
   const called: string[] = [];
   const leave: (() => void)[] = [];
@@ -31,7 +31,7 @@ it('a follower that leaves while the others are called is not called', () => {
   expect(called).toEqual([]);
 });
 
-it('a signal has one listener however many follow it, and none when the last has left', () => {
+it('a signal has one listener however many callbacks subscribe, and none after the last has unsubscribed', () => {
   const stop = new AbortController();
   const listeners = (): number => getEventListeners(stop.signal, 'abort').length;
   for (let round = 0; round < 2; round++) {

@@ -1,19 +1,23 @@
 /**
- * Listens to abort signals that outlive their listeners by far, such as that of a leadership, which every write follows.
+ * Listens to abort signals that outlive their listeners by far, such as that of a leadership, which every write
+ * subscribes to.
  *
  * Node keeps the listeners of a signal in a linked list, and one that was removed still points at its successor. Once a
  * removed listener has reached the old generation, the collector of the young one keeps everything added later: with a
- * listener per request, whole requests and answers grow old as garbage. A Set does no better: each table it outgrew points
- * at the next one. Here a signal has one listener, and what follows the signal stands in a ring; a member that leaves keeps no
- * pointer to the others.
+ * listener per request, whole requests and responses are promoted as garbage. A Set does no better: each table it
+ * outgrew points at the next one. Here a signal has one listener, and its subscribers form a circular list; a member
+ * that leaves keeps no pointer to the others.
  *
- * The listener goes with the last member: as long as a signal made by `AbortSignal.any()` has one, Node keeps it until what it was made of
- * aborts.
+ * The listener is removed with the last member: as long as a signal made by `AbortSignal.any()` has one, Node keeps it
+ * until its source signals abort.
  */
 
 const rings = new WeakMap<AbortSignal, Ring>();
 
-/** Calls `callback` once when `signal` aborts; at once when it has. Returns how to stop listening (idempotent). */
+/**
+ * Calls `callback` once when `signal` aborts; immediately if it already has. Returns the unsubscribe function
+ * (idempotent).
+ */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   if (signal.aborted) {
     callback();
@@ -33,11 +37,11 @@ export function abortReason(signal: AbortSignal): Error {
   return reason instanceof Error ? reason : new Error('aborted', { cause: reason });
 }
 
-/** A place in a ring. The first member only marks the beginning. */
-class Follower {
+/** A node of the circular list. The first one is a sentinel. */
+class Subscriber {
   readonly #callback: () => void;
-  #next: Follower = this;
-  #previous: Follower = this;
+  #next: Subscriber = this;
+  #previous: Subscriber = this;
 
   constructor(callback: () => void) {
     this.#callback = callback;
@@ -48,7 +52,7 @@ class Follower {
   }
 
   /** Becomes the last of the ring that begins with `first`. */
-  join(first: Follower): void {
+  join(first: Subscriber): void {
     this.#next = first;
     this.#previous = first.#previous;
     this.#previous.#next = this;
@@ -72,10 +76,10 @@ class Follower {
   }
 }
 
-/** All that follows one signal. */
+/** The subscribers of one signal. */
 class Ring {
   readonly #signal: AbortSignal;
-  readonly #first = new Follower(() => undefined);
+  readonly #first = new Subscriber(() => undefined);
   readonly #listener = (): void => this.#first.callOthers();
   #isListening = false;
 
@@ -84,14 +88,14 @@ class Ring {
   }
 
   add(callback: () => void): () => void {
-    const follower = new Follower(callback);
-    follower.join(this.#first);
+    const subscriber = new Subscriber(callback);
+    subscriber.join(this.#first);
     if (!this.#isListening) {
       this.#isListening = true;
       this.#signal.addEventListener('abort', this.#listener, { once: true });
     }
     return () => {
-      follower.leave();
+      subscriber.leave();
       if (!this.#isListening || !this.#first.isAlone) return;
       this.#isListening = false;
       this.#signal.removeEventListener('abort', this.#listener);

@@ -1,4 +1,4 @@
-/** Port: randomness. Only jitter uses it; a seeded source makes every delay of a test repeatable. */
+/** The source of randomness. Only jitter uses it; a seeded source makes every delay of a test repeatable. */
 
 export interface Random {
   /** The next number, uniformly from [0, 1). */

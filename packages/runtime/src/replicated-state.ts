@@ -1,6 +1,6 @@
 /**
- * Port: a small replicated map for operators. Reads and writes are linearizable; the operator
- * package implements it on Raft. Keys are strings, values bytes, at most 1 MiB together, and 256 MiB in all.
+ * A small replicated map for operators. Reads and writes are linearizable; the operator package implements it on Raft.
+ * Keys are strings, values bytes, at most 1 MiB together, and 256 MiB in all.
  */
 
 export interface ReplicatedState {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { ManualClock } from './testing/manual-clock.ts';
 import { TurnBudget } from './turn-budget.ts';
 
-it('is spent after its limit within one turn, and whole again in the next', async () => {
+it('is spent after its limit within one turn, and reset in the next', async () => {
   const clock = new ManualClock();
   const budget = new TurnBudget(clock, 5);
   expect(budget.spent).toBe(false);

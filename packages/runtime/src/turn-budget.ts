@@ -1,7 +1,7 @@
 /**
- * How long code has kept the present turn of the event loop, so that long work can give way and short work need not.
+ * How long code has occupied the current turn of the event loop, so that long work can yield and short work need not.
  *
- * Time spent waiting for I/O does not count: what awaits its socket lets the loop turn anyway.
+ * Time spent waiting for I/O does not count: awaiting a socket yields anyway.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from './clock.ts';
@@ -11,13 +11,13 @@ export class TurnBudget {
   readonly #limitMs: number;
   #startedMs: number | undefined;
 
-  /** `limitMs`: milliseconds of one turn its askers may take together. */
+  /** `limitMs`: the milliseconds of one turn that its callers may use together. */
   constructor(clock: Clock, limitMs: number) {
     this.#clock = clock;
     this.#limitMs = limitMs;
   }
 
-  /** Whether `limitMs` have passed since the first question in this turn. */
+  /** Whether `limitMs` have passed since the first check in this turn. */
   get spent(): boolean {
     const nowMs = this.#clock.nowMs();
     if (this.#startedMs === undefined) {

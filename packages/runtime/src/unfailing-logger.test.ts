@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogFields, Logger } from './logger.ts';
 import { unfailingLogger } from './unfailing-logger.ts';
 
-/** Takes only what JSON can hold, and tags Errors on their way, as pino does. */
+/** Accepts only JSON values, and tags Errors, as pino does. */
 function strictLogger(lines: unknown[], bound: LogFields = {}): Logger {
   const write =
     (level: string) =>
@@ -32,7 +32,7 @@ Object.defineProperty(guarded, 'message', {
 });
 
 describe('unfailingLogger', () => {
-  it('hands on what the logger takes, on every level, and children', () => {
+  it('forwards what the logger accepts, on every level and for children', () => {
     const lines: unknown[] = [];
     const logger = unfailingLogger(strictLogger(lines)).child({ a: 1 });
     logger.debug('d');

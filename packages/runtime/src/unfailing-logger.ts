@@ -7,7 +7,7 @@ import type { LogFields, Logger } from './logger.ts';
 
 type Level = 'debug' | 'info' | 'warn' | 'error';
 
-const UNREADABLE = '[cannot be shown]';
+const unreadable = '[cannot be shown]';
 
 /** A line for which `logger` throws is written again with its fields as plain data, and dropped if that throws too. */
 export function unfailingLogger(logger: Logger): Logger {
@@ -78,6 +78,6 @@ function readable(read: () => unknown): unknown {
   try {
     return read();
   } catch {
-    return UNREADABLE;
+    return unreadable;
   }
 }

@@ -15,7 +15,7 @@ import { keyOf } from '../object/object-key.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
 import type { Random } from '../random.ts';
-import type { ServerPresence } from '../watch/server-presence.ts';
+import type { ServerAvailability } from '../watch/server-availability.ts';
 import { Watcher } from '../watch/watcher.ts';
 import type { WatchState } from '../watch/watch-state.ts';
 import { guardedHandler } from './guarded-handler.ts';
@@ -37,7 +37,7 @@ export interface CachedInformerOptions<T extends KubeObject> {
   readonly labelSelector: string | undefined;
   readonly fieldSelector: string | undefined;
   readonly projection: Projection;
-  readonly presence: ServerPresence;
+  readonly availability: ServerAvailability;
 }
 
 /** The watch of one namespace, or of all namespaces. */
@@ -262,7 +262,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
   }
 
   #createPart(namespace: string | undefined): NamespaceWatch<T> {
-    const { client, clock, random, logger, metrics, kind, labelSelector, fieldSelector, projection, presence } =
+    const { client, clock, random, logger, metrics, kind, labelSelector, fieldSelector, projection, availability } =
       this.#options;
     const scope: Scope = {
       ...(namespace === undefined ? {} : { namespace }),
@@ -290,7 +290,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
       logger,
       metrics,
       kind,
-      presence,
+      availability,
       sink: reflector,
       scope,
     });

@@ -10,7 +10,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
 import { isSameKind, kindId, type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
-import { ServerPresence } from '../watch/server-presence.ts';
+import { ServerAvailability } from '../watch/server-availability.ts';
 import { CachedInformer } from './cached-informer.ts';
 import type { Informer } from './informer.ts';
 import type {
@@ -57,14 +57,14 @@ export class SharedInformers implements InformerRegistry {
   readonly #options: SharedInformersOptions;
   readonly #log: Logger;
   readonly #objects: Gauge;
-  readonly #presence: ServerPresence;
+  readonly #availability: ServerAvailability;
   readonly #entries = new Map<string, Entry>();
   readonly #stopping = new Set<Promise<void>>();
 
   constructor(options: SharedInformersOptions) {
     this.#options = options;
     this.#log = options.logger ?? silentLogger;
-    this.#presence = new ServerPresence(options.clock ?? systemClock, this.#log);
+    this.#availability = new ServerAvailability(options.clock ?? systemClock, this.#log);
     this.#objects = (options.metrics ?? noMetrics).gauge({
       name: 'k8sop_cache_objects',
       help: 'Objects held by informers.',
@@ -144,11 +144,11 @@ export class SharedInformers implements InformerRegistry {
   }
 
   get isServerUnavailable(): boolean {
-    return this.#presence.outage.isOngoing;
+    return this.#availability.outage.isOngoing;
   }
 
   onServerBack(listener: () => void): () => void {
-    return this.#presence.onBack(listener);
+    return this.#availability.onBack(listener);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -177,7 +177,7 @@ export class SharedInformers implements InformerRegistry {
       logger: this.#log,
       metrics: metrics ?? noMetrics,
       kind: spec.kind,
-      presence: this.#presence,
+      availability: this.#availability,
       namespaces,
       selectedNamespaces: selected?.informer,
       labelSelector: spec.labelSelector,

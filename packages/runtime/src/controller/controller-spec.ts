@@ -1,6 +1,4 @@
-/**
- * Everything that makes one controller: what the facade collects, resolved to numbers and defaults.
- */
+/** The configuration of one controller: the facade's options, resolved to numbers and defaults. */
 
 import type { Change } from '../cache/informer.ts';
 import type { InformerSpec } from '../cache/informer-registry.ts';
@@ -69,7 +67,10 @@ export type ExternalSource<Target = MappedObject> = (
 
 /** What earlier versions of an operator left in the cluster, for this version to adopt. */
 export interface EarlierVersions {
-  /** Finalizers that they held: removed from living objects, and finished like our own on deleted ones. */
+  /**
+   * Finalizers that they held: removed from objects that are not being deleted, and finished like our own on deleted
+   * ones.
+   */
   readonly finalizers?: readonly string[];
   /** Their field managers, with or without server-side apply. Fields that they set on children and in the status are removed if this version omits them. */
   readonly fieldManagers?: readonly string[];
@@ -167,12 +168,12 @@ export function controllerName(kind: ResourceKind, name?: string): string {
   return name === undefined ? resource : `${name}.${resource}`;
 }
 
-/** The API allows no longer one, and names of groups can be longer. */
-const MAX_MANAGER_LENGTH = 128;
+/** The maximum length of a field manager name; group names can be longer. */
+const maxManagerLength = 128;
 
 /** The field manager of a controller that sets none: its name. */
 export function defaultFieldManager(name: string): string {
-  return fitName(name, MAX_MANAGER_LENGTH);
+  return fitName(name, maxManagerLength);
 }
 
 /** Defaults of the numeric options. */

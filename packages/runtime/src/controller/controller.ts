@@ -51,7 +51,7 @@ export interface ControllerPorts {
   readonly instance: string;
 }
 
-const EVENT_FLUSH_INTERVAL_MS = 10_000;
+const eventFlushIntervalMs = 10_000;
 
 export class Controller {
   readonly spec: ControllerSpec;
@@ -68,9 +68,9 @@ export class Controller {
   #eventTimer: Timer | undefined;
   #endListening: (() => void) | undefined;
   #endObserving: (() => void) | undefined;
-  /** Whether a leadership has begun before: the first one finds the queue filled. */
+  /** Whether it has been the leader before: the first leadership finds the queue filled. */
   #hasLed = false;
-  /** Calls of `lead` whose workers run. */
+  /** The number of `lead` calls whose workers are running. */
   #leading = 0;
   #leadsSinceMs = 0;
 
@@ -90,7 +90,7 @@ export class Controller {
       pacing: spec.pacing,
       observer: {
         ...metrics.queue,
-        // What became due on standby waits for a worker only since there are any.
+        // Time spent on standby does not count as queue latency.
         started: (waitedMs) => metrics.queue.started(Math.min(waitedMs, clock.nowMs() - this.#leadsSinceMs)),
       },
     });
@@ -170,7 +170,7 @@ export class Controller {
     return this.#workers.activeCount;
   }
 
-  /** On standby nothing is due: the keys are there for the case that it leads. */
+  /** On standby no key is ready: the keys are queued for a failover. */
   queueStats(): QueueStats {
     const stats = this.#queue.stats();
     return this.#leading > 0 ? stats : { ...stats, ready: 0, readyByPriority: new Map() };
@@ -258,7 +258,7 @@ export class Controller {
   }
 
   #armEventFlush(): void {
-    this.#eventTimer = this.#clock.setTimer(EVENT_FLUSH_INTERVAL_MS, () => {
+    this.#eventTimer = this.#clock.setTimer(eventFlushIntervalMs, () => {
       this.#armEventFlush();
       void this.#recorder.flushDue({ signal: this.#closing.signal });
     });

@@ -19,33 +19,33 @@ export interface BlockedLeaderOptions {
   readonly signal: AbortSignal;
 }
 
-const CHECK_INTERVAL_MS = 1_000;
+const checkIntervalMs = 1_000;
 /** Enough for a first list, and for a restarting API server to stop responding with 403 and 404. */
-const GRACE_MS = 10_000;
-const MAX_BACKOFF_MS = 30_000;
+const graceMs = 10_000;
+const maxBackoffMs = 30_000;
 /** Longer while some controllers work, because each transfer interrupts them. */
-const MAX_BACKOFF_WHILE_WORKING_MS = 300_000;
+const maxBackoffWhileWorkingMs = 300_000;
 
 /** Checks every second until the signal aborts. */
 export async function transferWhileBlocked(options: BlockedLeaderOptions): Promise<void> {
   const { controllers, gate, drain, clock, logger, signal } = options;
   if (gate.transferLeadership === undefined) return;
-  let backoffMs = GRACE_MS;
+  let backoffMs = graceMs;
   let dueMs = clock.nowMs() + backoffMs;
   while (!signal.aborted) {
     const blocked = controllers.filter(({ canReconcile }) => !canReconcile).map(({ spec }) => spec.name);
     if (blocked.length === 0) {
-      backoffMs = GRACE_MS;
+      backoffMs = graceMs;
       dueMs = clock.nowMs() + backoffMs;
     } else if (clock.nowMs() >= dueMs) {
       await drain();
       if (!signal.aborted && gate.transferLeadership()) {
         logger.warn('leadership transfer requested: controllers of this replica cannot reconcile', { blocked });
-        const maxMs = blocked.length === controllers.length ? MAX_BACKOFF_MS : MAX_BACKOFF_WHILE_WORKING_MS;
+        const maxMs = blocked.length === controllers.length ? maxBackoffMs : maxBackoffWhileWorkingMs;
         backoffMs = Math.min(2 * backoffMs, maxMs);
         dueMs = clock.nowMs() + backoffMs;
       }
     }
-    await sleep(clock, CHECK_INTERVAL_MS, { signal }).catch(() => {}); // aborted: the loop ends
+    await sleep(clock, checkIntervalMs, { signal }).catch(() => {}); // aborted: the loop ends
   }
 }

@@ -3,7 +3,7 @@ import type { Clock } from '../clock.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 
-it('measures by how much its timer is late, even while that timer is still pending', () => {
+it('measures the delay of its timer, even while that timer is still pending', () => {
   const manual = new ManualClock();
   let lateMs = 0;
   const clock: Clock = {

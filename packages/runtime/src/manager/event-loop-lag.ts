@@ -1,10 +1,8 @@
-/**
- * How late the event loop is: a timer that should fire every 500 ms, and by how much it did not.
- */
+/** The event loop lag: the delay of a timer that should fire every 500 ms. */
 
 import type { Clock, Timer } from '../clock.ts';
 
-const INTERVAL_MS = 500;
+const intervalMs = 500;
 
 /** Measures until disposed. `onLag` receives every measurement in milliseconds. */
 export class EventLoopLag implements Disposable {
@@ -35,8 +33,8 @@ export class EventLoopLag implements Disposable {
   }
 
   #arm(): void {
-    this.#expectedMs = this.#clock.nowMs() + INTERVAL_MS;
-    this.#timer = this.#clock.setTimer(INTERVAL_MS, () => {
+    this.#expectedMs = this.#clock.nowMs() + intervalMs;
+    this.#timer = this.#clock.setTimer(intervalMs, () => {
       this.#lastMs = Math.max(0, this.#clock.nowMs() - this.#expectedMs);
       this.#onLag(this.#lastMs);
       this.#arm();

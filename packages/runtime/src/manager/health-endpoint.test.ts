@@ -29,20 +29,20 @@ beforeEach(async () => {
 afterEach(() => endpoint.close());
 
 async function get(path: string): Promise<{ status: number; text: string; type: string | null }> {
-  const answer = await fetch(`http://127.0.0.1:${endpoint.port}${path}`);
-  return { status: answer.status, text: await answer.text(), type: answer.headers.get('content-type') };
+  const response = await fetch(`http://127.0.0.1:${endpoint.port}${path}`);
+  return { status: response.status, text: await response.text(), type: response.headers.get('content-type') };
 }
 
 describe('probes', () => {
-  it.each(['/healthz', '/health', '/livez', '/readyz', '/ready'])('%s says ok', async (path) => {
+  it.each(['/healthz', '/health', '/livez', '/readyz', '/ready'])('%s returns ok', async (path) => {
     expect(await get(path)).toMatchObject({ status: 200, text: 'ok\n' });
   });
 
-  it('lists every check when asked', async () => {
+  it('lists every check with ?verbose', async () => {
     expect((await get('/readyz?verbose')).text).toBe('[+]watch/pods ok\n[+]other ok: fine\nreadyz check passed\n');
   });
 
-  it('names what fails, without being asked', async () => {
+  it('lists failing checks without ?verbose', async () => {
     ready = { ok: false, detail: 'Pod: may not list pods' };
     expect(await get('/readyz')).toMatchObject({
       status: 503,
@@ -51,7 +51,7 @@ describe('probes', () => {
     expect((await get('/healthz')).status).toBe(200);
   });
 
-  it('answers for the leader, metrics, unknown paths and methods', async () => {
+  it('responds to /leader, /metrics, unknown paths and unknown methods', async () => {
     expect(await get('/leader')).toMatchObject({ status: 503, text: 'standby\n' });
     expect(await get('/metrics')).toMatchObject({ status: 200, text: 'up 1\n', type: 'text/plain; version=0.0.4' });
     expect(await get('/else')).toMatchObject({ status: 404, text: expect.stringContaining('/metrics, /raft') });
@@ -59,7 +59,7 @@ describe('probes', () => {
     expect(posted.status).toBe(405);
   });
 
-  it('answers 500 when what it asks throws, and goes on', async () => {
+  it('returns 500 when a check throws, and keeps serving', async () => {
     leaderCheck = () => {
       throw new Error('not known');
     };
@@ -67,29 +67,29 @@ describe('probes', () => {
     expect((await get('/healthz')).status).toBe(200);
   });
 
-  it('shows further pages as JSON, and says when one cannot be shown', async () => {
+  it('serves extra pages as JSON, and reports an error for one that fails', async () => {
     expect(await get('/raft')).toMatchObject({ status: 200, text: '{"term":3}\n', type: 'application/json' });
     expect(await get('/away')).toMatchObject({ status: 503, text: '/away: not now\n' });
     expect((await get('/toString')).status).toBe(404);
   });
 
   it.each(['//[', '//', '/%', '/healthz/../raft?%', '*'])('survives a request for %s', async (target) => {
-    const answered = Promise.withResolvers<string>();
+    const responded = Promise.withResolvers<string>();
     const socket = connect(endpoint.port, '127.0.0.1');
-    socket.once('data', (data) => answered.resolve(data.toString()));
+    socket.once('data', (data) => responded.resolve(data.toString()));
     socket.write(`GET ${target} HTTP/1.1\r\nHost: probe\r\nConnection: close\r\n\r\n`);
-    expect(await answered.promise).toMatch(/^HTTP\/1\.1 404 /);
+    expect(await responded.promise).toMatch(/^HTTP\/1\.1 404 /);
     expect(await get('/healthz')).toMatchObject({ status: 200 });
   });
 
-  it('answers however many connections strangers hold open, and ends those that say nothing', async () => {
-    const strangers = Array.from({ length: 300 }, () =>
+  it('responds however many idle connections are open, and closes those that send nothing', async () => {
+    const idleSockets = Array.from({ length: 300 }, () =>
       connect(endpoint.port, '127.0.0.1')
         .on('error', () => {})
         .resume(),
     );
-    const ended = strangers.map((socket) => once(socket, 'close'));
-    await Promise.all(strangers.map((socket) => once(socket, 'connect')));
+    const ended = idleSockets.map((socket) => once(socket, 'close'));
+    await Promise.all(idleSockets.map((socket) => once(socket, 'connect')));
     expect(await get('/healthz')).toMatchObject({ status: 200 });
     const begun = performance.now();
     await Promise.all(ended);

@@ -18,7 +18,7 @@ export interface CheckResult {
   readonly detail?: string;
 }
 
-/** One line of a probe. Synchronous and cheap: it reads state, it never asks the network. */
+/** One line of a probe. Synchronous and cheap: it reads state, it never makes a request. */
 export interface HealthCheck {
   readonly name: string;
   check(): CheckResult;
@@ -43,13 +43,13 @@ export interface HealthEndpoint extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-interface Answer {
+interface ProbeResponse {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
 }
 
-const TEXT = 'text/plain; charset=utf-8';
+const text = 'text/plain; charset=utf-8';
 const maxConnections = 100; // the kubelet and a few scrapers need a handful
 
 /**
@@ -57,18 +57,18 @@ const maxConnections = 100; // the kubelet and a few scrapers need a handful
  * @throws RuntimeError `OPTION_INVALID` when the port cannot be opened; `cause` is Node's error.
  */
 export async function startHealthEndpoint(options: HealthEndpointOptions): Promise<HealthEndpoint> {
-  // By default, Node looks for connections beyond their time every 30 s.
+  // By default, Node checks for timed-out connections every 30 s.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
-    void answer(request, options)
+    void respond(request, options)
       .catch((error: unknown) => failed(error))
       .then((result) => send(request, response, result));
   });
   server.keepAliveTimeout = 5_000;
   server.headersTimeout = 5_000;
   server.requestTimeout = 10_000;
-  makeRoom(server);
+  limitConnections(server);
   await listen(server, options);
-  server.on('error', () => {}); // a connection that could not be accepted; the next probe tries again
+  server.on('error', () => {}); // a connection that could not be accepted; the next probe retries
   // Probes must not keep a finished process alive.
   server.unref();
   const { port } = server.address() as AddressInfo;
@@ -77,7 +77,7 @@ export async function startHealthEndpoint(options: HealthEndpointOptions): Promi
 }
 
 /** Every connection is accepted, so that no client can make probes fail: at the limit, the one that was idle for longest is closed. */
-function makeRoom(server: Server): void {
+function limitConnections(server: Server): void {
   const longestIdleFirst = new Set<Socket>();
   server.on('connection', (socket: Socket) => {
     const [idle] = longestIdleFirst;
@@ -95,13 +95,13 @@ function makeRoom(server: Server): void {
 
 function listen(server: Server, { port, host }: HealthEndpointOptions): Promise<void> {
   return new Promise((resolve, reject) => {
-    const refuse = (cause: NodeJS.ErrnoException): void => {
+    const onError = (cause: NodeJS.ErrnoException): void => {
       const message = `probe port ${port} cannot be opened (${cause.code ?? cause.message}); set K8SOP_PROBE_PORT or .probes({ port }) to another port, or to 0 for any free port`;
       reject(new RuntimeError('OPTION_INVALID', message, { cause }));
     };
-    server.once('error', refuse);
+    server.once('error', onError);
     server.listen({ port, ...(host === undefined ? {} : { host }) }, () => {
-      server.off('error', refuse);
+      server.off('error', onError);
       resolve();
     });
   });
@@ -114,9 +114,9 @@ function closeServer(server: Server): Promise<void> {
   });
 }
 
-async function answer(request: IncomingMessage, options: HealthEndpointOptions): Promise<Answer> {
+async function respond(request: IncomingMessage, options: HealthEndpointOptions): Promise<ProbeResponse> {
   if (request.method !== 'GET' && request.method !== 'HEAD') {
-    return { status: 405, contentType: TEXT, body: 'only GET and HEAD\n' };
+    return { status: 405, contentType: text, body: 'only GET and HEAD\n' };
   }
   const [path = '/', query = ''] = (request.url ?? '/').split('?', 2); // a URL parser would throw for some paths
   const verbose = new URLSearchParams(query).has('verbose');
@@ -137,35 +137,35 @@ async function answer(request: IncomingMessage, options: HealthEndpointOptions):
   }
 }
 
-function failed(error: unknown): Answer {
-  return { status: 500, contentType: TEXT, body: `${error instanceof Error ? error.message : String(error)}\n` };
+function failed(error: unknown): ProbeResponse {
+  return { status: 500, contentType: text, body: `${error instanceof Error ? error.message : String(error)}\n` };
 }
 
-async function page(pages: NonNullable<HealthEndpointOptions['pages']>, path: string): Promise<Answer> {
+async function page(pages: NonNullable<HealthEndpointOptions['pages']>, path: string): Promise<ProbeResponse> {
   const read = Object.hasOwn(pages, path) ? pages[path] : undefined;
   if (read === undefined) {
     const known = ['/healthz', '/readyz?verbose', '/leader', '/metrics', ...Object.keys(pages)].join(', ');
-    return { status: 404, contentType: TEXT, body: `try one of ${known}\n` };
+    return { status: 404, contentType: text, body: `try one of ${known}\n` };
   }
   try {
     return { status: 200, contentType: 'application/json', body: `${JSON.stringify(await read())}\n` };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    return { status: 503, contentType: TEXT, body: `${path}: ${message}\n` };
+    return { status: 503, contentType: text, body: `${path}: ${message}\n` };
   }
 }
 
-function checks(name: string, list: readonly HealthCheck[], verbose: boolean): Answer {
+function checks(name: string, list: readonly HealthCheck[], verbose: boolean): ProbeResponse {
   const results = list.map((item) => ({ name: item.name, ...runCheck(item) }));
   const ok = results.every((result) => result.ok);
   const status = ok ? 200 : 503;
-  if (ok && !verbose) return { status, contentType: TEXT, body: 'ok\n' };
+  if (ok && !verbose) return { status, contentType: text, body: 'ok\n' };
   const lines = results.map(({ name: check, ok: passed, detail }) => {
     const suffix = detail === undefined ? '' : `: ${detail}`;
     return passed ? `[+]${check} ok${suffix}` : `[-]${check} failed${suffix}`;
   });
   lines.push(`${name} check ${ok ? 'passed' : 'failed'}`);
-  return { status, contentType: TEXT, body: `${lines.join('\n')}\n` };
+  return { status, contentType: text, body: `${lines.join('\n')}\n` };
 }
 
 function runCheck(item: HealthCheck): CheckResult {
@@ -176,24 +176,24 @@ function runCheck(item: HealthCheck): CheckResult {
   }
 }
 
-function leader(result: CheckResult): Answer {
+function leader(result: CheckResult): ProbeResponse {
   return {
     status: result.ok ? 200 : 503,
-    contentType: TEXT,
+    contentType: text,
     body: `${result.detail ?? (result.ok ? 'leader' : 'standby')}\n`,
   };
 }
 
-async function metrics(options: HealthEndpointOptions): Promise<Answer> {
+async function metrics(options: HealthEndpointOptions): Promise<ProbeResponse> {
   try {
     return { status: 200, ...(await options.metrics()) };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    return { status: 500, contentType: TEXT, body: `metrics: ${message}\n` };
+    return { status: 500, contentType: text, body: `metrics: ${message}\n` };
   }
 }
 
-function send(request: IncomingMessage, response: ServerResponse, result: Answer): void {
+function send(request: IncomingMessage, response: ServerResponse, result: ProbeResponse): void {
   response.writeHead(result.status, {
     'content-type': result.contentType,
     'content-length': Buffer.byteLength(result.body),

@@ -28,7 +28,7 @@ import { declareManagerMetrics } from './manager-metrics.ts';
 import { memoryWarning, processLimits } from './memory-warning.ts';
 import { observeFences } from './observe-fences.ts';
 import type { PrometheusMetrics } from './prometheus-metrics.ts';
-import { logStrayRejections } from './stray-rejections.ts';
+import { logUnhandledRejections } from './unhandled-rejections.ts';
 
 /** One controller and whether it needs the leadership. */
 export interface ManagedController {
@@ -77,16 +77,16 @@ export interface ManagerOptions {
   readonly pages?: Readonly<Record<string, () => Promise<unknown>>>;
 }
 
-const DEFAULT_DRAIN_TIMEOUT_MS = 5_000;
+const defaultDrainTimeoutMs = 5_000;
 /** For aborted reconciles to return, the leadership transfer, and the last events. */
-const AFTER_DRAIN_MS = 20_000;
-const EVENT_FLUSH_LIMIT_MS = 1_000;
+const afterDrainMs = 20_000;
+const eventFlushLimitMs = 1_000;
 /** `/healthz` fails when the event loop is later than this. */
-const MAX_LIVE_LAG_MS = 30_000;
+const maxLiveLagMs = 30_000;
 
 /** The longest time that a shutdown takes with this drain timeout, in milliseconds. */
-export function stopLimitFor(drainTimeoutMs: number = DEFAULT_DRAIN_TIMEOUT_MS): number {
-  return drainTimeoutMs + AFTER_DRAIN_MS;
+export function stopLimitFor(drainTimeoutMs: number = defaultDrainTimeoutMs): number {
+  return drainTimeoutMs + afterDrainMs;
 }
 
 export class Manager {
@@ -137,7 +137,7 @@ export class Manager {
     await using _client = this.#ports.client;
     await using _informers = this.#ports.informers;
     using _lag = this.#lag;
-    using _strays = logStrayRejections({
+    using _rejections = logUnhandledRejections({
       source: process,
       logger: this.#ports.logger,
       isOurs: (run) => this.#controllers.some(({ controller }) => controller.spec.name === run.controller),
@@ -187,7 +187,7 @@ export class Manager {
   }
 
   #transferWhileBlocked(signal: AbortSignal): Promise<void> {
-    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = this.#options;
+    const { drainTimeoutMs = defaultDrainTimeoutMs } = this.#options;
     const controllers = this.#elected;
     const idle = (): Promise<unknown> => Promise.all(controllers.map((controller) => controller.whenIdle()));
     const drain = (): Promise<boolean> => within(this.#ports.clock, idle(), drainTimeoutMs);
@@ -223,7 +223,7 @@ export class Manager {
 
   #checkLag(): CheckResult {
     const lagMs = this.#lag.lagMs;
-    return lagMs < MAX_LIVE_LAG_MS
+    return lagMs < maxLiveLagMs
       ? { ok: true }
       : { ok: false, detail: `the event loop was blocked for ${Math.round(lagMs / 1000)} s` };
   }
@@ -258,7 +258,7 @@ export class Manager {
 
   async #stop(work: Promise<unknown>, gateStop: AbortController): Promise<void> {
     const { clock, logger } = this.#ports;
-    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS, stopLimitMs = stopLimitFor(drainTimeoutMs) } = this.#options;
+    const { drainTimeoutMs = defaultDrainTimeoutMs, stopLimitMs = stopLimitFor(drainTimeoutMs) } = this.#options;
     const startedMs = clock.nowMs();
     const leftMs = (): number => Math.max(0, stopLimitMs - (clock.nowMs() - startedMs));
     this.#stopping = true;
@@ -276,7 +276,7 @@ export class Manager {
       work.catch(() => undefined),
       leftMs(),
     );
-    await this.#flushEvents(Math.min(EVENT_FLUSH_LIMIT_MS, leftMs()));
+    await this.#flushEvents(Math.min(eventFlushLimitMs, leftMs()));
     for (const { controller } of this.#controllers) controller.stop();
     logger.info('manager has stopped', {
       activeReconciles: this.#activeReconciles(),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../logger.ts';
 import { memoryWarning, oldSpaceLimitBytes } from './memory-warning.ts';
 
-const MIB = 1024 * 1024;
+const bytesPerMib = 1024 * 1024;
 
 /** The fields of the warnings, given the usage in MiB at each check, and the limit at the start and afterwards. */
 function warnings(usage: readonly number[], limits: readonly [number, number]): unknown[] {
@@ -10,7 +10,7 @@ function warnings(usage: readonly number[], limits: readonly [number, number]): 
   let [limit] = limits;
   let used = 0;
   const check = memoryWarning(
-    { name: 'container', limitBytes: () => limit * MIB, usedBytes: () => used * MIB },
+    { name: 'container', limitBytes: () => limit * bytesPerMib, usedBytes: () => used * bytesPerMib },
     { ...silentLogger, warn: (_message, fields) => logged.push(fields) },
     () => ({ secrets: 9 }),
   );
@@ -31,7 +31,7 @@ it.each([
   { NODE_OPTIONS: '--max-old-space-size=256', execArgv: ['--max_old_space_size=512'], mib: 512 },
   { NODE_OPTIONS: '--max-semi-space-size=16', execArgv: [], mib: Number.POSITIVE_INFINITY },
 ])('limits the heap to the old generation: $NODE_OPTIONS, $execArgv', ({ NODE_OPTIONS, execArgv, mib }) => {
-  expect(oldSpaceLimitBytes({ env: { NODE_OPTIONS }, execArgv })).toBe(mib * MIB);
+  expect(oldSpaceLimitBytes({ env: { NODE_OPTIONS }, execArgv })).toBe(mib * bytesPerMib);
 });
 
 it('is silent without a limit, and after the limit was raised', () => {

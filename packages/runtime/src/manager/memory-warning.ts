@@ -5,10 +5,10 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../logger.ts';
 
-const WARN_AT_SHARE = 0.8;
+const warnAtShare = 0.8;
 /** Usage must fall below this share before the next warning. */
-const REARM_AT_SHARE = 0.7;
-const MIB = 1024 * 1024;
+const rearmAtShare = 0.7;
+const bytesPerMib = 1024 * 1024;
 
 export interface MemoryLimit {
   readonly name: string;
@@ -46,7 +46,7 @@ export const processLimits: readonly MemoryLimit[] = [
 export function oldSpaceLimitBytes({ env, execArgv }: Pick<NodeJS.Process, 'env' | 'execArgv'>): number {
   const flags = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
   const mib = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]; // the last flag wins
-  return Number(mib) * MIB || Number.POSITIVE_INFINITY;
+  return Number(mib) * bytesPerMib || Number.POSITIVE_INFINITY;
 }
 
 /** Returns the check, to be called periodically. `cached` returns the number of cached objects by resource. */
@@ -60,15 +60,15 @@ export function memoryWarning(
   return () => {
     if (limit === 0) return;
     const used = usedBytes();
-    if (used < limit * REARM_AT_SHARE) hasWarned = false;
-    if (hasWarned || used < limit * WARN_AT_SHARE) return;
+    if (used < limit * rearmAtShare) hasWarned = false;
+    if (hasWarned || used < limit * warnAtShare) return;
     limit = limitBytes(); // a pod can be resized in place
-    if (limit === 0 || used < limit * WARN_AT_SHARE) return;
+    if (limit === 0 || used < limit * warnAtShare) return;
     hasWarned = true;
     logger.warn('memory usage is near the limit', {
       limit: name,
-      usedMib: Math.round(used / MIB),
-      limitMib: Math.round(limit / MIB),
+      usedMib: Math.round(used / bytesPerMib),
+      limitMib: Math.round(limit / bytesPerMib),
       cached: cached(),
       remedy: "raise the container's memory limit, or watch fewer objects with a selector",
     });

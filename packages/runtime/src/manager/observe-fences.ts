@@ -2,7 +2,7 @@
 import type { Informer } from '../cache/informer.ts';
 import type { LeadershipGate } from '../leadership-gate.ts';
 import type { KubeObject } from '../object/kube-object.ts';
-import { FENCE_ANNOTATION } from '../write/desired-match.ts';
+import { fenceAnnotation } from '../write/desired-match.ts';
 
 /** Observes until the informers stop. A token is reported once per object, not with every later change of that object. */
 export function observeFences(informers: Iterable<Informer<KubeObject>>, gate: LeadershipGate): void {
@@ -16,5 +16,5 @@ export function observeFences(informers: Iterable<Informer<KubeObject>>, gate: L
 }
 
 function stampOn({ metadata }: KubeObject): string | undefined {
-  return metadata.annotations?.[FENCE_ANNOTATION];
+  return metadata.annotations?.[fenceAnnotation];
 }

@@ -1,12 +1,13 @@
 /**
- * The metrics port bound to a prom-client registry. One registry per manager; users may add their own series to it.
+ * The metrics interface bound to a prom-client registry. One registry per manager; users may add their own series to
+ * it.
  */
 
 import { Counter as PromCounter, Gauge as PromGauge, Histogram as PromHistogram, Registry } from 'prom-client';
 import type { Counter, Gauge, Histogram, MetricDeclaration, MetricLabels, Metrics } from '../metrics.ts';
 
 /** Bounds in seconds that suit both a 1 ms cache hit and a 1 min reconcile. */
-export const DURATION_BUCKETS: readonly number[] = [
+export const durationBuckets: readonly number[] = [
   0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60,
 ];
 
@@ -41,12 +42,12 @@ export class PrometheusMetrics implements Metrics {
       (this.registry.getSingleMetric(declaration.name) as PromHistogram | undefined) ??
       new PromHistogram({
         ...this.#common(declaration),
-        buckets: [...(declaration.buckets ?? DURATION_BUCKETS)],
+        buckets: [...(declaration.buckets ?? durationBuckets)],
       });
     return { observe: (value, labels = {}) => series.observe(labels, value) };
   }
 
-  /** Declares a gauge that asks `collect` at each scrape; series not set again disappear. */
+  /** Declares a gauge that calls `collect` at each scrape; series not set again disappear. */
   collectedGauge(declaration: CollectedGauge): void {
     new PromGauge({
       ...this.#common(declaration),

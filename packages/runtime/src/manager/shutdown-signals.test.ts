@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { listenForShutdown, SECOND_SIGNAL_AFTER_MS } from './shutdown-signals.ts';
+import { listenForShutdown, secondSignalAfterMs } from './shutdown-signals.ts';
 
 function listening(): { source: EventEmitter; clock: ManualClock; calls: string[]; stop: Disposable } {
   const source = new EventEmitter();
@@ -16,20 +16,20 @@ function listening(): { source: EventEmitter; clock: ManualClock; calls: string[
   return { source, clock, calls, stop };
 }
 
-it('takes two signals within milliseconds for one Ctrl-C', () => {
+it('treats two signals within milliseconds as one Ctrl-C', () => {
   const { source, clock, calls } = listening();
   source.emit('SIGINT', 'SIGINT');
   clock.advance(3);
   source.emit('SIGTERM', 'SIGTERM');
-  clock.advance(SECOND_SIGNAL_AFTER_MS - 4);
+  clock.advance(secondSignalAfterMs - 4);
   source.emit('SIGINT', 'SIGINT');
   expect(calls).toEqual(['first SIGINT']);
 });
 
-it('takes a signal 500 ms later for a second one', () => {
+it('treats a signal 500 ms later as a second one', () => {
   const { source, clock, calls } = listening();
   source.emit('SIGTERM', 'SIGTERM');
-  clock.advance(SECOND_SIGNAL_AFTER_MS);
+  clock.advance(secondSignalAfterMs);
   source.emit('SIGTERM', 'SIGTERM');
   expect(calls).toEqual(['first SIGTERM', 'second SIGTERM']);
 });

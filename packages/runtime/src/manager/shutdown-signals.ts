@@ -7,8 +7,8 @@
 
 import type { Clock } from '../clock.ts';
 
-/** A signal this much later than the first means that the person will not wait. */
-export const SECOND_SIGNAL_AFTER_MS = 500;
+/** A signal this much later than the first means that the user wants an immediate exit. */
+export const secondSignalAfterMs = 500;
 
 const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
@@ -35,7 +35,7 @@ export function listenForShutdown(options: ShutdownSignalsOptions): Disposable {
     if (firstAtMs === undefined) {
       firstAtMs = nowMs;
       options.onFirst(signal);
-    } else if (nowMs - firstAtMs >= SECOND_SIGNAL_AFTER_MS) {
+    } else if (nowMs - firstAtMs >= secondSignalAfterMs) {
       options.onSecond(signal);
     }
   };

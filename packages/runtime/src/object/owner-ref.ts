@@ -7,20 +7,20 @@ import { keyTextOf } from './object-key.ts';
 import { groupOf } from './resource-kind.ts';
 
 /** Holds the owner's UID on children outside the owner's scope. */
-export const OWNER_UID_LABEL = 'k8sop.dev/owner-uid';
+export const ownerUidLabel = 'k8sop.dev/owner-uid';
 /** Names that owner, such as `WebApp.example.com/default/a`: an owner cannot be looked up by UID. */
-export const OWNER_NAME_ANNOTATION = 'k8sop.dev/owner';
+export const ownerNameAnnotation = 'k8sop.dev/owner';
 /**
  * Identifies the object that the owner label was put on. It is a label, so that anything that copies the owner label
  * also copies it.
  */
-export const CHILD_LABEL = 'k8sop.dev/child';
+export const childLabel = 'k8sop.dev/child';
 
 /** The labels and the annotation, as the API server names them in an apply conflict. */
-export const OWNERSHIP_FIELDS: readonly string[] = [
-  `.metadata.labels.${OWNER_UID_LABEL}`,
-  `.metadata.labels.${CHILD_LABEL}`,
-  `.metadata.annotations.${OWNER_NAME_ANNOTATION}`,
+export const ownershipFields: readonly string[] = [
+  `.metadata.labels.${ownerUidLabel}`,
+  `.metadata.labels.${childLabel}`,
+  `.metadata.annotations.${ownerNameAnnotation}`,
 ];
 
 /** `WebApp.example.com/default/a`, whatever the version. */
@@ -28,16 +28,16 @@ export function qualifiedName(object: KubeObject): string {
   return `${object.kind}.${groupOf(object.apiVersion)}/${keyTextOf(object)}`;
 }
 
-/** The value of `CHILD_LABEL` for this object: a hash, because a label value has at most 63 characters. */
+/** The value of `childLabel` for this object: a hash, because a label value has at most 63 characters. */
 export function childLabelOf(object: KubeObject): string {
   return hash('sha256', qualifiedName(object), 'hex').slice(0, 32);
 }
 
-/** The UID in the owner label, unless the label was copied from another object. The first release wrote no `CHILD_LABEL`. */
+/** The UID in the owner label, unless the label was copied from another object. The first release wrote no `childLabel`. */
 export function labelledOwnerUid(object: KubeObject): string | undefined {
   const { labels } = object.metadata;
-  const child = labels?.[CHILD_LABEL];
-  return child === undefined || child === childLabelOf(object) ? labels?.[OWNER_UID_LABEL] : undefined;
+  const child = labels?.[childLabel];
+  return child === undefined || child === childLabelOf(object) ? labels?.[ownerUidLabel] : undefined;
 }
 
 /** The reference a child carries to its controller: `controller` and `blockOwnerDeletion` are true. */
@@ -71,9 +71,9 @@ export function refersToKind(
 /** The keys of the `owner` index: the owner UIDs in references and in the label, and the owner's name, which survives a restore. */
 export function ownerKeysOf({ metadata }: KubeObject): readonly string[] {
   const referenced = metadata.ownerReferences?.map(({ uid }) => uid) ?? [];
-  const labelled = metadata.labels?.[OWNER_UID_LABEL];
+  const labelled = metadata.labels?.[ownerUidLabel];
   if (labelled === undefined) return referenced;
-  const named = metadata.annotations?.[OWNER_NAME_ANNOTATION];
+  const named = metadata.annotations?.[ownerNameAnnotation];
   return named === undefined ? [...referenced, labelled] : [...referenced, labelled, named];
 }
 

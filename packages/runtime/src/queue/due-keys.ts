@@ -7,7 +7,7 @@
 import { MinHeap } from './min-heap.ts';
 
 /** After this many changes in a row, a waiting background key gets a turn. */
-const CHANGES_IN_A_ROW = 4;
+const changesInARow = 4;
 
 export class DueKeys<T extends object> {
   readonly #changes: MinHeap<T> = new MinHeap();
@@ -30,7 +30,7 @@ export class DueKeys<T extends object> {
   }
 
   pop(): T | undefined {
-    const overtakes = this.#changes.size > 0 && this.#background.size > 0 && this.#overtakenCount < CHANGES_IN_A_ROW;
+    const overtakes = this.#changes.size > 0 && this.#background.size > 0 && this.#overtakenCount < changesInARow;
     this.#overtakenCount = overtakes ? this.#overtakenCount + 1 : 0;
     return overtakes ? this.#changes.pop() : (this.#background.pop() ?? this.#changes.pop());
   }

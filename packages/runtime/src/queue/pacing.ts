@@ -1,7 +1,4 @@
-/**
- * How often reconciles of one key may start, as the author limits it: at most so many within a time, and only when its changes have
- * calmed down.
- */
+/** Per-key rate limiting and debouncing of reconciles, as the author configures them. */
 import type { Trigger, TriggerReason } from './trigger.ts';
 
 export interface PacingOptions {
@@ -14,13 +11,13 @@ export interface PacingOptions {
   readonly debounce?: { readonly quietMs: number; readonly maxWaitMs: number };
 }
 
-/** Changes since the last run of a key. */
+/** Changes since the last reconcile of a key. */
 interface Burst {
   readonly firstMs: number;
   readonly lastMs: number;
 }
 
-const CHANGES: ReadonlySet<TriggerReason> = new Set(['created', 'updated', 'deleted', 'owned', 'watched']);
+const changes: ReadonlySet<TriggerReason> = new Set(['created', 'updated', 'deleted', 'owned', 'watched']);
 
 export class Pacing {
   readonly #options: PacingOptions;
@@ -32,13 +29,13 @@ export class Pacing {
     this.#options = options;
   }
 
-  /** Something asks for a run of `key`. */
+  /** A reconcile of `key` is requested. */
   added(key: string, { reason }: Trigger, nowMs: number): void {
-    if (this.#options.debounce === undefined || !CHANGES.has(reason)) return;
+    if (this.#options.debounce === undefined || !changes.has(reason)) return;
     this.#bursts.set(key, { firstMs: this.#bursts.get(key)?.firstMs ?? nowMs, lastMs: nowMs });
   }
 
-  /** A run of `key` begins. */
+  /** A reconcile of `key` begins. */
   started(key: string, nowMs: number): void {
     this.#bursts.delete(key);
     const { rateLimit } = this.#options;
@@ -52,21 +49,21 @@ export class Pacing {
     }
   }
 
-  /** Nothing asks for a run of `key` any more. */
+  /** No reconcile of `key` is requested any more. */
   forget(key: string): void {
     this.#bursts.delete(key);
   }
 
-  /** When `key` may run next. */
+  /** When `key` may be reconciled next. */
   allowedAtMs(key: string): number {
     const { rateLimit, debounce } = this.#options;
     const burst = this.#bursts.get(key);
-    const calmMs =
+    const debouncedMs =
       debounce === undefined || burst === undefined
         ? 0
         : Math.min(burst.lastMs + debounce.quietMs, burst.firstMs + debounce.maxWaitMs);
     const starts = this.#starts.get(key) ?? [];
     const freeMs = rateLimit === undefined || starts.length < rateLimit.runs ? 0 : (starts[0] ?? 0) + rateLimit.perMs;
-    return Math.max(calmMs, freeMs);
+    return Math.max(debouncedMs, freeMs);
   }
 }

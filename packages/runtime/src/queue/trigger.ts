@@ -1,5 +1,6 @@
 /**
- * Why a key is in the queue. Handed to the author as `ctx.triggers`, so that a log line can say what woke a reconcile.
+ * Why a key is in the queue. Passed to the author as `ctx.triggers`, so that a log line can show what triggered a
+ * reconcile.
  */
 
 /** What put the key into the queue. */
@@ -12,7 +13,7 @@ export type TriggerReason =
   | 'watched' // an object of a `watches` kind changed, or, without a `kind`, a `.source()` enqueued the object
   | 'requeue' // the last reconcile asked for it, or `requeueAfter` passed
   | 'retry' // the last reconcile failed
-  | 'resync'; // the safety net behind `Action.awaitChange()`
+  | 'resync'; // the periodic resync behind `Action.awaitChange()`
 
 /** One cause of a reconcile. `kind` and `name` identify the object that changed, when an object did. */
 export interface Trigger {
@@ -23,13 +24,13 @@ export interface Trigger {
 }
 
 /** At most this many causes are kept per reconcile: a burst of child events must not grow memory. */
-export const MAX_TRIGGERS = 16;
+export const maxTriggers = 16;
 
 /** Appends `added` unless an equal cause is present or the list is full. */
 export function mergeTriggers(present: readonly Trigger[], added: readonly Trigger[]): readonly Trigger[] {
   let merged = present;
   for (const trigger of added) {
-    if (merged.length >= MAX_TRIGGERS) break;
+    if (merged.length >= maxTriggers) break;
     if (!merged.some((other) => sameTrigger(other, trigger))) merged = merged.concat(trigger); // as long as needed, unlike a spread: each object in the queue holds one
   }
   return merged;

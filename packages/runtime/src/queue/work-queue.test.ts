@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualClock } from '../testing/manual-clock.ts';
 import type { PacingOptions } from './pacing.ts';
-import { MAX_TRIGGERS, type Trigger } from './trigger.ts';
+import { maxTriggers, type Trigger } from './trigger.ts';
 import { type QueueItem, type QueueOutcome, WorkQueue } from './work-queue.ts';
 
 const event: Trigger = { reason: 'updated' };
@@ -24,7 +24,7 @@ function drain(queue: WorkQueue): QueueItem[] {
 const keysOf = (items: readonly QueueItem[]): string[] => items.map((item) => item.key);
 
 describe('after an outage', () => {
-  it('every key that waits after failures is due within half a second, and backs off afresh', () => {
+  it('every key in backoff is due within half a second, and its backoff is reset', () => {
     const { clock, queue } = queueOf();
     for (const key of ['a', 'b']) queue.add(key, { trigger: event });
     for (let failures = 0; failures < 9; failures++) {
@@ -42,11 +42,11 @@ describe('after an outage', () => {
   });
 });
 
-describe('another client that undoes what a run restores', () => {
+describe('another client that reverts what a reconcile restores', () => {
   const child: Trigger = { reason: 'owned', kind: 'Deployment', name: 'x' };
   const again: QueueOutcome = { type: 'again', afterMs: 3_600_000, trigger: retry };
 
-  it('makes changes of other objects wait, each time longer, and no change of the object itself', () => {
+  it('delays changes of other objects exponentially, but no change of the object itself', () => {
     const { clock, queue } = queueOf(5_000);
     const waits: number[] = [];
     queue.add('a', { trigger: child });
@@ -63,7 +63,7 @@ describe('another client that undoes what a run restores', () => {
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
-  it('makes the runs that a handler asks for wait as long', () => {
+  it('delays the requeues that a handler returns just as long', () => {
     const { clock, queue } = queueOf(5_000);
     const waits: number[] = [];
     queue.add('a', { trigger: event });
@@ -77,7 +77,7 @@ describe('another client that undoes what a run restores', () => {
     expect(waits).toEqual([0, 100, 400, 800, 1_600]);
   });
 
-  it('a run that waits for a change of its own object hears no other', () => {
+  it('a key that waits for a change of its own object ignores other changes', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     drain(queue);
@@ -90,7 +90,7 @@ describe('another client that undoes what a run restores', () => {
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
-  it('one edit of each of several objects is not a dispute', () => {
+  it('one edit of each of several objects is not a fight', () => {
     const { clock, queue } = queueOf();
     for (const name of ['x', 'y', 'z', 'u', 'v']) {
       queue.add('a', { trigger: { ...child, name } });
@@ -113,7 +113,7 @@ describe('another client that undoes what a run restores', () => {
   });
 });
 
-describe('one entry and one run per key', () => {
+describe('one entry and one reconcile per key', () => {
   it('merges equal keys and keeps the distinct causes', () => {
     const { queue } = queueOf();
     queue.add('a', { trigger: event });
@@ -124,7 +124,7 @@ describe('one entry and one run per key', () => {
     ]);
   });
 
-  it('forgets a key that is due, delayed or failing, and lets its run go on', () => {
+  it('forgets a key that is due, delayed or failing, and lets its reconcile continue', () => {
     const { queue } = queueOf();
     queue.add('due', { trigger: event });
     queue.add('later', { trigger: event, afterMs: 10 });
@@ -143,10 +143,10 @@ describe('one entry and one run per key', () => {
   it('keeps a bounded number of causes', () => {
     const { queue } = queueOf();
     for (let i = 0; i < 1000; i++) queue.add('a', { trigger: { reason: 'owned', name: `child-${i}` } });
-    expect(queue.tryTake()?.triggers).toHaveLength(MAX_TRIGGERS);
+    expect(queue.tryTake()?.triggers).toHaveLength(maxTriggers);
   });
 
-  it('holds a key back while it runs and runs it once more afterwards', () => {
+  it('holds a key back during its reconcile, and reconciles it once more afterwards', () => {
     const { queue } = queueOf();
     queue.add('a', { trigger: event });
     queue.tryTake();
@@ -165,7 +165,7 @@ describe('one entry and one run per key', () => {
     expect(queue.size).toBe(0);
   });
 
-  it('ignores a second done of the same run', () => {
+  it('ignores a second done of the same reconcile', () => {
     const { queue } = queueOf();
     queue.add('a', { trigger: event });
     queue.tryTake();
@@ -190,7 +190,7 @@ describe('order', () => {
     expect(keysOf(drain(queue))).toEqual(['event', 'listed']);
   });
 
-  it('lifts a listed key to the place of an event for it', () => {
+  it('raises the priority of a listed key when an event arrives for it', () => {
     const { queue } = queueOf();
     queue.add('listed', { trigger: { reason: 'initial' }, priority: -100 });
     queue.add('other', { trigger: event });
@@ -232,7 +232,7 @@ describe('order', () => {
 });
 
 describe('a requeue at a wall time', () => {
-  const HOUR_MS = 3_600_000;
+  const hourMs = 3_600_000;
 
   /** `scheduled` is due in an hour by the wall clock, `timed` in an hour by the monotonic one. */
   function scheduledQueue(): { clock: ManualClock; queue: WorkQueue; shiftWall: (ms: number) => void } {
@@ -245,16 +245,16 @@ describe('a requeue at a wall time', () => {
     const queue = new WorkQueue({ clock, random: middle });
     for (const key of ['timed', 'scheduled']) queue.add(key, { trigger: event });
     drain(queue);
-    const inAnHour = { type: 'again', afterMs: HOUR_MS, trigger: retry } as const;
+    const inAnHour = { type: 'again', afterMs: hourMs, trigger: retry } as const;
     queue.done('timed', inAnHour);
-    queue.done('scheduled', { ...inAnHour, atMs: clock.wallMs() + HOUR_MS });
+    queue.done('scheduled', { ...inAnHour, atMs: clock.wallMs() + hourMs });
     return { clock, queue, shiftWall: (ms) => (shiftMs += ms) };
   }
 
   it('wakes a worker within a second after a suspend, during which timers stood still', async () => {
     const { clock, queue, shiftWall } = scheduledQueue();
     const taken = queue.take({ signal: new AbortController().signal });
-    shiftWall(2 * HOUR_MS);
+    shiftWall(2 * hourMs);
     clock.advance(1_000);
     expect([(await taken)?.key, drain(queue)]).toEqual(['scheduled', []]);
   });
@@ -262,7 +262,7 @@ describe('a requeue at a wall time', () => {
   it('waits longer when the wall clock is set back', () => {
     const { clock, queue, shiftWall } = scheduledQueue();
     shiftWall(-60_000);
-    clock.advance(HOUR_MS + 59_999);
+    clock.advance(hourMs + 59_999);
     expect(keysOf(drain(queue))).toEqual(['timed']);
     clock.advance(1);
     expect(keysOf(drain(queue))).toEqual(['scheduled']);
@@ -271,13 +271,13 @@ describe('a requeue at a wall time', () => {
   it('does not hold back a change when the wall clock is set back', () => {
     const { queue, shiftWall } = scheduledQueue();
     queue.add('scheduled', { trigger: event });
-    shiftWall(-HOUR_MS);
+    shiftWall(-hourMs);
     expect(keysOf(drain(queue))).toEqual(['scheduled']);
   });
 });
 
 describe('time', () => {
-  it('starts a delayed key when its time has come, not before', async () => {
+  it('starts a delayed key when it is due, not before', async () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: retry, afterMs: 300_000 });
     const taken = queue.take({ signal: new AbortController().signal });
@@ -331,7 +331,7 @@ describe('backoff', () => {
     expect(delays).toEqual([0, 200, 400, 800, 1000]);
   });
 
-  it('is not burnt by events: one step per deadline', () => {
+  it('is not escalated by events: one step per deadline', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     for (let n = 0; n < 4; n++) {
@@ -339,7 +339,8 @@ describe('backoff', () => {
       queue.tryTake();
       fail(queue, 'a');
     }
-    // Four failures: the fifth run is due in 1600 ms. A storm of events runs every 200 ms and always fails.
+    // Four failures: the fifth reconcile is due in 1600 ms. A storm of events triggers one every 200 ms, which always
+    // fails.
     const deadlineMs = clock.nowMs() + 1600;
     let runs = 0;
     for (; clock.nowMs() < deadlineMs; clock.advance(20)) {
@@ -355,7 +356,7 @@ describe('backoff', () => {
     expect(drain(queue).map((item) => item.attempt)).toEqual([5]);
   });
 
-  it('starts anew after a success', () => {
+  it('resets after a success', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     queue.tryTake();
@@ -379,7 +380,7 @@ describe('backoff', () => {
     expect(queue.tryTake()?.attempt).toBe(2);
   });
 
-  it('does not restart at once because of an event that arrived during the failed run', () => {
+  it('does not restart immediately because of an event that arrived during the failed reconcile', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     queue.tryTake();
@@ -406,7 +407,7 @@ describe('backoff', () => {
 });
 
 describe('close', () => {
-  it('refuses adds, drops queued keys and answers waiters with undefined', async () => {
+  it('rejects adds, drops queued keys and resolves waiters with undefined', async () => {
     const { queue } = queueOf();
     const waiting = queue.take({ signal: new AbortController().signal });
     queue.close();
@@ -415,7 +416,7 @@ describe('close', () => {
     expect(await queue.take({ signal: new AbortController().signal })).toBeUndefined();
   });
 
-  it('lets a waiter go with the reason of its signal', async () => {
+  it('rejects a waiter with the reason of its signal', async () => {
     const { queue } = queueOf();
     const abort = new AbortController();
     const waiting = queue.take({ signal: abort.signal });
@@ -432,7 +433,7 @@ type Step =
   | { readonly type: 'done'; readonly pick: number; readonly outcome: QueueOutcome }
   | { readonly type: 'advance'; readonly ms: number };
 
-/** Drives a queue and remembers what it owes. */
+/** Drives a queue and tracks which keys it still has to deliver. */
 class Model {
   readonly running: Set<string> = new Set();
   /** Added since their last start. */
@@ -492,7 +493,7 @@ describe('under random interleavings', () => {
     fc.record({ type: fc.constant('advance' as const), ms: fc.constantFrom(1, 100, 300, 10_000) }),
   );
 
-  it('never runs one key twice at once, never loses an added key', () => {
+  it('never reconciles one key concurrently, never loses an added key', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const model = new Model();
@@ -528,7 +529,7 @@ describe('changes that arrive on standby', () => {
     clock.advance(10);
     for (const key of ['b', 'c']) {
       queue.add(key, { trigger: event, standby: 'changed' });
-      queue.add(key, { trigger: { reason: 'owned' }, standby: 'answered' });
+      queue.add(key, { trigger: { reason: 'owned' }, standby: 'handled' });
     }
     clock.advance(999);
     queue.add('soon', { trigger: event });
@@ -545,7 +546,7 @@ describe('pacing', () => {
     return { clock, queue: new WorkQueue({ clock, random: middle, pacing }) };
   };
 
-  /** When the runs of `a` begin over `seconds`, as `change` says every 100 ms whether something changes. */
+  /** When the reconciles of `a` begin over `seconds`; every 100 ms, `change` returns whether something changes. */
   function startsOf({ clock, queue }: ReturnType<typeof pacedQueue>, seconds: number, change: (ms: number) => boolean) {
     const starts: number[] = [];
     for (const beganMs = clock.nowMs(); clock.nowMs() < beganMs + seconds * 1_000; clock.advance(100)) {
@@ -559,7 +560,7 @@ describe('pacing', () => {
     return starts;
   }
 
-  it('a rate limit lets so many runs of a key begin within a time, whatever asks for them', () => {
+  it('a rate limit bounds the reconciles of a key per interval, whatever triggers them', () => {
     const paced = pacedQueue({ rateLimit: { runs: 2, perMs: 3_000 } });
     expect(startsOf(paced, 7, () => true)).toEqual([0, 100, 3_000, 3_100, 6_000, 6_100]);
     paced.queue.add('b', { trigger: event });
@@ -577,7 +578,7 @@ describe('pacing', () => {
     expect(drain(queue)).toMatchObject([{ attempt: 2, waitedMs: 0 }]);
   });
 
-  it('a debounced key runs once its changes have paused, or after the longest wait, with all their causes', () => {
+  it('a debounced key is reconciled once its changes have paused, or after the maximum wait, with all their causes', () => {
     const debounce = { quietMs: 500, maxWaitMs: 2_000 };
     expect(startsOf(pacedQueue({ debounce }), 5, (ms) => ms < 400)).toEqual([800]);
     expect(startsOf(pacedQueue({ debounce }), 5, () => true)).toEqual([2_000, 4_100]);

@@ -21,17 +21,25 @@ import { afterFailure, type BackoffState, eventReadyAtMs } from './backoff.ts';
 import { DueKeys } from './due-keys.ts';
 import { MinHeap } from './min-heap.ts';
 import { Pacing, type PacingOptions } from './pacing.ts';
-import { afterRestoring, allowedAtMs, disputedUntilMs, isOfOthers, isOver, type Quiet, quietUntil } from './quiet.ts';
+import {
+  afterRestoring,
+  allowedAtMs,
+  fightDelayUntilMs,
+  isOfOthers,
+  isOver,
+  type EventDelay,
+  delayUntil,
+} from './event-delay.ts';
 import { mergeTriggers, type Trigger } from './trigger.ts';
 
 /** One point of priority is worth this much waiting: −100 starts at most 5 s behind later arrivals. */
-export const MS_PER_PRIORITY = 50;
+export const msPerPriority = 50;
 
 /** The priority of initial lists and resyncs, which events overtake. */
-export const BACKGROUND_PRIORITY = -100;
+export const backgroundPriority = -100;
 
 /** Keys that are retried together are spread over this time. */
-const RETRY_SPREAD_MS = 500;
+const retrySpreadMs = 500;
 
 export interface AddOptions {
   readonly trigger: Trigger;
@@ -40,10 +48,10 @@ export interface AddOptions {
   /** Earliest start from now, in milliseconds. @default 0 */
   readonly afterMs?: number;
   /**
-   * For keys that arrive while this replica takes none. `changed`: ahead of all others, the newest first. `answered`: the leader has
-   * handled the change since, so the key is background work. @default neither
+   * For keys that arrive while this replica takes none. `changed`: ahead of all others, the newest first. `handled`:
+   * the leader has handled the change since, so the key is background work. @default neither
    */
-  readonly standby?: 'changed' | 'answered' | undefined;
+  readonly standby?: 'changed' | 'handled' | undefined;
 }
 
 /** A key checked out by a worker, which must hand it back with `done`. */
@@ -120,20 +128,20 @@ interface Entry {
   request: Request | undefined;
   runningSinceMs: number | undefined;
   backoff: BackoffState | undefined;
-  quiet: Quiet | undefined;
+  eventDelay: EventDelay | undefined;
 }
 
 interface Waiter {
   readonly resolve: (item: QueueItem | undefined) => void;
 }
 
-const DEFAULT_BACKOFF_CAP_MS = 60_000;
+const defaultBackoffCapMs = 60_000;
 /** The longest wait one timer is trusted with (Node's limit is 2³¹ − 1 ms); longer ones are re-armed. */
-const MAX_TIMER_MS = 2_000_000_000;
+const maxTimerMs = 2_000_000_000;
 /** Timers stand still during a suspend and ignore clock corrections, so the wall clock is read this often. */
-const WALL_CLOCK_INTERVAL_MS = 1_000;
+const wallClockIntervalMs = 1_000;
 /** The two clocks are not read at the same instant. */
-const WALL_CLOCK_TOLERANCE_MS = 20;
+const wallClockToleranceMs = 20;
 
 export class WorkQueue {
   readonly #clock: Clock;
@@ -155,7 +163,7 @@ export class WorkQueue {
   constructor(options: WorkQueueOptions) {
     this.#clock = options.clock;
     this.#random = options.random;
-    this.#backoffCapMs = options.backoffCapMs ?? DEFAULT_BACKOFF_CAP_MS;
+    this.#backoffCapMs = options.backoffCapMs ?? defaultBackoffCapMs;
     this.#pacing = options.pacing === undefined ? undefined : new Pacing(options.pacing);
     this.#observer = options.observer;
   }
@@ -178,12 +186,12 @@ export class WorkQueue {
     const nowMs = this.#clock.nowMs();
     const entry = this.#entry(key);
     const readyAtMs =
-      afterMs > 0 ? nowMs + afterMs : allowedAtMs(entry.quiet, trigger, eventReadyAtMs(entry.backoff, nowMs));
+      afterMs > 0 ? nowMs + afterMs : allowedAtMs(entry.eventDelay, trigger, eventReadyAtMs(entry.backoff, nowMs));
     this.#observer?.added();
     this.#pacing?.added(key, trigger, nowMs);
-    const score = standby === 'changed' ? -nowMs : readyAtMs - MS_PER_PRIORITY * priority;
-    const isChange = priority >= 0 && afterMs === 0 && standby !== 'answered';
-    if (standby === 'answered' && entry.request !== undefined) entry.request = { ...entry.request, score, isChange };
+    const score = standby === 'changed' ? -nowMs : readyAtMs - msPerPriority * priority;
+    const isChange = priority >= 0 && afterMs === 0 && standby !== 'handled';
+    if (standby === 'handled' && entry.request !== undefined) entry.request = { ...entry.request, score, isChange };
     this.#request(entry, { isChange, priority, score, readyAtMs, trigger });
     return true;
   }
@@ -208,10 +216,11 @@ export class WorkQueue {
     const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;
     const nowMs = this.#clock.nowMs();
-    const { quiet, delayMs } = afterRestoring(entry.quiet, object, { nowMs, capMs: this.#backoffCapMs });
-    entry.quiet = quiet;
+    const { eventDelay, delayMs } = afterRestoring(entry.eventDelay, object, { nowMs, capMs: this.#backoffCapMs });
+    entry.eventDelay = eventDelay;
     const { request } = entry;
-    if (request?.triggers.every(isOfOthers) === true) request.readyAtMs = Math.max(request.readyAtMs, quiet.untilMs);
+    if (request?.triggers.every(isOfOthers) === true)
+      request.readyAtMs = Math.max(request.readyAtMs, eventDelay.untilMs);
     return delayMs;
   }
 
@@ -221,10 +230,10 @@ export class WorkQueue {
     for (const entry of this.#entries.values()) {
       const { backoff, request, runningSinceMs } = entry;
       if (backoff === undefined || request === undefined || runningSinceMs !== undefined) continue;
-      const readyAtMs = nowMs + this.#random.next() * RETRY_SPREAD_MS;
+      const readyAtMs = nowMs + this.#random.next() * retrySpreadMs;
       if (request.readyAtMs <= readyAtMs) continue;
       entry.backoff = { ...backoff, failures: 1, deadlineMs: readyAtMs };
-      entry.request = { ...request, readyAtMs, score: readyAtMs - MS_PER_PRIORITY * request.priority };
+      entry.request = { ...request, readyAtMs, score: readyAtMs - msPerPriority * request.priority };
       this.#place(entry);
     }
   }
@@ -327,7 +336,7 @@ export class WorkQueue {
   #entry(key: string): Entry {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      entry = { key, request: undefined, runningSinceMs: undefined, backoff: undefined, quiet: undefined };
+      entry = { key, request: undefined, runningSinceMs: undefined, backoff: undefined, eventDelay: undefined };
       this.#entries.set(key, entry);
     }
     return entry;
@@ -353,14 +362,14 @@ export class WorkQueue {
     switch (outcome.type) {
       case 'settled':
         entry.backoff = undefined;
-        entry.quiet = undefined;
+        entry.eventDelay = undefined;
         return;
       case 'again':
         if (outcome.keepFailures !== true) entry.backoff = undefined;
         if (outcome.ignoresOthers === true) {
-          entry.quiet = quietUntil(nowMs + outcome.afterMs);
+          entry.eventDelay = delayUntil(nowMs + outcome.afterMs);
           if (entry.request?.triggers.every(isOfOthers) === true) entry.request = undefined;
-        } else if (isOver(entry.quiet, nowMs)) entry.quiet = undefined;
+        } else if (isOver(entry.eventDelay, nowMs)) entry.eventDelay = undefined;
         this.#requeue(entry, outcome, nowMs);
         return;
       case 'failed':
@@ -380,7 +389,7 @@ export class WorkQueue {
     if (atMs !== undefined) this.#followWallClock();
     const wantedMs = atMs === undefined ? nowMs + afterMs : Math.max(nowMs, nowMs + atMs - this.#clock.wallMs());
     const pending = entry.request;
-    this.#requestWhileIdle(entry, Math.max(wantedMs, disputedUntilMs(entry.quiet)), trigger, priority);
+    this.#requestWhileIdle(entry, Math.max(wantedMs, fightDelayUntilMs(entry.eventDelay)), trigger, priority);
     if (atMs !== undefined && pending === undefined) (entry.request as Request).atMs = atMs;
   }
 
@@ -392,12 +401,12 @@ export class WorkQueue {
       this.#disarm();
       this.#arm();
     }
-    if (Math.abs(offsetMs - this.#wallOffsetMs) <= WALL_CLOCK_TOLERANCE_MS) return;
+    if (Math.abs(offsetMs - this.#wallOffsetMs) <= wallClockToleranceMs) return;
     this.#wallOffsetMs = offsetMs;
     for (const entry of this.#entries.values()) {
       const { request } = entry;
       if (request?.atMs === undefined) continue;
-      request.readyAtMs = Math.max(request.atMs - offsetMs, disputedUntilMs(entry.quiet));
+      request.readyAtMs = Math.max(request.atMs - offsetMs, fightDelayUntilMs(entry.eventDelay));
       request.score = request.readyAtMs;
       this.#place(entry);
     }
@@ -408,7 +417,7 @@ export class WorkQueue {
     const present = entry.request;
     // A pending event absorbs the timed requeue.
     if (present !== undefined && present.readyAtMs <= readyAtMs) return;
-    const score = readyAtMs - MS_PER_PRIORITY * priority;
+    const score = readyAtMs - msPerPriority * priority;
     const triggers = mergeTriggers(present?.triggers ?? [], [trigger]);
     entry.request = { isChange: present?.isChange === true, priority, score, readyAtMs, triggers };
   }
@@ -456,7 +465,7 @@ export class WorkQueue {
     const atMs = this.#dueAtMs(next);
     if (atMs >= this.#timerAtMs) return;
     this.#disarm();
-    const limitMs = this.#wallOffsetMs === undefined ? MAX_TIMER_MS : WALL_CLOCK_INTERVAL_MS;
+    const limitMs = this.#wallOffsetMs === undefined ? maxTimerMs : wallClockIntervalMs;
     const waitMs = Math.min(Math.max(0, Math.ceil(atMs - this.#clock.nowMs())), limitMs);
     this.#timerAtMs = Math.min(atMs, this.#clock.nowMs() + limitMs);
     this.#timer = this.#clock.setTimer(waitMs, () => {

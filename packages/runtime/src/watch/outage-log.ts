@@ -5,7 +5,7 @@
 import type { Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 
-const WARN_AFTER_MS = 10_000;
+const warnAfterMs = 10_000;
 
 export class OutageLog {
   readonly #clock: Clock;
@@ -28,7 +28,7 @@ export class OutageLog {
     const nowMs = this.#clock.nowMs();
     this.#sinceMs ??= nowMs;
     const durationMs = Math.round(nowMs - this.#sinceMs);
-    if (this.#hasWarned || (this.#hasResponded && durationMs < WARN_AFTER_MS)) return;
+    if (this.#hasWarned || (this.#hasResponded && durationMs < warnAfterMs)) return;
     this.#hasWarned = true;
     this.#logger.warn('the API server is unavailable; retrying', { durationMs, err: error });
   }

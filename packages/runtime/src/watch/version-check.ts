@@ -9,9 +9,9 @@ import type { Logger } from '../logger.ts';
 import { isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
 
 /** The least time between two lists. */
-const INTERVAL_MS = 2_000;
+const intervalMs = 2_000;
 /** A starting API server rejects lists for a few seconds. */
-const MAX_ATTEMPTS = 15;
+const maxAttempts = 15;
 
 export interface VersionCheckOptions {
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export class VersionCheck implements AsyncDisposable {
 
   /** Checks immediately, or within 2 s when the last check was recent. */
   request(): void {
-    this.#attemptsLeft = MAX_ATTEMPTS;
+    this.#attemptsLeft = maxAttempts;
     this.#running ??= this.#run().finally(() => (this.#running = undefined));
   }
 
@@ -53,7 +53,7 @@ export class VersionCheck implements AsyncDisposable {
         this.#options.logger.debug('cannot compare resourceVersions', { err: error });
         this.#attemptsLeft = Math.max(this.#attemptsLeft, retries);
       });
-      await sleep(this.#options.clock, INTERVAL_MS, { signal }).catch(() => {}); // aborted: the loop ends
+      await sleep(this.#options.clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
     }
   }
 

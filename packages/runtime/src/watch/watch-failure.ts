@@ -16,30 +16,33 @@ export function classifyWatchError(error: unknown): WatchFailure {
   return { type: 'other', reason: 'connection-lost' };
 }
 
-/** Whether the server serves, though it may refuse this request. */
+/** Whether the server is available, though it may reject this request. */
 export function isServed(failure: WatchFailure): boolean {
   return failure.type !== 'other' || (failure.reason.startsWith('http-') && !isUnserved(failure));
 }
 
-/** Whether the server, or a gateway before it, said that it serves no client now, or not with these credentials. */
+/**
+ * Whether the server, or a gateway before it, responded that it is unavailable or overloaded, or rejected the
+ * credentials.
+ */
 export function isUnserved(failure: WatchFailure): boolean {
   return failure.type === 'other' && /^http-(5|401|429)/.test(failure.reason);
 }
 
-/** Whether the server is to be asked again soon: it neither said how long to wait, nor wants other credentials. */
+/** Whether to retry soon: the server sent no Retry-After, and did not reject the credentials. */
 export function isBroken(failure: WatchFailure): boolean {
   return failure.type === 'other' && failure.reason.startsWith('http-5') && failure.waitMs === undefined;
 }
 
 /**
- * Whether no connection could be opened, which concerns every watch. An open one that breaks concerns only its own: proxies cut them, and
- * one of several API servers may restart.
+ * Whether no connection could be opened, which concerns every watch. An open one that breaks concerns only its own:
+ * proxies close them, and one of several API servers may restart.
  */
 export function isUnreachable(failure: WatchFailure): boolean {
   return failure.type === 'other' && failure.reason === 'unreachable';
 }
 
-/** A refused request, or the status inside an `ERROR` event. */
+/** A rejected request, or the status inside an `ERROR` event. */
 export function classifyStatus(
   code: number,
   details: { readonly message: string; readonly waitMs?: number | undefined },

@@ -51,33 +51,33 @@ const healthy: WatchInput = { type: 'healthy' };
 const back: WatchInput = { type: 'server-back' };
 
 describe('golden traces', () => {
-  it('a refusal of a watch that has worked: tried again at once, and blamed on missing rights only when it lasts', () => {
-    const refusals = Array.from({ length: 21 }, () => [watchFails(denied), timer]).flat();
-    const lines = trace([start, listed, healthy, ...refusals]);
+  it('a 403 or 404 on a watch that has worked is retried quickly, and reported as missing permissions only if it persists', () => {
+    const rejections = Array.from({ length: 21 }, () => [watchFails(denied), timer]).flat();
+    const lines = trace([start, listed, healthy, ...rejections]);
     expect(lines[3]).toBe('watch-failed → backoff [restarted reason=denied] [wait maxMs=500 jitter=slight]');
     expect(lines[4]).toBe('timer → watching@10 [watch resourceVersion=10 quiet=false]');
     expect(lines.slice(3).filter((line) => line.includes('→ backoff'))).toHaveLength(20);
     expect(lines.at(-2)).toBe('watch-failed → denied [restarted reason=denied] [wait maxMs=5000 jitter=slight]');
   });
 
-  it('the return of the server ends every wait, and the backoff begins anew', () => {
+  it('the end of an outage ends every wait, and resets the backoff', () => {
     const fails = [watchFails(lost), timer, watchFails(lost), timer, watchFails(lost)];
     expect(delays(trace([start, listed, ...fails, back, watchFails(lost)]))).toEqual(['500', '1000', '2000', '500']);
     expect(trace([start, listFails(denied), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=5000]');
     expect(trace([start, listFails(absent), back]).at(-1)).toBe('server-back → listing [begin-list] [list limit=5000]');
   });
 
-  it('a server that has just come back serves one kind later than others: its watch is tried again soon', () => {
+  it('a server that has just restarted serves one kind later than others: its watch is retried soon', () => {
     const failure: WatchFailure = { type: 'other', reason: 'http-503', waitMs: 5_000 };
-    const refused: WatchInput = { type: 'watch-failed', failure, starting: true };
-    expect(delays(trace([start, listed, refused, timer, refused, timer, { ...refused, starting: false }]))).toEqual([
+    const rejected: WatchInput = { type: 'watch-failed', failure, starting: true };
+    expect(delays(trace([start, listed, rejected, timer, rejected, timer, { ...rejected, starting: false }]))).toEqual([
       '500',
       '500',
       '5000',
     ]);
   });
 
-  it('start: two pages, then a watch that ends by its timeout and goes on at once', () => {
+  it('start: two pages, then a watch that times out and is reopened immediately', () => {
     expect(
       trace([
         start,
@@ -117,13 +117,13 @@ describe('golden traces', () => {
     );
   });
 
-  it('410 on the watch relists at once', () => {
+  it('410 on the watch relists immediately', () => {
     expect(trace([start, listed, watchFails(expired)]).at(-1)).toBe(
       'watch-failed → listing [restarted reason=expired] [begin-list] [list limit=5000]',
     );
   });
 
-  it('410 again, right after that list, backs off: a list that takes too long is not repeated without rest', () => {
+  it('a second 410 right after that list backs off, so that a slow list is not repeated in a hot loop', () => {
     const again = [start, listed, watchFails(expired), listed, watchFails(expired), timer];
     expect(trace(again).slice(-2)).toEqual([
       'watch-failed → backoff [restarted reason=expired] [wait maxMs=500 jitter=full]',
@@ -140,26 +140,26 @@ describe('golden traces', () => {
     ]);
   });
 
-  it('a clean end within a second backs off, so a server that refuses at once is not hammered', () => {
+  it('a clean end within a second backs off, so a server that closes immediately is not hammered', () => {
     expect(trace([start, listed, { type: 'watch-ended', early: true }]).at(-1)).toBe(
       'watch-ended → backoff [restarted reason=early-end] [wait maxMs=500 jitter=full]',
     );
   });
 
-  it('silence cuts the connection and reconnects from the last event', () => {
+  it('an idle timeout closes the connection and reconnects from the last event', () => {
     expect(trace([start, listed, bookmark('15'), { type: 'silence' }]).at(-1)).toBe(
       'silence → watching@15 [cut] [restarted reason=silence] [watch resourceVersion=15 quiet=false]',
     );
   });
 
-  it('a kind that never sends bookmarks is given its whole timeout after two silent cuts', () => {
+  it('a kind that never sends bookmarks gets its whole watch timeout after two idle timeouts', () => {
     expect(trace([start, listed, { type: 'silence' }, { type: 'silence' }]).slice(-2)).toEqual([
       'silence → watching@10 [cut] [restarted reason=silence] [watch resourceVersion=10 quiet=false]',
       'silence → watching@10 [cut] [restarted reason=silence] [watch resourceVersion=10 quiet=true]',
     ]);
   });
 
-  it('a refused list waits and tries the list again', () => {
+  it('a forbidden list waits and retries the list', () => {
     expect(trace([start, listFails(denied), timer, listFails(denied), timer, listed])).toEqual([
       'start → listing [begin-list] [list limit=5000]',
       'list-failed → denied [restarted reason=denied] [wait maxMs=5000 jitter=slight]',
@@ -170,7 +170,7 @@ describe('golden traces', () => {
     ]);
   });
 
-  it('a refused watch tries the watch again, from where it was', () => {
+  it('a forbidden watch retries the watch from the same resourceVersion', () => {
     expect(trace([start, listed, watchFails(denied), timer]).slice(-2)).toEqual([
       'watch-failed → denied [restarted reason=denied] [wait maxMs=5000 jitter=slight]',
       'timer → watching@10 [watch resourceVersion=10 quiet=false]',
@@ -191,14 +191,14 @@ describe('golden traces', () => {
     ]);
   });
 
-  it('a server that says how long to wait is obeyed', () => {
+  it('honours Retry-After', () => {
     const busy: WatchFailure = { type: 'other', reason: 'http-429', waitMs: 7_000 };
     expect(trace([start, listFails(busy)]).at(-1)).toBe(
       'list-failed → backoff [restarted reason=http-429] [wait maxMs=7000 jitter=none]',
     );
   });
 
-  it('stop cuts an open watch, and nothing restarts it', () => {
+  it('stop closes an open watch, and nothing restarts it', () => {
     expect(trace([start, listed, { type: 'stop' }, timer, event('99')]).slice(-3)).toEqual([
       'stop → stopped [cut]',
       'timer → stopped',
@@ -214,24 +214,24 @@ describe('backoff', () => {
     expect(waits).toEqual(['500', '1000', '2000', '4000', '8000', '16000', '30000', '30000']);
   });
 
-  it('of a refused verb doubles from 5 s to 60 s', () => {
+  it('of a forbidden verb doubles from 5 s to 60 s', () => {
     const failures = Array.from({ length: 6 }, () => [listFails(denied), timer]).flat();
     const waits = delays(trace([start, ...failures]));
     expect(waits).toEqual(['5000', '10000', '20000', '40000', '60000', '60000']);
   });
 
-  it('of a kind that is not served stays at 5 s, so that it is found soon after its definition is installed', () => {
+  it('of a kind that is not served stays at 5 s, so that it is found soon after its CRD is installed', () => {
     const failures = Array.from({ length: 6 }, () => [listFails(absent), timer]).flat();
     expect(new Set(delays(trace([start, ...failures])))).toEqual(new Set(['5000']));
   });
 
-  it('of refusals and of other failures are counted apart', () => {
+  it('of rejections and of other failures are counted separately', () => {
     const lost3 = Array.from({ length: 3 }, () => [listFails(lost), timer]).flat();
     const waits = delays(trace([start, ...lost3, listFails(denied), timer, listFails(lost)]));
     expect(waits).toEqual(['500', '1000', '2000', '5000', '4000']);
   });
 
-  it('starts afresh once a connection was healthy', () => {
+  it('resets once a connection was healthy', () => {
     const lines = trace([
       start,
       listed,

@@ -1,22 +1,22 @@
 /**
- * Where a watch is and what follows each event: pure, no sockets, no clock, no randomness. The shell
- * (`watcher.ts`) executes the effects and reports back with events.
+ * The state machine of a watch: pure, no sockets, no clock, no randomness. The shell (`watcher.ts`) executes the
+ * effects and reports back with events.
  *
  * | State      | Waits for                  | Leaves on                                                        |
  * |------------|----------------------------|------------------------------------------------------------------|
  * | `listing`  | the next list page         | last page → `watching`; expired token → one unpaginated list     |
- * | `watching` | watch events               | clean end → `watching` at once (`backoff` when it came within    |
+ * | `watching` | watch events               | clean end → `watching` again (`backoff` when it came within      |
  * |            |                            | 1 s); 410 → `listing`, but `backoff` right after a 410's list;   |
  * |            |                            | other failure → `backoff`;                                       |
  * |            |                            | silence → cut, then `watching` from the same version             |
  * | `backoff`  | a timer, 0.5 s × 2ⁿ ≤ 30 s | timer → resumes the list or the watch it interrupted             |
- * |            |                            | A refusal (403, 404) of a watch that has worked counts as a      |
- * |            |                            | failure for 10 s: a server that restarts has to learn the roles. |
+ * |            |                            | A 403 or 404 on a watch that has worked counts as a transient    |
+ * |            |                            | failure for 10 s: a restarting server has to load the roles.     |
  * |            |                            | Nor does it serve all kinds at once: for 10 s after its return   |
- * |            |                            | each is tried every 0.5 s, whatever wait the server asks for     |
- * | `denied`   | a timer, 5 s × 2ⁿ ≤ 60 s   | timer → tries the refused verb again (403)                       |
+ * |            |                            | each is retried every 0.5 s, whatever its Retry-After            |
+ * | `denied`   | a timer, 5 s × 2ⁿ ≤ 60 s   | timer → retries the forbidden verb (403)                         |
  * | `absent`   | a timer, 5 s               | timer → `listing` (404: the kind is not served)                  |
- * | any wait   |                            | `server-back` → tries again, with fresh backoffs                 |
+ * | any wait   |                            | `server-back` → retries, with reset backoffs                     |
  * | any state  |                            | `restored` → `listing`: no version from before is valid          |
  * | `stopped`  | nothing                    | never                                                            |
  */
@@ -25,30 +25,30 @@
  * Objects per list page. The API server serves a first page from its watch cache, but often reads later ones from etcd, at four times
  * the CPU time. So pages are large, until a request fails: large objects may not fit into such a page.
  */
-const PAGE_LIMIT = { normal: 5_000, afterFailure: 500 } as const;
+const pageLimits = { normal: 5_000, afterFailure: 500 } as const;
 /** The server ends a watch after a random number of seconds in this range, so reconnects spread out. */
-export const WATCH_TIMEOUT_SECONDS = { min: 240, max: 300 } as const;
+export const watchTimeoutSeconds = { min: 240, max: 300 } as const;
 /** Servers send a bookmark about every 60 s; more silence than this means a dead socket. */
-const SILENCE_LIMIT_MS = 70_000;
+const idleTimeoutMs = 70_000;
 /** Added to the watch's own timeout for kinds that never sent a bookmark (some aggregated APIs). */
-const QUIET_KIND_MARGIN_MS = 30_000;
-/** Silent cuts without any bookmark after which the kind counts as one that sends none. */
-const CUTS_UNTIL_QUIET = 2;
+const quietKindMarginMs = 30_000;
+/** The number of idle timeouts without any bookmark after which the kind counts as one that sends none. */
+const idleTimeoutsUntilQuiet = 2;
 
-const BACKOFF_BASE_MS = 500;
-const BACKOFF_MAX_MS = 30_000;
-const REFUSED_BASE_MS = 5_000;
-const REFUSED_MAX_MS = 60_000;
-/** Short, because a user who has just installed the definition waits for the operator, and a 404 costs the server little. */
-const ABSENT_WAIT_MS = 5_000;
+const backoffBaseMs = 500;
+const backoffMaxMs = 30_000;
+const deniedBaseMs = 5_000;
+const deniedMaxMs = 60_000;
+/** Short, because a user who has just installed the CRD waits for the operator, and a 404 costs the server little. */
+const absentWaitMs = 5_000;
 
 /**
- * Refusals in a row, half a second apart, that a watch which has worked before does not believe: a restarting server refuses
- * everything until it knows the roles and the definitions.
+ * The number of consecutive 403s or 404s, half a second apart, that are treated as transient on a watch that has worked
+ * before: a restarting server rejects everything until it has loaded the roles and the CRDs.
  */
-const DOUBTED_REFUSALS = 20;
+const maxTransientRejections = 20;
 
-/** What to go on with after a wait. */
+/** What to resume after a wait. */
 type Resume = { readonly to: 'list' } | { readonly to: 'watch'; readonly resourceVersion: string };
 
 export type WatchState =
@@ -69,14 +69,14 @@ export type WatchState =
 interface WatchMemory {
   /** Failures since a connection was last healthy; the exponent of the backoff. */
   readonly failureCount: number;
-  /** Refusals (403, 404) in a row; the exponent of their longer waits. */
-  readonly refusalCount: number;
+  /** Consecutive 403s and 404s; the exponent of their longer waits. */
+  readonly rejectionCount: number;
   /** Whether a 410 has led to a list since then. A list that takes longer than the server's history lasts leads to the next. */
   readonly relisted: boolean;
-  /** Consecutive cuts by silence while no bookmark was ever seen. */
-  readonly silentCutCount: number;
+  /** Consecutive idle timeouts while no bookmark was ever seen. */
+  readonly idleTimeoutCount: number;
   readonly sawBookmark: boolean;
-  /** Whether a watch has ever been healthy: then its rights and its kind were there. */
+  /** Whether a watch has ever been healthy: if so, it had its permissions and its kind was served. */
   readonly hasWorked: boolean;
 }
 
@@ -88,12 +88,12 @@ export type WatchFailure =
   | { readonly type: 'denied'; readonly message: string }
   /** 404. */
   | { readonly type: 'absent'; readonly message: string }
-  /** Anything else; `waitMs` when the server asked for it. */
+  /** Anything else; `waitMs` if the server sent Retry-After. */
   | { readonly type: 'other'; readonly reason: string; readonly waitMs?: number };
 
 interface FailedRequest {
   readonly failure: WatchFailure;
-  /** The server has come back a moment ago, and may not serve everything yet. @default false */
+  /** The server has just restarted, and may not serve everything yet. @default false */
   readonly starting?: boolean;
 }
 
@@ -104,15 +104,18 @@ export type WatchInput =
   | ({ readonly type: 'list-failed' } & FailedRequest)
   /** An object event or a bookmark was applied. */
   | { readonly type: 'event'; readonly resourceVersion: string; readonly bookmark: boolean }
-  /** The server closed the watch in order. `early`: within a second, so reconnecting at once might spin. */
+  /** The server closed the watch cleanly. `early`: within a second, so reconnecting immediately might spin. */
   | { readonly type: 'watch-ended'; readonly early: boolean }
   | ({ readonly type: 'watch-failed' } & FailedRequest)
-  /** Nothing, not a byte, came within the silence limit. */
+  /** No byte arrived within the idle timeout. */
   | { readonly type: 'silence' }
   | { readonly type: 'timer' }
-  /** The connection has worked for a while: a proxy that cuts idle connections after seconds is not a failure whose backoff grows. */
+  /**
+   * The connection has worked for a while: a proxy that closes idle connections after seconds is not a failure whose
+   * backoff grows.
+   */
   | { readonly type: 'healthy' }
-  /** The server answers again after an outage. */
+  /** The server responds again after an outage. */
   | { readonly type: 'server-back' }
   /** The API server's resourceVersion went backwards. */
   | { readonly type: 'restored' }
@@ -136,17 +139,17 @@ export interface WatchStep {
   readonly effects: readonly WatchEffect[];
 }
 
-const FRESH: WatchMemory = {
+const initialMemory: WatchMemory = {
   failureCount: 0,
-  refusalCount: 0,
+  rejectionCount: 0,
   relisted: false,
-  silentCutCount: 0,
+  idleTimeoutCount: 0,
   sawBookmark: false,
   hasWorked: false,
 };
 
 /** Before `start`. */
-export const initialWatchState: WatchState = { name: 'listing', paginated: true, memory: FRESH };
+export const initialWatchState: WatchState = { name: 'listing', paginated: true, memory: initialMemory };
 
 /** Inputs that do not belong to the state (a late timer, an event after a cut) change nothing. */
 export function stepWatch(state: WatchState, input: WatchInput): WatchStep {
@@ -176,9 +179,9 @@ function isWakeUp({ type }: WatchInput): boolean {
   return type === 'timer' || type === 'server-back';
 }
 
-/** What failed during an outage says nothing about the time after it. */
+/** Failures during an outage do not count after it. */
 function memoryAfter({ type }: WatchInput, memory: WatchMemory): WatchMemory {
-  return type === 'server-back' ? { ...memory, failureCount: 0, refusalCount: 0 } : memory;
+  return type === 'server-back' ? { ...memory, failureCount: 0, rejectionCount: 0 } : memory;
 }
 
 function stepListing(state: Extract<WatchState, { name: 'listing' }>, input: WatchInput): WatchStep {
@@ -217,17 +220,17 @@ function stepWatching(
     case 'healthy':
       return stay({
         ...state,
-        memory: { ...memory, failureCount: 0, refusalCount: 0, relisted: false, hasWorked: true },
+        memory: { ...memory, failureCount: 0, rejectionCount: 0, relisted: false, hasWorked: true },
       });
     case 'watch-ended':
       if (input.early) {
         return fail(memory, { failure: { type: 'other', reason: 'early-end' }, verb: 'watch', resume: again });
       }
-      return openWatch(resourceVersion, { ...memory, silentCutCount: 0 }, [{ type: 'restarted', reason: 'timeout' }]);
+      return openWatch(resourceVersion, { ...memory, idleTimeoutCount: 0 }, [{ type: 'restarted', reason: 'timeout' }]);
     case 'silence': {
-      const cuts = memory.sawBookmark ? 0 : memory.silentCutCount + 1;
+      const cuts = memory.sawBookmark ? 0 : memory.idleTimeoutCount + 1;
       const effects: WatchEffect[] = [{ type: 'cut' }, { type: 'restarted', reason: 'silence' }];
-      return openWatch(resourceVersion, { ...memory, silentCutCount: cuts }, effects);
+      return openWatch(resourceVersion, { ...memory, idleTimeoutCount: cuts }, effects);
     }
     case 'watch-failed':
       if (input.failure.type === 'expired') {
@@ -251,51 +254,56 @@ function fail(
   event: FailedRequest & { readonly verb: 'list' | 'watch'; readonly resume: Resume },
 ): WatchStep {
   const { failure, verb } = event;
-  const refused = { ...memory, refusalCount: memory.refusalCount + 1, relisted: false };
-  const refusedWait: WatchEffect = {
+  const rejected = { ...memory, rejectionCount: memory.rejectionCount + 1, relisted: false };
+  const deniedWait: WatchEffect = {
     type: 'wait',
     maxMs: Math.min(
-      REFUSED_BASE_MS * 2 ** (memory.refusalCount - (memory.hasWorked ? DOUBTED_REFUSALS : 0)),
-      REFUSED_MAX_MS,
+      deniedBaseMs * 2 ** (memory.rejectionCount - (memory.hasWorked ? maxTransientRejections : 0)),
+      deniedMaxMs,
     ),
     jitter: 'slight',
   };
   const reason = failure.type === 'other' ? failure.reason : failure.type;
   const restarted: WatchEffect = { type: 'restarted', reason };
-  const isRefusal = failure.type === 'denied' || failure.type === 'absent';
-  if (isRefusal && memory.hasWorked && memory.refusalCount < DOUBTED_REFUSALS) {
+  const isRejection = failure.type === 'denied' || failure.type === 'absent';
+  if (isRejection && memory.hasWorked && memory.rejectionCount < maxTransientRejections) {
     return {
-      state: { name: 'backoff', resume: event.resume, reason, memory: refused },
-      effects: [restarted, { type: 'wait', maxMs: BACKOFF_BASE_MS, jitter: 'slight' }],
+      state: { name: 'backoff', resume: event.resume, reason, memory: rejected },
+      effects: [restarted, { type: 'wait', maxMs: backoffBaseMs, jitter: 'slight' }],
     };
   }
   if (event.starting === true && failure.type === 'other') {
     return {
-      state: { name: 'backoff', resume: event.resume, reason, memory: { ...memory, failureCount: 1, refusalCount: 0 } },
-      effects: [restarted, { type: 'wait', maxMs: BACKOFF_BASE_MS, jitter: 'slight' }],
+      state: {
+        name: 'backoff',
+        resume: event.resume,
+        reason,
+        memory: { ...memory, failureCount: 1, rejectionCount: 0 },
+      },
+      effects: [restarted, { type: 'wait', maxMs: backoffBaseMs, jitter: 'slight' }],
     };
   }
   switch (failure.type) {
     case 'denied':
       return {
-        state: { name: 'denied', verb, resume: event.resume, message: failure.message, memory: refused },
-        effects: [restarted, refusedWait],
+        state: { name: 'denied', verb, resume: event.resume, message: failure.message, memory: rejected },
+        effects: [restarted, deniedWait],
       };
     case 'absent':
       return {
-        state: { name: 'absent', verb, message: failure.message, memory: refused },
-        effects: [restarted, { type: 'wait', maxMs: ABSENT_WAIT_MS, jitter: 'slight' }],
+        state: { name: 'absent', verb, message: failure.message, memory: rejected },
+        effects: [restarted, { type: 'wait', maxMs: absentWaitMs, jitter: 'slight' }],
       };
     case 'expired':
     case 'other': {
-      const told = failure.type === 'other' ? failure.waitMs : undefined;
-      const maxMs = Math.min(BACKOFF_BASE_MS * 2 ** memory.failureCount, BACKOFF_MAX_MS);
+      const retryAfterMs = failure.type === 'other' ? failure.waitMs : undefined;
+      const maxMs = Math.min(backoffBaseMs * 2 ** memory.failureCount, backoffMaxMs);
       const wait: WatchEffect =
-        told === undefined
+        retryAfterMs === undefined
           ? { type: 'wait', maxMs, jitter: 'full' }
-          : { type: 'wait', maxMs: Math.min(told, BACKOFF_MAX_MS), jitter: 'none' };
+          : { type: 'wait', maxMs: Math.min(retryAfterMs, backoffMaxMs), jitter: 'none' };
       const relisted = failure.type === 'expired' && memory.relisted;
-      const failed = { ...memory, failureCount: memory.failureCount + 1, refusalCount: 0, relisted };
+      const failed = { ...memory, failureCount: memory.failureCount + 1, rejectionCount: 0, relisted };
       return {
         state: { name: 'backoff', resume: event.resume, reason, memory: failed },
         effects: [restarted, wait],
@@ -314,11 +322,11 @@ function beginList(memory: WatchMemory, paginated: boolean): WatchStep {
 }
 
 function pageLimit({ failureCount }: WatchMemory): number {
-  return failureCount === 0 ? PAGE_LIMIT.normal : PAGE_LIMIT.afterFailure;
+  return failureCount === 0 ? pageLimits.normal : pageLimits.afterFailure;
 }
 
 function openWatch(resourceVersion: string, memory: WatchMemory, before: readonly WatchEffect[]): WatchStep {
-  const quiet = !memory.sawBookmark && memory.silentCutCount >= CUTS_UNTIL_QUIET;
+  const quiet = !memory.sawBookmark && memory.idleTimeoutCount >= idleTimeoutsUntilQuiet;
   return {
     state: { name: 'watching', resourceVersion, memory },
     effects: [...before, { type: 'watch', resourceVersion, quiet }],
@@ -329,7 +337,7 @@ function stay(state: WatchState): WatchStep {
   return { state, effects: [] };
 }
 
-/** Silence after which a connection is cut. */
+/** The idle timeout after which a connection is closed. */
 export function silenceLimitMs(quiet: boolean, timeoutSeconds: number): number {
-  return quiet ? timeoutSeconds * 1_000 + QUIET_KIND_MARGIN_MS : SILENCE_LIMIT_MS;
+  return quiet ? timeoutSeconds * 1_000 + quietKindMarginMs : idleTimeoutMs;
 }

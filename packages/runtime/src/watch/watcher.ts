@@ -14,26 +14,26 @@ import { jitter, type Random } from '../random.ts';
 import { TurnBudget } from '../turn-budget.ts';
 import { notServedHint } from './not-served-hint.ts';
 import { VersionCheck } from './version-check.ts';
-import { ServerPresence, type WaitingWatch } from './server-presence.ts';
+import { ServerAvailability, type WaitingWatch } from './server-availability.ts';
 import { classifyStatus, classifyWatchError, isBroken, isServed, isUnreachable, isUnserved } from './watch-failure.ts';
 import {
   initialWatchState,
   silenceLimitMs,
   stepWatch,
-  WATCH_TIMEOUT_SECONDS,
+  watchTimeoutSeconds,
   type WatchEffect,
   type WatchFailure,
   type WatchInput,
   type WatchState,
 } from './watch-state.ts';
 
-/** Shorter than the idle limit of any proxy that people put before the API server. */
-const HEALTHY_AFTER_MS = 5_000;
-/** A watch that ends in order sooner than this is not reopened at once. */
-const EARLY_END_MS = 1_000;
-/** Other work gets its turn after this many events or milliseconds. */
-const YIELD_EVENTS = 1_000;
-const TURN_BUDGET_MS = 5;
+/** Shorter than the idle timeout of any proxy in front of the API server. */
+const healthyAfterMs = 5_000;
+/** A watch that ends cleanly sooner than this is not reopened immediately. */
+const earlyEndMs = 1_000;
+/** The watcher yields after this many events or milliseconds. */
+const yieldEvents = 1_000;
+const turnBudgetMs = 5;
 
 /** Where a watcher delivers. Methods must not throw. */
 export interface WatchSink<T> {
@@ -64,8 +64,8 @@ export interface WatcherOptions<T extends KubeObject> {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics?: Metrics;
-  /** What the watches of one server share. @default one of its own */
-  readonly presence?: ServerPresence;
+  /** What the watches of one server share. @default a new one */
+  readonly availability?: ServerAvailability;
 }
 
 export class Watcher<T extends KubeObject> implements AsyncDisposable {
@@ -73,9 +73,9 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
   readonly #log: Logger;
   readonly #restarts: Counter;
   readonly #running = new Set<Promise<void>>();
-  readonly #presence: ServerPresence;
+  readonly #availability: ServerAvailability;
   readonly #waiting: WaitingWatch = {
-    look: () => this.#dispatch({ type: 'timer' }),
+    retry: () => this.#dispatch({ type: 'timer' }),
     wake: () => this.#dispatch({ type: 'server-back' }),
   };
   readonly #versionCheck: VersionCheck;
@@ -85,8 +85,8 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
   #state: WatchState = initialWatchState;
   #connection = new AbortController();
   #timer: Timer | undefined;
-  /** The refusal that was logged and has not ended. */
-  #refusal: 'denied' | 'absent' | undefined;
+  /** The 403 or 404 that was logged and still persists. */
+  #rejection: 'denied' | 'absent' | undefined;
   /** Why the watch does not work, as it was logged last. */
   #interruption: string | undefined;
   /** The last failure, for the log. */
@@ -96,7 +96,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     this.#options = options;
     const { kind, scope } = options;
     this.#log = options.logger.child({ resource: resourceName(kind), namespace: scope.namespace ?? '' });
-    this.#presence = options.presence ?? new ServerPresence(options.clock, options.logger);
+    this.#availability = options.availability ?? new ServerAvailability(options.clock, options.logger);
     this.#versionCheck = new VersionCheck({
       clock: options.clock,
       logger: this.#log,
@@ -106,7 +106,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         const small = { ...unlabelled, metadataOnly: true, limit: 1, signal };
         return (await options.client.listPage(kind, small)).resourceVersion;
       },
-      wentBack: (versions) => this.#presence.restored({ resource: resourceName(kind), ...versions }),
+      wentBack: (versions) => this.#availability.restored({ resource: resourceName(kind), ...versions }),
     });
     this.#restarts = (options.metrics ?? noMetrics).counter({
       name: 'k8sop_watch_restarts_total',
@@ -119,7 +119,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
   }
 
   start(): void {
-    this.#ignoreRestores = this.#presence.onRestored(() => {
+    this.#ignoreRestores = this.#availability.onRestored(() => {
       this.#options.sink.restored?.();
       this.#dispatch({ type: 'restored' });
     });
@@ -160,23 +160,23 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         state.name === 'denied'
           ? 'if this persists, grant the operator `list` and `watch` on this resource'
           : notServedHint(this.#options.kind);
-      const level = this.#refusal === state.name ? 'debug' : 'warn'; // once, however often it is tried
+      const level = this.#rejection === state.name ? 'debug' : 'warn'; // logged once, however often it is retried
       this.#log[level](message, { verb: state.verb, status: state.message, remedy });
-      this.#refusal = state.name;
+      this.#rejection = state.name;
     } else if (state.name === 'backoff') {
       const fields = { reason: state.reason, failures: state.memory.failureCount, err: this.#lastError };
       // Nothing runs before the first list; an interrupted watch is normal. Once for each reason, however long an outage lasts.
       const level = before.name === 'listing' ? 'warn' : 'info';
-      const isOutage = this.#presence.outage.isOngoing; // logged once for all watches
+      const isOutage = this.#availability.outage.isOngoing; // logged once for all watches
       this.#log[isOutage || this.#interruption === state.reason ? 'debug' : level](
         'watch interrupted, retrying',
         fields,
       );
       if (!isOutage) this.#interruption = state.reason;
       this.#lastError = undefined;
-    } else if (state.name === 'watching' && this.#refusal !== undefined) {
-      this.#log.info('watch is accepted again', { was: this.#refusal });
-      this.#refusal = undefined;
+    } else if (state.name === 'watching' && this.#rejection !== undefined) {
+      this.#log.info('watch is accepted again', { was: this.#rejection });
+      this.#rejection = undefined;
     }
     this.#options.sink.state(state);
   }
@@ -227,26 +227,26 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     const { maxMs } = effect;
     const delays = { full: random.next() * maxMs, slight: jitter(random, maxMs, 0.1), none: maxMs };
     this.#timer = clock.setTimer(delays[effect.jitter], () => this.#dispatch({ type: 'timer' }));
-    this.#presence.wait(this.#waiting);
+    this.#availability.wait(this.#waiting);
   }
 
   #endWait(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#presence.leave(this.#waiting);
+    this.#availability.leave(this.#waiting);
   }
 
-  /** What a failed request says about the server, for this watch and all others. */
+  /** Reports a failed request to this watch and to the availability that all watches share. */
   #failed(type: 'list-failed' | 'watch-failed', error: unknown): void {
     this.#lastError = error;
     const failure: WatchFailure = classifyWatchError(error);
-    const isOutage = isUnreachable(failure) || (isUnserved(failure) && !this.#presence.hasOpenWatch);
-    if (isOutage) this.#presence.outage.failed(error);
-    this.#dispatch({ type, failure, starting: this.#presence.isStarting });
+    const isOutage = isUnreachable(failure) || (isUnserved(failure) && !this.#availability.hasOpenWatch);
+    if (isOutage) this.#availability.outage.failed(error);
+    this.#dispatch({ type, failure, starting: this.#availability.isStarting });
     if (isStatusError(error, 504)) this.checkVersion(); // "Too large resource version"
-    if (isUnreachable(failure)) this.#presence.lost();
-    else if (isUnserved(failure)) this.#presence.failed({ broken: isBroken(failure) });
-    else if (isServed(failure)) this.#presence.answered();
+    if (isUnreachable(failure)) this.#availability.lost();
+    else if (isUnserved(failure)) this.#availability.failed({ broken: isBroken(failure) });
+    else if (isServed(failure)) this.#availability.responded();
   }
 
   #traced(): ListTrace {
@@ -273,7 +273,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       if (signal.aborted) {
         return;
       }
-      this.#presence.answered();
+      this.#availability.responded();
       sink.page(page.items);
       const next = page.continue === undefined ? {} : { continue: page.continue };
       this.#dispatch({ type: 'page', resourceVersion: page.resourceVersion, ...next });
@@ -286,10 +286,10 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
 
   async #watch(effect: Extract<WatchEffect, { type: 'watch' }>, signal: AbortSignal): Promise<void> {
     const { client, clock, kind, scope, sink, random } = this.#options;
-    const { min, max } = WATCH_TIMEOUT_SECONDS;
+    const { min, max } = watchTimeoutSeconds;
     const timeoutSeconds = min + Math.floor(random.next() * (max - min + 1));
     const openedMs = clock.nowMs();
-    const silence = new Silence(clock, silenceLimitMs(effect.quiet, timeoutSeconds), () => {
+    const silence = new IdleTimeout(clock, silenceLimitMs(effect.quiet, timeoutSeconds), () => {
       if (!signal.aborted) {
         this.#dispatch({ type: 'silence' });
       }
@@ -302,10 +302,10 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       const known = (version: string): T | undefined => sink.known(version);
       const stream = await client.watch(kind, { ...scope, signal, resourceVersion, timeoutSeconds, onBytes, known });
       if (!signal.aborted) {
-        closed = this.#presence.opened();
+        closed = this.#availability.opened();
         sink.opened();
         if (this.#wasDisconnected) this.checkVersion();
-        health = clock.setTimer(HEALTHY_AFTER_MS, () => {
+        health = clock.setTimer(healthyAfterMs, () => {
           if (signal.aborted) return;
           this.#interruption = undefined;
           this.#dispatch({ type: 'healthy' });
@@ -313,7 +313,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       }
       const failure = await this.#consume(stream, signal);
       if (!signal.aborted) {
-        const early = clock.nowMs() - openedMs < EARLY_END_MS;
+        const early = clock.nowMs() - openedMs < earlyEndMs;
         this.#dispatch(failure === undefined ? { type: 'watch-ended', early } : { type: 'watch-failed', failure });
       }
     } catch (error) {
@@ -327,9 +327,9 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
     }
   }
 
-  /** Applies events until the stream ends; an `ERROR` event is returned as the failure it states. */
+  /** Applies events until the stream ends; an `ERROR` event is returned as a failure. */
   async #consume(stream: WatchStream<T>, signal: AbortSignal): Promise<ReturnType<typeof classifyStatus> | undefined> {
-    const turn = new TurnBudget(this.#options.clock, TURN_BUDGET_MS);
+    const turn = new TurnBudget(this.#options.clock, turnBudgetMs);
     let sinceYield = 0;
     for await (const batch of stream) {
       for (const event of batch) {
@@ -341,7 +341,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         }
         this.#apply(event);
         sinceYield += 1;
-        if (sinceYield >= YIELD_EVENTS || turn.spent) {
+        if (sinceYield >= yieldEvents || turn.spent) {
           await turn.giveWay();
           sinceYield = 0;
         }
@@ -370,7 +370,7 @@ function watchedVersion(state: WatchState): string | undefined {
 }
 
 /** Calls back once when nothing has arrived for `limitMs`. The timer is re-armed when it fires, not for each chunk. */
-class Silence {
+class IdleTimeout {
   readonly #clock: Clock;
   readonly #limitMs: number;
   readonly #onSilence: () => void;

@@ -13,16 +13,16 @@ const requestFor = (name: string): ApplyRequest<KubeObject> => ({
   desired: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'default', name } },
 });
 
-it('forgets what was said about objects that are gone, and remembers the others, however many come and go', () => {
-  const living = new Set(['stays']);
-  const statements = new AppliedConfigurations((_kind, { name }) => living.has(name));
-  const say = (name: string): void => {
+it('evicts the entries of deleted objects and keeps the others, however many are created and deleted', () => {
+  const existing = new Set(['stays']);
+  const configurations = new AppliedConfigurations((_kind, { name }) => existing.has(name));
+  const apply = (name: string): void => {
     const request = requestFor(name);
-    statements.note(configurationOf(request), request, request.desired);
+    configurations.note(configurationOf(request), request, request.desired);
   };
   const names = Array.from({ length: 5_000 }, (_, i) => `goes-${i}`);
-  for (const name of ['stays', ...names]) say(name);
-  const known = ['stays', ...names].filter((name) => statements.has(configurationOf(requestFor(name))));
+  for (const name of ['stays', ...names]) apply(name);
+  const known = ['stays', ...names].filter((name) => configurations.has(configurationOf(requestFor(name))));
   expect(known[0]).toBe('stays');
   expect(known.length).toBeLessThanOrEqual(1_000);
 });

@@ -1,9 +1,10 @@
 /**
- * The last apply to each object and how the server answered it. Repeating a statement changes nothing as long as the server's record of
- * what it made this manager own is the same: a client that changes or removes one of these values takes it out of that record.
+ * The last apply to each object and the server's response. Applying the same configuration again is a no-op as long as
+ * this manager's `managedFields` entry is unchanged: a client that changes or removes one of these values takes it out
+ * of that entry.
  *
- * So no value is compared, and it does not matter how the server stores one: defaults, canonical quantities and omitted empty values
- * match, in caches that hold only metadata, too.
+ * So no value is compared, and it does not matter how the server stores one: defaults, canonical quantities and omitted
+ * empty values match, also in caches that hold only metadata.
  */
 import { hash } from 'node:crypto';
 import { sameJson } from '@k8sop/builders/syntax';
@@ -11,18 +12,18 @@ import type { KubeObject, ManagedFieldsEntry } from '../object/kube-object.ts';
 import { formatKey, keyOf, type ObjectKey } from '../object/object-key.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
-import { FENCE_ANNOTATION } from './desired-match.ts';
+import { fenceAnnotation } from './desired-match.ts';
 import { maySetNull } from './explicit-nulls.ts';
-import { applyEntry, type FieldSet, rivalFields } from './field-set.ts';
+import { applyEntry, type FieldSet, otherManagersFields } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
-/** Answers kept, some 800 bytes each. One that was forgotten costs a request that changes nothing. */
-const LIMIT = 100_000;
-/** So many are kept without a look whether their objects still exist. */
-const FEW = 1_000;
+/** The maximum number of entries, some 800 bytes each. An evicted one costs a no-op request. */
+const maxEntries = 100_000;
+/** Up to this many entries are kept without checking whether their objects still exist. */
+const minSweepSize = 1_000;
 
-/** What one apply says. Made before anything waits, because its author may change the object afterwards. */
-export interface Statement {
+/** The configuration of one apply. Captured synchronously, because the caller may mutate the object afterwards. */
+export interface Configuration {
   /** Object, manager and subresource. */
   readonly subject: string;
   readonly digest: string;
@@ -30,21 +31,21 @@ export interface Statement {
   readonly text: string;
 }
 
-interface Answer {
+interface LastApply {
   readonly kind: ResourceKind;
   readonly key: ObjectKey;
   readonly digest: string;
   readonly uid: string | undefined;
   readonly resourceVersion: string | undefined;
   readonly owned: ManagedFieldsEntry | undefined;
-  /** Leadership that spoke last; another leader with the same manager may have said something else. */
-  readonly speaker: string | undefined;
+  /** The leadership that applied last; another leader with the same manager may have applied something else. */
+  readonly leadership: string | undefined;
   readonly yields: boolean;
   /** What other managers owned then, where that matters: yielded fields can become free, and a `null` can be filled without a conflict. */
   readonly others: readonly FieldSet[] | undefined;
 }
 
-/** The subject of what `fieldManager` states about an object. */
+/** The cache key of what `fieldManager` applies to an object. */
 export function subjectOf(
   kind: ResourceKind<never> | ResourceKind,
   key: ObjectKey,
@@ -57,101 +58,102 @@ export function subjectOf(
   return [kindId(kind as ResourceKind), formatKey(key), subresource, fieldManager].join('|');
 }
 
-export function configurationOf<T extends KubeObject>(request: ApplyRequest<T>): Statement {
+export function configurationOf<T extends KubeObject>(request: ApplyRequest<T>): Configuration {
   const { kind, desired, onConflict = 'owner' } = request;
   const text = JSON.stringify(desired);
   return {
     subject: subjectOf(kind as ResourceKind, keyOf(desired), request),
-    // How conflicts are decided belongs to it: what was left to another manager is asked for again when it is to be taken.
+    // The conflict policy is part of it: a field that was yielded is applied again when it is to be forced.
     digest: hash('sha256', `${onConflict} ${text}`, 'base64'),
     text,
   };
 }
 
 export class AppliedConfigurations {
-  /** By subject; the one made longest ago comes first. */
-  readonly #answers = new Map<string, Answer>();
+  /** By subject, least recently applied first. */
+  readonly #entries = new Map<string, LastApply>();
   readonly #exists: (kind: ResourceKind, key: ObjectKey) => boolean;
-  /** At this number of answers, those about objects that are gone are forgotten. */
-  #many = FEW;
+  /** At this number of entries, those of deleted objects are evicted. */
+  #sweepAt = minSweepSize;
 
   constructor(exists: (kind: ResourceKind, key: ObjectKey) => boolean) {
     this.#exists = exists;
   }
 
-  /** Whether an answer to some statement about the subject is remembered. */
-  has({ subject }: Statement): boolean {
-    return this.#answers.has(subject);
+  /** Whether there is an entry for the subject. */
+  has({ subject }: Configuration): boolean {
+    return this.#entries.has(subject);
   }
 
-  /** Whether the answer to this very statement still holds for `live`. */
-  stands<T extends KubeObject>(statement: Statement, request: ApplyRequest<T>, live: T): boolean {
-    const answer = this.#answers.get(statement.subject);
-    if (answer === undefined || answer.digest !== statement.digest || answer.uid !== live.metadata.uid) return false;
-    if (answer.resourceVersion === live.metadata.resourceVersion) return true;
+  /** Whether this exact configuration is still applied to `live`. */
+  isApplied<T extends KubeObject>(configuration: Configuration, request: ApplyRequest<T>, live: T): boolean {
+    const last = this.#entries.get(configuration.subject);
+    if (last === undefined || last.digest !== configuration.digest || last.uid !== live.metadata.uid) return false;
+    if (last.resourceVersion === live.metadata.resourceVersion) return true;
     const intact =
-      answer.owned !== undefined &&
-      sameJson(answer.owned, applyEntry(live, request)) &&
-      answer.speaker === speakerOf(request, live) &&
-      (answer.others === undefined || sameJson(answer.others, rivalFields(live, request)));
-    if (intact) this.note(statement, request, live);
+      last.owned !== undefined &&
+      sameJson(last.owned, applyEntry(live, request)) &&
+      last.leadership === leadershipOf(request, live) &&
+      (last.others === undefined || sameJson(last.others, otherManagersFields(live, request)));
+    if (intact) this.note(configuration, request, live);
     return intact;
   }
 
-  /** Whether this very statement was the last one, and another client has changed or deleted since what it had made. */
-  isUndone<T extends KubeObject>(statement: Statement, live: T | undefined): boolean {
-    const answer = this.#answers.get(statement.subject);
-    if (answer?.digest !== statement.digest) return false;
-    return live === undefined || answer.uid !== live.metadata.uid || (answer.owned !== undefined && !answer.yields);
+  /** Whether this exact configuration was applied last, and another client has since changed or deleted the result. */
+  isUndone<T extends KubeObject>(configuration: Configuration, live: T | undefined): boolean {
+    const last = this.#entries.get(configuration.subject);
+    if (last?.digest !== configuration.digest) return false;
+    return live === undefined || last.uid !== live.metadata.uid || (last.owned !== undefined && !last.yields);
   }
 
   /**
-   * Who undid the statement, where no conflict names a manager: `''` for a client that deleted the object, and `'unknown'` for one that
-   * removed a field, which leaves no trace. Only an apply under our own name renews our entry in `managedFields` or adds to it.
+   * Who reverted the apply, where no conflict names a manager: `''` for a client that deleted the object, and
+   * `'unknown'` for one that removed a field, which leaves no trace. Only an apply under our own name renews our entry
+   * in `managedFields` or adds to it.
    */
-  undoer<T extends KubeObject>({ subject }: Statement, request: ApplyRequest<T>, live: T | undefined): string {
-    const answer = this.#answers.get(subject);
-    if (live === undefined || answer?.uid !== live.metadata.uid) return '';
-    const [before, now] = [answer?.owned, applyEntry(live, request)];
+  undoer<T extends KubeObject>({ subject }: Configuration, request: ApplyRequest<T>, live: T | undefined): string {
+    const last = this.#entries.get(subject);
+    if (live === undefined || last?.uid !== live.metadata.uid) return '';
+    const [before, now] = [last?.owned, applyEntry(live, request)];
     const isReapplied =
       now !== undefined &&
       ((now.time ?? '') > (before?.time ?? '') || !isWithin(now.fieldsV1 as FieldSet, before?.fieldsV1 as FieldSet));
     return isReapplied ? request.fieldManager : 'unknown';
   }
 
-  /** A request leaves: until its answer arrives, the last apply that the server carried out is unknown. */
+  /** A request is sent: until its response arrives, the last apply that the server carried out is unknown. */
   forget(subject: string): void {
-    this.#answers.delete(subject);
+    this.#entries.delete(subject);
   }
 
-  /** `object` is how the server answered, or what says the same already. */
-  note<T extends KubeObject>(statement: Statement, request: ApplyRequest<T>, object: T): void {
-    const { subject, digest, text } = statement;
+  /** `object` is the server's response, or a cached object that already matches. */
+  note<T extends KubeObject>(configuration: Configuration, request: ApplyRequest<T>, object: T): void {
+    const { subject, digest, text } = configuration;
     const yields = request.onConflict === 'yield';
     const { uid, resourceVersion } = object.metadata;
-    const answeredLater = this.#answers.get(subject);
-    if (answeredLater?.uid === uid && isNewerVersion(answeredLater?.resourceVersion, resourceVersion)) return;
-    this.#answers.delete(subject);
-    this.#answers.set(subject, {
+    const newer = this.#entries.get(subject);
+    if (newer?.uid === uid && isNewerVersion(newer?.resourceVersion, resourceVersion)) return;
+    this.#entries.delete(subject);
+    this.#entries.set(subject, {
       kind: request.kind as ResourceKind,
       key: keyOf(object),
       digest,
       uid,
       resourceVersion,
       owned: applyEntry(object, request),
-      speaker: speakerOf(request, object),
+      leadership: leadershipOf(request, object),
       yields,
-      others: yields || maySetNull(request.kind, text) ? rivalFields(object, request) : undefined,
+      others: yields || maySetNull(request.kind, text) ? otherManagersFields(object, request) : undefined,
     });
-    if (this.#answers.size > this.#many) this.#forgetGone();
-    if (this.#answers.size > LIMIT) this.#answers.delete(this.#answers.keys().next().value as string);
+    if (this.#entries.size > this.#sweepAt) this.#evictDeleted();
+    if (this.#entries.size > maxEntries) this.#entries.delete(this.#entries.keys().next().value as string);
   }
 
-  #forgetGone(): void {
-    for (const [subject, { kind, key }] of this.#answers) {
-      if (!this.#exists(kind, key)) this.#answers.delete(subject);
+  #evictDeleted(): void {
+    for (const [subject, { kind, key }] of this.#entries) {
+      if (!this.#exists(kind, key)) this.#entries.delete(subject);
     }
-    this.#many = Math.max(FEW, 2 * this.#answers.size);
+    this.#sweepAt = Math.max(minSweepSize, 2 * this.#entries.size);
   }
 }
 
@@ -160,6 +162,6 @@ function isWithin(fields: FieldSet | undefined, all: FieldSet | undefined): bool
 }
 
 /** Writes of a subresource carry no annotation, so only the leadership that made them can vouch for them. */
-function speakerOf<T extends KubeObject>({ subresource, fence }: ApplyRequest<T>, object: T): string | undefined {
-  return subresource === undefined ? object.metadata.annotations?.[FENCE_ANNOTATION] : fence?.stamp;
+function leadershipOf<T extends KubeObject>({ subresource, fence }: ApplyRequest<T>, object: T): string | undefined {
+  return subresource === undefined ? object.metadata.annotations?.[fenceAnnotation] : fence?.stamp;
 }

@@ -1,7 +1,8 @@
 /**
- * Defaults that stand in the way. The server sets them beside what an apply states (`rollingUpdate` in the strategy of a Deployment), and
- * refuses them beside what a later one states (`Recreate`). They stay, because an apply removes only fields that its manager owns, and
- * nobody owns a default. So they become ours first, and the next apply, which omits them, removes them.
+ * Server-side defaults that conflict with a later apply. The server sets them next to applied fields (`rollingUpdate`
+ * in the strategy of a Deployment), and rejects them together with what a later apply sets (`Recreate`). They stay,
+ * because an apply removes only fields that its manager owns, and nobody owns a default. So they become ours first, and
+ * the next apply, which omits them, removes them.
  */
 import type { KubeClient } from '../client/kube-client.ts';
 import { isServerStatus, isStatusError } from '../client/status-error.ts';
@@ -11,26 +12,26 @@ import { keyOf } from '../object/object-key.ts';
 import { applyEntry, type FieldSet, unionOf } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
-/** A field outside of lists, as causes of a refusal name it. */
+/** A field outside of lists, as the causes of a 422 name it. */
 const plainPath = /^\w+(\.\w+)+$/;
 
 /**
- * The object once the defaults that `refusal` complains about are ours; undefined where there are none. `uid`: that of the object which
- * the refused apply was for, if it is known.
+ * The object once the defaults that `rejection` reports are ours; undefined where there are none. `uid`: that of the
+ * object which the rejected apply was for, if it is known.
  */
 export async function claimConflictingDefaults<T extends KubeObject>(
   client: KubeClient,
   { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
-  { refusal, uid }: { readonly refusal: unknown; readonly uid: string | undefined },
+  { rejection, uid }: { readonly rejection: unknown; readonly uid: string | undefined },
 ): Promise<T | undefined> {
-  if (!isServerStatus(refusal, 422) || subresource !== undefined || dryRun === true) return undefined;
-  const { causes = [] } = refusal.details;
-  const refused = causes.flatMap(({ field = '' }) => (plainPath.test(field) ? [field.split('.')] : []));
-  if (refused.every((path) => valueAt(asJson(desired), path) !== undefined)) return undefined;
+  if (!isServerStatus(rejection, 422) || subresource !== undefined || dryRun === true) return undefined;
+  const { causes = [] } = rejection.details;
+  const rejected = causes.flatMap(({ field = '' }) => (plainPath.test(field) ? [field.split('.')] : []));
+  if (rejected.every((path) => valueAt(asJson(desired), path) !== undefined)) return undefined;
   try {
     const live = await client.get(kind, keyOf(desired), { signal });
     if (live === undefined || (uid !== undefined && live.metadata.uid !== uid)) return undefined;
-    const managedFields = withLeftDefaults(live, { desired, refused, own: applyEntry(live, { fieldManager }) });
+    const managedFields = withLeftDefaults(live, { desired, rejected, own: applyEntry(live, { fieldManager }) });
     if (managedFields === undefined) return undefined;
     const operations = [
       { op: 'test', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
@@ -39,26 +40,26 @@ export async function claimConflictingDefaults<T extends KubeObject>(
     const options = { fieldManager, signal, ...(fence === undefined ? {} : { fence }) };
     return (await client.jsonPatch(kind, keyOf(live), operations, options)).object;
   } catch (error) {
-    if (isStatusError(error)) return undefined; // the refusal stands; the next run looks again
+    if (isStatusError(error)) return undefined; // the rejection stands; the next reconcile retries
     throw error;
   }
 }
 
-/** The entries of `live`, with what nobody owns and `desired` omits among the `refused` fields in `own`; undefined without such fields. */
+/** The entries of `live`, with what nobody owns and `desired` omits among the `rejected` fields in `own`; undefined without such fields. */
 function withLeftDefaults(
   live: KubeObject,
   {
     desired,
-    refused,
+    rejected,
     own,
   }: {
     readonly desired: KubeObject;
-    readonly refused: readonly (readonly string[])[];
+    readonly rejected: readonly (readonly string[])[];
     readonly own: ManagedFieldsEntry | undefined;
   },
 ): readonly ManagedFieldsEntry[] | undefined {
   const { managedFields = [] } = live.metadata;
-  const left = refused.filter(
+  const left = rejected.filter(
     (path) =>
       valueAt(asJson(desired), path) === undefined &&
       valueAt(asJson(live), path) !== undefined &&

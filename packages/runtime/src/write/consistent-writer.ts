@@ -1,5 +1,5 @@
 /**
- * `ObjectWriter` over a client and the informers: matches before it writes, shows own writes to every
+ * `ObjectWriter` over a client and the informers: skips writes that match the cache, makes own writes visible in every
  * cache of the kind, and reports to `OwnWrites` which versions are our own.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -33,10 +33,10 @@ import type {
 import { changedOnlyWithin, isOwnApply } from './own-change.ts';
 import type { OwnWrites, WriteProof } from './own-writes.ts';
 import { readLive, type SeenObject, sendApply } from './send-apply.ts';
-import { type Statement, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
+import { type Configuration, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
 import { StoredForms } from './stored-forms.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
-import { APPLIES, FENCED_WRITES } from './write-metrics.ts';
+import { appliesCounter, fencedWritesCounter } from './write-metrics.ts';
 
 export interface ConsistentWriterOptions {
   readonly client: KubeClient;
@@ -45,10 +45,10 @@ export interface ConsistentWriterOptions {
   readonly metrics?: Metrics;
 }
 
-const NOT_OWN: WriteProof = { own: false };
+const notOwn: WriteProof = { own: false };
 
-/** An apply with what it said when it was asked for. */
-type StatedRequest<T extends KubeObject> = ApplyRequest<T> & { readonly statement: Statement };
+/** An apply with its configuration as it was when it was requested. */
+type CapturedRequest<T extends KubeObject> = ApplyRequest<T> & { readonly configuration: Configuration };
 
 /** What is known about the object before a write. */
 interface Known<T extends KubeObject> extends SeenObject<T> {
@@ -63,17 +63,17 @@ export class ConsistentWriter implements ObjectWriter {
   readonly #ownWrites: OwnWrites;
   readonly #applies: Counter;
   readonly #fenced: Counter;
-  readonly #statements = new AppliedConfigurations((kind, key) => this.#mayExist(kind, key));
+  readonly #configurations = new AppliedConfigurations((kind, key) => this.#mayExist(kind, key));
   readonly #forms = new StoredForms();
-  readonly #turns = new KeyedMutex();
+  readonly #locks = new KeyedMutex();
   readonly #absences = new KnownAbsences();
 
   constructor(options: ConsistentWriterOptions) {
     this.#client = options.client;
     this.#informers = options.informers;
     this.#ownWrites = options.ownWrites;
-    this.#applies = (options.metrics ?? noMetrics).counter(APPLIES);
-    this.#fenced = (options.metrics ?? noMetrics).counter(FENCED_WRITES);
+    this.#applies = (options.metrics ?? noMetrics).counter(appliesCounter);
+    this.#fenced = (options.metrics ?? noMetrics).counter(fencedWritesCounter);
   }
 
   apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {
@@ -83,48 +83,51 @@ export class ConsistentWriter implements ObjectWriter {
     return applyChannel.tracePromise(() => this.#apply(request), context);
   }
 
-  async #apply<T extends KubeObject>(asked: ApplyRequest<T>): Promise<ApplyResult<T>> {
-    const { kind, controller } = asked;
-    const statement = configurationOf(asked);
-    const cached = this.#cached(asked);
-    if (this.#isSaid({ ...asked, statement }, cached)) return this.#skipped(asked, cached);
-    const desired = asked.isFresh === true ? asked.desired : (JSON.parse(statement.text) as T);
-    const request = { ...asked, desired, statement };
+  async #apply<T extends KubeObject>(original: ApplyRequest<T>): Promise<ApplyResult<T>> {
+    const { kind, controller } = original;
+    const configuration = configurationOf(original);
+    const cached = this.#cached(original);
+    if (this.#isNoOp({ ...original, configuration }, cached)) return this.#skipped(original, cached);
+    const desired = original.isFresh === true ? original.desired : (JSON.parse(configuration.text) as T);
+    const request = { ...original, desired, configuration };
     try {
       if (request.admit === undefined) return await this.#applyNow(request, cached);
-      // Looks again when its turn has come: a write before it may have created the object for another owner.
-      return await this.#turns.take(objectId(desired), () => this.#applyNow(request, cached, this.#cached(request)));
+      // Reads the cache again once it holds the lock: an earlier write may have created the object for another owner.
+      return await this.#locks.take(objectId(desired), () => this.#applyNow(request, cached, this.#cached(request)));
     } catch (error) {
       if (isRuntimeError(error, 'OBJECT_DELETED')) this.#hide(kind, keyOf(desired), desired.metadata.uid);
-      const refused = isServerStatus(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
-      this.#count(controller, kind, refused ? 'conflict' : 'error');
-      throw this.#noted(error, controller);
+      const isConflict = isServerStatus(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
+      this.#count(controller, kind, isConflict ? 'conflict' : 'error');
+      throw this.#countFenced(error, controller);
     }
   }
 
-  /** `seen`: what was known when the apply was asked for. `cached`: what is known now. */
+  /** `seen`: what was known when the apply was requested. `cached`: what is known now. */
   async #applyNow<T extends KubeObject>(
-    request: StatedRequest<T>,
+    request: CapturedRequest<T>,
     seen: Known<T>,
     cached: Known<T> = seen,
   ): Promise<ApplyResult<T>> {
     const read = this.#isEnough(cached, request) ? undefined : await readLive(this.#client, request);
     const known =
       read === undefined ? cached : { ...cached, ...read, metadataOnly: false, isCovered: true, isCurrent: true };
-    if (known.live !== seen.live && this.#isSaid(request, known)) return this.#skipped(request, known);
+    if (known.live !== seen.live && this.#isNoOp(request, known)) return this.#skipped(request, known);
     if (known.isCovered) await request.admit?.(known.live);
     return this.#send(request, known);
   }
 
   /**
-   * Whether the cache can tell what the write would meet. After a restart it cannot where it holds only the metadata of an object that we
-   * have applied, or where an author may have changed the cached object. Then it is read first: an apply that changes nothing would cost more,
-   * because webhooks see it and the new leadership is noted in the object.
+   * Whether the cache is enough to decide about the write. After a restart it is not where it holds only the metadata
+   * of an object that we have applied, or where an author may have changed the cached object. Then it is read first: an
+   * apply that changes nothing would cost more, because webhooks see it and the new leadership is recorded in the
+   * object.
    */
-  #isEnough<T extends KubeObject>({ isCovered, live, metadataOnly }: Known<T>, request: StatedRequest<T>): boolean {
+  #isEnough<T extends KubeObject>({ isCovered, live, metadataOnly }: Known<T>, request: CapturedRequest<T>): boolean {
     if (live === undefined || !(metadataOnly || isExposed(live))) return isCovered || request.admit === undefined;
     return (
-      request.dryRun === true || this.#statements.has(request.statement) || applyEntry(live, request) === undefined
+      request.dryRun === true ||
+      this.#configurations.has(request.configuration) ||
+      applyEntry(live, request) === undefined
     );
   }
 
@@ -148,7 +151,8 @@ export class ConsistentWriter implements ObjectWriter {
       live,
       metadataOnly: informer?.metadataOnly === true,
       isCovered: informer?.hasSynced === true,
-      // A cache that is no longer allowed to watch misses later changes, and another one may have brought about the run that asks.
+      // A cache that is no longer allowed to watch misses later changes, and another one may have triggered this
+      // reconcile.
       isCurrent: isWatched(informer, key.namespace) && !isOutdated,
     };
   }
@@ -159,7 +163,7 @@ export class ConsistentWriter implements ObjectWriter {
     return !isSeen && isWatched(this.#informers.locate(kind, key), key.namespace);
   }
 
-  /** Where only metadata is cached, the object has the content that was stated, because that stands. */
+  /** Where only metadata is cached, the object has the applied content, which is known to be unchanged. */
   #skipped<T extends KubeObject>(
     { controller, kind, desired }: ApplyRequest<T>,
     { live, metadataOnly }: SeenObject<T> & { readonly live: T },
@@ -201,7 +205,7 @@ export class ConsistentWriter implements ObjectWriter {
   ): Promise<T> {
     const before = this.#informers.locate(kind, key)?.get(key);
     const write = this.#ownWrites.begin(options, kind as ResourceKind, key);
-    let proof = NOT_OWN;
+    let proof = notOwn;
     try {
       const { object } = await send();
       if (isStoredObject(options)) {
@@ -210,7 +214,7 @@ export class ConsistentWriter implements ObjectWriter {
       }
       return object;
     } catch (error) {
-      throw this.#noted(error, options.controller);
+      throw this.#countFenced(error, options.controller);
     } finally {
       write.settle(proof);
     }
@@ -231,13 +235,13 @@ export class ConsistentWriter implements ObjectWriter {
     key: ObjectKey,
     options: WriteOptions & DeleteOptions,
   ): Promise<DeleteResult<T>> {
-    const isPlain = options.dryRun !== true && options.uid === undefined; // who names a uid has to be sure
+    const isPlain = options.dryRun !== true && options.uid === undefined; // a delete with a UID precondition is always sent
     if (isPlain && this.#absences.has(kind, key) && this.#isAbsent(kind, key)) return { outcome: 'absent' };
-    this.#statements.forget(subjectOf(kind as ResourceKind, key, options));
+    this.#configurations.forget(subjectOf(kind as ResourceKind, key, options));
     const propagationPolicy = options.propagationPolicy ?? 'Background';
     const known = this.#informers.locate(kind, key)?.get(key)?.metadata.uid;
     const result = await this.#client.delete(kind, key, { ...options, propagationPolicy }).catch((error: unknown) => {
-      throw this.#noted(error, options.controller);
+      throw this.#countFenced(error, options.controller);
     });
     const { outcome, object, uid = options.uid ?? (result.outcome === 'absent' ? known : undefined) } = result;
     if (options.dryRun === true) return result;
@@ -257,32 +261,32 @@ export class ConsistentWriter implements ObjectWriter {
   }
 
   async #send<T extends KubeObject>(
-    request: StatedRequest<T>,
+    request: CapturedRequest<T>,
     { informer, live: seen, metadataOnly, isCovered }: Known<T>,
   ): Promise<ApplyResult<T>> {
-    const { kind, controller, desired, statement } = request;
+    const { kind, controller, desired, configuration } = request;
     const live = (await keepReplicas(this.#client, request, seen)) ?? seen;
     if (live !== seen) await request.admit?.(live);
     const write = this.#ownWrites.begin(request, kind as ResourceKind, keyOf(desired));
-    let proof = NOT_OWN;
-    const undoer = this.#statements.isUndone(statement, live)
-      ? this.#statements.undoer(statement, request, live)
+    let proof = notOwn;
+    const undoer = this.#configurations.isUndone(configuration, live)
+      ? this.#configurations.undoer(configuration, request, live)
       : undefined;
-    let told: readonly FieldConflict[] = [];
+    let reported: readonly FieldConflict[] = [];
     const onConflicts: ApplyRequest<T>['onConflicts'] = (conflicts, action) => {
-      // The second attempt, after a change in between, meets them again.
-      if (!isDeepStrictEqual(conflicts, told)) request.onConflicts?.(conflicts, action);
-      told = conflicts;
+      // The second attempt, after a change in between, hits them again.
+      if (!isDeepStrictEqual(conflicts, reported)) request.onConflicts?.(conflicts, action);
+      reported = conflicts;
     };
-    if (isStoredObject(request)) this.#statements.forget(statement.subject);
+    if (isStoredObject(request)) this.#configurations.forget(configuration.subject);
     try {
       const sent = { ...request, onConflicts };
       const { result, guarded } = await sendApply(this.#client, sent, { live, metadataOnly, isCovered });
       const object =
-        isStoredObject(request) && maySetNull(kind, statement.text)
+        isStoredObject(request) && maySetNull(kind, configuration.text)
           ? await setExplicitNulls(this.#client, sent, result.object)
           : result.object;
-      const conflicting = told[0]?.manager;
+      const conflicting = reported[0]?.manager;
       const moved = live === undefined || live.metadata.resourceVersion !== object.metadata.resourceVersion;
       if (isStoredObject(request)) {
         this.#show(kind, object);
@@ -298,7 +302,7 @@ export class ConsistentWriter implements ObjectWriter {
         const shown = informer?.get(keyOf(object));
         const isShown = shown !== undefined && shown.metadata.resourceVersion === object.metadata.resourceVersion;
         // A cached object shares its record of owned fields with others.
-        this.#statements.note(statement, request, isShown ? shown : object);
+        this.#configurations.note(configuration, request, isShown ? shown : object);
       }
       const outcome = result.created ? 'created' : moved ? 'updated' : 'noop';
       if (outcome === 'noop' && conflicting === undefined) learnForms(desired, object, request, this.#forms);
@@ -322,19 +326,22 @@ export class ConsistentWriter implements ObjectWriter {
     }
   }
 
-  /** Whether applying the request would change nothing. */
-  #isSaid<T extends KubeObject>(request: StatedRequest<T>, known: Known<T>): known is Known<T> & { readonly live: T } {
+  /** Whether applying the request would be a no-op. */
+  #isNoOp<T extends KubeObject>(
+    request: CapturedRequest<T>,
+    known: Known<T>,
+  ): known is Known<T> & { readonly live: T } {
     const { live, isCurrent, metadataOnly } = known;
-    const { desired, statement } = request;
+    const { desired, configuration } = request;
     if (live === undefined || !isCurrent || request.dryRun === true) return false;
-    if (this.#statements.stands(statement, request, live)) return true;
+    if (this.#configurations.isApplied(configuration, request, live)) return true;
     const matches = !metadataOnly && !isExposed(live) && matchesDesired(desired, live, request, this.#forms);
-    if (matches) this.#statements.note(statement, request, live);
+    if (matches) this.#configurations.note(configuration, request, live);
     return matches;
   }
 
-  /** Counts what the fence refused. */
-  #noted(error: unknown, controller: string): unknown {
+  /** Counts the writes that fencing blocked. */
+  #countFenced(error: unknown, controller: string): unknown {
     if (isRuntimeError(error, 'LEADERSHIP_LOST')) {
       this.#fenced.inc({ controller });
     }
@@ -354,25 +361,25 @@ function isWatched<T extends KubeObject>(informer: Informer<T> | undefined, name
   return (informer?.stateIn?.(namespace) ?? informer?.state)?.phase === 'synced';
 }
 
-/** Whether the answer of a write is what the server now stores; `scale` answers with another kind. */
+/** Whether the response of a write is what the server now stores; `scale` responds with another kind. */
 function isStoredObject({ dryRun, subresource }: WriteOptions): boolean {
   return dryRun !== true && subresource !== 'scale';
 }
 
-/** The write removed the last finalizer of a deleted object: its answer shows the object for the last time. */
+/** The write removed the last finalizer of a deleted object: its response is the object's last state. */
 function isGone(object: KubeObject): boolean {
   return object.metadata.deletionTimestamp !== undefined && !delaysDeletion(object);
 }
 
 function ownVersion(object: KubeObject): WriteProof {
   const { resourceVersion } = object.metadata;
-  return isComparableVersion(resourceVersion) ? { own: true, resourceVersion } : NOT_OWN;
+  return isComparableVersion(resourceVersion) ? { own: true, resourceVersion } : notOwn;
 }
 
 /** An unchanged version proves nothing: any writer may have made it. */
 function proofOf<T extends KubeObject>(object: T, before: T | undefined, isOwn: () => boolean): WriteProof {
   const moved = before !== undefined && before.metadata.resourceVersion !== object.metadata.resourceVersion;
-  return moved && isOwn() ? ownVersion(object) : NOT_OWN;
+  return moved && isOwn() ? ownVersion(object) : notOwn;
 }
 
 function isOwnPatch<T extends KubeObject>(before: T, after: T, operations: readonly JsonPatchOperation[]): boolean {

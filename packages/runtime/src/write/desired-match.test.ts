@@ -36,7 +36,7 @@ describe('matchesDesired', () => {
       matches: false,
     },
     { why: 'null is a value', want: { a: 1, b: null }, have: { a: 1 }, owned: { 'f:a': leaf }, matches: false },
-    { why: 'a number is not a text', want: { a: 80 }, have: { a: '80' }, owned: { 'f:a': leaf }, matches: false },
+    { why: 'a number is not a string', want: { a: 80 }, have: { a: '80' }, owned: { 'f:a': leaf }, matches: false },
     {
       why: 'a list-map in another order',
       want: {
@@ -172,7 +172,7 @@ describe('matchesDesired', () => {
       matches: false,
     },
     {
-      why: 'another text for an equal quantity',
+      why: 'another spelling of an equal quantity',
       want: { limits: { cpu: '1000m' } },
       have: { limits: { cpu: '1' } },
       owned: { 'f:limits': { 'f:cpu': leaf } },

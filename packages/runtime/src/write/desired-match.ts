@@ -1,11 +1,11 @@
 /**
- * Whether applying `desired` could change `live`, as far as the object itself shows: no, when this manager owns exactly the fields that
- * `desired` states and each holds the stated value. It serves a process that has not applied the object before; `statements.ts`
- * remembers what it has.
+ * Whether applying `desired` could change `live`, as far as the object itself shows: no, when this manager owns exactly
+ * the fields that `desired` sets and each has that value. It serves a process that has not applied the object before;
+ * `applied-configurations.ts` covers those that it has.
  *
- * Errs towards yes: a value that the server stores in other words, such as an atomic list with defaults inside, costs one request
- * that changes nothing, and teaches its stored form. The server's record shows how it merges each list; the schema only tells which texts
- * are quantities.
+ * Errs towards yes: a value that the server stores in another form, such as an atomic list with defaults inside, costs
+ * one no-op request, from which its stored form is learned. The server's record shows how it merges each list; the
+ * schema only identifies which strings are quantities.
  */
 import { sameQuantity } from '@k8sop/builders/quantity';
 import { fieldType } from '@k8sop/builders/schema';
@@ -20,14 +20,14 @@ import {
   keyedItems,
   listShape,
   nodesAt,
-  rivalFields,
+  otherManagersFields,
   setItems,
 } from './field-set.ts';
 import type { OnConflict } from './object-writer.ts';
 import { StoredForms } from './stored-forms.ts';
 
 /** Annotation with the leadership's stamp; differs after each failover and must not cause writes. */
-export const FENCE_ANNOTATION = 'k8sop.dev/fence';
+export const fenceAnnotation = 'k8sop.dev/fence';
 
 export interface MatchRequest {
   readonly fieldManager: string;
@@ -36,8 +36,8 @@ export interface MatchRequest {
   readonly onConflict?: OnConflict;
 }
 
-/** Judges a value that is stored in other words than stated. `field` names its kind and path. */
-type DifferentValue = (field: string, stated: JsonValue, stored: JsonValue | undefined) => boolean;
+/** Compares a value that is stored in another form than it was applied. `field` names its kind and path. */
+type DifferentValue = (field: string, applied: JsonValue, stored: JsonValue | undefined) => boolean;
 
 /** `live` must be a full object whose own `Apply` entry was kept. */
 export function matchesDesired<T extends KubeObject>(
@@ -49,22 +49,23 @@ export function matchesDesired<T extends KubeObject>(
   return compare(desired, live, by, (...value) => forms.isForm(...value));
 }
 
-/** After an apply that changed nothing: `live` says the same as `desired`, in whatever words. */
+/** After a no-op apply: `live` is equivalent to `desired`, in whatever form. */
 export function learnForms<T extends KubeObject>(desired: T, live: T, by: MatchRequest, forms: StoredForms): void {
-  compare(desired, live, by, (field, stated, stored) => {
-    if (stated !== null || typeof stored !== 'object') forms.learn(field, stated, stored); // see `explicit-nulls.ts`
+  compare(desired, live, by, (field, applied, stored) => {
+    if (applied !== null || typeof stored !== 'object') forms.learn(field, applied, stored); // see `explicit-nulls.ts`
     return true;
   });
 }
 
 function compare<T extends KubeObject>(desired: T, live: T, by: MatchRequest, different: DifferentValue): boolean {
-  const stated = comparable(desired);
-  if (isEmpty(stated) && applyEntry(live, by) === undefined) return true; // nothing is wanted beyond its existence
+  const applied = comparable(desired);
+  if (isEmpty(applied) && applyEntry(live, by) === undefined) return true; // nothing is wanted beyond its existence
   const { fieldManager, subresource } = by;
   const owned = appliedFields(live, { fieldManager, apiVersion: desired.apiVersion, subresource });
-  const rivals = by.onConflict === 'yield' ? rivalFields(live, by) : [];
+  const otherManagers = by.onConflict === 'yield' ? otherManagersFields(live, by) : [];
   return (
-    owned !== undefined && objectMatches(stated, asJson(live), withoutFence(owned), { kind: live, different, rivals })
+    owned !== undefined &&
+    objectMatches(applied, asJson(live), withoutFence(owned), { kind: live, different, otherManagers })
   );
 }
 
@@ -72,24 +73,24 @@ interface Root {
   readonly kind: KubeObject;
   readonly different: DifferentValue;
   /** What other managers own, where conflicts are yielded. */
-  readonly rivals: readonly FieldSet[];
+  readonly otherManagers: readonly FieldSet[];
 }
 
-/** Where a value is; spelled out only for a value that differs. */
+/** The path of a value; formatted only for a value that differs. */
 type Place = Root | { readonly parent: Place; readonly name: string };
 
-/** What the field set speaks about: everything but identity and the fence annotation. */
+/** What the field set covers: everything but identity and the fence annotation. */
 function comparable(desired: KubeObject): JsonObject {
   const { apiVersion: _version, kind: _kind, metadata, ...rest } = asJson(desired);
   const { name: _name, namespace: _namespace, uid: _uid, resourceVersion: _rv, ...meta } = metadata as JsonObject;
   const { annotations, ...others } = meta;
-  const { [FENCE_ANNOTATION]: fence, ...kept } = (annotations ?? {}) as JsonObject;
-  const stated = fence === undefined ? meta : { ...others, ...(isEmpty(kept) ? {} : { annotations: kept }) };
-  return isEmpty(stated) ? rest : { ...rest, metadata: stated };
+  const { [fenceAnnotation]: fence, ...kept } = (annotations ?? {}) as JsonObject;
+  const applied = fence === undefined ? meta : { ...others, ...(isEmpty(kept) ? {} : { annotations: kept }) };
+  return isEmpty(applied) ? rest : { ...rest, metadata: applied };
 }
 
 function withoutFence(owned: FieldSet): FieldSet {
-  const name = `f:${FENCE_ANNOTATION}`;
+  const name = `f:${fenceAnnotation}`;
   const metadata = owned['f:metadata'];
   const annotations = metadata?.['f:annotations'];
   if (metadata === undefined || annotations?.[name] === undefined) {
@@ -99,8 +100,8 @@ function withoutFence(owned: FieldSet): FieldSet {
   const { 'f:annotations': _annotations, ...others } = metadata;
   const { 'f:metadata': _metadata, ...rest } = owned;
   const onlyFence = Object.keys(kept).every((key) => key === '.');
-  const stated = onlyFence ? others : { ...others, 'f:annotations': kept };
-  return isEmpty(stated) ? rest : { ...rest, 'f:metadata': stated };
+  const applied = onlyFence ? others : { ...others, 'f:annotations': kept };
+  return isEmpty(applied) ? rest : { ...rest, 'f:metadata': applied };
 }
 
 function isEmpty(value: object): boolean {
@@ -113,13 +114,13 @@ function valueMatches(
   owned: FieldSet | undefined,
   at: Place,
 ): boolean {
-  if (owned === undefined) return isYielded(desired, live, rivalsAt(at));
+  if (owned === undefined) return isYielded(desired, live, otherManagersAt(at));
   if (isEmpty(owned)) {
     return (
       sameJson(desired, live) ||
       (live === undefined && isEmptyValue(desired)) ||
-      isSameInOtherWords(desired, live, at) ||
-      isYieldedMap(desired, live, rivalsAt(at))
+      isEquivalentForm(desired, live, at) ||
+      isYieldedMap(desired, live, otherManagersAt(at))
     );
   }
   if (Array.isArray(desired)) {
@@ -128,32 +129,37 @@ function valueMatches(
   return isObject(desired) && isObject(live) && objectMatches(desired, live, owned, at);
 }
 
-/** Whether an apply would leave out all of a value that this manager does not own: it differs from what `rivals` have set there. */
-function isYielded(desired: JsonValue, live: JsonValue | undefined, rivals: readonly FieldSet[]): boolean {
-  if (rivals.some(isEmpty)) return isAtomic(live, rivals) && !sameJson(desired, live);
-  if (rivals.length === 0 || !isObject(desired)) return false;
+/**
+ * Whether an apply would leave out all of a value that this manager does not own: it differs from what other managers
+ * have set there.
+ */
+function isYielded(desired: JsonValue, live: JsonValue | undefined, otherManagers: readonly FieldSet[]): boolean {
+  if (otherManagers.some(isEmpty)) return isAtomic(live, otherManagers) && !sameJson(desired, live);
+  if (otherManagers.length === 0 || !isObject(desired)) return false;
   return Object.entries(desired).every(([name, value]) =>
-    isYielded(value as JsonValue, isObject(live) ? live[name] : undefined, nodesAt(rivals, `f:${name}`)),
+    isYielded(value as JsonValue, isObject(live) ? live[name] : undefined, nodesAt(otherManagers, `f:${name}`)),
   );
 }
 
 /** A manager that set an empty list or map owns a leaf, too, and other managers can add to that without a conflict. */
-function isAtomic(live: JsonValue | undefined, rivals: readonly FieldSet[]): boolean {
-  return rivals.every(isEmpty) && (typeof live !== 'object' || live === null || !isEmpty(live));
+function isAtomic(live: JsonValue | undefined, otherManagers: readonly FieldSet[]): boolean {
+  return otherManagers.every(isEmpty) && (typeof live !== 'object' || live === null || !isEmpty(live));
 }
 
 /** A map of which an apply has left out all fields is owned without any. */
-function isYieldedMap(desired: JsonValue, live: JsonValue | undefined, rivals: readonly FieldSet[]): boolean {
-  return !rivals.some(isEmpty) && isYielded(desired, live, rivals);
+function isYieldedMap(desired: JsonValue, live: JsonValue | undefined, otherManagers: readonly FieldSet[]): boolean {
+  return !otherManagers.some(isEmpty) && isYielded(desired, live, otherManagers);
 }
 
-function rivalsAt(at: Place): readonly FieldSet[] {
-  if (!('parent' in at)) return at.rivals;
-  const rivals = rivalsAt(at.parent);
-  return rivals.length === 0 ? rivals : nodesAt(rivals, at.name.startsWith('k:') ? at.name : `f:${at.name}`);
+function otherManagersAt(at: Place): readonly FieldSet[] {
+  if (!('parent' in at)) return at.otherManagers;
+  const otherManagers = otherManagersAt(at.parent);
+  return otherManagers.length === 0
+    ? otherManagers
+    : nodesAt(otherManagers, at.name.startsWith('k:') ? at.name : `f:${at.name}`);
 }
 
-function isSameInOtherWords(desired: JsonValue, live: JsonValue | undefined, at: Place): boolean {
+function isEquivalentForm(desired: JsonValue, live: JsonValue | undefined, at: Place): boolean {
   const path: string[] = [];
   let place = at;
   for (; 'parent' in place; place = place.parent) path.unshift(place.name);
@@ -171,10 +177,10 @@ function isEmptyValue(value: JsonValue): boolean {
 }
 
 function objectMatches(desired: JsonObject, live: JsonObject, owned: FieldSet, at: Place): boolean {
-  const stated = Object.entries(desired).filter(([, value]) => value !== undefined) as [string, JsonValue][];
+  const applied = Object.entries(desired).filter(([, value]) => value !== undefined) as [string, JsonValue][];
   return (
-    stated.every(([name, value]) => valueMatches(value, live[name], owned[`f:${name}`], { parent: at, name })) &&
-    // An apply would remove what is ours and not stated any more.
+    applied.every(([name, value]) => valueMatches(value, live[name], owned[`f:${name}`], { parent: at, name })) &&
+    // An apply would remove what we own and no longer set.
     Object.keys(owned).every((name) => name === '.' || (name.startsWith('f:') && desired[name.slice(2)] !== undefined))
   );
 }

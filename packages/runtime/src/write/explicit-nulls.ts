@@ -64,7 +64,7 @@ export async function setExplicitNulls<T extends KubeObject>(
     owned: applyEntry(applied, request)?.fieldsV1 as FieldSet | undefined,
   });
   if (lost.length === 0) return applied;
-  // In a field that is not nullable, the patch would remove the value instead. A dry run tells the two apart.
+  // In a field that is not nullable, the patch would remove the value instead. A dry run distinguishes the two.
   const tried = await clear(lost, true).catch((error: unknown) => {
     const isRequired = isServerStatus(error, 422) && error.details.causes?.some(isMissingField) === true;
     if (isRequired) return applied;

@@ -1,11 +1,11 @@
-/** Conflicts of server-side apply: which fields, whose, and how to leave them out. */
+/** Conflicts of server-side apply: the fields, their managers, and how to omit them. */
 import type { StatusError } from '../client/status-error.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 import { asJson } from '../object/kube-object.ts';
 import type { FieldConflict } from './object-writer.ts';
 import { itemsNamed } from './field-set.ts';
 
-/** The contested fields of a 409; empty when it is a conflict of another kind (a stale resourceVersion). */
+/** The conflicting fields of a 409; empty when it is a conflict of another kind (a stale resourceVersion). */
 export function fieldConflicts(error: StatusError): FieldConflict[] {
   const causes = error.details.causes ?? [];
   return causes

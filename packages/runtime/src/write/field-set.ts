@@ -42,10 +42,10 @@ export function foreignFields(
 }
 
 /**
- * Field sets of the managers that an apply of this one can conflict with, as far as the cache keeps them: the status and the rest of an
- * object have managers of their own.
+ * Field sets of the managers that an apply of this one can conflict with, as far as the cache keeps them: the status
+ * and the rest of an object have separate managers.
  */
-export function rivalFields(
+export function otherManagersFields(
   object: KubeObject,
   own: { readonly fieldManager: string; readonly subresource?: string | undefined },
 ): FieldSet[] {

@@ -1,6 +1,6 @@
 /**
- * Where an apply no longer states the replicas of a workload, to leave them to an autoscaler, the server would set them to 1. So they are
- * stated under a name of their own first, until another client scales.
+ * When an apply stops setting the replicas of a workload, to leave them to an autoscaler, the server would reset them
+ * to 1. So they are first applied under a separate field manager, until another client scales.
  */
 import type { KubeClient } from '../client/kube-client.ts';
 import { isServerStatus } from '../client/status-error.ts';
@@ -9,7 +9,7 @@ import type { ResourceKind } from '../object/resource-kind.ts';
 import { appliedFields } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
-export const KEEPER = 'k8sop-replicas';
+export const replicasManager = 'k8sop-replicas';
 
 /** The replicas that a Deployment, StatefulSet or ReplicaSet asks for. */
 export function replicasOf(object: KubeObject): number | undefined {
@@ -19,7 +19,7 @@ export function replicasOf(object: KubeObject): number | undefined {
   return replicas;
 }
 
-/** The object with its replicas in other hands; nothing where the apply does not drop them. */
+/** The object with its replicas transferred to that manager; undefined if the apply does not drop them. */
 export async function keepReplicas<T extends KubeObject>(
   client: KubeClient,
   { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
@@ -34,7 +34,7 @@ export async function keepReplicas<T extends KubeObject>(
   const { name, namespace, uid } = metadata;
   const kept = { apiVersion, kind: live.kind, metadata: { name, namespace, uid }, spec: { replicas } };
   try {
-    const options = { fieldManager: KEEPER, signal, ...(fence === undefined ? {} : { fence }) };
+    const options = { fieldManager: replicasManager, signal, ...(fence === undefined ? {} : { fence }) };
     return (await client.apply(kind as ResourceKind, kept as KubeObject, options)).object as T;
   } catch (error) {
     if (isServerStatus(error, 409)) return undefined; // another client has scaled meanwhile, or it is another object

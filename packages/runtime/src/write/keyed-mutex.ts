@@ -1,4 +1,4 @@
-/** Work on one subject happens one after the other, in the order in which it was asked for; other subjects go on. */
+/** Serializes work per subject, in order of arrival; other subjects run concurrently. */
 export class KeyedMutex {
   readonly #last = new Map<string, Promise<void>>();
 

@@ -1,15 +1,15 @@
 /**
- * Objects of which the API server has said that they do not exist. Until a cache shows one again, to delete it takes no request: many runs
- * delete what their object does not want, such as the Ingress of an internal service.
+ * A negative cache: objects that the API server has reported as not found. Until a cache shows one again, deleting it
+ * sends no request: many reconciles delete what their object does not need, such as the Ingress of an internal service.
  */
 import { formatKey, type ObjectKey } from '../object/object-key.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 
-/** Names kept, some 100 bytes each. One that was forgotten costs a request. */
-const LIMIT = 10_000;
+/** The maximum number of names, some 100 bytes each. An evicted one costs a request. */
+const maxNames = 10_000;
 
 export class KnownAbsences {
-  /** The one told longest ago comes first. */
+  /** Oldest first. */
   readonly #names = new Set<string>();
 
   has(kind: ResourceKind<never> | ResourceKind, key: ObjectKey): boolean {
@@ -20,7 +20,7 @@ export class KnownAbsences {
     const name = nameOf(kind, key);
     this.#names.delete(name);
     this.#names.add(name);
-    if (this.#names.size > LIMIT) this.#names.delete(this.#names.values().next().value as string);
+    if (this.#names.size > maxNames) this.#names.delete(this.#names.values().next().value as string);
   }
 }
 

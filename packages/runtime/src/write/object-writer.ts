@@ -1,7 +1,7 @@
 /**
- * Port: mutations with the consistency layer around them. Every write of a controller goes through
- * it: equal objects are not written, own writes are readable immediately, and their watch events do not trigger the
- * controller again. `ConsistentWriter` implements it.
+ * Mutations with the consistency layer around them. Every write of a controller goes through it: equal objects are not
+ * written, own writes are readable immediately, and their watch events do not trigger the controller again.
+ * `ConsistentWriter` implements it.
  */
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, MutationOptions } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -34,7 +34,10 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   readonly kind: ResourceKind<T>;
   /** The whole applied configuration of this field manager. Fields that it applied before and omits now are removed. */
   readonly desired: T;
-  /** `desired` was made for this request. Otherwise it is copied, because its author may change it while the write waits. @default false */
+  /**
+   * `desired` was made for this request. Otherwise it is copied, because the caller may mutate it while the write is
+   * pending. @default false
+   */
   readonly isFresh?: boolean;
   readonly fieldManager: string;
   /** UID of the reconciled object, for `onConflict: 'owner'`. */

@@ -1,7 +1,7 @@
 /**
- * Whether everything that differs between the object we knew and the answer to our write is our own
- * doing. An unlocked write may be a no-op that returns the resourceVersion of another writer; without
- * this proof the other writer's change would be taken for our own and lost.
+ * Whether everything that differs between the object we knew and the response to our write was caused by it. An
+ * unlocked write may be a no-op that returns the resourceVersion of another writer; without this proof the other
+ * writer's change would be mistaken for our own and lost.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
@@ -18,8 +18,8 @@ import {
 } from './field-set.ts';
 
 /** Written by the server on every change. */
-const BOOKKEEPING = new Set(['resourceVersion', 'generation', 'managedFields', 'selfLink']);
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+const bookkeeping = new Set(['resourceVersion', 'generation', 'managedFields', 'selfLink']);
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** What is known about one path during the walk. */
 interface Node {
@@ -36,7 +36,7 @@ interface Node {
 export interface AppliedWrite<T> {
   /** The cached object the write was matched against. */
   readonly before: T;
-  /** The answer, with all `managedFields`. */
+  /** The response, with all `managedFields`. */
   readonly after: T;
   readonly desired: T;
   readonly fieldManager: string;
@@ -47,7 +47,7 @@ export interface AppliedWrite<T> {
 export function isOwnApply<T extends KubeObject>(write: AppliedWrite<T>): boolean {
   const { before, after, desired, fieldManager, subresource } = write;
   const [then, now] = [before.metadata, after.metadata];
-  // No manager owns the mark of a deletion, and no apply sets it.
+  // No manager owns the deletionTimestamp, and no apply sets it.
   if (then.uid !== now.uid || then.deletionTimestamp !== now.deletionTimestamp) {
     return false;
   }
@@ -157,10 +157,10 @@ function listExplained(node: Node, before: JsonArray, after: JsonArray): boolean
 /** The object without what the server or the cache's projection changes on its own. */
 function forDiff(object: KubeObject): JsonObject {
   const { metadata, ...rest } = asJson(object);
-  const kept = Object.entries(metadata as JsonObject).filter(([name]) => !BOOKKEEPING.has(name));
+  const kept = Object.entries(metadata as JsonObject).filter(([name]) => !bookkeeping.has(name));
   const meta = Object.fromEntries(kept) as { annotations?: JsonObject };
-  if (meta.annotations?.[LAST_APPLIED] !== undefined) {
-    const { [LAST_APPLIED]: _dropped, ...annotations } = meta.annotations;
+  if (meta.annotations?.[lastApplied] !== undefined) {
+    const { [lastApplied]: _dropped, ...annotations } = meta.annotations;
     meta.annotations = annotations;
   }
   return { ...rest, metadata: meta as JsonObject };

@@ -39,7 +39,7 @@ describe('OwnWrites', () => {
     deliver = ownWrites.filter('c', kind, (change) => seen.push(describeChange(change)));
   });
 
-  it('drops the event of its own write, whichever comes first', () => {
+  it('drops the event of its own write, whether the event or the response comes first', () => {
     const first = begin();
     deliver(updated(5));
     first.settle(own(5));
@@ -49,7 +49,7 @@ describe('OwnWrites', () => {
     expect([seen, ownWrites.size]).toEqual([[], 0]);
   });
 
-  it('names the run that wrote, unless another had a part in the change', () => {
+  it('attributes the event to the reconcile that wrote, unless another writer contributed', () => {
     const writers: (string | undefined)[] = [];
     const attributed = ownWrites.filter('c', kind, (_change, runOf) => writers.push(runOf));
     const write = (runOf: string): OwnWrite => ownWrites.begin({ controller: 'c', runOf }, kind, key);
@@ -91,34 +91,34 @@ describe('OwnWrites', () => {
     expect(seen).toEqual(['updated 4→5']);
   });
 
-  it('never holds a deletion, and lets what came before it out first', () => {
+  it('never holds a deletion, and delivers earlier events first', () => {
     begin();
     deliver(updated(5));
     deliver({ type: 'deleted', object: object(6), initial: false });
     expect(seen).toEqual(['updated 4→5', 'deleted 6']);
   });
 
-  it('never merges two incarnations', () => {
+  it('never merges events of objects with different UIDs', () => {
     begin();
     deliver(updated(5));
     deliver({ type: 'added', object: object(7, 'u2'), initial: false });
     expect(seen).toEqual(['updated 4→5', 'added 7']);
   });
 
-  it('delivers after a lost answer', () => {
+  it('delivers after a lost response', () => {
     const write = begin();
     deliver(updated(5));
     write.settle({ own: false });
     expect(seen).toEqual(['updated 4→5']);
   });
 
-  it('always delivers what a list shows', () => {
+  it('always delivers the results of a list', () => {
     begin().settle(own(5));
     deliver({ ...updated(5), relisted: true });
     expect(seen).toEqual(['updated 4→5']);
   });
 
-  it('forgets a version of its own whose event has not come for 5 minutes', () => {
+  it('forgets an own version whose event has not arrived for 5 minutes', () => {
     begin().settle(own(5));
     clock.advance(300_001);
     deliver(updated(5));
@@ -134,8 +134,8 @@ describe('OwnWrites', () => {
 
   it.each([
     { late: 'its hold ends', release: () => clock.advance(2_000) },
-    { late: 'the answer is in', release: (write: OwnWrite) => write.settle({ own: false }) },
-  ])('a handler that throws when $late harms neither its caller nor the next handler', ({ release }) => {
+    { late: 'the response arrives', release: (write: OwnWrite) => write.settle({ own: false }) },
+  ])('a handler that throws when $late affects neither its caller nor the next handler', ({ release }) => {
     const broken = ownWrites.filter('c', kind, () => {
       throw new Error('handler bug');
     });

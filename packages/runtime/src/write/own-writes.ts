@@ -1,11 +1,11 @@
 /**
- * Own-event window, per controller and object: while a write is in flight, the events of its object
- * update the cache but reach the controller only after the answer has shown which of them are its own.
- * Those are delivered with the run that wrote: it knows them, but other objects may not.
+ * Own-event window, per controller and object: while a write is in flight, the events of its object update the cache
+ * but reach the controller only after the response has shown which of them are its own. Those are delivered with the
+ * key of the reconcile that wrote: it knows them, but other objects may not.
  *
- * Guarantees: DELETED is never held; an event is held 2 s at most; a change whose resourceVersion is
- * not known to be our own write is always delivered; a lost answer records nothing, so it costs an
- * extra run, never a missed one; what a repeated list shows is always delivered.
+ * Guarantees: DELETED is never held; an event is held 2 s at most; a change whose resourceVersion is not known to be
+ * our own write is always delivered; a lost response records nothing, so it costs an extra reconcile, never a missed
+ * one; the results of a relist are always delivered.
  */
 import type { Clock, Timer } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
@@ -16,24 +16,27 @@ import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { guardedHandler, type GuardPorts } from '../cache/guarded-handler.ts';
 import type { Change, ChangeHandler } from '../cache/informer.ts';
 import type { WriteOptions } from './object-writer.ts';
-import { SUPPRESSED_EVENTS } from './write-metrics.ts';
+import { suppressedEventsCounter } from './write-metrics.ts';
 
-/** Events are held no longer than this: an answer that takes longer costs at most one extra run. */
-const HOLD_LIMIT_MS = 2_000;
+/** Events are held no longer than this: a slower response costs at most one extra reconcile. */
+const holdLimitMs = 2_000;
 /** A resourceVersion of our own waits this long for its event; afterwards the event counts as foreign. */
-const OWN_VERSION_LIFETIME_MS = 300_000;
-/** Windows whose events never came are looked for this often, when a write begins. */
-const SWEEP_INTERVAL_MS = 60_000;
+const ownVersionLifetimeMs = 300_000;
+/** Windows whose events never came are swept at this interval, when a write begins. */
+const sweepIntervalMs = 60_000;
 
-/** What the answer of a write proved. `own: false`: nothing; it was lost or an error, or another writer may have had a part. */
+/**
+ * What the response of a write proved. `own: false`: nothing; it was lost or an error, or another writer may have had a
+ * part.
+ */
 export type WriteProof = { readonly own: true; readonly resourceVersion: string } | { readonly own: false };
 
-/** `runOf`: key of the object whose run made all of the change; absent when another writer had a part in it. */
+/** `runOf`: key of the object whose reconcile made all of the change; absent when another writer had a part in it. */
 export type AttributedHandler<T> = (change: Change<T>, runOf?: string) => void;
 
 /** One write in flight. */
 export interface OwnWrite {
-  /** Call exactly once, after the answer; further calls are ignored. */
+  /** Call exactly once, after the response; further calls are ignored. */
   settle(proof: WriteProof): void;
 }
 
@@ -81,7 +84,7 @@ export class OwnWrites {
     this.#sweptMs = options.clock.nowMs();
     const { logger = silentLogger, metrics = noMetrics } = options;
     this.#guard = { logger, metrics };
-    this.#suppressed = metrics.counter(SUPPRESSED_EVENTS);
+    this.#suppressed = metrics.counter(suppressedEventsCounter);
   }
 
   /** Opens the window; call before the first byte of the request can leave. */
@@ -106,8 +109,8 @@ export class OwnWrites {
         opened.inFlight -= 1;
         if (proof.own) {
           const { resourceVersion } = proof;
-          forget(opened, resourceVersion); // a write that changed nothing answers with the version of the one before
-          const expiresMs = this.#clock.nowMs() + OWN_VERSION_LIFETIME_MS;
+          forget(opened, resourceVersion); // a no-op write returns the version of the previous one
+          const expiresMs = this.#clock.nowMs() + ownVersionLifetimeMs;
           opened.own.push({ resourceVersion, runOf, expiresMs });
         }
         this.#release(controller, kind, id, opened);
@@ -156,17 +159,17 @@ export class OwnWrites {
     if (window.inFlight > 0) {
       window.held ??= new Map();
       window.held.set(handler, [...(held ?? []), change]);
-      window.timer ??= this.#clock.setTimer(HOLD_LIMIT_MS, () => {
+      window.timer ??= this.#clock.setTimer(holdLimitMs, () => {
         window.timer = undefined;
         this.#flush(window);
       });
       return;
     }
-    this.#judge(controller, kind, window, handler, [change]);
+    this.#classify(controller, kind, window, handler, [change]);
     this.#forgetIfIdle(id, window);
   }
 
-  /** The last answer is in: held changes are judged. */
+  /** The last response has arrived: classifies the held changes. */
   #release(controller: string, kind: ResourceKind, id: string, window: Window): void {
     if (window.inFlight > 0) {
       return;
@@ -174,12 +177,12 @@ export class OwnWrites {
     window.timer?.cancel();
     window.timer = undefined;
     for (const [handler, changes] of takeHeld(window)) {
-      this.#judge(controller, kind, window, handler, changes);
+      this.#classify(controller, kind, window, handler, changes);
     }
     this.#forgetIfIdle(id, window);
   }
 
-  #judge(
+  #classify(
     controller: string,
     kind: ResourceKind,
     window: Window,
@@ -195,7 +198,7 @@ export class OwnWrites {
       const own = window.own.find(({ resourceVersion }) => resourceVersion === version);
       // A list compacts: behind its state may lie foreign writes whose own events never come.
       const compacted = change.initial || change.relisted === true;
-      // Of two runs that wrote in turn, neither knows what the other did.
+      // Of two reconciles that wrote in turn, neither knows what the other did.
       const others = runOf !== undefined && runOf !== own?.runOf;
       foreign ||= compacted || own === undefined || own.expiresMs < nowMs || others;
       runOf = own?.runOf;
@@ -213,7 +216,7 @@ export class OwnWrites {
     }
   }
 
-  /** Delivers everything held, unjudged. */
+  /** Delivers everything held, unclassified. */
   #flush(window: Window): void {
     for (const [handler, changes] of takeHeld(window)) {
       handler(merge(changes));
@@ -229,7 +232,7 @@ export class OwnWrites {
   /** Forgets own versions whose event never came, such as after a relist. */
   #sweep(): void {
     const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#sweptMs < SWEEP_INTERVAL_MS) {
+    if (nowMs - this.#sweptMs < sweepIntervalMs) {
       return;
     }
     this.#sweptMs = nowMs;
@@ -263,7 +266,7 @@ function windowId(controller: string, kind: ResourceKind, keyText: string): stri
   return `${controller}|${kindId(kind)}|${keyText}`;
 }
 
-/** Several changes of one incarnation as one: first old state, last new state. */
+/** Several changes of one UID as one: first old state, last new state. */
 function merge(changes: readonly Change<KubeObject>[]): Change<KubeObject> {
   const first = changes[0] as Change<KubeObject>;
   if (changes.length === 1) {

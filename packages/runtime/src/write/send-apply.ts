@@ -1,6 +1,6 @@
 /**
- * Sends one apply with the preconditions that it needs, and resolves conflicts with other field managers as its author asked.
- * `consistent-writer.ts` decides whether the apply is needed at all.
+ * Sends one apply with the preconditions that it needs, and resolves conflicts with other field managers according to
+ * `onConflict`. `consistent-writer.ts` decides whether the apply is needed at all.
  */
 import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
 import { readListed } from '../client/live-list.ts';
@@ -8,11 +8,11 @@ import { isServerStatus, isStatusError, type StatusError } from '../client/statu
 import { RuntimeError } from '../errors.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
-import { isOwnedBy, OWNERSHIP_FIELDS } from '../object/owner-ref.ts';
-import { FENCE_ANNOTATION } from './desired-match.ts';
+import { isOwnedBy, ownershipFields } from '../object/owner-ref.ts';
+import { fenceAnnotation } from './desired-match.ts';
 import { withItemKeys, withKeysOfEmptyItems } from './empty-items.ts';
 import { describeConflicts, fieldConflicts, withoutFields } from './field-conflicts.ts';
-import { KEEPER } from './kept-replicas.ts';
+import { replicasManager } from './kept-replicas.ts';
 import { claimConflictingDefaults } from './conflicting-defaults.ts';
 import type { ApplyRequest, FieldConflict } from './object-writer.ts';
 
@@ -25,12 +25,12 @@ export interface SeenObject<T extends KubeObject> {
   readonly isCovered: boolean;
 }
 
-/** What the server compares with the object before it writes. */
+/** The preconditions that the server checks before it writes. */
 type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;
 
 interface Sent<T> {
   readonly result: WriteResult<T>;
-  /** Whether the write met exactly the version that the cache showed. */
+  /** Whether the write was applied to exactly the cached version. */
   readonly guarded: boolean;
 }
 
@@ -38,11 +38,14 @@ interface Sent<T> {
  * Makes an apply create-only. The API server ignores the resourceVersion of an apply that creates, and compares it otherwise. No etcd
  * revision is this high.
  */
-const MUST_NOT_EXIST: Lock = { resourceVersion: '9007199254740991' };
-/** Attempts of an apply with `admit`. The last one demands only the UID, so that an object that keeps changing is still written. */
-const ADMITTED_ATTEMPTS = 3;
+const mustNotExist: Lock = { resourceVersion: '9007199254740991' };
+/**
+ * Attempts of an apply with `admit`. The last one has only the UID as its precondition, so that an object that keeps
+ * changing is still written.
+ */
+const admittedAttempts = 3;
 /** Attempts to write the status of an object that keeps changing. */
-const STATUS_ATTEMPTS = 10;
+const statusAttempts = 10;
 
 /** Retries once where a server-side default conflicts with the manifest. */
 export async function sendApply<T extends KubeObject>(
@@ -55,7 +58,7 @@ export async function sendApply<T extends KubeObject>(
   try {
     return await sendLocked(client, request, seen);
   } catch (error) {
-    const live = await claimConflictingDefaults(client, request, { refusal: error, uid: seen.live?.metadata.uid });
+    const live = await claimConflictingDefaults(client, request, { rejection: error, uid: seen.live?.metadata.uid });
     if (live === undefined) throw error;
     await request.admit?.(live);
     return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded: false };
@@ -63,8 +66,8 @@ export async function sendApply<T extends KubeObject>(
 }
 
 /**
- * The API server ignores the UID in a write to the status of a custom resource. So every attempt demands a resourceVersion that was
- * seen together with the right UID.
+ * The API server ignores the UID in a write to the status of a custom resource. So every attempt has as its
+ * precondition a resourceVersion that was seen together with the right UID.
  * @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated.
  */
 async function sendStatus<T extends KubeObject>(
@@ -87,12 +90,15 @@ async function sendStatus<T extends KubeObject>(
       return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded };
     } catch (error) {
       const isPinned = desired.metadata.resourceVersion !== undefined;
-      if (!isServerStatus(error, 409) || isPinned || attempt === STATUS_ATTEMPTS) throw error;
+      if (!isServerStatus(error, 409) || isPinned || attempt === statusAttempts) throw error;
     }
   }
 }
 
-/** Demands the state that was seen. If that state is outdated, an apply with `admit` reads and admits the object again. */
+/**
+ * Uses the seen state as the precondition. If that state is stale, an apply with `admit` reads and admits the object
+ * again.
+ */
 async function sendLocked<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
@@ -108,13 +114,13 @@ async function sendLocked<T extends KubeObject>(
         : applyResolving(client, locked(request, lock), live));
       return { result, guarded: attempt === 1 && live !== undefined };
     } catch (error) {
-      if (!isServerStatus(error, 409) || attempt === ADMITTED_ATTEMPTS) throw error;
+      if (!isServerStatus(error, 409) || attempt === admittedAttempts) throw error;
     }
-    const met = request.admit === undefined ? undefined : await readLive(client, request);
-    if (met === undefined) break;
-    ({ live } = met);
+    const current = request.admit === undefined ? undefined : await readLive(client, request);
+    if (current === undefined) break;
+    ({ live } = current);
     await request.admit?.(live);
-    lock = attempt + 1 === ADMITTED_ATTEMPTS && live !== undefined ? { uid: live.metadata.uid ?? '' } : lockOn(live);
+    lock = attempt + 1 === admittedAttempts && live !== undefined ? { uid: live.metadata.uid ?? '' } : lockOn(live);
   }
   return { result: await applyResolving(client, request, live), guarded: false };
 }
@@ -141,7 +147,7 @@ async function applyResolving<T extends KubeObject>(
   }
 }
 
-interface Contest<T> {
+interface ConflictInfo<T> {
   readonly live: T | undefined;
   readonly conflicts: readonly FieldConflict[];
   /** The response that named the conflicts. */
@@ -151,22 +157,21 @@ interface Contest<T> {
 async function resolve<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
-  refusal: Contest<T>,
+  rejection: ConflictInfo<T>,
 ): Promise<WriteResult<T>> {
   const { desired } = request;
   // `admit` has decided who owns the object, whichever manager wrote the old marks.
-  const isContested = ({ field, manager }: FieldConflict): boolean =>
-    request.supersedes?.includes(manager) !== true &&
-    (request.admit === undefined || !OWNERSHIP_FIELDS.includes(field));
-  const conflicts = refusal.conflicts.filter(isContested);
-  if (conflicts.every(({ manager }) => manager === KEEPER)) return applyOnce(client, request, desired, true);
-  if ((await decideConflicts(client, request, { ...refusal, conflicts })) === 'taken')
+  const isConflicting = ({ field, manager }: FieldConflict): boolean =>
+    request.supersedes?.includes(manager) !== true && (request.admit === undefined || !ownershipFields.includes(field));
+  const conflicts = rejection.conflicts.filter(isConflicting);
+  if (conflicts.every(({ manager }) => manager === replicasManager)) return applyOnce(client, request, desired, true);
+  if ((await decideConflicts(client, request, { ...rejection, conflicts })) === 'taken')
     return applyOnce(client, request, desired, true);
   let isAmbiguous = false;
   let reduced = withoutFields(desired, conflicts, () => (isAmbiguous = true));
   if (isAmbiguous)
     reduced = withoutFields(await withItemKeys(client, request.kind, desired, optionsOf(request, true)), conflicts);
-  return applyOnce(client, request, reduced, conflicts.length < refusal.conflicts.length);
+  return applyOnce(client, request, reduced, conflicts.length < rejection.conflicts.length);
 }
 
 /**
@@ -176,7 +181,7 @@ async function resolve<T extends KubeObject>(
 export async function decideConflicts<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
-  { live, conflicts, error }: Contest<T>,
+  { live, conflicts, error }: ConflictInfo<T>,
 ): Promise<'taken' | 'yielded'> {
   const { desired, onConflicts, onConflict = 'owner' } = request;
   const takes = onConflict === 'take' || (onConflict === 'owner' && (await isOurs(client, request, live)));
@@ -242,30 +247,31 @@ export async function readLive<T extends KubeObject>(
 }
 
 /**
- * What the first attempt of an apply demands of the object.
+ * The preconditions of the first attempt of an apply.
  *
- * Under an election: that the object has not changed since the state we saw. A leader that was paused while a write left sends it when
- * it goes on, however late. What made it write makes its successor write, too, so the server refuses the late write, and the fence
- * stops the second attempt. Of a metadata-only object only an unchanged version proves that a change was ours. And an owner was admitted
- * to the object that we saw, or to its absence, not to an object that a lagging cache hides.
+ * With leader election: that the object has not changed since the state we saw. A leader that was paused during a write
+ * sends it when it resumes, however late. What made it write makes its successor write, too, so the server rejects the
+ * late write, and the fence stops the second attempt. Of a metadata-only object only an unchanged version proves that a
+ * change was ours. And an owner was admitted to the object that we saw, or to its absence, not to an object that a
+ * lagging cache hides.
  */
 function firstLock<T extends KubeObject>(
   { desired, dryRun, fence, admit }: ApplyRequest<T>,
   { live, metadataOnly, isCovered }: SeenObject<T>,
 ): Lock | undefined {
   if (dryRun === true || desired.metadata.resourceVersion !== undefined) return undefined;
-  if (live === undefined) return admit !== undefined && isCovered ? MUST_NOT_EXIST : undefined;
+  if (live === undefined) return admit !== undefined && isCovered ? mustNotExist : undefined;
   const elected = fence !== undefined && fence.stamp !== '';
   return elected || metadataOnly || admit !== undefined ? lockOn(live) : undefined;
 }
 
 function lockOn(live: KubeObject | undefined): Lock {
-  if (live === undefined) return MUST_NOT_EXIST;
+  if (live === undefined) return mustNotExist;
   const { uid, resourceVersion } = live.metadata;
   return { ...(uid === undefined ? {} : { uid }), ...(resourceVersion === undefined ? {} : { resourceVersion }) };
 }
 
 function withFence<T extends KubeObject>(desired: T, stamp: string): T {
-  const annotations = { ...desired.metadata.annotations, [FENCE_ANNOTATION]: stamp };
+  const annotations = { ...desired.metadata.annotations, [fenceAnnotation]: stamp };
   return { ...desired, metadata: { ...desired.metadata, annotations } };
 }

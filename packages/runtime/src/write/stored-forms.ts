@@ -1,30 +1,30 @@
 /**
- * How the server stores values that it replaces as a whole: with defaults inside (`protocol: TCP` in the rules of a NetworkPolicy), or in
- * other words. What it once made of a value it makes of it again, so one apply that changed nothing teaches how to compare all objects
- * that state the same.
+ * How the server stores values that it replaces as a whole: with defaults inside (`protocol: TCP` in the rules of a
+ * NetworkPolicy), or in canonical form. That is deterministic, so one no-op apply shows how to compare all objects that
+ * apply the same value.
  */
 import type { JsonValue } from '../object/kube-object.ts';
 
-/** Beyond it the memory starts anew, which costs a request that changes nothing. */
-const LIMIT = 1_000;
+/** Beyond this size the cache is cleared, which costs a no-op request. */
+const maxEntries = 1_000;
 
 export class StoredForms {
-  /** By field and stated value. */
+  /** By field and applied value. */
   readonly #stored: Map<string, string> = new Map();
 
   /** `field` names a kind and a path in it. */
-  learn(field: string, stated: JsonValue, stored: JsonValue | undefined): void {
-    if (this.#stored.size >= LIMIT) this.#stored.clear();
-    this.#stored.set(keyOf(field, stated), textOf(stored));
+  learn(field: string, applied: JsonValue, stored: JsonValue | undefined): void {
+    if (this.#stored.size >= maxEntries) this.#stored.clear();
+    this.#stored.set(keyOf(field, applied), textOf(stored));
   }
 
-  isForm(field: string, stated: JsonValue, stored: JsonValue | undefined): boolean {
-    return this.#stored.size > 0 && this.#stored.get(keyOf(field, stated)) === textOf(stored);
+  isForm(field: string, applied: JsonValue, stored: JsonValue | undefined): boolean {
+    return this.#stored.size > 0 && this.#stored.get(keyOf(field, applied)) === textOf(stored);
   }
 }
 
-function keyOf(field: string, stated: JsonValue): string {
-  return `${field} ${JSON.stringify(stated)}`;
+function keyOf(field: string, applied: JsonValue): string {
+  return `${field} ${JSON.stringify(applied)}`;
 }
 
 function textOf(value: JsonValue | undefined): string {

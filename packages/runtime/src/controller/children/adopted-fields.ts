@@ -1,6 +1,6 @@
 /**
- * Makes the fields that an earlier version of the operator set those of this one, so that an apply that omits them removes them. The
- * server records who set a field in `managedFields`; there the entries of the earlier field managers become part of ours.
+ * Takes over the fields that an earlier version of the operator set, so that an apply that omits them removes them. In
+ * `managedFields`, the entries of the earlier field managers are merged into ours.
  */
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
@@ -8,10 +8,13 @@ import { keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { type FieldSet, unionOf } from '../../write/field-set.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
-import { type FinalizerPorts, patchUntilSettled } from '../finalizers/finalizer.ts';
+import { type FinalizerPorts, patchWithRetry } from '../finalizers/finalizer.ts';
 import { accessTo, type Actor } from './object-access.ts';
 
-/** The object after `actor` has taken over the fields that it may; undefined when it vanished. Sends nothing if there are none. */
+/**
+ * The object after `actor` has taken over the fields that it may; undefined if it no longer exists. Sends nothing if
+ * there are none.
+ */
 export async function adoptFields<T extends KubeObject>(
   ports: FinalizerPorts,
   kind: ResourceKind<T>,
@@ -24,7 +27,7 @@ export async function adoptFields<T extends KubeObject>(
   // The cache lacks some entries of other managers, which have to stay.
   const live = await ports.client.get(kind, keyOf(object), { signal: options.signal });
   if (live === undefined || live.metadata.uid !== object.metadata.uid) return undefined;
-  return patchUntilSettled(ports, kind, live, { what: 'managedFields', options, build, onlyLiving: false });
+  return patchWithRetry(ports, kind, live, { what: 'managedFields', options, build, skipIfTerminating: false });
 }
 
 /** Undefined when there is no entry to take over. */

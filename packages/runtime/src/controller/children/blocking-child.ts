@@ -1,6 +1,6 @@
 /**
- * Adds to the result of `Condition.readyAs` what needs a client or a clock: why the pods of the blocking child do not run, and that a
- * child will never report readiness.
+ * Extends the result of `Condition.readyAs` with details that need a client or a clock: why the pods of the blocking
+ * child do not run, or that a child will never report readiness.
  */
 import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
@@ -9,7 +9,7 @@ import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { formatSelector } from '@k8sop/builders/syntax';
-import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
+import { backgroundPriority, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Clock } from '../../clock.ts';
 import type { Logger } from '../../logger.ts';
 import type { ObjectReader } from '../context/object-reader.ts';
@@ -29,12 +29,12 @@ interface Ports {
 
 type Facts = Pick<ReconcileFacts, 'object' | 'active'>;
 
-const POD: ResourceKind<V1Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
+const podKind: ResourceKind<V1Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
 /** A child's own controller has this long to add a `Ready` condition. */
-const SILENCE_LIMIT_MS = 60_000;
+const readyConditionTimeoutMs = 60_000;
 /** A failing pod does not change its workload, so no event would show it. */
-const POD_CHECK_MS = { min: 5_000, max: 300_000 };
-const NORMAL_WAITS = ['ContainerCreating', 'PodInitializing'];
+const podCheckMs = { min: 5_000, max: 300_000 };
+const normalWaits = ['ContainerCreating', 'PodInitializing'];
 
 /** `condition` itself unless `Condition.readyAs` made it for a child that is not ready. Never rejects. */
 export async function explainBlocker(ports: Ports, facts: Facts, condition: ConditionInput): Promise<ConditionInput> {
@@ -42,14 +42,19 @@ export async function explainBlocker(ports: Ports, facts: Facts, condition: Cond
   if (blocker === undefined) return condition;
   return blocker.waitsFor === 'pods'
     ? await withPodProblem(ports, facts, condition, blocker)
-    : unlessSilent(ports, facts, condition, blocker);
+    : checkMissingCondition(ports, facts, condition, blocker);
 }
 
-function unlessSilent(ports: Ports, facts: Facts, condition: ConditionInput, { child }: Blocker): ConditionInput {
+function checkMissingCondition(
+  ports: Ports,
+  facts: Facts,
+  condition: ConditionInput,
+  { child }: Blocker,
+): ConditionInput {
   const { clock, advice, logger } = ports;
-  const leftMs = Date.parse(child.metadata.creationTimestamp ?? '') + SILENCE_LIMIT_MS - clock.wallMs();
+  const leftMs = Date.parse(child.metadata.creationTimestamp ?? '') + readyConditionTimeoutMs - clock.wallMs();
   if (leftMs > 0) {
-    checkAgain(ports, facts, leftMs + 1_000);
+    requeueAfter(ports, facts, leftMs + 1_000);
     return condition;
   }
   if (advice.begins(`readiness ${child.apiVersion} ${child.kind}`)) {
@@ -75,20 +80,20 @@ async function withPodProblem(
   if (labels === '' || !mayListPods(spec)) return condition;
   const since = conditionsOf(facts.object).find(({ type, status }) => type === condition.type && status === 'False');
   const waitedMs = clock.wallMs() - Date.parse(since?.lastTransitionTime ?? '') || 0;
-  checkAgain(ports, facts, Math.min(Math.max(waitedMs / 2, POD_CHECK_MS.min), POD_CHECK_MS.max));
+  requeueAfter(ports, facts, Math.min(Math.max(waitedMs / 2, podCheckMs.min), podCheckMs.max));
   const query = { namespace: child.metadata.namespace, labels, signal: facts.active.signal };
-  const pods = await reader.list(POD, query).catch(() => []); // the condition is true without the detail
+  const pods = await reader.list(podKind, query).catch(() => []); // the condition is valid without the detail
   const [problem] = pods.flatMap((pod) => problemOf(pod) ?? []).sort();
   return problem === undefined ? condition : { ...condition, message: `${condition.message} (${problem})` };
 }
 
-function checkAgain({ queue }: Ports, { object }: Facts, afterMs: number): void {
-  queue.add(keyTextOf(object), { trigger: { reason: 'requeue' }, afterMs, priority: BACKGROUND_PRIORITY });
+function requeueAfter({ queue }: Ports, { object }: Facts, afterMs: number): void {
+  queue.add(keyTextOf(object), { trigger: { reason: 'requeue' }, afterMs, priority: backgroundPriority });
 }
 
 function mayListPods({ owns, watches, extraRequests = [] }: ControllerSpec): boolean {
   const lists = extraRequests.filter(({ verbs, subresource }) => verbs.includes('list') && subresource === undefined);
-  return [...owns, ...watches, ...lists].some(({ kind }) => isSameKind(kind, POD));
+  return [...owns, ...watches, ...lists].some(({ kind }) => isSameKind(kind, podKind));
 }
 
 function selectorOf(child: KubeObject): string {
@@ -105,7 +110,7 @@ function problemOf({ metadata, status = {} }: V1Pod): string | undefined {
   if (unscheduled !== undefined) return `${unscheduled.reason}: ${unscheduled.message}`;
   for (const { name, state } of [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]) {
     const { waiting, terminated } = state ?? {};
-    if (waiting?.reason !== undefined && !NORMAL_WAITS.includes(waiting.reason)) {
+    if (waiting?.reason !== undefined && !normalWaits.includes(waiting.reason)) {
       return waiting.message === undefined ? waiting.reason : `${waiting.reason}: ${waiting.message}`;
     }
     if (terminated !== undefined && terminated.exitCode !== 0) {

@@ -58,7 +58,8 @@ export class ChildClaim {
     if (claim === undefined) throw adoptionRejected(present, owner);
     if (claim === 'released') throw new OrphanedChild();
     if (claim === 'owned') return undefined;
-    // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to its successor.
+    // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
+    // its successor.
     await existence.confirm();
     await this.#replaceRestoredReference(kind, present);
     return claim;
@@ -100,7 +101,7 @@ export class ChildClaim {
     const { kind } = this.#ports.spec;
     const { owner, write } = this.#parent;
     const informers = this.#ports.informers.all(kind);
-    if (key === undefined) return true; // of another kind: its controller or garbage collection decides about the child
+    if (key === undefined) return true; // of another kind: its controller or garbage collection handles the child
     if (key === 'unknown')
       return informers.some((informer) => informer.list().some(({ metadata }) => metadata.uid === uid));
     if (formatKey(key) === formatKey(keyOf(owner))) return false; // the owner had a predecessor of the same name

@@ -1,6 +1,7 @@
 /**
- * Deletes children and nothing else. The cache says what is a child, and the cache can lag. So each DELETE has the UID and the
- * resourceVersion of the checked object as preconditions: an object that was replaced, orphaned or given to another owner survives.
+ * Deletes children and nothing else. Children are identified from the cache, which can be stale. So each DELETE has the
+ * UID and the resourceVersion of the checked object as preconditions: an object that was replaced, orphaned or given to
+ * another owner survives.
  */
 import { Namespace } from '@k8sop/builders/kinds';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
@@ -11,7 +12,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, objectId } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
-import { FENCE_ANNOTATION } from '../../write/desired-match.ts';
+import { fenceAnnotation } from '../../write/desired-match.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { ObjectExistence } from '../context/object-existence.ts';
 import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
@@ -20,7 +21,7 @@ import { cachedChildren } from './child-ownership.ts';
 import { accessTo } from './object-access.ts';
 
 /** Attempts to delete a child that keeps changing. */
-const MAX_ATTEMPTS = 5;
+const maxAttempts = 5;
 
 export interface DeletionPorts {
   readonly client: Pick<KubeClient, 'get'>;
@@ -32,7 +33,7 @@ export interface ChildDeletionPorts extends DeletionPorts {
   readonly informers: Pick<InformerRegistry, 'all' | 'find' | 'locate'>;
 }
 
-/** The reconciled object, and how its reconcile writes. */
+/** The reconciled object, and the write options of its reconcile. */
 export interface Parent {
   readonly owner: KubeObject;
   readonly existence: ObjectExistence;
@@ -55,14 +56,17 @@ export async function deleteIf(
     try {
       return (await writer.delete(kind, key, { resourceVersion, ...options, uid })).outcome;
     } catch (error) {
-      if (!isOvertaken(error) || options.resourceVersion !== undefined || attempt === MAX_ATTEMPTS) throw error;
+      if (!isOvertaken(error) || options.resourceVersion !== undefined || attempt === maxAttempts) throw error;
     }
     object = await client.get(kind, key, { signal: options.signal });
   }
   return 'absent';
 }
 
-/** Calls `write` for each child, also after the API server has rejected one: a protected child must not keep the others. @throws the first rejection. */
+/**
+ * Calls `write` for each child, also after the API server has rejected one: a protected child must not block the
+ * others. @throws the first rejection.
+ */
 export async function forEachChild<T>(children: Iterable<T>, write: (child: T) => Promise<void>): Promise<void> {
   let rejection: Error | undefined;
   for (const child of children) {
@@ -128,8 +132,8 @@ export async function pruneChildren(
 }
 
 /**
- * Every shard reconciles a cluster-scoped owner, and each may apply children in its own namespaces. Shards have elections of their own,
- * so the fence annotation shows which of them wrote a child last.
+ * Every shard reconciles a cluster-scoped owner, and each may apply children in its own namespaces. Each shard has its
+ * own leader election, so the fence annotation shows which of them wrote a child last.
  */
 function isOfOtherShard({ spec, informers }: ChildDeletionPorts, child: KubeObject, { fence }: WriteOptions): boolean {
   const { namespace, annotations } = child.metadata;
@@ -138,7 +142,7 @@ function isOfOtherShard({ spec, informers }: ChildDeletionPorts, child: KubeObje
   const electionOf = (stamp = ''): string | undefined => stamp.split('.', 1)[0];
   return (
     selected?.get({ name: namespace }) === undefined &&
-    electionOf(annotations?.[FENCE_ANNOTATION]) !== electionOf(fence?.stamp)
+    electionOf(annotations?.[fenceAnnotation]) !== electionOf(fence?.stamp)
   );
 }
 

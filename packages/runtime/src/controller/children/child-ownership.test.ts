@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { ownerUidLabel } from '../../object/owner-ref.ts';
 import { type ChildScope, ownerMark, withOwner } from './child-ownership.ts';
 
 function owner(namespace?: string): KubeObject {
@@ -16,12 +16,12 @@ const bare: ChildScope = { owns: [], namespaces: [] };
 const full: ChildScope = { finalizer: 'site.example.com/finalizer', owns: [{ kind: configMaps }], namespaces: [] };
 const kind = { apiVersion: 'example.com/v2', kind: 'Site', plural: 'sites', namespaced: true };
 
-describe('marks of ownership', () => {
+describe('ownership markers', () => {
   it.each([
     { what: 'same namespace', of: owner('a'), on: child('a') },
     { what: 'cluster-scoped owner, namespaced child', of: owner(), on: child('a') },
     { what: 'both cluster-scoped', of: owner(), on: child() },
-  ])('$what: a controller reference, found again through any version', ({ of, on }) => {
+  ])('$what: a controller reference, which matches in any version', ({ of, on }) => {
     const marked = withOwner(on, of, bare);
     expect(marked.metadata.ownerReferences).toMatchObject([{ uid: 'u-1', controller: true, blockOwnerDeletion: true }]);
     expect(ownerMark(marked, kind)).toEqual({ type: 'reference', name: 'o', uid: 'u-1' });
@@ -30,10 +30,10 @@ describe('marks of ownership', () => {
   it.each([
     { what: 'another namespace', on: child('b') },
     { what: 'cluster-scoped child of a namespaced owner', on: child() },
-  ])('$what: a label, and only where it is found again when its owner is deleted', ({ on }) => {
+  ])('$what: a label, and only if the child can be found when its owner is deleted', ({ on }) => {
     const marked = withOwner(on, owner('a'), full);
     expect(marked.metadata.ownerReferences).toBeUndefined();
-    expect(marked.metadata.labels).toMatchObject({ [OWNER_UID_LABEL]: 'u-1' });
+    expect(marked.metadata.labels).toMatchObject({ [ownerUidLabel]: 'u-1' });
     expect(ownerMark(marked, kind)).toEqual({ type: 'label', uid: 'u-1' });
     expect(ownerMark({ ...marked, metadata: { ...marked.metadata, name: 'copy' } }, kind)).toBeUndefined();
     const { owns, namespaces } = full;
@@ -48,7 +48,7 @@ describe('marks of ownership', () => {
     }
   });
 
-  it('names the right, too, that deleting a child in another namespace takes', () => {
+  it('also reports the RBAC permission needed to delete a child in another namespace', () => {
     const message = "call .withFinalizer() and .uses(ConfigMap, ['delete'])";
     expect(() => withOwner(child('b'), owner('a'), bare)).toThrow(message);
   });

@@ -1,10 +1,10 @@
 /**
- * How a child says whose it is: a controller reference where Kubernetes allows one, otherwise a label with the owner's
+ * How a child records its owner: a controller reference where Kubernetes allows one, otherwise a label with the owner's
  * UID. Pure.
  *
  * A namespaced owner cannot own an object of another namespace or of the cluster: the garbage collector would delete
- * the child at once. Such a child gets the label instead and is deleted when the owner is finalized, by whichever replica leads
- * then: it has to be in the cache of an owned kind.
+ * the child immediately. Such a child gets the label instead and is deleted when the owner is finalized, by whichever
+ * replica is the leader then: it has to be in the cache of an owned kind.
  */
 
 import type { Informer } from '../../cache/informer.ts';
@@ -13,14 +13,14 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
 import { keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import {
-  CHILD_LABEL,
+  childLabel,
   childLabelOf,
   controllerRef,
   findControllerRef,
   isOwnedBy,
   labelledOwnerUid,
-  OWNER_NAME_ANNOTATION,
-  OWNER_UID_LABEL,
+  ownerNameAnnotation,
+  ownerUidLabel,
   qualifiedName,
   refersToKind,
 } from '../../object/owner-ref.ts';
@@ -28,7 +28,7 @@ import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
-/** What decides whether children outside the owner's scope are found again. */
+/** The options that determine whether children outside the owner's scope can be found for deletion. */
 export type ChildScope = Pick<ControllerSpec, 'finalizer' | 'owns' | 'namespaces' | 'namespaceSelector'>;
 
 /** Whether an owner reference from `child` to `owner` is legal. */
@@ -38,7 +38,7 @@ export function canReference(owner: KubeObject, childNamespace: string | undefin
 }
 
 /**
- * `child` with its mark of ownership.
+ * `child` with its owner reference or owner label.
  * @throws RuntimeError `OWNER_SCOPE` for a child out of scope when nothing would delete it.
  */
 export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, scope: ChildScope): T {
@@ -48,7 +48,7 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
     const others = (metadata.ownerReferences ?? []).filter((reference) => reference.uid !== own.uid);
     return { ...child, metadata: { ...metadata, ownerReferences: [...others, own] } };
   }
-  const remedy = whatLacks(child, scope);
+  const remedy = missingDeclaration(child, scope);
   if (remedy !== undefined) {
     throw new RuntimeError(
       'OWNER_SCOPE',
@@ -61,29 +61,33 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
     ...child,
     metadata: {
       ...metadata,
-      labels: { ...metadata.labels, [OWNER_UID_LABEL]: owner.metadata.uid ?? '', [CHILD_LABEL]: childLabelOf(child) },
-      annotations: { ...metadata.annotations, [OWNER_NAME_ANNOTATION]: qualifiedName(owner) },
+      labels: { ...metadata.labels, [ownerUidLabel]: owner.metadata.uid ?? '', [childLabel]: childLabelOf(child) },
+      annotations: { ...metadata.annotations, [ownerNameAnnotation]: qualifiedName(owner) },
     },
   };
 }
 
-/** Whether the marks of `object` give the kind and name of `owner`, whatever the UID: a restore from backup changes only the UID. */
+/**
+ * Whether the owner reference or annotation of `object` has the kind and name of `owner`, whatever the UID: a restore
+ * from backup changes only the UID.
+ */
 export function namesOwner(object: KubeObject, owner: KubeObject): boolean {
   const { namespace, annotations } = object.metadata;
   if (canReference(owner, namespace)) {
     const reference = findControllerRef(object);
     return reference !== undefined && reference.name === owner.metadata.name && refersToKind(reference, owner);
   }
-  return annotations?.[OWNER_NAME_ANNOTATION] === qualifiedName(owner) && labelledOwnerUid(object) !== undefined;
+  return annotations?.[ownerNameAnnotation] === qualifiedName(owner) && labelledOwnerUid(object) !== undefined;
 }
 
 /**
- * Whether `owner` may delete `object` as its child. The name alone counts only beside `CHILD_LABEL`, which rules out a copy. A child
- * that matches by name may belong to a successor of `owner`, so the caller confirms that `owner` still exists.
+ * Whether `owner` may delete `object` as its child. The name alone counts only together with `childLabel`, which rules
+ * out a copy. A child that matches by name may belong to a successor of `owner`, so the caller confirms that `owner`
+ * still exists.
  */
 export function isChildOf(object: KubeObject, owner: KubeObject): boolean {
   if (isOwnedBy(object, owner.metadata.uid ?? '')) return true;
-  return object.metadata.labels?.[CHILD_LABEL] !== undefined && namesOwner(object, owner);
+  return object.metadata.labels?.[childLabel] !== undefined && namesOwner(object, owner);
 }
 
 /** Whether the field manager of this controller, or that of an earlier version, has written `object`. */
@@ -103,8 +107,8 @@ export function cachedChildren(informer: Informer<KubeObject>, owner: KubeObject
 }
 
 /**
- * Whether `target` is the object itself or one of its owners. Neither can be its child: objects that own each other in a circle are
- * never deleted in the foreground.
+ * Whether `target` is the object itself or one of its owners. Neither can be its child: objects that own each other in
+ * a cycle are never deleted in the foreground.
  */
 export function isSelfOrOwner(target: KubeObject, object: KubeObject): boolean {
   if (refersToKind(target, object)) return keyTextOf(target) === keyTextOf(object);
@@ -116,16 +120,18 @@ export function isSelfOrOwner(target: KubeObject, object: KubeObject): boolean {
   );
 }
 
-/** An object that a child says it belongs to. */
+/** An owner that a child refers to. */
 export interface Holder {
   readonly uid: string;
-  /** For people, such as `WebApp a`. */
+  /** For messages, such as `WebApp a`. */
   readonly name: string;
-  /** Where the holder is; absent for another kind than the one asked about, `unknown` when the child does not say it. */
+  /**
+   * The owner's key; absent if it is of another kind than the requested one, `unknown` if the child does not record it.
+   */
   readonly key?: ObjectKey | 'unknown';
 }
 
-/** Whose a child is: by its controller reference, and by its label. */
+/** The owners of a child, by its controller reference and by its label. */
 export function holdersOf(child: KubeObject, kind: ResourceKind): readonly Holder[] {
   const { namespace, annotations = {} } = child.metadata;
   const holders: Holder[] = [];
@@ -141,7 +147,7 @@ export function holdersOf(child: KubeObject, kind: ResourceKind): readonly Holde
     });
   }
   const uid = labelledOwnerUid(child);
-  if (uid !== undefined) holders.push({ uid, ...namedHolder(annotations[OWNER_NAME_ANNOTATION], uid, kind) });
+  if (uid !== undefined) holders.push({ uid, ...namedHolder(annotations[ownerNameAnnotation], uid, kind) });
   return holders;
 }
 
@@ -154,7 +160,7 @@ function namedHolder(text: string | undefined, uid: string, kind: ResourceKind):
 }
 
 /** What the author has to add so that the child is found when its owner is deleted. */
-function whatLacks(
+function missingDeclaration(
   child: KubeObject,
   { finalizer, owns, namespaces, namespaceSelector }: ChildScope,
 ): string | undefined {
@@ -174,7 +180,7 @@ function whatLacks(
   return matches(labels) ? undefined : `give it the labels that .owns(${child.kind}) selects (${owned.labels})`;
 }
 
-/** What a child says about its owner. */
+/** The owner reference or owner label of a child. */
 export type OwnerMark =
   | { readonly type: 'reference'; readonly name: string; readonly uid: string }
   | { readonly type: 'label'; readonly uid: string };

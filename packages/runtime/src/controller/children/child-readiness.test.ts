@@ -112,7 +112,7 @@ it.each([
     builtIn('v1', 'Namespace', { metadata: { name: 'x', deletionTimestamp: '2026-01-01T00:00:00Z' } }),
     'False Terminating Namespace x is being deleted',
   ],
-])('an owner is ready as its child is: %j', (object, expected) => {
+])("an owner's Ready condition follows that of its child: %j", (object, expected) => {
   const { type, status, reason, message } = Condition.readyAs(object);
   expect(type).toBe('Ready');
   expect(`${status} ${reason} ${message}`).toBe(expected);
@@ -127,7 +127,7 @@ it('several children are ready together, and the first that is not ready is name
   });
 });
 
-it('judges each child on its own as the callback of map', () => {
+it('evaluates each child separately as the callback of map', () => {
   expect([builtIn('v1', 'Secret'), job()].map(Condition.readyAs).map(({ status }) => status)).toEqual([
     'True',
     'False',

@@ -1,6 +1,6 @@
 /**
- * Whether a child is ready. Deployments, StatefulSets and DaemonSets are judged by the rules of `kubectl rollout status`, some other
- * built-in kinds by their status, and every other kind by its own `Ready` condition.
+ * Whether a child is ready. Deployments, StatefulSets and DaemonSets are evaluated by the rules of `kubectl rollout
+ * status`, some other built-in kinds by their status, and every other kind by its own `Ready` condition.
  */
 import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
@@ -9,11 +9,11 @@ interface Readiness {
   readonly ready: boolean;
   readonly reason: string;
   readonly message: string;
-  /** Where a closer look may find the cause. */
+  /** Where the cause may be found. */
   readonly waitsFor?: 'pods' | 'condition';
 }
 
-/** Pods by what they do. */
+/** The pod counts of a rollout. */
 interface Progress {
   readonly wanted: number;
   /** How many have to run the newest template. */
@@ -31,7 +31,7 @@ export interface Blocker {
 }
 
 /** Kinds that work as soon as they exist, by API group; no controller reports on them. */
-const PASSIVE_KINDS: Readonly<Record<string, readonly string[]>> = {
+const passiveKinds: Readonly<Record<string, readonly string[]>> = {
   v1: ['ConfigMap', 'Secret', 'ServiceAccount', 'Namespace', 'LimitRange', 'ResourceQuota'],
   batch: ['CronJob'],
   policy: ['PodDisruptionBudget'],
@@ -40,7 +40,7 @@ const PASSIVE_KINDS: Readonly<Record<string, readonly string[]>> = {
   'rbac.authorization.k8s.io': ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
 };
 
-/** `metav1.Condition` allows no longer one. */
+/** The maximum length of a reason in `metav1.Condition`. */
 const maxReasonLength = 1_024;
 
 const blockers: WeakMap<ConditionInput, Blocker> = new WeakMap();
@@ -95,7 +95,7 @@ function readinessOf(child: KubeObject): Readiness {
     case 'networking.k8s.io/Ingress':
       return addressed();
     default:
-      if (Object.hasOwn(PASSIVE_KINDS, group) && PASSIVE_KINDS[group]?.includes(child.kind))
+      if (Object.hasOwn(passiveKinds, group) && passiveKinds[group]?.includes(child.kind))
         return state(true, 'Exists', 'exists');
   }
   const own = conditionOf(child, 'Ready');
@@ -163,7 +163,7 @@ function conditionOf(object: KubeObject, type: string): StoredCondition | undefi
 /** Undefined for kinds without a rollout. */
 function progressOf({ apiVersion, kind }: KubeObject, spec: JsonObject, status: JsonObject): Progress | undefined {
   const strategy = Object(spec['updateStrategy']) as JsonObject;
-  const isByHand = strategy['type'] === 'OnDelete';
+  const isOnDelete = strategy['type'] === 'OnDelete';
   const replicas = typeof spec['replicas'] === 'number' ? spec['replicas'] : 1;
   const pods = {
     wanted: replicas,
@@ -175,14 +175,14 @@ function progressOf({ apiVersion, kind }: KubeObject, spec: JsonObject, status: 
     case 'Deployment':
       return { ...pods, toUpdate: replicas };
     case 'StatefulSet': {
-      const kept = isByHand ? replicas : count(Object(strategy['rollingUpdate']) as JsonObject, 'partition');
+      const kept = isOnDelete ? replicas : count(Object(strategy['rollingUpdate']) as JsonObject, 'partition');
       return { ...pods, toUpdate: Math.max(0, replicas - kept) };
     }
     case 'DaemonSet': {
       const wanted = count(status, 'desiredNumberScheduled');
       return {
         wanted,
-        toUpdate: isByHand ? 0 : wanted,
+        toUpdate: isOnDelete ? 0 : wanted,
         updated: count(status, 'updatedNumberScheduled'),
         available: count(status, 'numberAvailable'),
         all: wanted,

@@ -1,6 +1,6 @@
 /**
- * Whether the operator may delete children that garbage collection leaves to it. Without that right their owner stays for ever once it is
- * deleted, and only then would it show. Every user may ask the API server about their own rights.
+ * Whether the operator may delete the children that garbage collection does not cover. Without that permission their
+ * owner stays Terminating forever, which would only show on deletion. Every user may create a SelfSubjectAccessReview.
  */
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -11,14 +11,14 @@ interface AccessReview extends KubeObject {
   readonly status?: { readonly allowed: boolean };
 }
 
-const REVIEW_KIND: ResourceKind<AccessReview> = {
+const reviewKind: ResourceKind<AccessReview> = {
   apiVersion: 'authorization.k8s.io/v1',
   kind: 'SelfSubjectAccessReview',
   plural: 'selfsubjectaccessreviews',
   namespaced: false,
 };
 
-/** `namespace`: that of the child, undefined for one of the whole cluster. True also when the server does not tell. */
+/** `namespace`: that of the child, undefined for a cluster-scoped one. Also true if the review fails. */
 export async function mayDelete(
   client: Pick<KubeClient, 'create'>,
   { apiVersion, plural }: ResourceKind<never> | ResourceKind,
@@ -31,10 +31,10 @@ export async function mayDelete(
     resource: plural,
     ...(namespace === undefined ? {} : { namespace }),
   };
-  const { kind } = REVIEW_KIND;
-  const review = { apiVersion: REVIEW_KIND.apiVersion, kind, metadata: {}, spec: { resourceAttributes } };
+  const { kind } = reviewKind;
+  const review = { apiVersion: reviewKind.apiVersion, kind, metadata: {}, spec: { resourceAttributes } };
   try {
-    const { object } = await client.create(REVIEW_KIND, review, { signal });
+    const { object } = await client.create(reviewKind, review, { signal });
     return object.status?.allowed !== false;
   } catch {
     return true;

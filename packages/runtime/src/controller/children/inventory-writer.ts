@@ -12,11 +12,11 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Advice } from '../diagnostics/advice.ts';
 import { annotationPatch } from '../finalizers/finalizer-patch.ts';
-import { type FinalizerPorts, patchUntilSettled } from '../finalizers/finalizer.ts';
+import { type FinalizerPorts, patchWithRetry } from '../finalizers/finalizer.ts';
 import type { Parent } from './child-deletion.ts';
 import { cachedChildren, isChildOf, isManagedBy } from './child-ownership.ts';
 import {
-  ANY,
+  wildcardName,
   formatInventory,
   type Inventory,
   inventoryAnnotation,
@@ -36,7 +36,7 @@ export interface InventoryPorts extends FinalizerPorts {
 export class InventoryWriter {
   readonly #ports: InventoryPorts;
   readonly #parent: Parent;
-  /** The owner after the last write; writes follow one another. */
+  /** The owner after the last write; writes are serialized. */
   #owner: Promise<KubeObject>;
   /** `Kind key` of the children that this reconcile applies. */
   readonly #applied = new Set<string>();
@@ -56,7 +56,7 @@ export class InventoryWriter {
   /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. */
   settle(): Promise<void> {
     return this.#update((inventory, owner) => {
-      if (owner.metadata.deletionTimestamp !== undefined) return inventory; // finalization needs it as it is
+      if (owner.metadata.deletionTimestamp !== undefined) return inventory; // finalization needs it unchanged
       const children = inventory.children.map((listed) => ({
         ...listed,
         keys: listed.keys.filter((key) => !this.#isGone(listed, key)),
@@ -67,7 +67,7 @@ export class InventoryWriter {
 
   #isGone(kind: ResourceKind, keyText: string): boolean {
     const key = parseKey(keyText);
-    if (key.name === ANY || this.#applied.has(`${kind.kind} ${keyText}`)) return false;
+    if (key.name === wildcardName || this.#applied.has(`${kind.kind} ${keyText}`)) return false;
     const informer = this.#ports.informers.find(kind, { namespace: key.namespace, metadataOnly: true });
     if (informer?.state.phase !== 'synced') return false;
     const object = informer.get(key);
@@ -104,8 +104,8 @@ export class InventoryWriter {
     const cached = informers.locate(spec.kind, keyOf(known))?.get(keyOf(known)); // has the version after our status writes
     const latest = cached !== undefined && cached.metadata.uid === known.metadata.uid ? cached : known;
     try {
-      const options = { what: name, options: write, build, onlyLiving: false };
-      return (await patchUntilSettled(this.#ports, spec.kind, latest, options)) ?? (await existence.confirm());
+      const options = { what: name, options: write, build, skipIfTerminating: false };
+      return (await patchWithRetry(this.#ports, spec.kind, latest, options)) ?? (await existence.confirm());
     } catch (error) {
       // An owner that cannot be changed still gets its children. They are found as long as their kind is declared.
       if (!isDenied(error) && !isServerStatus(error, 403) && !isServerStatus(error, 422)) throw error;

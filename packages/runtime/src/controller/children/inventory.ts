@@ -1,8 +1,9 @@
 /**
  * The annotation in which an owner lists its children outside its namespace. Pure.
  *
- * The garbage collector does not know these children, and a later version of the operator may no longer watch their kind or namespace.
- * The annotation outlives both. Users can edit it, so it only says where to look: the labels of an object decide whether it is a child.
+ * The garbage collector does not know these children, and a later version of the operator may no longer watch their
+ * kind or namespace. The annotation outlives both. Users can edit it, so it is only a hint: the labels of an object
+ * decide whether it is a child.
  */
 import { fitName } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -12,9 +13,9 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
 /** In place of a name: any number of children, in one namespace (`shop/*`) or anywhere (`*`). */
-export const ANY = '*';
-/** Children of one kind that are listed by name. */
-const MAX_NAMED = 20;
+export const wildcardName = '*';
+/** The maximum number of children of one kind that are listed by name. */
+const maxNamed = 20;
 
 export interface ListedChildren extends ResourceKind {
   /** `namespace/name`, or `name` for a cluster-scoped kind. */
@@ -25,7 +26,7 @@ export interface ListedChildren extends ResourceKind {
 export interface Witness extends ResourceKind {
   readonly name: string;
   readonly uid: string;
-  /** Tells the owner from its copies and restored versions, which carry the same annotation. */
+  /** Distinguishes the owner from its copies and restored versions, which carry the same annotation. */
   readonly ownerUid: string;
 }
 
@@ -39,13 +40,13 @@ export function inventoryAnnotation({ name }: Pick<ControllerSpec, 'name'>): str
   return `children.k8sop.dev/${fitName(name, 63)}`;
 }
 
-/** Leaves out whatever is malformed. */
+/** Malformed entries are ignored. */
 export function parseInventory(text: string | undefined): Inventory {
   try {
     const { children, witness } = JSON.parse(text ?? '{}') as Partial<Inventory>;
     const isListed = (listed: ListedChildren): boolean =>
-      isKind(listed) && listed.keys.every((key) => matches(key, KEY));
-    const isWitness = witness !== undefined && isKind(witness) && matches(witness.name, KEY);
+      isKind(listed) && listed.keys.every((key) => matches(key, keyPattern));
+    const isWitness = witness !== undefined && isKind(witness) && matches(witness.name, keyPattern);
     return { children: children?.filter(isListed) ?? [], witness: isWitness ? witness : undefined };
   } catch {
     return { children: [] };
@@ -67,9 +68,9 @@ export function withChild(
 ): Inventory {
   const before = inventory.children.find((listed) => refersToKind(listed, kind));
   const keys = before?.keys ?? [];
-  const wildcard = namespaces.length === 0 ? ANY : formatKey({ ...key, name: ANY });
+  const wildcard = namespaces.length === 0 ? wildcardName : formatKey({ ...key, name: wildcardName });
   if (keys.includes(formatKey(key)) || keys.includes(wildcard)) return inventory;
-  const after = { ...plainKind(kind), keys: [...keys, keys.length < MAX_NAMED ? formatKey(key) : wildcard] };
+  const after = { ...plainKind(kind), keys: [...keys, keys.length < maxNamed ? formatKey(key) : wildcard] };
   return { ...inventory, children: [...inventory.children.filter((listed) => listed !== before), after] };
 }
 
@@ -87,7 +88,7 @@ function plainKind({ apiVersion, kind, plural, namespaced }: ResourceKind): Reso
 }
 
 /** Kinds and keys become URL paths. */
-const KEY = /^([a-z0-9-]+\/)?(?!\.\.?$)[^/%]+$/;
+const keyPattern = /^([a-z0-9-]+\/)?(?!\.\.?$)[^/%]+$/;
 
 function isKind({ apiVersion, kind, plural }: ResourceKind): boolean {
   return (

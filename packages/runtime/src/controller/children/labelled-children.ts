@@ -1,10 +1,10 @@
 /**
- * Finalizes the children that the garbage collector does not know: those outside the scope of their owner, which carry its UID as a
- * label. They are deleted, or lose their marks after an orphan deletion.
+ * Finalizes the children that the garbage collector does not know: those outside the scope of their owner, which carry
+ * its UID as a label. They are deleted, or lose their owner labels after an orphan deletion.
  *
- * Once the owner is gone nobody looks for them again. So the cache is used only while it is up to date, and whatever the owner's
- * inventory lists beyond it is looked up on the server. A failed list proves nothing: a kind may be forbidden, or served at another
- * version, and its objects exist all the same.
+ * Once the owner is gone nothing deletes them. So the cache is used only while it is up to date, and whatever the
+ * owner's inventory lists beyond it is looked up on the server. A failed list proves nothing: a kind may be forbidden,
+ * or served at another version, and its objects still exist.
  */
 import type { Informer } from '../../cache/informer.ts';
 import type { JsonPatchOperation, KubeClient } from '../../client/kube-client.ts';
@@ -15,21 +15,21 @@ import { pointerTo } from '../../object/json-pointer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, parseKey } from '../../object/object-key.ts';
 import {
-  CHILD_LABEL,
+  childLabel,
   isOwnedBy,
   labelledOwnerUid,
-  OWNER_NAME_ANNOTATION,
-  OWNER_UID_LABEL,
+  ownerNameAnnotation,
+  ownerUidLabel,
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
-import { patchUntilSettled } from '../finalizers/finalizer.ts';
+import { patchWithRetry } from '../finalizers/finalizer.ts';
 import { orphansChildren } from '../finalizers/orphan-deletion.ts';
 import { deleteIf, forEachChild, type Parent } from './child-deletion.ts';
 import { cachedChildren, canReference, isManagedBy } from './child-ownership.ts';
-import { ANY, inventoryAnnotation, type ListedChildren, parseInventory } from './inventory.ts';
+import { wildcardName, inventoryAnnotation, type ListedChildren, parseInventory } from './inventory.ts';
 import { accessTo } from './object-access.ts';
 
 export interface LabelledChildrenPorts {
@@ -89,7 +89,7 @@ export async function finalizeLabelledChildren(
 function groupByNamespace(keys: readonly string[]): ReadonlyMap<string | undefined, readonly string[]> {
   const groups = new Map<string | undefined, readonly string[]>();
   for (const key of keys) {
-    const { namespace } = parseKey(keys.includes(ANY) ? ANY : key);
+    const { namespace } = parseKey(keys.includes(wildcardName) ? wildcardName : key);
     groups.set(namespace, [...(groups.get(namespace) ?? []), key]);
   }
   return groups;
@@ -109,7 +109,7 @@ async function finalize(
   await forEachChild(withoutOldCopies(children, owner, ports.spec), async (seen) => {
     if (orphansChildren(owner)) {
       const build = (child: KubeObject) => (isChild(child) ? unmarkingPatch(child) : undefined);
-      await patchUntilSettled(ports, kind, seen, { what: OWNER_UID_LABEL, options: write, build, onlyLiving: false });
+      await patchWithRetry(ports, kind, seen, { what: ownerUidLabel, options: write, build, skipIfTerminating: false });
     } else if ((await deleteIf(ports, { kind, seen }, isChild, write)) === 'terminating') {
       terminating.push(seen);
     }
@@ -122,8 +122,8 @@ function isLabelledChild(object: KubeObject, owner: KubeObject): boolean {
 }
 
 /**
- * The marks of the first release do not identify their object. Such an object counts as a copy if our field manager never wrote it,
- * unless there is no better evidence at all: no child that is proven, and no inventory.
+ * The owner labels of the first release do not identify their object. Such an object counts as a copy if our field
+ * manager never wrote it, unless there is no better evidence at all: no child that is proven, and no inventory.
  */
 function withoutOldCopies(
   children: readonly KubeObject[],
@@ -131,16 +131,16 @@ function withoutOldCopies(
   spec: ControllerSpec,
 ): readonly KubeObject[] {
   const proven = children.filter(
-    (child) => child.metadata.labels?.[CHILD_LABEL] !== undefined || isManagedBy(child, spec),
+    (child) => child.metadata.labels?.[childLabel] !== undefined || isManagedBy(child, spec),
   );
   return proven.length > 0 || owner.metadata.annotations?.[inventoryAnnotation(spec)] !== undefined ? proven : children;
 }
 
 function unmarkingPatch({ metadata }: KubeObject): readonly JsonPatchOperation[] {
   const marks = [
-    ['labels', OWNER_UID_LABEL],
-    ['labels', CHILD_LABEL],
-    ['annotations', OWNER_NAME_ANNOTATION],
+    ['labels', ownerUidLabel],
+    ['labels', childLabel],
+    ['annotations', ownerNameAnnotation],
   ] as const;
   return [
     { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
@@ -166,7 +166,7 @@ async function findOnServer(
   { namespaces, mayExist }: { readonly namespaces: readonly (string | undefined)[]; readonly mayExist: boolean },
 ): Promise<Found> {
   const list = async (served: ResourceKind): Promise<Found> => {
-    const query = { labelSelector: `${OWNER_UID_LABEL}=${owner.metadata.uid}`, metadataOnly: true, signal };
+    const query = { labelSelector: `${ownerUidLabel}=${owner.metadata.uid}`, metadataOnly: true, signal };
     const lists = namespaces.map((namespace) =>
       listLive(client, served, namespace === undefined ? query : { ...query, namespace }),
     );
@@ -182,22 +182,22 @@ async function findOnServer(
     if (!isStatusError(error, 404)) throw error;
     const [apiVersion] = (await client.servedVersions?.(kind, { signal })) ?? [];
     if (apiVersion !== undefined) return list({ ...kind, apiVersion });
-    if (!mayExist || (await isDefinitionGone(client, kind, signal))) return { kind, children: [] };
+    if (!mayExist || (await isCrdGone(client, kind, signal))) return { kind, children: [] };
     throw unreachable(kind, 'serve one of its versions', error);
   }
 }
 
-const DEFINITION_KIND: ResourceKind = {
+const crdKind: ResourceKind = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   plural: 'customresourcedefinitions',
   namespaced: false,
 };
 
-/** False also when the operator may not know. */
-async function isDefinitionGone(client: KubeClient, kind: ResourceKind, signal: AbortSignal): Promise<boolean> {
+/** Also false if the operator may not read the CRD. */
+async function isCrdGone(client: KubeClient, kind: ResourceKind, signal: AbortSignal): Promise<boolean> {
   try {
-    return (await client.get(DEFINITION_KIND, { name: resourceName(kind) }, { signal })) === undefined;
+    return (await client.get(crdKind, { name: resourceName(kind) }, { signal })) === undefined;
   } catch (error) {
     if (isStatusError(error)) return false;
     throw error;

@@ -1,6 +1,6 @@
 /**
- * What a controller may do to an existing object on behalf of the object that it reconciles. Every apply, takeover of fields and
- * deletion of a child asks `accessTo` before its first write. Pure.
+ * What a controller may do to an existing object on behalf of the object that it reconciles. Every apply, takeover of
+ * fields and deletion of a child calls `accessTo` before its first write. Pure.
  *
  * | The object                                | `{ owned: false }` | As a child                      | Fields of earlier managers |
  * |-------------------------------------------|--------------------|---------------------------------|----------------------------|
@@ -13,15 +13,15 @@
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
-import { isOwnedBy, OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { isOwnedBy, ownerUidLabel } from '../../object/owner-ref.ts';
 import { applyEntry, type FieldSet } from '../../write/field-set.ts';
-import { KEEPER } from '../../write/kept-replicas.ts';
+import { replicasManager } from '../../write/kept-replicas.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { type Holder, holdersOf, isChildOf, isManagedBy, namesOwner } from './child-ownership.ts';
 
 type Identity = Pick<ControllerSpec, 'kind' | 'fieldManager' | 'earlier'>;
 
-/** Who asks. */
+/** The controller and the object on whose behalf it acts. */
 export interface Actor {
   readonly spec: Identity;
   /** The reconciled object. */
@@ -37,7 +37,10 @@ export interface Access {
   readonly holder: Holder | undefined;
   /** Whether our fields may be applied. An apply removes those of the same field manager that it omits. */
   readonly write: boolean;
-  /** How the object is or becomes a child; undefined when it may not. `released`: an orphan deletion of the owner has let it go. */
+  /**
+   * How the object is or becomes a child; undefined when it may not. `released`: an orphan deletion of the owner has
+   * released it.
+   */
   readonly claim: 'owned' | 'reclaimed' | 'adopted' | 'released' | undefined;
   /**
    * Which fields of the managers in `.adoptFrom()` become ours. An apply that omits them removes them, and other operators may use the
@@ -46,7 +49,10 @@ export interface Access {
   readonly takeOver: 'all' | 'status' | 'applied' | 'none';
   /** Whether it may be deleted as a child. */
   readonly delete: boolean;
-  /** Whether it may be deleted for not being applied. Not so a child of another controller of the owner, or a user's copy of a child. */
+  /**
+   * Whether it may be deleted for not being applied. False for a child of another controller of the owner, or a user's
+   * copy of a child.
+   */
   readonly prune: boolean;
 }
 
@@ -84,7 +90,7 @@ export function isOwn(object: KubeObject, { spec, owner }: Actor): boolean {
 
 function holdsOwnerMark(entry: ManagedFieldsEntry | undefined): boolean {
   const marks = (entry?.fieldsV1 as FieldSet | undefined)?.['f:metadata'];
-  return (marks?.['f:ownerReferences'] ?? marks?.['f:labels']?.[`f:${OWNER_UID_LABEL}`]) !== undefined;
+  return (marks?.['f:ownerReferences'] ?? marks?.['f:labels']?.[`f:${ownerUidLabel}`]) !== undefined;
 }
 
 /**
@@ -95,7 +101,7 @@ function holdsOwnerMark(entry: ManagedFieldsEntry | undefined): boolean {
 function wasCreatedBy(object: KubeObject, spec: Identity): boolean {
   const { creationTimestamp: created = '', managedFields = [] } = object.metadata;
   const own = applyEntry(object, spec);
-  const entries = managedFields.filter(({ manager, subresource }) => !subresource && manager !== KEEPER);
+  const entries = managedFields.filter(({ manager, subresource }) => !subresource && manager !== replicasManager);
   const earlier = entries.filter(({ manager = '' }) => spec.earlier?.fieldManagers?.includes(manager));
   const others = entries.filter((entry) => entry.manager !== spec.fieldManager && !earlier.includes(entry));
   if (others.length > 0)

@@ -1,4 +1,7 @@
-/** What map functions read to answer questions such as "which backups use this ConfigMap?". Nothing is asked of the API server. */
+/**
+ * The cache as map functions read it, for queries such as "which backups use this ConfigMap?". No request goes to the
+ * API server.
+ */
 import type { CachedListOptions, Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -28,7 +31,7 @@ export function listIndexed<T extends KubeObject>(
     .filter(({ metadata }) => matches(metadata.labels ?? {}));
 }
 
-/** How to have the content of Secrets and ConfigMaps cached. */
+/** The declaration that caches the data of Secrets and ConfigMaps. */
 export function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
   return `.owns({ kind: ${kind}, metadataOnly: false }) or .watches(${kind}, map, { metadataOnly: false })`;
 }
@@ -76,7 +79,7 @@ export class CachedObjects {
     return [...Map.groupBy([first, ...more].flat(), keyTextOf).values()].map(([object]) => object as T);
   }
 
-  /** The first informer that holds whole objects; followed by the others where a watch has a scope of its own. */
+  /** The first informer that holds whole objects; followed by the others where a watch has its own scope. */
   #of<T extends KubeObject>(kind: ResourceKind<T>): readonly Informer<T>[] {
     const candidates = [...new Set(this.#informers())].filter((candidate) => isSameKind(candidate.kind, kind));
     candidates.sort((a, b) => Number(a.metadataOnly) - Number(b.metadataOnly));

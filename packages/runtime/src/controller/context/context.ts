@@ -40,10 +40,12 @@ type UndefinedIfOptional<S, P extends keyof S> = object extends Pick<S, P> ? und
 /** `string` for namespaced kinds, `undefined` for cluster-scoped ones. */
 export type NamespaceOf<K> = K extends { readonly namespaced: false } ? undefined : string;
 
-/** What has no fields of its own. The members of open enumerations, `'Apply' | (string & {})`, are such values, too. */
+/**
+ * Types without fields of their own. The members of open enumerations, `'Apply' | (string & {})`, are such values, too.
+ */
 type Plain = string | number | boolean | bigint | symbol | null | undefined | ((...args: never[]) => unknown);
 
-/** Read-only all the way down. */
+/** Recursively read-only. */
 export type DeepReadonly<T> = T extends Plain
   ? T
   : T extends readonly (infer U)[]
@@ -52,7 +54,10 @@ export type DeepReadonly<T> = T extends Plain
       ? { readonly [P in keyof T]: DeepReadonly<T[P]> }
       : T;
 
-/** As `DeepReadonly`, but lists stay as they are, because the types of the Kubernetes API, and so builders, take no read-only ones. */
+/**
+ * As `DeepReadonly`, but lists stay as they are, because the types of the Kubernetes API, and so builders, do not
+ * accept read-only ones.
+ */
 type ReadonlyFields<T> = T extends Plain
   ? T
   : T extends readonly unknown[]

@@ -11,7 +11,7 @@ import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
 export class KindRegistry {
   readonly #kinds: Map<string, ResourceKind> = new Map();
 
-  /** Makes a kind known; the same kind again is fine. */
+  /** Registers a kind. Idempotent. */
   add(kind: ResourceKind): void {
     this.#kinds.set(kindId(kind), kind);
   }

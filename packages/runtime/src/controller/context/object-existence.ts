@@ -1,6 +1,6 @@
 /**
- * Whether the reconciled object still exists on the API server. The cache may not know: its watch can be silent, forbidden or of a
- * version that is no longer served.
+ * Whether the reconciled object still exists on the API server. The cache may be stale: its watch can be stalled,
+ * forbidden or of a version that is no longer served.
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
@@ -12,8 +12,8 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { TriggerReason } from '../../queue/trigger.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
 
-/** These say that the server has just shown the object itself. */
-const SHOWN: ReadonlySet<TriggerReason> = new Set(['initial', 'created', 'updated']);
+/** These triggers mean that a watch event has just delivered the object itself. */
+const ownEventReasons: ReadonlySet<TriggerReason> = new Set(['initial', 'created', 'updated']);
 
 export interface ObjectExistencePorts {
   readonly client: Pick<KubeClient, 'listPage'>;
@@ -24,7 +24,7 @@ export class ObjectExistence {
   readonly #ports: ObjectExistencePorts;
   readonly #kind: ResourceKind;
   readonly #facts: Pick<ReconcileFacts, 'object' | 'active' | 'attempt' | 'triggers'>;
-  #asked: Promise<KubeObject> | undefined;
+  #check: Promise<KubeObject> | undefined;
 
   constructor(
     ports: ObjectExistencePorts,
@@ -42,9 +42,9 @@ export class ObjectExistence {
    */
   async assertExists(): Promise<void> {
     const { attempt, triggers } = this.#facts;
-    if (attempt === 1 && triggers.every(({ reason }) => SHOWN.has(reason))) return;
-    this.#asked ??= this.confirm();
-    await this.#asked;
+    if (attempt === 1 && triggers.every(({ reason }) => ownEventReasons.has(reason))) return;
+    this.#check ??= this.confirm();
+    await this.#check;
   }
 
   /** Reads the object from the server now. @throws as `assertExists`, also when its deletion began during the reconcile. */

@@ -1,9 +1,9 @@
 /**
- * `ctx.get` and `ctx.list`: a cache answers where one covers the question, otherwise the API server.
+ * `ctx.get` and `ctx.list`: served from a cache if one covers the query, otherwise from the API server.
  *
- * Several caches can hold one kind, each with its own watch, and one of them is always ahead. The controller's own caches answer first,
- * because their events trigger its reconciles. When another of its caches has seen more, the API server is asked: no later event need correct a reconcile
- * that has read the past.
+ * Several caches can hold one kind, each with its own watch, and one of them is always ahead. The controller's own
+ * caches are read first, because their events trigger its reconciles. When another of its caches is newer, the read
+ * goes to the API server: no later event need correct a reconcile that has read stale data.
  */
 
 import { markExposed } from '../../cache/exposed-objects.ts';
@@ -33,7 +33,7 @@ export interface ObjectReaderOptions {
   readonly advice: Advice;
 }
 
-/** Where to look, and by which signal to stop. */
+/** Where to read from, and the abort signal. */
 interface ReadScope extends Pick<ReadOptions, 'from'> {
   readonly signal: AbortSignal;
 }
@@ -111,7 +111,7 @@ export class ObjectReader {
     });
   }
 
-  /** An index that this controller declared is on the informers that select as it does. */
+  /** An index that this controller declared is on the informers with its selectors. */
   #indexed(kind: ResourceKind, scope: InformerScope, name: string): InformerScope {
     const { spec } = this.#options;
     const { labelSelector, fieldSelector } = spec;
@@ -125,7 +125,7 @@ export class ObjectReader {
     return { ...scope, labelSelector: isOwn ? declared?.labels : undefined, index };
   }
 
-  /** The informer that answers a read; undefined when the API server has to. */
+  /** The informer that serves a read; undefined if it must go to the API server. */
   #informer<T extends KubeObject>(
     kind: ResourceKind<T>,
     scope: InformerScope,
@@ -138,16 +138,16 @@ export class ObjectReader {
     const lacksData = found === undefined && informers.find(kind, { ...scope, metadataOnly: true }) !== undefined;
     if (from === 'cache') throw new RuntimeError('CACHE_NOT_DECLARED', whyNotCached(kind, found, lacksData));
     metrics.liveRead(kind.kind);
-    const isMeant = spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
+    const isIntended = spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
     // It cannot be watched at present, or is cached without its data: both have been logged.
-    if (found !== undefined || lacksData || isMeant) return undefined;
+    if (found !== undefined || lacksData || isIntended) return undefined;
     const message = 'live read of a kind without informer; declare it with owns(), watches() or uses()';
     advice.give(`read ${kindId(kind)}`, message, kind);
     return undefined;
   }
 }
 
-/** `informer` is the one that would answer, had it synced. */
+/** `informer` is the one that would serve the read, had it synced. */
 function whyNotCached<T extends KubeObject>(
   kind: ResourceKind<T>,
   informer: Informer<T> | undefined,
@@ -162,7 +162,10 @@ function whyNotCached<T extends KubeObject>(
   return `the cache of ${resource} is not complete yet${detail}`;
 }
 
-/** Whether another one of the controller's `own` informers knows better than `informer`, which has `found` what `search` finds. */
+/**
+ * Whether another one of the controller's `own` informers has newer data than `informer`, which has `found` what
+ * `search` finds.
+ */
 function isBehind<T extends KubeObject>(
   informer: Informer<T>,
   own: readonly Informer<T>[],

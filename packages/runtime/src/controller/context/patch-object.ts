@@ -1,8 +1,9 @@
 /**
  * `ctx.patch`: a merge patch of an object that the handler has read.
  *
- * Guarantees: the patch carries the object's UID, so it never changes a successor of the same name. A patch that replaces a list also
- * carries the resourceVersion. After a conflict it is sent again only if its lists are still as they were read.
+ * Guarantees: the patch carries the object's UID, so it never changes a successor of the same name. A patch that
+ * replaces a list also carries the resourceVersion. After a conflict it is retried only if its lists are still as they
+ * were read.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeClient } from '../../client/kube-client.ts';
@@ -18,7 +19,7 @@ import { RequeueError } from '../loop/author-errors.ts';
 import type { KindRegistry } from './kind-registry.ts';
 
 const maxAttempts = 5;
-/** The API server accepts no longer name. */
+/** The maximum length of a field manager name. */
 const maxManagerLength = 128;
 const managerSuffix = '/patch';
 
@@ -37,7 +38,7 @@ export async function patchObject(
 ): Promise<KubeObject> {
   assertArguments(read, given);
   const kind = ports.kinds.resolve(read);
-  const patch = JSON.parse(JSON.stringify(given)) as JsonObject; // its author may change it while the write waits
+  const patch = JSON.parse(JSON.stringify(given)) as JsonObject; // the caller may mutate it while the write is pending
   const lists = patchedFields(patch).filter(({ value }) => Array.isArray(value));
   const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
   const { uid } = read.metadata;
@@ -59,7 +60,10 @@ export async function patchObject(
   }
 }
 
-/** Patches have a field manager of their own, because an entry of the controller's manager would mark the object as made by it. */
+/**
+ * Patches have their own field manager, because an entry of the controller's manager would mark the object as created
+ * by it.
+ */
 async function send(
   { client, writer }: PatchPorts,
   kind: ResourceKind,

@@ -71,7 +71,7 @@ export interface ContextEnvironment {
   readonly logger: Logger;
   readonly replicated: ReplicatedState;
   readonly advice: Advice;
-  /** UIDs of deleted objects for which `onDelete` has done its work, and which wait for their children. */
+  /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
   readonly cleanedUp: Set<string>;
   readonly orphans: OrphanDeletions;
 }
@@ -83,8 +83,8 @@ interface Target extends Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desir
 
 type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
 
-/** Delay when the time has passed. Not 0: a handler that names the same time again would never pause. */
-const PASSED_MS = 1_000;
+/** Delay when the time has passed. Not 0: a handler that returns the same time again would hot-loop. */
+const pastTimeDelayMs = 1_000;
 
 export class ReconcileContext implements HandlerContext<AnyKind> {
   readonly resource: Stored<ReadonlyObject<AnyKind>>;
@@ -177,7 +177,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     if (Number.isNaN(leftMs)) {
       throw new RuntimeError('OPTION_INVALID', `ctx.requeueAt(): ${String(time)} is not a time; give a valid Date`);
     }
-    if (leftMs < 0) return { type: 'requeue', afterMs: PASSED_MS, exact: true };
+    if (leftMs < 0) return { type: 'requeue', afterMs: pastTimeDelayMs, exact: true };
     return { type: 'requeue', afterMs: leftMs, exact: true, atMs: Number(time) };
   }
 
@@ -188,8 +188,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const { fieldManagers = [] } = this.#environment.spec.earlier ?? {};
     const target = {
       kind: kind as ResourceKind,
-      desired: fieldManagers.length > 0 ? structuredClone(placed) : placed, // its author may change it while we wait
-      isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are; they make a new object with each call
+      desired: fieldManagers.length > 0 ? structuredClone(placed) : placed, // the caller may mutate it while we wait
+      isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are frozen, and return a new object from each call
       inherited: fieldManagers.length > 0 ? await this.#inherited(kind, keyOf(placed)) : undefined,
     };
     const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
@@ -207,12 +207,12 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const inventory = canReference(this.#object, namespace) ? undefined : this.#inventoryWriter();
     const key = keyOf(desired);
     const actor = this.#claim.actor(adoptExisting ? 'any' : 'own');
-    let met: KubeObject | undefined;
+    let existing: KubeObject | undefined;
     let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
-      if (onImmutable !== 'fail') replacement.assertNotEnding(present);
-      if (present?.metadata.uid !== met?.metadata.uid) takeover = undefined;
-      met = present;
+      if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
+      if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
+      existing = present;
       takeover = (await this.#claim.admit(kind, present, actor)) ?? takeover;
       await inventory?.add(kind, key);
     };
@@ -224,13 +224,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
         await adoptFields(this.#environment, kind, inherited, actor, this.#write);
       }
       object = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead: !adoptExisting });
-    } catch (refusal) {
-      if (refusal instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
+    } catch (rejection) {
+      if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
       if (onImmutable !== 'fail') {
-        return replacement.replace({ kind, desired, present: met, actor, onImmutable, refusal }, this.#write);
+        return replacement.replace({ kind, desired, present: existing, actor, onImmutable, rejection }, this.#write);
       }
-      if (isImmutable(refusal)) this.#advice.onImmutableChild(kind);
-      throw refusal;
+      if (isImmutable(rejection)) this.#advice.onImmutableChild(kind);
+      throw rejection;
     }
     if (onImmutable !== 'fail') replacement.created(object);
     if (takeover !== undefined) await this.#reportTakeover(object, takeover);
@@ -368,7 +368,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     });
   }
 
-  /** `async` makes a promise of its own: if nobody awaits it, its rejection is unhandled and so is logged. */
+  /** `async` creates a new promise: if nobody awaits it, its rejection is unhandled and so is logged. */
   async setStatus(status: object): Promise<void> {
     await this.#statusWriter().setStatus(status);
   }
@@ -503,7 +503,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const key = formatKey(namespace === undefined ? { name } : { namespace, name });
     const remedy = conflictRemedy(conflicts);
     const more = remedy === undefined ? {} : { remedy };
-    // A reconcile that fails for it logs the error itself.
+    // A reconcile that fails because of it logs the error itself.
     const level = action === 'failed' ? 'debug' : 'warn';
     this.log[level]('apply conflicts with other field managers', {
       kind: desired.kind,
@@ -512,8 +512,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       conflicts,
       ...more,
     });
-    const told = `${desired.kind} ${key}: ${action} ${fields}`;
-    void this.warning('ApplyConflict', remedy === undefined ? told : `${told}; ${remedy}`);
+    const summary = `${desired.kind} ${key}: ${action} ${fields}`;
+    void this.warning('ApplyConflict', remedy === undefined ? summary : `${summary}; ${remedy}`);
   }
 }
 

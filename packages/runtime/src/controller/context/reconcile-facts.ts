@@ -3,7 +3,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ActiveReconcile } from '../loop/active-reconcile.ts';
 
-/** What belongs to one reconcile only. */
+/** The state of one reconcile. */
 export interface ReconcileFacts {
   readonly object: KubeObject;
   readonly attempt: number;

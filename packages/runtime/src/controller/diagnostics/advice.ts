@@ -1,4 +1,4 @@
-/** Advice to the author of an operator: one line in the log for each topic, however often it applies. */
+/** Warnings for the author of an operator: each topic is logged once, however often it applies. */
 import type { Logger } from '../../logger.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 

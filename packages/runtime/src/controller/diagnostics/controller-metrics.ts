@@ -1,14 +1,12 @@
-/**
- * The series of one controller, under the names controller-runtime made customary, so that dashboards fit.
- */
+/** The metrics of one controller, under the names of controller-runtime, so that existing dashboards work. */
 
 import type { Metrics } from '../../metrics.ts';
 import type { QueueObserver } from '../../queue/work-queue.ts';
 import type { ReconcileResult } from '../loop/reconcile-outcome.ts';
-import { APPLIES, FENCED_WRITES, SUPPRESSED_EVENTS } from '../../write/write-metrics.ts';
+import { appliesCounter, fencedWritesCounter, suppressedEventsCounter } from '../../write/write-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 
-/** What a controller counts about its reconciles. */
+/** The metrics that a controller records for its reconciles. */
 export interface ControllerMetrics {
   /** For the queue. */
   readonly queue: QueueObserver;
@@ -73,13 +71,13 @@ export function controllerMetrics(
     .set(concurrency, own);
   for (const result of ['success', 'error', 'requeue', 'requeue_after']) total.inc({ controller, result }, 0);
   for (const series of [errors, terminal, panics, timeouts]) series.inc(own, 0);
-  for (const declaration of [FENCED_WRITES, SUPPRESSED_EVENTS]) metrics.counter(declaration).inc(own, 0);
+  for (const declaration of [fencedWritesCounter, suppressedEventsCounter]) metrics.counter(declaration).inc(own, 0);
   for (const {
     kind: { kind },
   } of spec.owns) {
     liveReads.inc({ controller, kind }, 0);
     for (const result of ['skipped', 'noop', 'created', 'updated', 'conflict', 'error']) {
-      metrics.counter(APPLIES).inc({ controller, kind, result }, 0);
+      metrics.counter(appliesCounter).inc({ controller, kind, result }, 0);
     }
   }
   workers.set(0, own);

@@ -36,7 +36,7 @@ describe('two messages', () => {
     ['req_8fA3 failed', 'req_1bZ9 failed'],
     ['denied (4442587FB7D0A2F9)', 'denied (TX3K8Q1M5N7P9R2S)'],
     ['timeout after 5003 ms', 'timeout after 5011 ms'],
-  ])('are one failure: %s, %s', (a, b) => {
+  ])('are the same failure: %s, %s', (a, b) => {
     expect(fingerprintOf(a)).toBe(fingerprintOf(b));
   });
 

@@ -1,14 +1,14 @@
-/** A failure as one line for an event or a condition, and what makes two such lines the same failure. Pure. */
+/** A failure as one line for an event or a condition, and a fingerprint to deduplicate such lines. Pure. */
 import { types } from 'node:util';
 import { messageOf } from '../loop/thrown-value.ts';
 
 /** Bounds a chain of causes, which may be circular. */
-const MAX_ERRORS = 8;
-/** As much as an event shows. */
-const MAX_COMPARED_CHARS = 1_024;
+const maxErrors = 8;
+/** The maximum length of an event's message. */
+const maxComparedChars = 1_024;
 
 /** Parts of a message that differ with every attempt. Short numbers, such as HTTP status codes, are not among them. */
-const VOLATILE = new RegExp(
+const volatile = new RegExp(
   [
     String.raw`\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`, // UUID
     String.raw`\b\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?)?`, // date, with or without a time
@@ -26,7 +26,7 @@ const VOLATILE = new RegExp(
 export function messageWithCauses(error: Error): string {
   const pending: unknown[] = [error];
   let line = '';
-  for (let count = 0; count < MAX_ERRORS && pending.length > 0; count++) {
+  for (let count = 0; count < maxErrors && pending.length > 0; count++) {
     const next = pending.shift();
     // Other objects may hold anything, credentials included.
     const message = types.isNativeError(next) ? messageOf(next) : typeof next === 'string' ? next : '';
@@ -38,14 +38,14 @@ export function messageWithCauses(error: Error): string {
 
 /** Equal for messages that differ only by request ids and timestamps. */
 export function fingerprintOf(message: string): string {
-  return message.slice(0, MAX_COMPARED_CHARS).replaceAll(VOLATILE, '*');
+  return message.slice(0, maxComparedChars).replaceAll(volatile, '*');
 }
 
 function causesOf(error: Error): readonly unknown[] {
   try {
     // Node reports a refused connection to a name with several addresses as an AggregateError without a message.
     const { errors, cause } = error as Partial<AggregateError>;
-    return [...(Array.isArray(errors) ? errors.slice(0, MAX_ERRORS) : []), ...(cause === undefined ? [] : [cause])];
+    return [...(Array.isArray(errors) ? errors.slice(0, maxErrors) : []), ...(cause === undefined ? [] : [cause])];
   } catch {
     return []; // a getter threw
   }

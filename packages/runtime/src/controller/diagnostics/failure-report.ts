@@ -13,9 +13,9 @@ import type { Sources } from '../sources/sources.ts';
 import type { ControllerMetrics } from './controller-metrics.ts';
 import { fingerprintOf, messageWithCauses } from './failure-message.ts';
 import { LoggedDenials } from './logged-denials.ts';
-import { remedyOf } from './remedy.ts';
+import { hintFor } from './failure-hints.ts';
 
-const TERMINATING_REMEDY =
+const terminatingRemedy =
   'onDelete created an object, which a terminating namespace rejects; let onDelete return without it in that case';
 
 export interface FailureReportPorts {
@@ -61,19 +61,22 @@ export class FailureReport {
     const object = sources.get(parseKey(item.key));
     const message = this.messageForObject(item, failure);
     if (object === undefined || message === undefined) return;
-    if (isRuntimeError(failure.error, 'APPLY_CONFLICT')) return; // it has an event of its own
+    if (isRuntimeError(failure.error, 'APPLY_CONFLICT')) return; // it has its own event
     const event = { type: 'Warning', reason: 'ReconcileFailed', message, fingerprint: fingerprintOf(message) } as const;
     void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
   }
 
-  /** What the object shows of the failure, in one line because kubectl prints no more; undefined for a failure that it does not show. */
+  /**
+   * The failure message for the object's event and condition, in one line because kubectl prints no more; undefined for
+   * a failure that is not reported there.
+   */
   messageForObject({ attempt }: QueueItem, { type, error }: Failure): string | undefined {
-    // A first failure is retried after 200 ms, and is often over before anyone looks.
-    const isBrief = attempt === 1 && !isRuntimeError(error, 'RECONCILE_TIMEOUT');
-    const lasts = type === 'terminal' || type === 'invalid' || (type === 'failed' && !isBrief);
-    if (!lasts || this.#isOutage(error)) return undefined;
+    // A first failure is retried after 200 ms, and is often transient.
+    const isTransient = attempt === 1 && !isRuntimeError(error, 'RECONCILE_TIMEOUT');
+    const isPersistent = type === 'terminal' || type === 'invalid' || (type === 'failed' && !isTransient);
+    if (!isPersistent || this.#isOutage(error)) return undefined;
     const message = messageWithCauses(error);
-    const remedy = remedyOf(error, this.#ports.spec);
+    const remedy = hintFor(error, this.#ports.spec);
     // Permissions that the API server lists on further lines would push the remedy out of an event.
     const line = remedy === undefined ? message : `${message.split('\n', 1)[0]}; ${remedy}`;
     return line.replaceAll(/\s*\n\s*/g, ' ');
@@ -88,7 +91,7 @@ export class FailureReport {
     const { logger, spec } = this.#ports;
     const { type, error } = failure;
     const isTerminating = type === 'namespaceTerminating';
-    const remedy = isTerminating && isDeleted ? TERMINATING_REMEDY : remedyOf(error, spec);
+    const remedy = isTerminating && isDeleted ? terminatingRemedy : hintFor(error, spec);
     const fields = {
       key: item.key,
       reconcileId,
@@ -99,7 +102,7 @@ export class FailureReport {
     };
     if (type === 'interrupted') logger.info('reconcile interrupted', fields);
     else if (this.#isOutage(error)) logger.debug('reconcile failed during an API server outage', fields);
-    else if (!this.#logged.isNews(item.key, error, { ofNamespace: isTerminating && !isDeleted }))
+    else if (!this.#logged.shouldLog(item.key, error, { ofNamespace: isTerminating && !isDeleted }))
       logger.debug('reconcile failed as before', fields);
     else if (isTerminating && isDeleted) logger.error('onDelete blocks a terminating namespace', fields);
     else if (isTerminating) logger.warn('a namespace is terminating; its objects are not reconciled', fields);

@@ -3,21 +3,21 @@ import { StatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import { LoggedDenials } from './logged-denials.ts';
 
-it('a server that is away is told of once, for whichever object, until a run succeeds', () => {
-  const refusals = new LoggedDenials();
-  const isNews = (key: string): boolean => {
-    const away = new RuntimeError('API_UNREACHABLE', `PATCH of ${key} failed 5 times`);
-    return refusals.isNews(key, away, { ofNamespace: false });
+it('an unreachable API server is logged once for all objects, until a reconcile succeeds', () => {
+  const denials = new LoggedDenials();
+  const shouldLog = (key: string): boolean => {
+    const unreachable = new RuntimeError('API_UNREACHABLE', `PATCH of ${key} failed 5 times`);
+    return denials.shouldLog(key, unreachable, { ofNamespace: false });
   };
-  expect(['default/a', 'default/b', 'shop/a'].map(isNews)).toEqual([true, false, false]);
-  refusals.forget('default/b');
-  expect(isNews('default/a')).toBe(true);
+  expect(['default/a', 'default/b', 'shop/a'].map(shouldLog)).toEqual([true, false, false]);
+  denials.forget('default/b');
+  expect(shouldLog('default/a')).toBe(true);
 });
 
-it('what a policy denies is told of once for each object, whichever code it chose', () => {
-  const refusals = new LoggedDenials();
+it('a policy denial is logged once per object, whatever its status code', () => {
+  const denials = new LoggedDenials();
   const message = "ValidatingAdmissionPolicy 'freeze' with binding 'freeze' denied request: change freeze";
-  const isNews = (key: string): boolean =>
-    refusals.isNews(key, new StatusError(message, { code: 422, reason: 'Invalid' }), { ofNamespace: false });
-  expect(['default/a', 'default/a', 'default/b'].map(isNews)).toEqual([true, false, true]);
+  const shouldLog = (key: string): boolean =>
+    denials.shouldLog(key, new StatusError(message, { code: 422, reason: 'Invalid' }), { ofNamespace: false });
+  expect(['default/a', 'default/a', 'default/b'].map(shouldLog)).toEqual([true, false, true]);
 });

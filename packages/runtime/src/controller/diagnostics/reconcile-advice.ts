@@ -1,4 +1,4 @@
-/** Advice to the author of an operator whose handler uses `ctx` in a way that does not do what it seems to. */
+/** Warns the author of an operator whose handler uses `ctx` in a way that does not do what it seems to. */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { keyOf } from '../../object/object-key.ts';

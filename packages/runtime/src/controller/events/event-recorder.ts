@@ -1,6 +1,7 @@
 /**
- * Records `events.k8s.io/v1` events about an object. Equal events, message included, within 6 minutes are one object with a growing
- * series; a noisy object is limited. Recording never fails a reconcile: what cannot be written is logged and dropped.
+ * Records `events.k8s.io/v1` events about an object. Equal events, message included, within 6 minutes are one object
+ * with a growing series; events are rate-limited per object. Recording never fails a reconcile: what cannot be written
+ * is logged and dropped.
  */
 
 import type { Clock } from '../../clock.ts';
@@ -15,7 +16,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Random } from '../../random.ts';
 import { isNamespaceTerminating } from '../loop/reconcile-outcome.ts';
-import { EventSeries, SERIES_PATCH_INTERVAL_MS, type Series } from './event-series.ts';
+import { EventSeries, seriesPatchIntervalMs, type Series } from './event-series.ts';
 
 /** `events.k8s.io/v1` Event, as far as the recorder writes it. */
 export interface EventObject extends KubeObject {
@@ -39,14 +40,14 @@ interface ObjectReference {
   readonly resourceVersion?: string;
 }
 
-export const EVENT_KIND: ResourceKind<EventObject> = {
+export const eventKind: ResourceKind<EventObject> = {
   apiVersion: 'events.k8s.io/v1',
   kind: 'Event',
   plural: 'events',
   namespaced: true,
 };
 
-/** One thing that happened to an object. */
+/** An event to record about an object. */
 export interface EventInput {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
@@ -76,9 +77,9 @@ export interface RecordOptions {
 }
 
 /** Limits the API server sets. */
-const MAX_NOTE_BYTES = 1024;
-const MAX_REASON_LENGTH = 128;
-const MAX_CONTROLLER_LENGTH = 63;
+const maxNoteBytes = 1024;
+const maxReasonLength = 128;
+const maxControllerLength = 63;
 
 interface Written {
   readonly namespace: string;
@@ -89,7 +90,7 @@ interface Written {
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #series: EventSeries<Written> = new EventSeries();
-  /** Status codes whose refusal has been logged. */
+  /** Status codes whose rejection has been logged. */
   readonly #loggedCodes: Set<number> = new Set();
   #sequence = 0;
 
@@ -97,11 +98,11 @@ export class EventRecorder {
     this.#options = options;
   }
 
-  /** Resolves when the event is written, counted into a series, or given up. Never rejects. */
+  /** Resolves when the event is written, counted into a series, or dropped. Never rejects. */
   async record(regarding: KubeObject, input: EventInput, options: RecordOptions): Promise<void> {
     const { clock } = this.#options;
     const action = input.action ?? 'Reconcile';
-    const message = fitText(input.message, MAX_NOTE_BYTES);
+    const message = fitText(input.message, maxNoteBytes);
     const identity = `${input.type}/${input.reason}/${action}/${input.fingerprint ?? message}`;
     const decision = this.#series.next(regarding.metadata.uid ?? '', identity, clock.nowMs());
     switch (decision.type) {
@@ -116,8 +117,9 @@ export class EventRecorder {
   }
 
   /**
-   * Writes the counts of series that are behind; called when the work is over and leadership may be gone. Unfenced: the names are
-   * this recorder's own, what it counted has happened, and a successor need not wait for it.
+   * Writes the counts of series that are not up to date; called at shutdown, when reconciles have finished and
+   * leadership may be gone. Unfenced: the names are this recorder's own, what it counted has happened, and a successor
+   * need not wait for it.
    */
   async flush({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     const nowMs = this.#options.clock.nowMs();
@@ -129,7 +131,7 @@ export class EventRecorder {
 
   /** Like `flush`, but only series not written for 10 s. */
   async flushDue({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const dueMs = this.#options.clock.nowMs() - SERIES_PATCH_INTERVAL_MS;
+    const dueMs = this.#options.clock.nowMs() - seriesPatchIntervalMs;
     for (const series of this.#series.unwritten()) {
       if (signal.aborted) return;
       if (series.lastWrittenMs > dueMs) continue;
@@ -147,16 +149,16 @@ export class EventRecorder {
     const object = this.#eventObject(regarding, input);
     const { namespace = 'default', name = '' } = object.metadata;
     try {
-      await this.#options.client.create(EVENT_KIND, object, options);
+      await this.#options.client.create(eventKind, object, options);
       series.handle = { namespace, name, fence: options.fence };
     } catch (error) {
       this.#series.end(series);
-      this.#giveUp(error, input.reason);
+      this.#logDropped(error, input.reason);
     }
   }
 
   async #patch(series: Series<Written>, options: RecordOptions, nowMs?: number): Promise<void> {
-    if (series.handle === undefined) return; // the first write is under way
+    if (series.handle === undefined) return; // the first write is in progress
     const { namespace, name } = series.handle;
     const { count } = series;
     const before = { writtenCount: series.writtenCount, lastWrittenMs: series.lastWrittenMs };
@@ -164,11 +166,11 @@ export class EventRecorder {
     series.lastWrittenMs = nowMs ?? this.#options.clock.nowMs();
     const patch = { series: { count, lastObservedTime: formatMicroTime(this.#options.clock.wallMs()) } };
     try {
-      await this.#options.client.mergePatch(EVENT_KIND, { namespace, name }, patch, options);
+      await this.#options.client.mergePatch(eventKind, { namespace, name }, patch, options);
     } catch (error) {
       if (isStatusError(error, 404)) this.#series.end(series);
       else series.writtenCount = before.writtenCount;
-      this.#giveUp(error, name);
+      this.#logDropped(error, name);
     }
   }
 
@@ -176,16 +178,16 @@ export class EventRecorder {
     const { clock, controller, instance } = this.#options;
     const { name = '', namespace, uid, resourceVersion } = regarding.metadata;
     return {
-      apiVersion: EVENT_KIND.apiVersion,
-      kind: EVENT_KIND.kind,
+      apiVersion: eventKind.apiVersion,
+      kind: eventKind.kind,
       metadata: { name: this.#eventName(name), namespace: namespace ?? 'default' },
       type: input.type,
-      reason: input.reason.slice(0, MAX_REASON_LENGTH),
-      action: input.action.slice(0, MAX_REASON_LENGTH),
+      reason: input.reason.slice(0, maxReasonLength),
+      action: input.action.slice(0, maxReasonLength),
       note: input.message,
       eventTime: formatMicroTime(clock.wallMs()),
-      reportingController: fitName(controller, MAX_CONTROLLER_LENGTH),
-      reportingInstance: instance.slice(0, MAX_REASON_LENGTH),
+      reportingController: fitName(controller, maxControllerLength),
+      reportingInstance: instance.slice(0, maxReasonLength),
       regarding: {
         apiVersion: regarding.apiVersion,
         kind: regarding.kind,
@@ -197,7 +199,7 @@ export class EventRecorder {
     };
   }
 
-  /** Unique without asking the server: object name, time, counter and chance. */
+  /** Unique without a request: object name, time, counter and a random part. */
   #eventName(name: string): string {
     const { clock, random } = this.#options;
     this.#sequence = (this.#sequence + 1) % 0x1000;
@@ -210,14 +212,14 @@ export class EventRecorder {
     return `${asEventName(name.slice(0, 253 - suffix.length - 1)) || 'event'}.${suffix}`;
   }
 
-  #giveUp(error: unknown, what: string): void {
+  #logDropped(error: unknown, what: string): void {
     const { logger } = this.#options;
-    // The event has expired, or its namespace is gone or ending.
-    const refusal =
+    // The event has expired, or its namespace is deleted or terminating.
+    const rejectedCode =
       isStatusError(error) && error.code !== 404 && !isNamespaceTerminating(error) ? error.code : undefined;
     const isOutage = isUnavailable(error) && this.#options.isServerUnavailable?.() === true;
-    if (refusal !== undefined && !isOutage && !this.#loggedCodes.has(refusal)) {
-      this.#loggedCodes.add(refusal);
+    if (rejectedCode !== undefined && !isOutage && !this.#loggedCodes.has(rejectedCode)) {
+      this.#loggedCodes.add(rejectedCode);
       const isRbac = isStatusError(error, 403) && / cannot \w+ resource /.test(error.message);
       const remedy = 'if this persists, grant the operator `create` and `patch` on events.events.k8s.io';
       logger.warn('event not recorded', { what, ...(isRbac ? { remedy } : {}), err: error });
@@ -227,7 +229,7 @@ export class EventRecorder {
   }
 }
 
-/** Names of some kinds hold what names of events may not, such as the role `system:node`. */
+/** Names of some kinds contain characters that event names may not, such as the role `system:node`. */
 function asEventName(name: string): string {
   const labels = name
     .toLowerCase()

@@ -1,21 +1,21 @@
 /**
- * When an event becomes an object of its own, when it counts into a series, and when it is dropped. Pure: the caller
- * brings the time and does the writing.
+ * Decides whether an event creates a new Event object, increments a series, or is dropped. Pure: the caller passes the
+ * time and does the writing.
  *
- * The same (object, type, reason, action, message) within 6 minutes is one series, patched at most every 10 s. Per object a
- * burst of 25 new events, then one per 5 minutes.
+ * The same (object, type, reason, action, message) within 6 minutes is one series, patched at most every 10 s. Per
+ * object a burst of 25 new events, then one per 5 minutes.
  */
 
 /** Equal events this close together form one series. */
-export const SERIES_WINDOW_MS = 360_000;
+export const seriesWindowMs = 360_000;
 /** A running series is written at most this often. */
-export const SERIES_PATCH_INTERVAL_MS = 10_000;
-/** New events one object may cause at once. */
-export const BURST = 25;
+export const seriesPatchIntervalMs = 10_000;
+/** The burst of new events that one object may cause. */
+export const eventBurst = 25;
 /** After the burst, one more new event per object in this time. */
-export const REFILL_MS = 300_000;
-/** Series and objects remembered; the longest unused are forgotten first. */
-export const MAX_TRACKED = 4096;
+export const refillMs = 300_000;
+/** The maximum number of tracked series and objects; the least recently used are evicted first. */
+export const maxTracked = 4096;
 
 /** A series of equal events of one object. `handle` is whatever the caller needs to find its object again. */
 export interface Series<H> {
@@ -45,11 +45,11 @@ export class EventSeries<H> {
   next(object: string, identity: string, nowMs: number): EventDecision<H> {
     const key = `${object} ${identity}`;
     const known = this.#series.get(key);
-    if (known !== undefined && nowMs - known.lastSeenMs <= SERIES_WINDOW_MS) {
+    if (known !== undefined && nowMs - known.lastSeenMs <= seriesWindowMs) {
       known.count += 1;
       known.lastSeenMs = nowMs;
       touch(this.#series, key, known);
-      const dueMs = known.lastWrittenMs + SERIES_PATCH_INTERVAL_MS;
+      const dueMs = known.lastWrittenMs + seriesPatchIntervalMs;
       return nowMs >= dueMs
         ? { type: 'patch', series: known }
         : { type: 'later', series: known, afterMs: dueMs - nowMs };
@@ -60,7 +60,7 @@ export class EventSeries<H> {
     return { type: 'create', series };
   }
 
-  /** Its object is not there, or was never written: the next equal event is a new one. */
+  /** Its Event object is gone, or was never written: the next equal event creates a new one. */
   end(series: Series<H>): void {
     series.handle = undefined;
     series.lastSeenMs = Number.NEGATIVE_INFINITY;
@@ -77,11 +77,11 @@ export class EventSeries<H> {
   }
 
   #allow(object: string, nowMs: number): boolean {
-    const bucket = this.#buckets.get(object) ?? { tokens: BURST, refilledMs: nowMs };
-    const refill = Math.floor((nowMs - bucket.refilledMs) / REFILL_MS);
+    const bucket = this.#buckets.get(object) ?? { tokens: eventBurst, refilledMs: nowMs };
+    const refill = Math.floor((nowMs - bucket.refilledMs) / refillMs);
     if (refill > 0) {
-      bucket.tokens = Math.min(BURST, bucket.tokens + refill);
-      bucket.refilledMs += refill * REFILL_MS;
+      bucket.tokens = Math.min(eventBurst, bucket.tokens + refill);
+      bucket.refilledMs += refill * refillMs;
     }
     touch(this.#buckets, object, bucket);
     if (bucket.tokens === 0) return false;
@@ -90,11 +90,11 @@ export class EventSeries<H> {
   }
 }
 
-/** Makes `key` the most recently used of a map that holds at most MAX_TRACKED. */
+/** Makes `key` the most recently used of a map that holds at most `maxTracked`. */
 function touch<V>(map: Map<string, V>, key: string, value: V): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size <= MAX_TRACKED) return;
+  if (map.size <= maxTracked) return;
   const [oldest] = map.keys();
   map.delete(oldest as string);
 }

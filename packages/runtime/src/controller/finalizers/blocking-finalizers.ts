@@ -1,4 +1,4 @@
-/** Names what keeps a deleted object in Terminating once this controller has done its part. */
+/** Reports the finalizers that keep a deleted object in Terminating after this controller has done its part. */
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { Action } from '../loop/action.ts';
@@ -7,12 +7,12 @@ import { defaultFinalizer } from './finalizer.ts';
 import type { ContextEnvironment } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
-/** Other controllers and garbage collection have this long before they are named. */
-const PATIENCE_MS = 60_000;
-/** A deletion that goes on hanging is named this often. */
-const REPEAT_MS = 600_000;
+/** Other controllers and garbage collection have this long before they are reported. */
+const gracePeriodMs = 60_000;
+/** A deletion that stays blocked is reported at this interval. */
+const reportIntervalMs = 600_000;
 
-/** When to look again; `gone` when nothing of this kind keeps the object. */
+/** When to check again; `gone` if no finalizer blocks the object. */
 export function logBlockingFinalizers(
   environment: ContextEnvironment,
   { active, leadership }: Pick<ReconcileFacts, 'active' | 'leadership'>,
@@ -21,8 +21,8 @@ export function logBlockingFinalizers(
   const { spec, clock, logger, recorder } = environment;
   const { finalizers = [], deletionTimestamp = '' } = object.metadata;
   if (finalizers.length === 0) return 'gone';
-  const waitMs = isLeftOver(spec, finalizers) ? 0 : Date.parse(deletionTimestamp) + PATIENCE_MS - clock.wallMs();
-  if (waitMs > 0) return { type: 'requeue', afterMs: Math.min(waitMs, PATIENCE_MS), exact: true };
+  const waitMs = isLeftOver(spec, finalizers) ? 0 : Date.parse(deletionTimestamp) + gracePeriodMs - clock.wallMs();
+  if (waitMs > 0) return { type: 'requeue', afterMs: Math.min(waitMs, gracePeriodMs), exact: true };
   const names = finalizers.join(', ');
   const selector = finalizers.includes(spec.finalizer ?? '')
     ? object.metadata.annotations?.[spec.finalizer ?? '']
@@ -38,10 +38,10 @@ export function logBlockingFinalizers(
     { type: 'Warning', reason: 'DeletionHeldBack', message },
     { signal: active.signal, fence: leadership },
   );
-  return { type: 'requeue', afterMs: REPEAT_MS, exact: false };
+  return { type: 'requeue', afterMs: reportIntervalMs, exact: false };
 }
 
-/** A controller without a name knows its default finalizer for its own, although it holds another one now, or none. */
+/** An unnamed controller recognizes its default finalizer, even if it now holds another one, or none. */
 function isLeftOver(spec: ControllerSpec, finalizers: readonly string[]): boolean {
   const { kind, name } = spec;
   return name === controllerName(kind) && finalizers.includes(defaultFinalizer(kind));

@@ -1,6 +1,6 @@
 /**
- * Objects that hold our finalizer and are not watched. They may have left the selector while no replica led, or have got the finalizer
- * from a backup or an earlier version, and the selecting watch does not show them.
+ * Objects that hold our finalizer and are not watched. They may have left the selector while there was no leader, or
+ * have got the finalizer from a backup or an earlier version, and the selecting watch does not show them.
  */
 import type { KubeClient } from '../../client/kube-client.ts';
 import { livePages } from '../../client/live-list.ts';
@@ -14,11 +14,11 @@ import { type ControllerSpec, mayHoldUnseen, namespacesOf } from '../controller-
 import { ownFinalizers } from './own-finalizers.ts';
 
 /** How often all objects are listed. */
-const INTERVAL_MS = 600_000;
-/** Objects named in one warning. */
-const MAX_NAMED = 20;
+const intervalMs = 600_000;
+/** The maximum number of objects in one warning. */
+const maxNamed = 20;
 /** After a list that failed. */
-const RETRY_MS = 10_000;
+const retryMs = 10_000;
 
 export interface DeselectedOptions {
   readonly spec: ControllerSpec;
@@ -31,16 +31,16 @@ export interface DeselectedOptions {
   readonly signal: AbortSignal;
 }
 
-/** Looks for them at once and from time to time, until the signal aborts. */
+/** Lists them immediately and then periodically, until the signal aborts. */
 export async function followDeselected(options: DeselectedOptions): Promise<void> {
   const { spec, clock, random, logger, signal } = options;
   const reported = new Set<string | undefined>();
   while (mayHoldUnseen(spec) && !signal.aborted) {
-    let waitMs = INTERVAL_MS;
+    let waitMs = intervalMs;
     try {
-      reportUnclaimed(await lookOnce(options), reported, options);
+      reportUnclaimed(await scanOnce(options), reported, options);
     } catch (error) {
-      waitMs = RETRY_MS;
+      waitMs = retryMs;
       if (!signal.aborted) logger.debug('objects outside the selector cannot be listed; retrying', { err: error });
     }
     await sleep(clock, jitter(random, waitMs, 0.1), { signal }).catch(() => undefined);
@@ -51,7 +51,7 @@ export async function followDeselected(options: DeselectedOptions): Promise<void
  * Lists all objects without a selector, except in namespaces where that is forbidden.
  * @returns the objects that hold our finalizer for another selector: that of another controller, or of an earlier version of this one
  */
-async function lookOnce(options: DeselectedOptions): Promise<readonly KubeObject[]> {
+async function scanOnce(options: DeselectedOptions): Promise<readonly KubeObject[]> {
   const { spec, client, signal, isCached, found } = options;
   const unclaimed: KubeObject[] = [];
   const { namespaces } = namespacesOf(spec, spec.kind);
@@ -72,7 +72,7 @@ async function lookOnce(options: DeselectedOptions): Promise<readonly KubeObject
   return unclaimed;
 }
 
-/** Names each deleted object at every look, and the others once for each selector that marked them. */
+/** Reports each deleted object at every scan, and the others once for each selector that marked them. */
 function reportUnclaimed(
   objects: readonly KubeObject[],
   reported: Set<string | undefined>,
@@ -85,7 +85,7 @@ function reportUnclaimed(
     markedBy: mark ?? null,
     remedy: `unless another controller selects it, add .adoptFrom({ selectors: [${JSON.stringify(mark ?? '')}] })`,
   });
-  const living = new Map<string | undefined, string[]>();
+  const notDeleted = new Map<string | undefined, string[]>();
   for (const object of objects) {
     const mark = markOf(object);
     if (object.metadata.deletionTimestamp !== undefined) {
@@ -94,13 +94,13 @@ function reportUnclaimed(
         ...fieldsFor(mark),
       });
     } else if (!reported.has(mark)) {
-      if (!living.has(mark)) living.set(mark, []);
-      living.get(mark)?.push(keyTextOf(object));
+      if (!notDeleted.has(mark)) notDeleted.set(mark, []);
+      notDeleted.get(mark)?.push(keyTextOf(object));
     }
   }
-  for (const [mark, keys] of living) {
+  for (const [mark, keys] of notDeleted) {
     reported.add(mark);
-    const fields = { keys: keys.slice(0, MAX_NAMED), count: keys.length, ...fieldsFor(mark) };
+    const fields = { keys: keys.slice(0, maxNamed), count: keys.length, ...fieldsFor(mark) };
     logger.warn('objects outside the selector hold our finalizer, and would stay Terminating when deleted', fields);
   }
 }

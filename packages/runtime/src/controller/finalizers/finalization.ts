@@ -6,7 +6,7 @@
 import type { Informer } from '../../cache/informer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
-import { OWNER_UID_LABEL } from '../../object/owner-ref.ts';
+import { ownerUidLabel } from '../../object/owner-ref.ts';
 import { resourceName } from '../../object/resource-kind.ts';
 import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
@@ -18,10 +18,10 @@ import { callHandler, type ContextEnvironment, writeOptions } from '../context/r
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import { checkAction } from '../loop/reconcile-outcome.ts';
 
-/** How often a deleted object looks after children that finalizers keep. */
-const CHILD_CHECK_MS = 60_000;
+/** How often a deleted object checks on children that are blocked by finalizers. */
+const childCheckMs = 60_000;
 
-/** Either the action of an `onDelete` that wants to be called again, or what is left of the object without our finalizers. */
+/** Either the requeue that `onDelete` returned, or the object without our finalizers. */
 export type Finalized = { readonly action: Action } | { readonly left: KubeObject | undefined };
 
 /** `finalizers`: those of the object that are ours. Without any, nothing is done. */
@@ -40,7 +40,7 @@ export async function finalizeObject(
     const action = await callHandler(environment, { ...facts, object }, spec.onDelete);
     checkAction(action); // before the finalizer is removed
     if (action?.type === 'requeue') return { action };
-    object = await orphans.annotate(object, write); // a second deletion may have asked for it meanwhile
+    object = await orphans.annotate(object, write); // a second delete may have requested orphaning meanwhile
   }
   if (object === undefined) return { left: undefined };
   facts.active.signal.throwIfAborted();
@@ -50,7 +50,7 @@ export async function finalizeObject(
     cleanedUp.add(uid);
     const children = terminating.map((child) => `${child.kind} ${keyTextOf(child)}`);
     logger.info('deleted object waits for its children', { key: keyTextOf(object), children });
-    return { action: { type: 'requeue', afterMs: CHILD_CHECK_MS, exact: false } }; // a child's deletion requeues its owner earlier
+    return { action: { type: 'requeue', afterMs: childCheckMs, exact: false } }; // a child's deletion requeues its owner earlier
   }
   cleanedUp.delete(uid);
   if (orphansChildren(object))
@@ -80,7 +80,7 @@ async function reportStranded(
   if (stranded.length === 0) return;
   const children = stranded.flatMap(({ kind, keys }) => keys.map((key) => `${kind} ${key}`));
   const resources = [...new Set(stranded.map(resourceName))].join();
-  const remedy = `find them with kubectl get ${resources} --all-namespaces --selector ${OWNER_UID_LABEL}=${object.metadata.uid}`;
+  const remedy = `find them with kubectl get ${resources} --all-namespaces --selector ${ownerUidLabel}=${object.metadata.uid}`;
   logger.warn('children are not deleted with their owner', { key: keyTextOf(object), children, reason, remedy });
   const message = `children are not deleted with this object, because ${reason}; ${remedy}: ${children.join(', ')}`;
   await recorder.record(

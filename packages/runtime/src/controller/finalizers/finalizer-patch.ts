@@ -9,12 +9,12 @@ import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { pointerTo } from '../../object/json-pointer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 
-const FINALIZERS = '/metadata/finalizers';
-const ANNOTATIONS = '/metadata/annotations';
+const finalizersPath = '/metadata/finalizers';
+const annotationsPath = '/metadata/annotations';
 
 /**
- * The patch that adds `name`, and an annotation of that name with the text `mark`; undefined when both are there already. A mark
- * beside a finalizer that is there stays as it is.
+ * The patch that adds `name`, and an annotation of that name with the value `mark`; undefined when both are there
+ * already. An existing annotation of an existing finalizer is kept.
  */
 export function addFinalizerPatch(
   object: KubeObject,
@@ -28,17 +28,17 @@ export function addFinalizerPatch(
   if (isHeld && isMarked) return undefined;
   const isMissing = (present.length === 0 && !isHeld) || (!isMarked && annotations === undefined);
   return [
-    isMissing ? versionTest(object) : { op: 'test', path: FINALIZERS, value: present },
+    isMissing ? versionTest(object) : { op: 'test', path: finalizersPath, value: present },
     ...(isHeld ? [] : [listAddition(name, present.length === 0)]),
     ...(isMarked ? [] : [markAddition(name, mark, annotations === undefined)]),
   ];
 }
 
-/** The patch that removes `name` and its mark from this incarnation; undefined when it is gone already. */
+/** The patch that removes `name` and its annotation, guarded by the UID; undefined if it is already absent. */
 export function removeFinalizerPatch(object: KubeObject, name: string): readonly JsonPatchOperation[] | undefined {
   const at = object.metadata.finalizers?.indexOf(name) ?? -1;
   if (at < 0) return undefined;
-  const path = `${FINALIZERS}/${at}`;
+  const path = `${finalizersPath}/${at}`;
   const { uid, annotations } = object.metadata;
   return [
     ...(uid === undefined ? [] : [{ op: 'test', path: '/metadata/uid', value: uid } as const]),
@@ -48,7 +48,10 @@ export function removeFinalizerPatch(object: KubeObject, name: string): readonly
   ];
 }
 
-/** The patch that sets an annotation, or removes it for `undefined`, on this very version; undefined when nothing would change. */
+/**
+ * The patch that sets an annotation, or removes it for `undefined`, guarded by the resourceVersion; undefined when
+ * nothing would change.
+ */
 export function annotationPatch(
   object: KubeObject,
   name: string,
@@ -68,15 +71,17 @@ function versionTest({ metadata }: KubeObject): JsonPatchOperation {
 }
 
 function listAddition(name: string, isFirst: boolean): JsonPatchOperation {
-  return isFirst ? { op: 'add', path: FINALIZERS, value: [name] } : { op: 'add', path: `${FINALIZERS}/-`, value: name };
+  return isFirst
+    ? { op: 'add', path: finalizersPath, value: [name] }
+    : { op: 'add', path: `${finalizersPath}/-`, value: name };
 }
 
 function markAddition(name: string, mark: string | undefined, isFirst: boolean): JsonPatchOperation {
   return isFirst
-    ? { op: 'add', path: ANNOTATIONS, value: { [name]: mark } }
+    ? { op: 'add', path: annotationsPath, value: { [name]: mark } }
     : { op: 'add', path: pathOfMark(name), value: mark };
 }
 
 function pathOfMark(name: string): string {
-  return ANNOTATIONS + pointerTo([name]);
+  return annotationsPath + pointerTo([name]);
 }

@@ -7,7 +7,7 @@ import {
   defaultFinalizer,
   ensureFinalizer,
   type FinalizerPorts,
-  MAX_FINALIZER_ATTEMPTS,
+  maxFinalizerAttempts,
   releaseFinalizer,
 } from './finalizer.ts';
 import { addFinalizerPatch, removeFinalizerPatch } from './finalizer-patch.ts';
@@ -31,8 +31,8 @@ function site(finalizers?: readonly string[], more: object = {}): KubeObject {
 
 type Live = KubeObject | undefined;
 
-/** Ports whose server refuses the first `refusals` patches and then shows `live`. */
-function ports(refusals: number, live: Live | (() => Live)): FinalizerPorts & { patches: JsonPatchOperation[][] } {
+/** Ports whose server rejects the first `rejections` patches and then returns `live`. */
+function ports(rejections: number, live: Live | (() => Live)): FinalizerPorts & { patches: JsonPatchOperation[][] } {
   const patches: JsonPatchOperation[][] = [];
   const shown = (): Live => (typeof live === 'function' ? live() : live);
   return {
@@ -41,7 +41,7 @@ function ports(refusals: number, live: Live | (() => Live)): FinalizerPorts & { 
     writer: {
       jsonPatch: async (_kind, _key, operations) => {
         patches.push([...operations]);
-        if (patches.length <= refusals) throw new StatusError('test failed', { code: 422, reason: 'Invalid' });
+        if (patches.length <= rejections) throw new StatusError('test failed', { code: 422, reason: 'Invalid' });
         return shown() as never;
       },
     },
@@ -56,7 +56,7 @@ describe('patches of the finalizer list (RFC 6902)', () => {
     ]);
   });
 
-  it('leaves the mark of a selection beside the finalizer, and takes both away', () => {
+  it('adds the selector annotation with the finalizer, and removes both', () => {
     const mark = { op: 'add', path: '/metadata/annotations', value: { [name]: 'a=b' } };
     expect(addFinalizerPatch(site(), name, 'a=b')).toEqual([...(addFinalizerPatch(site(), name) as object[]), mark]);
     const marked = site([name], { annotations: { [name]: 'a=b' } });
@@ -74,7 +74,7 @@ describe('patches of the finalizer list (RFC 6902)', () => {
     ]);
   });
 
-  it('tests the incarnation and the entry it removes', () => {
+  it('tests the UID and the entry it removes', () => {
     expect(removeFinalizerPatch(site(['a/b', name]), name)).toEqual([
       { op: 'test', path: '/metadata/uid', value: 'u' },
       { op: 'test', path: '/metadata/finalizers/1', value: name },
@@ -88,8 +88,8 @@ describe('patches of the finalizer list (RFC 6902)', () => {
   });
 });
 
-describe('lost races', () => {
-  it('builds the patch anew from the live object', async () => {
+describe('conflicts', () => {
+  it('rebuilds the patch from the live object', async () => {
     const server = ports(1, site(['x/y']));
     await ensureFinalizer(server, kind, site(['a/b']), name, options);
     expect(server.patches.map(([first]) => first)).toEqual([
@@ -98,34 +98,34 @@ describe('lost races', () => {
     ]);
   });
 
-  it('gives up after five with FINALIZER_CONTENDED', async () => {
+  it('fails with FINALIZER_CONTENDED after five attempts', async () => {
     let version = 5;
     const server = ports(Number.POSITIVE_INFINITY, () => site([`x/y${version++}`]));
     await expect(ensureFinalizer(server, kind, site(['a/b']), name, options)).rejects.toMatchObject({
       code: 'FINALIZER_CONTENDED',
     });
-    expect(server.patches).toHaveLength(MAX_FINALIZER_ATTEMPTS);
+    expect(server.patches).toHaveLength(maxFinalizerAttempts);
   });
 
   it.each([
-    { what: 'a vanished object', live: undefined },
-    { what: 'another incarnation', live: site(['x/y'], { uid: 'other' }) },
+    { what: 'a deleted object', live: undefined },
+    { what: 'a recreated object', live: site(['x/y'], { uid: 'other' }) },
     { what: 'an object being deleted', live: site(['x/y'], { deletionTimestamp: '2026-01-01T00:00:00Z' }) },
   ])('does not add to $what', async ({ live }) => {
     expect(await ensureFinalizer(ports(1, live), kind, site(['a/b']), name, options)).toBeUndefined();
   });
 
-  it('throws what the server says when no other writer raced: the object itself is refused', async () => {
+  it("throws the server's error if there was no concurrent write: the object itself is rejected", async () => {
     const server = ports(Number.POSITIVE_INFINITY, site(['a/b']));
-    const refused = ensureFinalizer(server, kind, site(['a/b']), name, options);
-    await expect(refused).rejects.toMatchObject({ code: 422, message: 'test failed' });
+    const rejected = ensureFinalizer(server, kind, site(['a/b']), name, options);
+    await expect(rejected).rejects.toMatchObject({ code: 422, message: 'test failed' });
     expect(server.patches).toHaveLength(1);
   });
 
   it.each([
-    { what: 'a vanished object', details: { name: 'a' }, settled: { status: 'fulfilled', value: undefined } },
+    { what: 'a deleted object', details: { name: 'a' }, settled: { status: 'fulfilled', value: undefined } },
     { what: 'a kind that is not served', details: {}, settled: { status: 'rejected', reason: { code: 404 } } },
-  ])('takes only the object itself for gone: $what', async ({ details, settled }) => {
+  ])('treats a 404 as deleted only if it is about the object itself: $what', async ({ details, settled }) => {
     const missing = new StatusError('not found', { code: 404, reason: 'NotFound', details });
     const { client } = ports(0, site([name]));
     const writer = { jsonPatch: () => Promise.reject(missing) };
@@ -133,13 +133,13 @@ describe('lost races', () => {
     expect(await Promise.allSettled([release])).toMatchObject([settled]);
   });
 
-  it('is content when the entry to remove is gone already', async () => {
+  it('succeeds if the entry to remove is already absent', async () => {
     const server = ports(1, site(['x/y']));
     expect(await releaseFinalizer(server, kind, site([name]), name, options)).toEqual(site(['x/y']));
     expect(server.patches).toHaveLength(1);
   });
 });
 
-it('has a default name after kind and group', () => {
+it('has a default name derived from kind and group', () => {
   expect(defaultFinalizer(kind)).toBe('site.example.com/finalizer');
 });

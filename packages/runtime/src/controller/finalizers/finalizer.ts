@@ -1,9 +1,9 @@
 /**
  * Adds and removes one finalizer without ever touching another writer's entry.
  *
- * Guarantees: the patch carries a `test` of what we read, so a concurrent change makes it fail; then the live object
- * is read and the patch built anew, five times at most. What the server refuses for another reason is thrown. A vanished
- * object, or another incarnation under the name, ends the attempt quietly.
+ * Guarantees: the patch carries a `test` of what we read, so a concurrent change makes it fail; then the live object is
+ * read and the patch rebuilt, five times at most. Any other error of the server is thrown. If the object was deleted or
+ * recreated, the attempt ends without an error.
  */
 
 import { sameJson } from '@k8sop/builders/syntax';
@@ -17,7 +17,7 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import { addFinalizerPatch, removeFinalizerPatch } from './finalizer-patch.ts';
 
 /** Attempts before `FINALIZER_CONTENDED`. */
-export const MAX_FINALIZER_ATTEMPTS = 5;
+export const maxFinalizerAttempts = 5;
 
 export interface FinalizerPorts {
   readonly client: Pick<KubeClient, 'get'>;
@@ -32,8 +32,9 @@ export function defaultFinalizer(kind: ResourceKind, name = 'finalizer'): string
 }
 
 /**
- * The object with the finalizer, and with `mark` beside it; undefined when it vanished or began to be deleted meanwhile.
- * @throws RuntimeError `FINALIZER_CONTENDED` after five lost races.
+ * The object with the finalizer, and with `mark` as its annotation; undefined if it was deleted or became terminating
+ * meanwhile.
+ * @throws RuntimeError `FINALIZER_CONTENDED` after five conflicts.
  */
 export function ensureFinalizer<T extends KubeObject>(
   ports: FinalizerPorts,
@@ -44,12 +45,12 @@ export function ensureFinalizer<T extends KubeObject>(
   mark?: string,
 ): Promise<T | undefined> {
   const build = (present: KubeObject): Patch | undefined => addFinalizerPatch(present, name, mark);
-  return patchUntilSettled(ports, kind, object, { what: name, options, build, onlyLiving: true });
+  return patchWithRetry(ports, kind, object, { what: name, options, build, skipIfTerminating: true });
 }
 
 /**
- * The object without the finalizer; undefined when it vanished.
- * @throws RuntimeError `FINALIZER_CONTENDED` after five lost races.
+ * The object without the finalizer; undefined if it no longer exists.
+ * @throws RuntimeError `FINALIZER_CONTENDED` after five conflicts.
  */
 export function releaseFinalizer<T extends KubeObject>(
   ports: FinalizerPorts,
@@ -59,10 +60,10 @@ export function releaseFinalizer<T extends KubeObject>(
   options: WriteOptions,
 ): Promise<T | undefined> {
   const build = (present: KubeObject): Patch | undefined => removeFinalizerPatch(present, name);
-  return patchUntilSettled(ports, kind, object, { what: name, options, build, onlyLiving: false });
+  return patchWithRetry(ports, kind, object, { what: name, options, build, skipIfTerminating: false });
 }
 
-/** Releases one after the other; undefined when the object vanished. */
+/** Removes the finalizers one by one; undefined if the object no longer exists. */
 export async function releaseFinalizers<T extends KubeObject>(
   ports: FinalizerPorts,
   kind: ResourceKind<T>,
@@ -83,20 +84,20 @@ interface Change {
   readonly options: WriteOptions;
   /** Undefined when nothing has to change. */
   readonly build: (object: KubeObject) => Patch | undefined;
-  readonly onlyLiving: boolean;
+  readonly skipIfTerminating: boolean;
 }
 
-/** Sends the patch; after a lost race, builds it anew from the live object. */
-export async function patchUntilSettled<T extends KubeObject>(
+/** Sends the patch; after a conflict, rebuilds it from the live object. */
+export async function patchWithRetry<T extends KubeObject>(
   { client, writer }: FinalizerPorts,
   kind: ResourceKind<T>,
   first: T,
-  { what, options, build, onlyLiving }: Change,
+  { what, options, build, skipIfTerminating }: Change,
 ): Promise<T | undefined> {
   const key = keyOf(first);
   let object = first;
-  let refusal: unknown;
-  for (let attempt = 1; attempt <= MAX_FINALIZER_ATTEMPTS; attempt++) {
+  let lastError: unknown;
+  for (let attempt = 1; attempt <= maxFinalizerAttempts; attempt++) {
     const patch = build(object);
     if (patch === undefined) return object;
     try {
@@ -104,19 +105,19 @@ export async function patchUntilSettled<T extends KubeObject>(
     } catch (error) {
       if (isObjectMissing(error)) return undefined;
       if (!isOvertaken(error)) throw error;
-      refusal = error;
+      lastError = error;
     }
     const live = await client.get(kind, key, { signal: options.signal });
     if (live === undefined || live.metadata.uid !== first.metadata.uid) return undefined;
-    if (onlyLiving && live.metadata.deletionTimestamp !== undefined) return undefined;
-    // A patch that would be the same again met no race: the server refuses the object itself.
-    if (sameJson(build(live), patch)) throw refusal;
+    if (skipIfTerminating && live.metadata.deletionTimestamp !== undefined) return undefined;
+    // If the rebuilt patch is the same, there was no conflict: the server rejects the object itself.
+    if (sameJson(build(live), patch)) throw lastError;
     object = live;
   }
   throw new RuntimeError(
     'FINALIZER_CONTENDED',
-    `metadata of ${kind.kind} ${formatKey(key)} changed under ${MAX_FINALIZER_ATTEMPTS} attempts to write ` +
+    `metadata of ${kind.kind} ${formatKey(key)} changed under ${maxFinalizerAttempts} attempts to write ` +
       `${JSON.stringify(what)}; another controller rewrites it continually`,
-    { cause: refusal },
+    { cause: lastError },
   );
 }

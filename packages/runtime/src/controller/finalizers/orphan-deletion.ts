@@ -16,14 +16,14 @@ import type { WriteOptions } from '../../write/object-writer.ts';
 import { inventoryAnnotation, parseInventory } from '../children/inventory.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { annotationPatch } from './finalizer-patch.ts';
-import { type FinalizerPorts, patchUntilSettled } from './finalizer.ts';
+import { type FinalizerPorts, patchWithRetry } from './finalizer.ts';
 
 /** Holds the UID of the annotated object, so that it means nothing on a copy. */
-const ORPHAN_ANNOTATION = 'k8sop.dev/orphan-children';
+const orphanAnnotation = 'k8sop.dev/orphan-children';
 
 /** Whether `object` has been annotated as deleted with its children orphaned. */
 export function orphansChildren({ metadata }: KubeObject): boolean {
-  return metadata.deletionTimestamp !== undefined && metadata.annotations?.[ORPHAN_ANNOTATION] === metadata.uid;
+  return metadata.deletionTimestamp !== undefined && metadata.annotations?.[orphanAnnotation] === metadata.uid;
 }
 
 export class OrphanDeletions {
@@ -37,24 +37,24 @@ export class OrphanDeletions {
     this.#spec = spec;
   }
 
-  /** Takes every change of the controller's own kind, on a standby too. */
+  /** Receives every change of the controller's own kind, on a standby too. */
   observe({ type, object }: Change<KubeObject>): void {
     if (type === 'deleted') this.#seen.delete(object.metadata.uid);
     else if (hasOrphanFinalizer(object)) this.#seen.add(object.metadata.uid);
   }
 
-  /** The deleted `object`, annotated if there is evidence of an orphan deletion; undefined when it vanished. */
+  /** The deleted `object`, annotated if there is evidence of an orphan deletion; undefined if it no longer exists. */
   async annotate(object: KubeObject, write: WriteOptions): Promise<KubeObject | undefined> {
     const { uid } = object.metadata;
     if (orphansChildren(object)) return object;
     if (!hasOrphanFinalizer(object) && !this.#seen.has(uid) && !(await this.#isWitnessOrphaned(object, write)))
       return object;
-    const build = (present: KubeObject) => annotationPatch(present, ORPHAN_ANNOTATION, uid);
-    return patchUntilSettled(this.#ports, this.#spec.kind, object, {
-      what: ORPHAN_ANNOTATION,
+    const build = (present: KubeObject) => annotationPatch(present, orphanAnnotation, uid);
+    return patchWithRetry(this.#ports, this.#spec.kind, object, {
+      what: orphanAnnotation,
       options: write,
       build,
-      onlyLiving: false,
+      skipIfTerminating: false,
     });
   }
 

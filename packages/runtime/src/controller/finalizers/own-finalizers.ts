@@ -1,9 +1,9 @@
 /**
- * Which finalizers of an object this controller answers for. Pure.
+ * Which finalizers of an object this controller is responsible for. Pure.
  *
- * Controllers that share the objects of a kind by selector may share the name of their finalizer, too, as replicas of one program do.
- * So a controller with a selector leaves a mark beside its finalizer, an annotation of the same name that holds the selector, and an
- * object that is not selected is finished only by the controller that marked it.
+ * Controllers that share the objects of a kind by selector may share the name of their finalizer, too, as replicas of
+ * one program do. So a controller with a selector marks its finalizer with an annotation of the same name that holds
+ * the selector, and an object that is not selected is finalized only by the controller that marked it.
  */
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
@@ -11,12 +11,12 @@ import type { ControllerSpec } from '../controller-spec.ts';
 
 type Identity = Pick<ControllerSpec, 'finalizer' | 'earlier' | 'labelSelector' | 'fieldSelector'>;
 
-const FIELDS = '; fields: ';
+const fields = '; fields: ';
 
-/** The mark that this controller leaves; undefined without a selector. */
+/** The value of this controller's selector annotation; undefined without a selector. */
 export function selectionMark({ labelSelector, fieldSelector }: Identity): string | undefined {
   if (fieldSelector === undefined) return labelSelector;
-  return `${labelSelector ?? ''}${FIELDS}${fieldSelector}`;
+  return `${labelSelector ?? ''}${fields}${fieldSelector}`;
 }
 
 /** The finalizers that this controller, or an earlier version of it, holds on an object that it selects, or does not select any more. */
@@ -29,7 +29,8 @@ export function ownFinalizers(spec: Identity, object: KubeObject, isSelected: bo
     const mark = annotations[name];
     if (mark === own || (mark !== undefined && selectors.includes(mark))) return true;
     if (mark === undefined) return isSelected || selectors.length > 0 || name !== spec.finalizer;
-    // Both selections hold the object: ours was another one when it was marked. Otherwise the object has moved here, and is finished there.
+    // Both selectors match the object: ours has changed since it was marked. Otherwise the object has moved here, and
+    // is finalized by the other controller.
     return isSelected && matchesSelection(mark, labels);
   });
 }
@@ -37,7 +38,7 @@ export function ownFinalizers(spec: Identity, object: KubeObject, isSelected: bo
 /** Whether `labels` match a stored selector. One that is malformed matches nothing. */
 export function matchesSelection(mark: string, labels: Readonly<Record<string, string>>): boolean {
   try {
-    return parseLabelSelector(mark.split(FIELDS)[0] ?? '')(labels);
+    return parseLabelSelector(mark.split(fields)[0] ?? '')(labels);
   } catch {
     return false; // edited by hand
   }

@@ -7,20 +7,22 @@ import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
 
 /** A reconcile that has not settled this long after its signal aborted is stuck. */
-export const STUCK_AFTER_MS = 10_000;
+export const stuckAfterMs = 10_000;
 
 /** An object on which the reconcile reverted another client's change. */
 export interface Restored {
   readonly kind: string;
   readonly object: string;
-  /** The other client's field manager; empty when it deleted the object, `unknown` when it left no trace. */
+  /**
+   * The other client's field manager; empty when it deleted the object, `unknown` if managedFields does not record it.
+   */
   readonly manager: string;
 }
 
 export class ActiveReconcile {
   readonly key: string;
   readonly id: string = randomUUID();
-  /** Whether the author's handler is at work on an object that exists; `onDelete` goes on without one. */
+  /** Whether the author's handler is running for an existing object; `onDelete` continues after the object is gone. */
   handlesObject = false;
   readonly #startedMs: number;
   readonly #clock: Clock;
@@ -67,15 +69,15 @@ export class ActiveReconcile {
     return this.#abort.signal.aborted ? (this.#abort.signal.reason as RuntimeError) : undefined;
   }
 
-  /** Aborts the signal; `onStuck` follows 10 s later unless `settle` comes first. The first reason stays. */
+  /** Aborts the signal; `onStuck` follows 10 s later unless `settle` comes first. The first reason is kept. */
   abort(reason: RuntimeError): void {
     if (this.#settled || this.#stuckTimer !== undefined) return;
     this.#timeout?.cancel();
-    this.#stuckTimer = this.#clock.setTimer(STUCK_AFTER_MS, this.#onStuck);
+    this.#stuckTimer = this.#clock.setTimer(stuckAfterMs, this.#onStuck);
     this.#abort.abort(reason);
   }
 
-  /** Aborts the signal because the object is gone. The handler may still take its time, up to the timeout. */
+  /** Aborts the signal because the object is gone. The handler may continue until the timeout. */
   endWithObject(reason: RuntimeError): void {
     if (!this.#outlives) this.#abort.abort(reason);
   }

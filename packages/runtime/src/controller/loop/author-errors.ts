@@ -1,6 +1,4 @@
-/**
- * Errors that authors throw to steer the queue. Any other error is retried with backoff.
- */
+/** Errors that authors throw to control requeueing. Any other error is retried with backoff. */
 
 import { type Duration, parseDuration } from '../duration.ts';
 

@@ -9,16 +9,16 @@ import { keyTextOf } from '../../object/object-key.ts';
 import { type ContextEnvironment, callHandler } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
-const ANNOTATION = 'k8sop.dev/paused';
-const TYPE = 'Paused';
+const pausedAnnotation = 'k8sop.dev/paused';
+const conditionType = 'Paused';
 /** A `Paused` condition with any other reason is the handler's own. */
-const REASON = 'PausedByAnnotation';
-const RESUMED: ConditionInput = { type: TYPE, status: 'False', reason: 'Resumed' };
-const MAX_REASON_BYTES = 512;
+const pausedReason = 'PausedByAnnotation';
+const resumed: ConditionInput = { type: conditionType, status: 'False', reason: 'Resumed' };
+const maxReasonBytes = 512;
 
 /** Why the object is paused; undefined if it is not. */
 export function pauseReason({ metadata }: KubeObject): string | undefined {
-  const reason = metadata.annotations?.[ANNOTATION];
+  const reason = metadata.annotations?.[pausedAnnotation];
   return reason === 'false' ? undefined : reason;
 }
 
@@ -50,18 +50,18 @@ export class Pause {
   async show(facts: ReconcileFacts, reason: string): Promise<void> {
     const key = keyTextOf(facts.object);
     if (this.#paused.get(key) === reason) return;
-    const message = `${fitText(reason, MAX_REASON_BYTES) || 'no reason given'}; remove the annotation ${ANNOTATION} to resume`;
-    await this.#announce(facts, { type: TYPE, status: 'True', reason: REASON, message }, 'Paused');
+    const message = `${fitText(reason, maxReasonBytes) || 'no reason given'}; remove the annotation ${pausedAnnotation} to resume`;
+    await this.#announce(facts, { type: conditionType, status: 'True', reason: pausedReason, message }, 'Paused');
     if (this.#paused.has(key)) this.#paused.set(key, reason);
   }
 
   /** Whether the object still has the condition of a pause that is over. */
   isShownOn(object: KubeObject): boolean {
-    return conditionsOf(object).some(({ type, reason }) => type === TYPE && reason === REASON);
+    return conditionsOf(object).some(({ type, reason }) => type === conditionType && reason === pausedReason);
   }
 
   async clear(facts: ReconcileFacts): Promise<void> {
-    await this.#announce(facts, RESUMED, 'Resumed');
+    await this.#announce(facts, resumed, 'Resumed');
   }
 
   async #announce(facts: ReconcileFacts, condition: ConditionInput, event: string): Promise<void> {
@@ -74,7 +74,7 @@ export class Pause {
       if (!lacksConditions(error)) throw error;
     });
     const { recorder, logger } = this.#environment;
-    const message = condition.message ?? `the annotation ${ANNOTATION} was removed`;
+    const message = condition.message ?? `the annotation ${pausedAnnotation} was removed`;
     logger.info(event === 'Paused' ? 'object is paused' : 'object is resumed', { key: keyTextOf(facts.object) });
     await recorder.record(
       facts.object,

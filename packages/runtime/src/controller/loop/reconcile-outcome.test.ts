@@ -25,7 +25,7 @@ describe('the outcome of a reconcile that returned', () => {
   );
 });
 
-function refusal(code: number, reason: string, ...causes: readonly StatusCause[]): StatusError {
+function rejection(code: number, reason: string, ...causes: readonly StatusCause[]): StatusError {
   return new StatusError(`refused for ${reason}`, { code, reason, details: { causes } });
 }
 
@@ -45,27 +45,27 @@ describe('the outcome of a reconcile that threw', () => {
     { error: new RuntimeError('RECONCILE_TIMEOUT', 'x'), type: 'failed', result: 'error' },
     { error: endingNamespace('shop'), type: 'namespaceTerminating', result: 'error' },
     { error: endingNamespace('another'), type: 'failed', result: 'error' },
-    { error: refusal(422, 'Invalid', { field: 'spec' }), type: 'invalid', result: 'error' },
+    { error: rejection(422, 'Invalid', { field: 'spec' }), type: 'invalid', result: 'error' },
     { error: new BuilderError('ConfigMap "a"', []), type: 'invalid', result: 'error' },
     { error: new StatusError(badPatch, { code: 500, reason: 'InternalError' }), type: 'invalid', result: 'error' },
-    { error: refusal(403, 'Forbidden'), type: 'failed', result: 'error' },
-    { error: refusal(422, 'Invalid'), type: 'failed', result: 'error' },
+    { error: rejection(403, 'Forbidden'), type: 'failed', result: 'error' },
+    { error: rejection(422, 'Invalid'), type: 'failed', result: 'error' },
   ])('$error: $type', ({ error, type, result }) => {
     const outcome = outcomeOfError(error, 'shop');
     expect([outcome.type, resultOf(outcome)]).toEqual([type, result]);
   });
 
-  it('tells programming errors from states of the world', () => {
+  it('distinguishes programming errors from operational errors', () => {
     expect([new TypeError('x'), 'text', new Error('x')].map(isPanic)).toEqual([true, true, false]);
   });
 });
 
 describe('durations', () => {
-  it.each(['5', '5 m', 'm', '-5m', '5d', ''])('refuses %j and shows how to write one', (text) => {
+  it.each(['5', '5 m', 'm', '-5m', '5d', ''])('rejects %j and shows the valid format', (text) => {
     expect(() => Action.requeue(text as never)).toThrow("as in '5m'");
   });
 
-  it('reads fractions and all units', () => {
+  it('parses fractions and all units', () => {
     expect((['250ms', '5s', '1.5h', '2m'] as const).map((text) => Action.requeue(text))).toMatchObject(
       [250, 5_000, 5_400_000, 120_000].map((afterMs) => ({ afterMs })),
     );

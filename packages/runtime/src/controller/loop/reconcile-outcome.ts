@@ -7,7 +7,7 @@ import { isRuntimeError, RuntimeError, type RuntimeErrorCode } from '../../error
 import type { Action } from './action.ts';
 import { RequeueError, TerminalError } from './author-errors.ts';
 
-const INTERRUPTIONS: ReadonlySet<RuntimeErrorCode> = new Set(['LEADERSHIP_LOST', 'SHUTTING_DOWN', 'OBJECT_DELETED']);
+const interruptions: ReadonlySet<RuntimeErrorCode> = new Set(['LEADERSHIP_LOST', 'SHUTTING_DOWN', 'OBJECT_DELETED']);
 
 /** The outcome of a reconcile that returned. */
 export type Success =
@@ -84,9 +84,9 @@ export function checkAction(action: Action | void): void {
 export function outcomeOfError(error: Error, namespace: string | undefined): Failure {
   if (error instanceof TerminalError) return { type: 'terminal', error };
   if (error instanceof RequeueError) return { type: 'requeueError', error };
-  if (isRuntimeError(error) && INTERRUPTIONS.has(error.code)) return { type: 'interrupted', error };
+  if (isRuntimeError(error) && interruptions.has(error.code)) return { type: 'interrupted', error };
   if (isOwnNamespaceTerminating(error, namespace)) return { type: 'namespaceTerminating', error };
-  return { type: isRefusedForGood(error) ? 'invalid' : 'failed', error };
+  return { type: isPermanentlyInvalid(error) ? 'invalid' : 'failed', error };
 }
 
 /** A namespace is being deleted: nothing can be created in it any more. */
@@ -96,7 +96,10 @@ export function isNamespaceTerminating(error: unknown): boolean {
   );
 }
 
-/** The namespace of the object itself is being deleted, and the object will go. Children in another one can come back after it. */
+/**
+ * The namespace of the object itself is being deleted, and the object with it. Children in another namespace can be
+ * recreated later.
+ */
 function isOwnNamespaceTerminating(error: unknown, namespace: string | undefined): boolean {
   return (
     isStatusError(error) &&
@@ -109,7 +112,7 @@ function isOwnNamespaceTerminating(error: unknown, namespace: string | undefined
  * The manifest is invalid, and will be rejected again until the handler, the owner's spec or the CRD changes.
  * A builder rejects it before it is sent. Admission webhooks and policies may decide otherwise next time.
  */
-export function isRefusedForGood(error: unknown): boolean {
+export function isPermanentlyInvalid(error: unknown): boolean {
   if (error instanceof Error && 'code' in error && error.code === 'BUILDER_INVALID') return true;
   if (isDenied(error)) return false;
   if (isStatusError(error, 422)) return error.reason === 'Invalid' && (error.details.causes ?? []).length > 0;
@@ -120,7 +123,7 @@ export function isRefusedForGood(error: unknown): boolean {
   );
 }
 
-/** A mistake in the program rather than a state of the world. */
+/** A programming error rather than an operational one. */
 export function isPanic(error: unknown): boolean {
   return (
     !(error instanceof Error) ||

@@ -98,7 +98,7 @@ export class Reconciler {
     return object === undefined ? 'skipped' : this.#handle({ ...facts, object });
   }
 
-  /** The object with our finalizer, and without what an earlier version left; undefined when it vanished. */
+  /** The object with our finalizer, and without what an earlier version left; undefined if it no longer exists. */
   async #hold(facts: ReconcileFacts, finalizers: readonly string[]): Promise<KubeObject | undefined> {
     const { spec } = this.#environment;
     const { kind, finalizer } = spec;

@@ -1,17 +1,17 @@
 /**
- * What a handler threw, as an Error. JavaScript lets code throw anything, and everything that judges, counts or logs a
- * failure may then rely on an Error that can be read.
+ * Converts what a handler threw to an Error. JavaScript lets code throw anything; afterwards, code that classifies,
+ * counts or logs a failure can rely on a readable Error.
  */
 import { types } from 'node:util';
 
-/** `thrown` when it is an Error, otherwise a TypeError that says what was thrown. Never throws. */
+/** `thrown` when it is an Error, otherwise a TypeError that describes what was thrown. Never throws. */
 export function asError(thrown: unknown): Error {
   return types.isNativeError(thrown)
     ? thrown
     : new TypeError(`the handler threw ${shown(thrown)}, which is not an Error`);
 }
 
-/** The message of an error, which a getter of its class may refuse or replace by something else. */
+/** The message of an error, whose getter may throw or return a non-string. */
 export function messageOf(error: Error): string {
   try {
     return String(error.message);

@@ -14,7 +14,7 @@ import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
 import type { TriggerReason } from '../../queue/trigger.ts';
 import {
-  BACKGROUND_PRIORITY,
+  backgroundPriority,
   type QueueItem,
   type QueueOutcome,
   type RequeueOptions,
@@ -46,15 +46,15 @@ export interface WorkersOptions {
   readonly metrics: ControllerMetrics;
 }
 
-/** The safety net behind `Action.awaitChange()`: 10 hours. */
-const RESYNC_MS = 36_000_000;
+/** The resync period behind `Action.awaitChange()`: 10 hours. */
+const resyncMs = 36_000_000;
 /** The delay after an invalid manifest. A CRD may change without an event that requeues the object. */
-const INVALID_RETRY_MS = 300_000;
-const JITTER = 0.1;
-/** Workers let timers and sockets have a turn after this much work without waiting. */
-const TURN_BUDGET_MS = 1;
-const PAUSED_RETRY_MS = 200;
-const SAME_NAME =
+const invalidRetryMs = 300_000;
+const requeueJitter = 0.1;
+/** Workers yield to timers and sockets after this much uninterrupted work. */
+const turnBudgetMs = 1;
+const pausedRetryMs = 200;
+const sameNameHint =
   'another process writes under the same name; give each controller of the kind its own name with .named()';
 const reconcileChannel = tracingChannel('k8sop:reconcile');
 
@@ -68,7 +68,7 @@ export class Workers {
 
   constructor(options: WorkersOptions) {
     this.#options = options;
-    this.#turn = new TurnBudget(options.clock, TURN_BUDGET_MS);
+    this.#turn = new TurnBudget(options.clock, turnBudgetMs);
   }
 
   /** Keys whose reconcile ignores its abort signal. */
@@ -106,8 +106,8 @@ export class Workers {
   }
 
   /**
-   * One at a time, two turns of the event loop apart: an idle socket is used a turn after it was asked for, and a new leader's
-   * first write leaves before the other workers take the CPU.
+   * One at a time, two turns of the event loop apart: an idle socket is reused a turn after it was requested, and a new
+   * leader's first write is sent before the other workers take the CPU.
    */
   async #startWorkers(count: number, leadership: Leadership, stop: AbortSignal): Promise<void> {
     const others = async (): Promise<void> => {
@@ -151,15 +151,15 @@ export class Workers {
     let next: QueueOutcome;
     switch (outcome.type) {
       case 'returned':
-        next = requeue('requeue', jitter(random, spec.requeueAfterMs, JITTER), { priority: BACKGROUND_PRIORITY });
+        next = requeue('requeue', jitter(random, spec.requeueAfterMs, requeueJitter), { priority: backgroundPriority });
         break;
       case 'requeue': {
         const { afterMs, exact, atMs } = outcome;
-        next = requeue('requeue', exact ? afterMs : jitter(random, afterMs, JITTER), { atMs });
+        next = requeue('requeue', exact ? afterMs : jitter(random, afterMs, requeueJitter), { atMs });
         break;
       }
       case 'awaitChange':
-        next = requeue('resync', jitter(random, RESYNC_MS, JITTER), { priority: BACKGROUND_PRIORITY });
+        next = requeue('resync', jitter(random, resyncMs, requeueJitter), { priority: backgroundPriority });
         break;
       case 'gone':
       case 'skipped':
@@ -173,15 +173,15 @@ export class Workers {
         next = requeue('requeue', outcome.error.afterMs, { keepFailures: true });
         break;
       case 'invalid':
-        next = requeue('retry', INVALID_RETRY_MS, { keepFailures: true });
+        next = requeue('retry', invalidRetryMs, { keepFailures: true });
         break;
       case 'namespaceTerminating':
-        next = requeue('retry', RESYNC_MS, { priority: BACKGROUND_PRIORITY, ignoresOthers: true });
+        next = requeue('retry', resyncMs, { priority: backgroundPriority, ignoresOthers: true });
         break;
       case 'interrupted': {
         // While a higher fencing token is being checked, the workers continue but every write fails.
         const isPaused = !stop.aborted && isRuntimeError(outcome.error, 'LEADERSHIP_LOST');
-        next = requeue('retry', isPaused ? PAUSED_RETRY_MS : 0, { keepFailures: true });
+        next = requeue('retry', isPaused ? pausedRetryMs : 0, { keepFailures: true });
         break;
       }
     }
@@ -235,7 +235,7 @@ export class Workers {
     metrics.activeWorkers(this.#active.length);
     this.#clearStuck(reconcile.key);
     metrics.reconciled(resultOf(outcome), reconcile.ageMs / 1000);
-    if (reconcile.restored !== undefined) this.#reportDispute(reconcile.key, reconcile.restored);
+    if (reconcile.restored !== undefined) this.#reportFight(reconcile.key, reconcile.restored);
   }
 
   #noteIdle(): void {
@@ -248,7 +248,7 @@ export class Workers {
     return reconcileChannel.tracePromise(fn, { controller: this.#options.spec.name, key, reconcileId, attempt });
   }
 
-  #reportDispute(key: string, { kind, object, manager }: Restored): void {
+  #reportFight(key: string, { kind, object, manager }: Restored): void {
     const delayMs = this.#options.queue.restored(key, `${kind} ${object}`);
     if (delayMs === undefined) return;
     const fields = {
@@ -257,7 +257,7 @@ export class Workers {
       object,
       manager: manager || 'a client that deletes it',
       delayMs: Math.round(delayMs),
-      ...(manager === this.#options.spec.fieldManager ? { remedy: SAME_NAME } : {}),
+      ...(manager === this.#options.spec.fieldManager ? { remedy: sameNameHint } : {}),
     };
     this.#options.logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
   }

@@ -1,4 +1,4 @@
-/** Triggers from outside the cluster: an author's function that enqueues objects while this replica leads. */
+/** Triggers from outside the cluster: an author's function that enqueues objects while this replica is the leader. */
 import { type Clock, sleep } from '../../clock.ts';
 import type { Logger } from '../../logger.ts';
 import { afterFailure, type BackoffState } from '../../queue/backoff.ts';

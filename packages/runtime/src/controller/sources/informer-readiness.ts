@@ -6,8 +6,8 @@ import { notServedHint } from '../../watch/not-served-hint.ts';
 
 /** Whether an informer lacks RBAC permissions, its kind, or a server that can list it. */
 export function isBlocked({ state }: Pick<Informer<KubeObject>, 'state'>): boolean {
-  // The server answers, so the fault lies with this kind: a conversion webhook or an aggregated API that is down, a selector
-  // that is not supported. Only 429 concerns the server as a whole.
+  // The server responds, so the fault lies with this kind: a conversion webhook or an aggregated API that is down, a
+  // selector that is not supported. Only 429 concerns the server as a whole.
   const isBroken = state.phase === 'syncing' && /^http-(?!429)/.test(state.lastError ?? '');
   return state.phase === 'denied' || state.phase === 'absent' || isBroken;
 }
@@ -40,7 +40,7 @@ export function syncedOrBlocked(
   });
 }
 
-/** Names what an informer lacks, for readiness. */
+/** Describes what an informer lacks, for the readiness probe. */
 export function describeInformer(informer: Pick<Informer<KubeObject>, 'kind' | 'state'>): string {
   const { kind, state } = informer;
   const resource = resourceName(kind);

@@ -39,7 +39,7 @@ describe('the default predicate', () => {
     expect(desiredStateChanged.test(change)).toBe(runs);
   });
 
-  it('lets creations and deletions pass', () => {
+  it('passes creations and deletions', () => {
     expect(desiredStateChanged.test({ type: 'added', object: object({}), initial: true })).toBe(true);
     expect(desiredStateChanged.test({ type: 'deleted', object: object({}), initial: false })).toBe(true);
   });
@@ -60,7 +60,7 @@ describe('composition', () => {
     expect(anyChange.test(change)).toBe(true);
   });
 
-  it('lets a change pass when a predicate throws, also negated', () => {
+  it('passes a change when a predicate throws, also negated', () => {
     const broken = new Predicate(() => {
       throw new Error('bug');
     });

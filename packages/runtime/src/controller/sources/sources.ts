@@ -1,10 +1,11 @@
 /**
  * From watches to the queue: which change of which object enqueues which key.
  *
- * Each declared kind has an informer. A change of a primary enqueues the primary, a change of an owned object enqueues its owner, and
- * a change of a watched object enqueues what the author's map function returns. A reconcile's own writes do not enqueue its key again.
+ * Each declared kind has an informer. A change of a primary enqueues the primary, a change of an owned object enqueues
+ * its owner, and a change of a watched object enqueues what the author's map function returns. A reconcile's own writes
+ * do not enqueue its key again.
  *
- * A standby replica fills its queue, too, so that its work is ready when it begins to lead.
+ * A standby replica fills its queue, too, so that its work is ready when it becomes the leader.
  */
 
 import type { Change, Informer, InformerState } from '../../cache/informer.ts';
@@ -18,7 +19,7 @@ import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
-import { BACKGROUND_PRIORITY, type WorkQueue } from '../../queue/work-queue.ts';
+import { backgroundPriority, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Random } from '../../random.ts';
 import type { AttributedHandler, OwnWrites } from '../../write/own-writes.ts';
 import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
@@ -53,12 +54,12 @@ export interface SourcesOptions {
   readonly observed: (change: Change<KubeObject>) => void;
 }
 
-/** What a kind is to the controller: its own, one that readiness asks for, or one that a cluster may lack. */
+/** The role of a kind for the controller: its own, required for readiness, or optional. */
 type Need = 'own' | 'required' | 'optional';
 
 const needOf = ({ optional }: OwnedKind | WatchedKind): Need => (optional === true ? 'optional' : 'required');
 
-const UID_INDEX = 'k8sop-uid';
+const uidIndex = 'k8sop-uid';
 
 export class Sources {
   readonly #options: SourcesOptions;
@@ -67,7 +68,7 @@ export class Sources {
   readonly #required: Informer<KubeObject>[] = [];
   readonly #owned: Informer<KubeObject>[] = [];
   readonly #unsubscribe: (() => void)[] = [];
-  /** By watched kind whose map function threw at its last call: what to say about it. */
+  /** The readiness message for each watched kind whose map function threw at its last call. */
   readonly #mapFailures: Map<WatchedKind, string> = new Map();
   readonly #brokenIndexes: Set<string> = new Set();
   readonly #cache: CachedObjects;
@@ -144,12 +145,12 @@ export class Sources {
     await Promise.all(this.#required.map((informer) => syncedOrBlocked(informer, signal)));
   }
 
-  /** Adds every cached primary, behind whatever changes. */
+  /** Enqueues every cached primary, at background priority. */
   enqueueAll(): void {
     this.#enqueueNewestFirst(this.#primaries?.list() ?? []);
   }
 
-  /** Adds the objects that hold our finalizer and are not watched, at once and from time to time. */
+  /** Adds the objects that hold our finalizer and are not watched, immediately and then periodically. */
   async followDeselected({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     await followDeselected({
       ...this.#options,
@@ -159,7 +160,10 @@ export class Sources {
     });
   }
 
-  /** Runs the author's sources until `signal` aborts. A plan reconciles every object anyway, and must not call outside. */
+  /**
+   * Runs the author's sources until `signal` aborts. A plan reconciles every object anyway, and must not call external
+   * systems.
+   */
   startExternal({ signal }: { readonly signal: AbortSignal }): void {
     const { spec, queue } = this.#options;
     const enqueue = (target: MappedObject): boolean => {
@@ -192,7 +196,7 @@ export class Sources {
     this.#firstListed.clear();
   }
 
-  /** The objects that changed last are the most likely to have changed while no replica led. */
+  /** The objects that changed last are the most likely to have changed while there was no leader. */
   #enqueueNewestFirst(objects: readonly KubeObject[]): void {
     const versions = objects.map((object) => ({ object, version: Number(object.metadata.resourceVersion) || 0 }));
     for (const { object } of versions.sort((a, b) => b.version - a.version))
@@ -200,7 +204,7 @@ export class Sources {
   }
 
   #enqueueInBackground(object: KubeObject, reason: TriggerReason): void {
-    this.#options.queue.add(keyTextOf(object), { trigger: triggerOf(reason, object), priority: BACKGROUND_PRIORITY });
+    this.#options.queue.add(keyTextOf(object), { trigger: triggerOf(reason, object), priority: backgroundPriority });
   }
 
   #startPrimary(): Informer<KubeObject> {
@@ -214,7 +218,7 @@ export class Sources {
       ...(fieldSelector === undefined ? {} : { fieldSelector }),
     });
     const { informer } = lease;
-    informer.addIndex(UID_INDEX, (object) => (object.metadata.uid === undefined ? [] : [object.metadata.uid]));
+    informer.addIndex(uidIndex, (object) => (object.metadata.uid === undefined ? [] : [object.metadata.uid]));
     this.#subscribe(
       lease,
       (change, runOf) => {
@@ -237,7 +241,7 @@ export class Sources {
           return;
         }
         const priority = priorityOf(change);
-        // The newest changes are those that a leader who has just gone may not have handled.
+        // The newest changes are those that the previous leader may not have handled.
         const standby = isStandby() && !change.initial ? 'changed' : undefined;
         queue.add(key, { trigger: triggerOf(primaryReason(change), change.object), priority, standby });
       },
@@ -250,13 +254,13 @@ export class Sources {
   #startOwned(owned: OwnedKind): void {
     const { spec, informers, queue, isStandby } = this.#options;
     const lease = informers.acquire(informerOfWatch(spec, owned));
-    this.#tellMetadataOnly(owned, lease);
+    this.#logMetadataOnly(owned, lease);
     this.#owned.push(lease.informer);
     this.#subscribe(
       lease,
       (change, runOf) => {
         if (this.#isCovered(change) || owned.where?.test(change) === false) return;
-        const standby = isStandby() ? 'answered' : undefined; // most likely a write of the leader
+        const standby = isStandby() ? 'handled' : undefined; // most likely a write of the leader
         for (const key of this.#ownersOf(change)) {
           if (key !== runOf)
             queue.add(key, { trigger: triggerOf('owned', change.object), priority: priorityOf(change), standby });
@@ -266,7 +270,10 @@ export class Sources {
     );
   }
 
-  /** Whether the first pass over all primaries covers a change. Not so what a namespace or an optional kind brings later. */
+  /**
+   * Whether the first pass over all primaries covers a change. It does not cover a namespace or an optional kind that
+   * syncs later.
+   */
   #isCovered({ initial }: Change<KubeObject>): boolean {
     return initial && !this.#hasBegun;
   }
@@ -290,7 +297,7 @@ export class Sources {
     const { spec, informers, queue, isStandby } = this.#options;
     const { kind } = watched;
     const lease = informers.acquire(informerOfWatch(spec, watched));
-    this.#tellMetadataOnly(watched, lease);
+    this.#logMetadataOnly(watched, lease);
     this.#subscribe(
       lease,
       (change, runOf) => {
@@ -315,7 +322,7 @@ export class Sources {
   }
 
   /** Handlers read the data from the server. A map function, a predicate or an index of the kind would miss it. */
-  #tellMetadataOnly(declared: OwnedKind | WatchedKind, { informer }: InformerLease<KubeObject>): void {
+  #logMetadataOnly(declared: OwnedKind | WatchedKind, { informer }: InformerLease<KubeObject>): void {
     const { kind, metadataOnly, where } = declared;
     const isIndexed = this.#options.spec.indexes.some(
       (index) => index.kind !== undefined && isSameKind(index.kind, kind),
@@ -338,15 +345,15 @@ export class Sources {
       if (isSameKind(kind, informer.kind))
         informer.addIndex(name, (object) => this.#indexed(name, values, object), spec.name);
     }
-    if (need !== 'own') this.#runAllWhenItAppears(informer);
+    if (need !== 'own') this.#requeueAllOnSync(informer);
     if (need !== 'optional') this.#required.push(informer);
-    let told: InformerState['phase'] | undefined;
+    let loggedPhase: InformerState['phase'] | undefined;
     this.#unsubscribe.push(
       informer.addHandler(ownWrites.filter(spec.name, informer.kind, handler)),
       informer.onState((state) => {
-        if (state.phase === 'synced') told = undefined;
-        if ((state.phase === 'denied' || state.phase === 'absent') && state.phase !== told) {
-          told = state.phase;
+        if (state.phase === 'synced') loggedPhase = undefined;
+        if ((state.phase === 'denied' || state.phase === 'absent') && state.phase !== loggedPhase) {
+          loggedPhase = state.phase;
           const message =
             need === 'own'
               ? 'controller waits: its kind cannot be watched'
@@ -364,8 +371,8 @@ export class Sources {
     );
   }
 
-  /** Reconciles that ran without a kind may have left something out. */
-  #runAllWhenItAppears(informer: Informer<KubeObject>): void {
+  /** Reconciles that ran without a kind may have been incomplete. */
+  #requeueAllOnSync(informer: Informer<KubeObject>): void {
     let isMissing = false;
     const follow = ({ phase }: InformerState): void => {
       if (isBlocked(informer)) isMissing = true;
@@ -396,7 +403,7 @@ export class Sources {
     const keys = new Set<string>();
     for (const child of states) {
       const mark = ownerMark(child, this.#options.spec.kind);
-      const owner = mark === undefined ? undefined : this.#primaries?.byIndex(UID_INDEX, mark.uid)[0];
+      const owner = mark === undefined ? undefined : this.#primaries?.byIndex(uidIndex, mark.uid)[0];
       if (owner !== undefined) keys.add(keyTextOf(owner));
     }
     return keys;
@@ -418,7 +425,7 @@ function wentBack(change: Change<KubeObject>): boolean {
 }
 
 function priorityOf({ initial }: Change<KubeObject>): number {
-  return initial ? BACKGROUND_PRIORITY : 0;
+  return initial ? backgroundPriority : 0;
 }
 
 function primaryReason(change: Change<KubeObject>): TriggerReason {
@@ -432,7 +439,7 @@ function triggerOf(reason: TriggerReason, object: KubeObject): Trigger {
   return { reason, kind: object.kind, name, ...(namespace === undefined ? {} : { namespace }) };
 }
 
-/** What the map function names for the new and the old state. */
+/** The objects that the map function returns for the new and the old state. */
 function* mappedObjects(
   { map }: WatchedKind,
   change: Change<KubeObject>,

@@ -13,19 +13,19 @@ import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ContextEnvironment } from '../context/reconcile-context.ts';
 import { fingerprintOf } from '../diagnostics/failure-message.ts';
 import type { FailureReport } from '../diagnostics/failure-report.ts';
-import { isRefusedForGood, outcomeOfError, type ReconcileOutcome } from '../loop/reconcile-outcome.ts';
+import { isPermanentlyInvalid, outcomeOfError, type ReconcileOutcome } from '../loop/reconcile-outcome.ts';
 import { asError } from '../loop/thrown-value.ts';
 import type { Sources } from '../sources/sources.ts';
 import { degradedMessage, namesController } from './degraded-message.ts';
 import { lacksStatusFields, StatusWriter } from './status-writer.ts';
 
-const TYPE = 'Degraded';
+const conditionType = 'Degraded';
 /** A condition with any other reason is the handler's own, and is left alone while it is `True`. */
-const FAILED = 'ReconcileFailed';
-const CLEARED: ConditionInput = { type: TYPE, status: 'False', reason: 'ReconcileSucceeded' };
-const MAX_MESSAGE_BYTES = 1_024;
+const failedReason = 'ReconcileFailed';
+const cleared: ConditionInput = { type: conditionType, status: 'False', reason: 'ReconcileSucceeded' };
+const maxMessageBytes = 1_024;
 /** The write holds a worker, and the reconcile's own signal may have aborted already. */
-const WRITE_LIMIT_MS = 5_000;
+const writeLimitMs = 5_000;
 const maxAttempts = 10;
 
 export interface DegradedConditionPorts
@@ -53,7 +53,7 @@ export class DegradedCondition {
     if (object === undefined || (failure === undefined && !succeeded)) return outcome;
     try {
       const line =
-        failure === undefined ? undefined : fitText(failure || 'an error without a message', MAX_MESSAGE_BYTES);
+        failure === undefined ? undefined : fitText(failure || 'an error without a message', maxMessageBytes);
       await this.#show(object, line, leadership);
     } catch (error) {
       if (succeeded) return outcomeOfError(asError(error), key.namespace);
@@ -62,7 +62,10 @@ export class DegradedCondition {
     return outcome;
   }
 
-  /** Other controllers write the same condition, so each write demands the version from which it was computed. */
+  /**
+   * Other controllers write the same condition, so each write has as its precondition the resourceVersion from which it
+   * was computed.
+   */
   async #show(cached: KubeObject, failure: string | undefined, fence: Leadership): Promise<void> {
     const { spec, client } = this.#ports;
     let object: KubeObject | undefined = cached;
@@ -70,8 +73,8 @@ export class DegradedCondition {
     for (let attempt = 1; object !== undefined && object.metadata.uid === cached.metadata.uid; attempt++) {
       const wanted = this.#change(object, failure);
       if (wanted === undefined) return;
-      signal ??= AbortSignal.timeout(WRITE_LIMIT_MS);
-      // To name the author of another controller's line takes entries of `managedFields` that the cache may lack.
+      signal ??= AbortSignal.timeout(writeLimitMs);
+      // Attributing another controller's line needs entries of `managedFields` that the cache may lack.
       const present = degradedOf(object)?.message;
       const mustRead =
         attempt === 1 && present !== undefined && !namesController(present) && namesController(wanted.message ?? '');
@@ -86,13 +89,13 @@ export class DegradedCondition {
 
   #change(object: KubeObject, failure: string | undefined): ConditionInput | undefined {
     const present = degradedOf(object);
-    if (present === undefined ? failure === undefined : present.reason !== FAILED) return undefined;
+    if (present === undefined ? failure === undefined : present.reason !== failedReason) return undefined;
     const message = degradedMessage(present?.message ?? '', failure, { spec: this.#ports.spec, object });
-    if (message === '') return present === undefined ? undefined : CLEARED;
+    if (message === '') return present === undefined ? undefined : cleared;
     const isCurrent = failure === undefined || present?.observedGeneration === object.metadata.generation;
     const fingerprints = (lines: string): string => lines.split('\n').map(fingerprintOf).join('\n');
     const isShown = present !== undefined && isCurrent && fingerprints(present.message) === fingerprints(message);
-    return isShown ? undefined : { type: TYPE, status: 'True', reason: FAILED, message };
+    return isShown ? undefined : { type: conditionType, status: 'True', reason: failedReason, message };
   }
 
   async #write(
@@ -121,7 +124,7 @@ export class DegradedCondition {
 
   #logUnwritten(key: string, error: unknown): void {
     const { logger, advice } = this.#ports;
-    const isSchema = lacksStatusFields(error) || isRefusedForGood(error) || isRuntimeError(error, 'OPTION_INVALID');
+    const isSchema = lacksStatusFields(error) || isPermanentlyInvalid(error) || isRuntimeError(error, 'OPTION_INVALID');
     if (isSchema && advice.begins('degraded')) {
       const remedy = 'the status needs `conditions: Type.Optional(Conditions())`, and no required field that is unset';
       logger.warn('cannot set the Degraded condition', { key, remedy, err: error });
@@ -131,6 +134,8 @@ export class DegradedCondition {
 
 /** The condition while it is `True`. */
 function degradedOf(object: KubeObject): StoredCondition | undefined {
-  const found = conditionsOf(object).find((condition) => condition.type === TYPE && condition.status === 'True');
+  const found = conditionsOf(object).find(
+    (condition) => condition.type === conditionType && condition.status === 'True',
+  );
   return found ? { ...found, message: String(found.message) } : undefined;
 }

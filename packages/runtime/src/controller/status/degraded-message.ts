@@ -38,7 +38,7 @@ export function degradedMessage(
   return isAlone && failure !== undefined && !namesController(failure) ? failure : lines.sort().join('\n');
 }
 
-/** Whether `message` says which controllers wrote it. Otherwise only `managedFields` does. */
+/** Whether `message` records which controllers wrote it. Otherwise only `managedFields` does. */
 export function namesController(message: string): boolean {
   return linePattern.test(message);
 }

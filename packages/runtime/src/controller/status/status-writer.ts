@@ -1,9 +1,9 @@
 /**
- * Accumulates what one run says about its object's status.
+ * Accumulates the status that one reconcile sets on its object.
  *
- * Server-side apply removes what a manager stated before and omits now. That is wanted for a field left out of
- * `setStatus`, and unwanted for the rest; so each write repeats what this manager stated earlier. What others state is
- * left out: repeating it would undo their later changes, and keep them from removing it.
+ * Server-side apply removes what a manager applied before and omits now. That is intended for a field left out of
+ * `setStatus`, but not for the rest; so each write includes what this manager applied earlier. Fields of other managers
+ * are omitted: including them would undo their later changes, and keep them from removing those fields.
  */
 
 import { isObject } from '../../write/desired-match.ts';
@@ -22,7 +22,7 @@ import { isServerStatus, type StatusCause, type StatusError } from '../../client
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { isRefusedForGood } from '../loop/reconcile-outcome.ts';
+import { isPermanentlyInvalid } from '../loop/reconcile-outcome.ts';
 
 export interface StatusWriterOptions<T extends KubeObject> {
   readonly writer: Pick<ObjectWriter, 'apply'>;
@@ -31,15 +31,15 @@ export interface StatusWriterOptions<T extends KubeObject> {
   readonly object: T;
   /** The write fails with 409 unless the object is still at this resourceVersion. @default false */
   readonly demandsVersion?: boolean;
-  /** Whether the server has this very object now. */
+  /** Whether the object still exists with this UID. */
   readonly exists: () => Promise<boolean>;
   readonly fieldManager: string;
   readonly write: WriteOptions;
   /** Adds details to a condition before it is written. Never rejects. */
   readonly explain?: (condition: ConditionInput) => Promise<ConditionInput>;
-  /** Told of fields of other managers before the run takes them. */
+  /** Called with the fields of other managers before the reconcile takes ownership of them. */
   readonly onTaken: (conflicts: readonly FieldConflict[]) => void;
-  /** Told of the field manager that had undone what an earlier run stated. */
+  /** Called with the field manager that had reverted what an earlier reconcile applied. */
   readonly onUndone: (manager: string) => void;
 }
 
@@ -48,18 +48,18 @@ interface Status {
   readonly [field: string]: unknown;
 }
 
-/** The status of one object during one run. Writes are sent one after the other. */
+/** The status of one object during one reconcile. Writes are serialized. */
 export class StatusWriter<T extends KubeObject> {
   readonly #options: StatusWriterOptions<T>;
-  /** The object with no more of its status than this manager stated before the run. */
+  /** The object with only the status fields that this manager applied before the reconcile. */
   #earlier: KubeObject;
-  /** What the run stated last, apart from conditions. */
+  /** The fields that the reconcile set last, apart from conditions. */
   #fields: object | undefined;
-  /** The conditions of all writers, with the changes of the run. */
+  /** The conditions of all writers, with the changes of the reconcile. */
   #conditions: readonly StoredCondition[];
-  /** Types of the conditions that the run has set. */
+  /** Types of the conditions that the reconcile has set. */
   #set: ReadonlySet<string> = new Set();
-  /** Why conditions were refused that `setStatus` is still to complete. */
+  /** The rejection of conditions that are deferred until `setStatus` adds the required fields. */
   #postponed: StatusError | undefined;
   /** The object after the last write. */
   #written: T | undefined;
@@ -73,7 +73,7 @@ export class StatusWriter<T extends KubeObject> {
     const metadata = {
       name,
       ...(namespace === undefined ? {} : { namespace }),
-      ...(uid === undefined ? {} : { uid }), // not of another object that took the name meanwhile
+      ...(uid === undefined ? {} : { uid }), // so that an object recreated under the same name is not written
       ...(options.demandsVersion === true ? { resourceVersion } : {}),
     };
     this.#conditions = statusOf(object).conditions ?? [];
@@ -86,12 +86,12 @@ export class StatusWriter<T extends KubeObject> {
   /** Replaces everything but the conditions; those in `status` are merged like `setConditions`. */
   setStatus(status: object): Promise<void> {
     const { conditions = [], ...fields } = status as Status;
-    return this.#inTurn(() => this.#write(conditions, fields));
+    return this.#serialized(() => this.#write(conditions, fields));
   }
 
   /** Where the status has required fields and none is there yet, the conditions wait for `setStatus`. */
   setConditions(conditions: readonly ConditionInput[]): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       try {
         await this.#write(conditions);
       } catch (error) {
@@ -103,11 +103,11 @@ export class StatusWriter<T extends KubeObject> {
 
   /** Stops applying these conditions. `patch` replaces the list if one is left, such as a condition of another field manager. */
   removeConditions(types: readonly string[], patch: (object: T, status: Status) => Promise<T>): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const isRemoved = ({ type }: StoredCondition): boolean => types.includes(type);
-      const wasApplied = statusOf(this.#statement()).conditions?.some(isRemoved) === true;
+      const wasApplied = statusOf(this.#configuration()).conditions?.some(isRemoved) === true;
       this.#conditions = this.#conditions.filter((condition) => !isRemoved(condition));
-      const rest = statusOf(this.#statement());
+      const rest = statusOf(this.#configuration());
       // An apply that removes the last field makes the status null, which the API server rejects.
       if (wasApplied && this.#postponed === undefined && Object.keys(rest).length > 0) await this.#send();
       if (rest.conditions === undefined) this.#postponed = undefined;
@@ -117,35 +117,40 @@ export class StatusWriter<T extends KubeObject> {
     });
   }
 
-  /** The run is over. @throws StatusError for conditions that waited for `setStatus` in vain. */
+  /**
+   * The reconcile has ended. @throws StatusError for conditions that were deferred for a `setStatus` that never came.
+   */
   assertWritten(): void {
     this.#isOver = true;
     if (this.#postponed !== undefined) throw this.#postponed;
   }
 
-  #inTurn(write: () => Promise<void>): Promise<void> {
+  #serialized(write: () => Promise<void>): Promise<void> {
     const written = this.#last.then(write);
     this.#last = written.catch(() => undefined);
     return written;
   }
 
-  /** What the server refuses is forgotten: repeated, it would have later writes refused, too, such as the condition that tells of it. */
+  /**
+   * A rejected change is rolled back: otherwise later writes would include it and be rejected too, such as the
+   * condition that reports the failure.
+   */
   async #write(given: readonly ConditionInput[], fields = this.#fields): Promise<void> {
     const { explain } = this.#options;
     const changes = explain === undefined ? given : await Promise.all(given.map(explain));
     const before = [this.#fields, this.#conditions, this.#set] as const;
     this.#fields = fields;
-    this.#state(changes);
+    this.#mergeChanges(changes);
     try {
       await this.#send();
     } catch (error) {
       const waits = fields === undefined && lacksStatusFields(error);
-      if (isRefusedForGood(error) && !waits) [this.#fields, this.#conditions, this.#set] = before;
+      if (isPermanentlyInvalid(error) && !waits) [this.#fields, this.#conditions, this.#set] = before;
       throw error;
     }
   }
 
-  #state(changes: readonly ConditionInput[]): void {
+  #mergeChanges(changes: readonly ConditionInput[]): void {
     const { clock, object } = this.#options;
     const { generation } = object.metadata;
     this.#conditions = mergeConditions(this.#conditions, changes, {
@@ -161,14 +166,14 @@ export class StatusWriter<T extends KubeObject> {
     } catch (error) {
       if (isServerStatus(error, 404)) throw await this.#explained(error);
       if (!isRuntimeError(error, 'APPLY_CONFLICT')) throw error;
-      this.#giveWay(error.details as readonly FieldConflict[]);
-      await this.#apply({ onConflict: 'take', onConflicts: (conflicts) => this.#tellTaken(conflicts) });
+      this.#yieldCarriedOver(error.details as readonly FieldConflict[]);
+      await this.#apply({ onConflict: 'take', onConflicts: (conflicts) => this.#reportTaken(conflicts) });
     }
   }
 
   async #apply(conflicts: Pick<ApplyRequest<T>, 'onConflict' | 'onConflicts'>): Promise<void> {
     const { kind, writer, fieldManager, write } = this.#options;
-    const desired = this.#statement() as T;
+    const desired = this.#configuration() as T;
     const { object, undoneBy } = await writer.apply({
       kind,
       desired,
@@ -182,8 +187,10 @@ export class StatusWriter<T extends KubeObject> {
     if (undoneBy !== undefined) this.#options.onUndone(undoneBy);
   }
 
-  /** What the run has said, and what it has not touched of what this manager stated earlier. */
-  #statement(): KubeObject {
+  /**
+   * The applied configuration: what the reconcile has set, and the untouched rest of what this manager applied earlier.
+   */
+  #configuration(): KubeObject {
     const { conditions: earlier = [], ...fields } = statusOf(this.#earlier);
     const conditions = this.#conditions.flatMap((condition) =>
       this.#set.has(condition.type) ? [condition] : earlier.filter(({ type }) => type === condition.type),
@@ -195,23 +202,23 @@ export class StatusWriter<T extends KubeObject> {
   }
 
   /**
-   * Others have written since: a field that the run only repeats is theirs now, a field that the run sets itself is taken. A contested
-   * list of conditions is one that the server replaces as a whole, so it has to hold the conditions of all managers.
+   * Resolves a conflict: a field that the reconcile only carries over is yielded, a field that it sets itself is
+   * forced. A conflicting list of conditions is atomic, so it has to hold the conditions of all managers.
    */
-  #giveWay(conflicts: readonly FieldConflict[]): void {
+  #yieldCarriedOver(conflicts: readonly FieldConflict[]): void {
     this.#earlier = withoutFields(this.#earlier, conflicts);
     if (conflicts.some(({ field }) => field === '.status.conditions')) {
       this.#earlier = withStatus(this.#earlier, { ...statusOf(this.#earlier), conditions: this.#conditions });
     }
   }
 
-  /** A list that holds the conditions of all managers takes none away. */
-  #tellTaken(conflicts: readonly FieldConflict[]): void {
+  /** A list that holds the conditions of all managers removes none of them. */
+  #reportTaken(conflicts: readonly FieldConflict[]): void {
     const taken = conflicts.filter(({ field }) => field !== '.status.conditions');
     if (taken.length > 0) this.#options.onTaken(taken);
   }
 
-  /** Some servers say of a missing subresource what they say of a missing object. */
+  /** Some servers return the same 404 for a missing subresource as for a missing object. */
   async #explained(error: StatusError): Promise<Error> {
     const { kind, exists } = this.#options;
     if (!(await exists().catch(() => false))) return error;
@@ -223,7 +230,7 @@ export class StatusWriter<T extends KubeObject> {
   }
 }
 
-/** Whether the server refused a status because required fields are missing. */
+/** Whether the server rejected a status because required fields are missing. */
 export function lacksStatusFields(error: unknown): error is StatusError {
   if (!isServerStatus(error, 422)) return false;
   const { causes = [] } = error.details;

@@ -1,6 +1,7 @@
 /**
- * Failures of promises that a handler started and did not await. Node would end the process, and with it the work on all other objects;
- * here each is logged against the object whose reconcile started it. Rejections from elsewhere keep their default.
+ * Unhandled rejections of promises that a handler started and did not await. Node would exit the process, and with it
+ * the work on all other objects; here each is logged with the object whose reconcile started it. Rejections from
+ * elsewhere keep their default.
  */
 import { currentReconcile, type ReconcileScope } from '../controller/context/reconcile-scope.ts';
 import type { Logger } from '../logger.ts';
@@ -17,7 +18,7 @@ export interface RejectionSource {
 const ours = new Set<unknown>();
 
 /** Listens until disposed. `isOurs`: whether the reconcile belongs to this caller. */
-export function logStrayRejections(options: {
+export function logUnhandledRejections(options: {
   readonly source: RejectionSource;
   readonly logger: Logger;
   readonly isOurs: (run: ReconcileScope) => boolean;

@@ -1,16 +1,19 @@
-/** What the author or the installer of an operator can do about an error. A remedy is given only where the error proves it. Pure. */
+/**
+ * Hints, logged as `remedy`, on how the author or the installer of an operator can fix an error. A hint is given only where the error proves
+ * it. Pure.
+ */
 import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';
 
 /** What `.owns()` grants. */
-const OWNED_VERBS = ['get', 'list', 'watch', 'create', 'patch'];
-const WATCHED_VERBS = ['list', 'watch'];
+const ownedVerbs = ['get', 'list', 'watch', 'create', 'patch'];
+const watchedVerbs = ['list', 'watch'];
 
 type Declarations = Pick<ControllerSpec, 'kind' | 'owns' | 'watches' | 'extraRequests'>;
 
-export function remedyOf(error: Error, spec: Declarations): string | undefined {
+export function hintFor(error: Error, spec: Declarations): string | undefined {
   if (isDenied(error)) return undefined; // an admission webhook chooses any status code
   if (lacksStatusFields(error)) {
     return 'set them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the CRD';
@@ -18,7 +21,7 @@ export function remedyOf(error: Error, spec: Declarations): string | undefined {
   if (isStatusError(error, 404) && !isObjectMissing(error)) {
     return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists, serves this version, and has the conditions NamesAccepted and Established';
   }
-  // A write to /scale names autoscaling/v1, which no migration cures.
+  // A write to /scale names autoscaling/v1, which no migration fixes.
   if (isStatusError(error) && /convert CR to an invalid group\/version: (?!autoscaling\/)/.test(error.message)) {
     return 'the object has a managedFields entry of a version that its CRD no longer has; run k8sop migrate to remove such entries';
   }
@@ -45,13 +48,13 @@ function rbacRemedy(message: string, spec: Declarations): string | undefined {
     ) === true ||
     (subresource === 'status' && verb === 'patch' && isTarget(spec) && 'statusSubresource' in spec.kind) ||
     (subresource === undefined &&
-      ((OWNED_VERBS.includes(verb) && spec.owns.some(isTarget)) ||
-        (WATCHED_VERBS.includes(verb) && [spec, ...spec.watches].some(isTarget))));
+      ((ownedVerbs.includes(verb) && spec.owns.some(isTarget)) ||
+        (watchedVerbs.includes(verb) && [spec, ...spec.watches].some(isTarget))));
   // A starting API server forbids everything until it has loaded its roles.
   if (isDeclared) {
     return `the operator declares ${verb} on ${resource}; if this persists, check that its RBAC manifests are applied and cover this object`;
   }
   if (isTarget(spec) && subresource === undefined && (verb === 'get' || verb === 'patch')) return undefined; // depends on finalizer and status
-  const calls = subresource === undefined && OWNED_VERBS.includes(verb) ? '.owns() or .uses()' : '.uses()';
+  const calls = subresource === undefined && ownedVerbs.includes(verb) ? '.owns() or .uses()' : '.uses()';
   return `to let the operator ${verb} ${resource}, declare it with ${calls} and apply its manifests again`;
 }

@@ -1,7 +1,7 @@
 import { ConfigMap, Deployment, Job, Secret } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
 import { StatusError } from '../../client/status-error.ts';
-import { remedyOf } from './remedy.ts';
+import { hintFor } from './failure-hints.ts';
 
 const spec = {
   kind: { apiVersion: 'example.com/v1', kind: 'Site', plural: 'sites', namespaced: true },
@@ -15,7 +15,7 @@ const spec = {
 
 function remedyOf403(request: string): string | undefined {
   const message = `x is forbidden: User "operator" cannot ${request}`;
-  return remedyOf(new StatusError(message, { code: 403, reason: 'Forbidden' }), spec);
+  return hintFor(new StatusError(message, { code: 403, reason: 'Forbidden' }), spec);
 }
 
 describe('a forbidden request', () => {
@@ -24,7 +24,7 @@ describe('a forbidden request', () => {
     'list resource "configmaps" in API group ""',
     'get resource "secrets" in API group ""',
     'delete resource "jobs" in API group "batch"',
-  ])('is not to be declared a second time: %s', (request) => {
+  ])('does not suggest declaring it again: %s', (request) => {
     expect(remedyOf403(request)).toMatch(/^the operator declares .*; if this persists/);
   });
 
@@ -33,25 +33,25 @@ describe('a forbidden request', () => {
     ['patch resource "deployments" in API group "other.example.com"', '.owns() or .uses()'],
     ['delete resource "secrets" in API group ""', '.uses()'],
     ['patch resource "deployments/scale" in API group "apps"', '.uses()'],
-  ])('is to be declared: %s', (request, calls) => {
+  ])('suggests declaring it: %s', (request, calls) => {
     expect(remedyOf403(request)).toContain(`declare it with ${calls} and`);
   });
 
-  it('has no remedy while the API server lacks the role', () => {
+  it('has no hint while the API server lacks the role', () => {
     const suffix = ': RBAC: clusterrole.rbac.authorization.k8s.io "operator" not found';
     expect(remedyOf403(`get resource "pods" in API group ""${suffix}`)).toBeUndefined();
   });
 });
 
-it.each([401, 404])('an admission denial with the code %i has no remedy', (code) => {
+it.each([401, 404])('an admission denial with the code %i has no hint', (code) => {
   const denial = new StatusError('admission webhook "a.example.com" denied the request: no', { code, reason: '' });
-  expect(remedyOf(denial, spec)).toBeUndefined();
+  expect(hintFor(denial, spec)).toBeUndefined();
 });
 
 it.each([
   ['example.com/v2', expect.stringContaining('run k8sop migrate')],
   ['autoscaling/v1', undefined],
-])('names k8sop migrate only for a managedFields entry of a removed version: %s', (version, remedy) => {
+])('suggests k8sop migrate only for a managedFields entry of a removed version: %s', (version, remedy) => {
   const message = `request to convert CR to an invalid group/version: ${version}`;
-  expect(remedyOf(new StatusError(message, { code: 500, reason: '' }), spec)).toEqual(remedy);
+  expect(hintFor(new StatusError(message, { code: 500, reason: '' }), spec)).toEqual(remedy);
 });

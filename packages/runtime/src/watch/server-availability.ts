@@ -10,33 +10,33 @@ import type { Clock, Timer } from '../clock.ts';
 import type { LogFields, Logger } from '../logger.ts';
 import { OutageLog } from './outage-log.ts';
 
-/** How often a connection is tried during an outage. A refused one costs next to nothing. */
-const LOOK_INTERVAL_MS = 500;
+/** How often a connection is attempted during an outage. A refused connection is cheap. */
+const probeIntervalMs = 500;
 
-/** A server that restarts answers before it serves everything: some kinds get 503 or 429 for a few seconds more. */
-const STARTING_MS = 10_000;
+/** A restarting server responds before it serves everything: some kinds get 503 or 429 for a few seconds more. */
+const startingMs = 10_000;
 
 /** A watch that waits before its next attempt. */
 export interface WaitingWatch {
-  /** Tries now, although the server may still be unreachable. */
-  look(): void;
+  /** Retries now, although the server may still be unreachable. */
+  retry(): void;
   /** The server is back. */
   wake(): void;
 }
 
-export class ServerPresence {
+export class ServerAvailability {
   readonly outage: OutageLog;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #relists = new Set<() => void>();
-  /** The watch whose last attempt is longest ago comes first. */
+  /** Least recently attempted first. */
   readonly #waiting = new Set<WaitingWatch>();
   readonly #listeners = new Set<() => void>();
   #openCount = 0;
-  #isAway = false;
-  /** Whether a watch was told since the last good answer that the server does not serve it. */
+  #isUnreachable = false;
+  /** Whether a watch has got a server error since the last successful response. */
   #hasFailed = false;
-  /** When it came back last. */
+  /** When the last outage ended. */
   #backMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
@@ -50,13 +50,16 @@ export class ServerPresence {
     return this.#openCount > 0;
   }
 
-  /** Calls `relist` after each restore of etcd. Returns the unsubscriber. */
+  /** Calls `relist` after each restore of etcd. Returns the unsubscribe function. */
   onRestored(relist: () => void): () => void {
     this.#relists.add(relist);
     return () => this.#relists.delete(relist);
   }
 
-  /** A watch is ahead of the API server. Watches that were further behind cannot tell, but may have missed changes, too. */
+  /**
+   * A watch is ahead of the API server. Watches that were further behind cannot detect it, but may have missed changes,
+   * too.
+   */
   restored(evidence: LogFields): void {
     this.#logger.warn('resourceVersion went backwards, as after an etcd restore; relisting all kinds', evidence);
     for (const relist of this.#relists) relist();
@@ -76,11 +79,11 @@ export class ServerPresence {
 
   /** A connection could not be opened. */
   lost(): void {
-    this.#isAway = true;
+    this.#isUnreachable = true;
     this.#arm();
   }
 
-  /** The server does not serve a watch. While it serves others, that is not an outage. */
+  /** A watch got a server error. While the server serves others, that is not an outage. */
   failed({ broken }: { readonly broken: boolean }): void {
     this.#hasFailed = true;
     if (broken && this.#openCount === 0) this.lost();
@@ -89,31 +92,34 @@ export class ServerPresence {
   /** A watch is open. Returns what to call when it ends. */
   opened(): () => void {
     this.#openCount += 1;
-    this.answered();
+    this.responded();
     return () => (this.#openCount -= 1);
   }
 
-  /** The server has responded. A kind that fails while the server is available keeps its own backoff, but for one attempt. */
-  answered(): void {
+  /**
+   * The server has responded. A kind that fails while the server is available keeps its own backoff, except for one
+   * immediate retry.
+   */
+  responded(): void {
     this.outage.responded();
     const hadFailed = this.#hasFailed;
     this.#hasFailed = false;
-    if (!this.#isAway) {
-      if (hadFailed) for (const watch of this.#waiting) watch.look();
+    if (!this.#isUnreachable) {
+      if (hadFailed) for (const watch of this.#waiting) watch.retry();
       return;
     }
-    this.#isAway = false;
+    this.#isUnreachable = false;
     this.#backMs = this.#clock.nowMs();
     for (const watch of this.#waiting) watch.wake();
     for (const listener of this.#listeners) listener();
   }
 
-  /** Whether it has come back a moment ago. */
+  /** Whether an outage has just ended. */
   get isStarting(): boolean {
-    return this.#clock.nowMs() - this.#backMs < STARTING_MS;
+    return this.#clock.nowMs() - this.#backMs < startingMs;
   }
 
-  /** Calls `listener` each time the server responds again after an outage. Returns the unsubscriber. */
+  /** Calls `listener` each time the server responds again after an outage. Returns the unsubscribe function. */
   onBack(listener: () => void): () => void {
     const entry = (): void => listener();
     this.#listeners.add(entry);
@@ -121,11 +127,11 @@ export class ServerPresence {
   }
 
   #arm(): void {
-    if (!this.#isAway || this.#waiting.size === 0 || this.#timer !== undefined) return;
-    this.#timer = this.#clock.setTimer(LOOK_INTERVAL_MS, () => {
+    if (!this.#isUnreachable || this.#waiting.size === 0 || this.#timer !== undefined) return;
+    this.#timer = this.#clock.setTimer(probeIntervalMs, () => {
       this.#timer = undefined;
       const [next] = this.#waiting;
-      if (this.#isAway) next?.look();
+      if (this.#isUnreachable) next?.retry();
       this.#arm();
     });
   }
