@@ -10,7 +10,7 @@ import {
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { editsBesideRemainder, losesData, setsRemainder, specChanged } from './conversion/conversion-guard.ts';
+import { losesData, needsRefresh, setsRemainder, specChanged } from './conversion/conversion-guard.ts';
 import { type Installation, matchOf, ruleWebhooks } from './rule-webhooks.ts';
 import { convertedKinds, type DefinedKind, hasOwnAdmission, type WebhookSpec } from './webhook-needs.ts';
 import {
@@ -92,18 +92,16 @@ export function webhookConfigurations(
     ];
   };
   /** `Ignore`: after a rollback to a release without webhooks, objects still have remainders. */
-  const refresh = (crd: CustomResourceDefinition): object =>
-    webhook(`refresh.${crd.metadata.name}`, refreshPath + crd.metadata.name, editsBesideRemainder, {
+  const refresh = (crd: CustomResourceDefinition): object => {
+    const { name } = crd.metadata;
+    const condition = needsRefresh(crd.spec.versions.find(({ storage }) => storage)?.name ?? '');
+    const rules = [ruleOf(crd, crd.spec.versions, ['status'])];
+    return webhook(`refresh.${name}`, refreshPath + name, condition, {
       failurePolicy: 'Ignore',
       matchPolicy: 'Exact',
-      rules: [
-        ruleOf(
-          crd,
-          crd.spec.versions.filter(({ storage }) => storage),
-          ['status'],
-        ),
-      ],
+      rules,
     });
+  };
   const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] => {
     const hasSelector = webhooks.some((hook) => 'namespaceSelector' in hook);
     const metadata = { name: own.name, ...(hasSelector ? { annotations: keepsSelectors } : {}) };

@@ -1,6 +1,5 @@
 /** The writes for which no conversion webhook can keep the invariants. The guide, "Changing a kind", states each of them. */
 import type { Reference } from './reference.ts';
-import type { Deployment } from './releases.ts';
 import { childrenOf, isBelow } from './site-fields.ts';
 import type { Write } from './writes.ts';
 
@@ -8,7 +7,6 @@ interface Step {
   readonly write: Write;
   readonly before: Reference;
   readonly after: Reference;
-  readonly deployment: Deployment;
 }
 
 const exclusions: Readonly<Record<string, (step: Step) => boolean>> = {

@@ -61,7 +61,7 @@ export class History {
     const before = this.#reference ?? new Reference(crd);
     const fields = edited(verb === 'apply' ? new Map() : before.view(version), write);
     const after = verb === 'apply' ? before.apply(write, fields) : before.update(write, fields);
-    const exclusion = exclusionOf({ write, before, after, deployment: this.#deployment });
+    const exclusion = exclusionOf({ write, before, after });
     if (exclusion !== undefined) return this.#count(`excluded: ${exclusion}`);
 
     this.#cluster.validated.delete(this.#name);
@@ -73,7 +73,6 @@ export class History {
       if (status !== 422 || !isExpected) throw new Violation(`a valid write is rejected: ${status} ${body.message}`);
       return this.#count('rejected as with one version');
     }
-    if (after.isInvalid) throw new Violation('a write that removes a required field is accepted');
     this.#count(`${verb} of ${part}`);
     const validated = this.#cluster.validated.get(this.#name);
     const empty = after.emptyCollections;
@@ -82,6 +81,7 @@ export class History {
       where(after.fields, (path) => !empty.includes(path)),
       after.entries,
     );
+    if (this.#reference.isInvalid) throw new Violation('a write that removes a required field is accepted');
     this.#seen.set(version, body);
     await this.#compare(write);
 

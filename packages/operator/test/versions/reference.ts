@@ -97,9 +97,11 @@ export class Reference {
     );
   }
 
-  /** Server-side apply turns a list or map into null when it removes the last item, and the API server then rejects the object. */
+  /** Server-side apply turns an object or list into null when it removes the last member. The API server rejects that, or a conversion drops it. */
   get emptyCollections(): string[] {
-    return [...this.fields.keys()].filter((path) => isCollection(path) && childrenOf(this.fields, path).length === 0);
+    return [...this.fields.keys()].filter(
+      (path) => (isCollection(path) || path === 'spec/tls') && childrenOf(this.fields, path).length === 0,
+    );
   }
 
   /** The same happens to an entry of a map that loses its last field. */

@@ -75,6 +75,20 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       });
     });
 
+    it('keeps a field of v2 that has no manager when an applier of v1 drops the last managed annotation', async () => {
+      const remainder = { 'k8sop.dev/conversion': '{"v2":{"fields":{"tier":{"value":"gold"}}}}' };
+      await apply(1, 'unmanaged', 'git', { domain: 'a' }, '', { note: 'a' });
+      const path = `${cluster.path(1)}/unmanaged`;
+      const { metadata } = await cluster.api.patch(`${path}?fieldManager=editor`, {
+        metadata: { annotations: remainder },
+      });
+      await cluster.api.patch(path, {
+        metadata: { managedFields: metadata.managedFields?.filter(({ manager }) => manager === 'git') },
+      });
+      await apply(1, 'unmanaged', 'git', { domain: 'a' });
+      expect(await specOf(2, 'unmanaged')).toEqual({ host: 'a', tier: 'gold' });
+    });
+
     it('does not give a new list item the fields of a removed item with the same key', async () => {
       await apply(2, 'again', 'git', { host: 'a', ports: [{ name: 'web', port: 1, protocol: 'UDP' }] });
       await cluster.api.patch(`${cluster.path(1)}/again`, { spec: { ports: null } });

@@ -34,6 +34,8 @@ interface State {
     readonly content: VersionContent;
     /** Marks of the paths that managers of this version own. Undefined in `origin`, where the applier's new paths are unknown. */
     readonly owned?: readonly string[] | undefined;
+    /** Marks of the paths that updates own in other versions. The API server forgets those in an item that only this version owns. */
+    readonly updated: readonly string[];
   };
 }
 
@@ -89,8 +91,10 @@ export function convertForFieldManager(
       attempt(() => (beyond(plain(ownedPart), constant) as VersionContent | undefined) ?? {}) ?? plain({});
     const addedBack = new Set(pathsOf({ ...whole, spec: derived.spec, status: derived.status }, version));
     const has = (path: string): boolean => present.has(markOf(from, path));
+    const updated = new Set(marked.updated);
     const isKept = (path: string): boolean =>
-      has(path) || (path.endsWith('[]') ? !has(path.slice(0, -2)) : addedBack.has(path));
+      has(path) ||
+      (path.endsWith('[]') ? !has(path.slice(0, -2)) : addedBack.has(path) || updated.has(markOf(from, path)));
     return has(version.name) ? { ...whole, ...select(whole, version, isKept) } : whole;
   };
 
@@ -108,15 +112,22 @@ export function convertForFieldManager(
   const marks = others.flatMap((version) =>
     (attempt(() => pathsOf(viewIn(version), version)) ?? []).map((path) => markOf(to, path)),
   );
-  const ownedPaths = managedFields
-    .filter((entry) => entry.apiVersion === to.apiVersion)
-    .flatMap((entry) => pathsOfEntry(entry, to));
-  const owned = to.name === origin ? undefined : ownedPaths.map((path) => markOf(to, path));
+  const marksOf = (version: Version, only?: 'updated leaves'): readonly string[] =>
+    managedFields
+      .filter(
+        (entry) => entry.apiVersion === version.apiVersion && (only === undefined || entry.operation === 'Update'),
+      )
+      .flatMap((entry) => pathsOfEntry(entry, version, only !== undefined).map((path) => markOf(to, path)));
+  const owned = to.name === origin ? undefined : marksOf(to);
+  const updated = others.flatMap((version) => marksOf(version, 'updated leaves'));
   const content = { spec: result.spec, status: result.status };
   const withMarks = {
     ...result.metadata.annotations,
     ...objectFrom(marks, () => ''),
-    [stateAnnotation]: JSON.stringify({ ...state, marked: { apiVersion, count: new Set(marks).size, content, owned } }),
+    [stateAnnotation]: JSON.stringify({
+      ...state,
+      marked: { apiVersion, count: new Set(marks).size, content, owned, updated },
+    }),
   } as Record<string, string>;
   const withState = { ...result.metadata.annotations, [stateAnnotation]: JSON.stringify(state) };
   const fitting = [withMarks, withState].find(fitsAnnotations);
@@ -175,14 +186,15 @@ function pathsOf(object: VersionedObject, version: Version): readonly string[] {
   return paths;
 }
 
-function pathsOfEntry({ fieldsV1 }: Entry, { name }: Version): readonly string[] {
+function pathsOfEntry({ fieldsV1 }: Entry, { name }: Version, onlyLeaves = false): readonly string[] {
   const below = (node: unknown, path: string): readonly string[] =>
     Object.entries(node ?? {}).flatMap(([element, inner]) => {
       const at = child(
         path,
         element.startsWith('f:') ? element : element.slice(0, 2) + stringify(parseJson(element.slice(2))),
       );
-      return element === '.' ? [] : [at, ...below(inner, at)];
+      const inside = element === '.' ? undefined : below(inner, at);
+      return inside === undefined ? [] : onlyLeaves && inside.length > 0 ? inside : [at, ...inside];
     });
   return below(fieldsV1, name);
 }

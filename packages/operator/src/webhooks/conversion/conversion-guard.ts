@@ -1,5 +1,6 @@
 /** What admission needs to know about conversions: which writes would lose data, and how handlers see an object. */
 import { defaultValue, statusRemainderField, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { allowed, denied, patched, type ReviewRequest, type Verdict } from '../admission-review.ts';
 import {
@@ -10,6 +11,7 @@ import {
 } from './conversion-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
 import { memberOf } from './json-object.ts';
+import { withoutNulls } from './partial-object.ts';
 import { fieldSchema } from './remainder.ts';
 import { withoutRemainders } from './whole-object.ts';
 
@@ -39,10 +41,13 @@ export const setsRemainder: string =
   `${isStatusWrite} ? ${statusRemainder('object')} != '' && ${statusRemainder('object')} != ${statusRemainder('oldObject')}` +
   ` : ${has(remainderAnnotation)} && (oldObject == null || ${changed(remainderAnnotation)})`;
 
-/** CEL. */
-export const editsBesideRemainder: string =
-  `${isStatusWrite} ? ${statusRemainder('object')} != '' && (!has(oldObject.status) || object.status != oldObject.status)` +
-  ` : ${has(remainderAnnotation)} && (${specChanged})`;
+/** CEL, for `refreshRemainders`. */
+export function needsRefresh(storageVersion: string): string {
+  const editsStatus = `${statusRemainder('object')} != '' && (!has(oldObject.status) || object.status != oldObject.status)`;
+  const edits = `${isStatusWrite} ? ${editsStatus} : ${has(remainderAnnotation)} && (${specChanged})`;
+  const dropsAnnotations = `oldObject != null && ${annotation('oldObject', remainderAnnotation)} != '' && !(${has(remainderAnnotation)})`;
+  return `request.resource.version == '${storageVersion}' && (${edits}) || ${dropsAnnotations}`;
+}
 
 /** Denies a write whose remainders newly violate the schema of their version, which the API server does not check. */
 export function guardRemainders({ object, oldObject }: ReviewRequest, converter: Converter): Verdict {
@@ -64,23 +69,46 @@ export function guardRemainders({ object, oldObject }: ReviewRequest, converter:
 }
 
 /**
- * A write in the storage version passes no conversion. Without this, the remainder of a removed list item would stay, and apply to a
- * later item of the same name.
+ * Keeps the remainder right where the API server calls no conversion. After a write in the storage version, the remainder of a removed
+ * list item would stay, and apply to a later item of the same name.
  */
 export function refreshRemainders(review: ReviewRequest, converter: Converter): Verdict {
-  const { object, subResource } = review;
-  const verdict = guardRemainders(review, converter);
-  if (!verdict.allowed || conversionFailureOf(object) !== undefined) return verdict;
-  const [path, remainderIn] =
-    subResource === 'status'
-      ? [`/status/${statusRemainderField}`, ({ status }: VersionedObject) => memberOf(status, statusRemainderField)]
-      : [
-          `/metadata/annotations/${remainderAnnotation.replace('/', '~1')}`,
-          ({ metadata }: VersionedObject) => metadata.annotations?.[remainderAnnotation],
-        ];
-  const value = remainderIn(converter.refresh(object));
-  if (value === remainderIn(object)) return allowed;
+  const { object, oldObject } = review;
+  // Schema validation rejects a null that an apply has left. After a patch, the API server would drop it with its map entry instead.
+  const hasNulls = !sameJson(object, withoutNulls(object, converter.version(object.apiVersion).schema));
+  if (hasNulls || conversionFailureOf(object) !== undefined) return allowed;
+  const isStatus = review.subResource === 'status';
+  const remainderIn = ({ metadata, status }: VersionedObject): unknown =>
+    isStatus ? memberOf(status, statusRemainderField) : metadata.annotations?.[remainderAnnotation];
+  const withRemainder = (value: unknown): VersionedObject =>
+    (isStatus
+      ? { ...object, status: { ...(object.status as object), [statusRemainderField]: value } }
+      : {
+          ...object,
+          metadata: {
+            ...object.metadata,
+            annotations: { ...object.metadata.annotations, [remainderAnnotation]: value ?? '' },
+          },
+        }) as VersionedObject;
+  const continuesOld =
+    oldObject && (remainderIn(object) === remainderIn(oldObject) || (!isStatus && lostAnnotations(object, oldObject)));
+  const current = continuesOld ? withRemainder(remainderIn(converter.refresh(oldObject))) : object;
+  const verdict = guardRemainders({ ...review, object: current }, converter);
+  const value = remainderIn(converter.refresh(current)) || undefined;
+  if (!verdict.allowed || value === remainderIn(object)) return verdict;
+  if (!isStatus && !object.metadata.annotations)
+    return patched([{ op: 'add', path: '/metadata/annotations', value: { [remainderAnnotation]: value } }]);
+  const path = isStatus
+    ? `/status/${statusRemainderField}`
+    : `/metadata/annotations/${remainderAnnotation.replace('/', '~1')}`;
   return patched([value === undefined ? { op: 'remove', path } : { op: 'add', path, value }]);
+}
+
+/** An apply that drops the last managed annotation removes all others too, unless a manager of another version causes a conversion. */
+function lostAnnotations(object: VersionedObject, old: VersionedObject): boolean {
+  const [before, after] = [old, object].map(({ metadata }) => Object.keys(metadata.annotations ?? {}).length);
+  const hasOneVersion = old.metadata.managedFields?.every(({ apiVersion }) => apiVersion === old.apiVersion) === true;
+  return after === 0 && Number(before) > 1 && hasOneVersion;
 }
 
 /** Every violation, without list indexes, so that moving an item adds none. */
