@@ -161,6 +161,16 @@ describe('objects', () => {
     expect(await planForA(async (ctx) => void (await reconcile(ctx)))).toEqual([line]);
   });
 
+  it('reports a change that the operator reverts', async () => {
+    const found = await planForA(async (ctx) => {
+      for (const app of ['maintenance', ctx.name])
+        await ctx.apply(service(ctx).selector({ app }).label('app.kubernetes.io/version', '1.4'));
+    });
+    expect(found).toEqual([
+      'unknown Service a not known to be harmless: spec.selector.app: a → maintenance, at least for a while',
+    ]);
+  });
+
   it('gives handlers only the RBAC permissions of the new manifests', async () => {
     expect(await planForA((ctx) => ctx.delete(Deployment, 'a'))).toEqual([
       expect.stringMatching(/^fails Shop a .*cannot delete resource "deployments"/),

@@ -40,7 +40,7 @@ export function maskedFinding(draft: DraftFinding, mask: SecretMask): Finding {
   return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
 }
 
-function summaryOf({ summary }: DraftFinding, fields: string): string {
+export function summaryOf({ summary }: DraftFinding, fields: string): string {
   return typeof summary === 'string' ? summary : summary(fields);
 }
 

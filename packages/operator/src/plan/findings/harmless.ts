@@ -2,7 +2,7 @@
 import { RuntimeError } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import type { FieldChange, PlanSubject } from '../plan.ts';
-import { type DraftFinding, uncertain } from './draft-finding.ts';
+import { type DraftFinding, summaryOf, uncertain } from './draft-finding.ts';
 
 type When = (field: FieldChange) => boolean;
 
@@ -97,7 +97,7 @@ export class Harmless {
     return {
       ...draft,
       action: 'unknown',
-      summary: (text) => `not known to be harmless: ${text}`,
+      summary: (text) => `not known to be harmless: ${summaryOf(draft, text)}`,
       fields: [...unlisted, ...listed],
       describedFields: unlisted.length,
     };

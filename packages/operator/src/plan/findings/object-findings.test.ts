@@ -21,6 +21,13 @@ it.each<[string, string, object, object, object]>([
     spec,
     status,
   }));
-  const history = { before, last: last as KubeObject, exists: true, templateChanges: 0, fewestReplicas: 3 };
+  const history = {
+    before,
+    last: last as KubeObject,
+    exists: true,
+    between: [],
+    templateChanges: 0,
+    fewestReplicas: 3,
+  };
   expect(objectFinding(history, { requests: new Map(), isUncertain: false })?.action).toBe(action);
 });

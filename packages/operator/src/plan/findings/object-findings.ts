@@ -70,6 +70,13 @@ export function objectFinding(history: ObjectHistory, written: WrittenObject | u
     const isTemporary = history.fewestReplicas !== finalReplicas;
     return finding('scales-down', isTemporary ? `to ${history.fewestReplicas} for a while` : described, all);
   }
+  const passing = history.between
+    .flatMap((state) => contentChanges(before, state))
+    .filter(({ path }) => !fields.some((field) => field.path === path));
+  if (passing.length > 0) {
+    const distinct = new Map(passing.map((field) => [field.path, field])).values();
+    return finding('changes', (text) => `${text}, at least for a while`, [...distinct, ...all]);
+  }
   if (all.length === 0) return undefined;
   return finding(fields.length === 0 ? 'status' : 'changes', described, all);
 }

@@ -7,12 +7,17 @@ import { objectId } from '../identity.ts';
 import type { WriteRequest } from '../input/server-dry-run.ts';
 import type { SentWrite } from './observed-access.ts';
 
+/** Bounds the memory for an object that changes in a loop. */
+const MAX_STATES = 20;
+
 export interface ObjectHistory {
   /** Undefined if the plan created the object. */
   readonly before: KubeObject | undefined;
   /** The last state, also of a deleted object. */
   last: KubeObject;
   exists: boolean;
+  /** The first states between those two. */
+  readonly between: KubeObject[];
   /** How often the pod template changed. */
   templateChanges: number;
   /** The fewest replicas that the object had after any change. */
@@ -45,6 +50,7 @@ export class ChangeLog {
       before,
       last,
       exists: true,
+      between: [],
       templateChanges: 0,
       fewestReplicas: Number.POSITIVE_INFINITY,
     };
@@ -52,6 +58,7 @@ export class ChangeLog {
     history.last = last;
     history.exists = after !== undefined;
     if (before === undefined || after === undefined) return;
+    if (before !== history.before && history.between.length < MAX_STATES) history.between.push(before);
     if (!sameJson(podTemplateOf(before), podTemplateOf(after))) history.templateChanges++;
     const replicas = (after as Partial<V1Deployment>).spec?.replicas;
     history.fewestReplicas = Math.min(history.fewestReplicas, replicas ?? Number.POSITIVE_INFINITY);

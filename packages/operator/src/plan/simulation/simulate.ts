@@ -266,7 +266,8 @@ class Simulation {
       // The status of an object that cannot be predicted may only report the blocked call, as the Degraded condition does.
       if (before !== undefined && this.#isUnpredictable(last))
         last = Object.assign({}, last, { status: Object(before).status });
-      const history = { ...recorded, before, last };
+      const between = recorded.between.map((state) => this.#versions.convert(state));
+      const history = { ...recorded, before, between, last };
       const finding = objectFinding(history, written);
       if (finding === undefined) return [];
       const lacksData = this.#gaps.isUnread(last) || this.#omitted.has(id) || hasPlaceholder(finding);
