@@ -259,7 +259,8 @@ describe('time', () => {
     await cluster.create(paths.webapps, webApp('stuck'));
     await running.log.logged(({ msg }) => msg === 'reconcile ignores its abort signal; its key stays blocked');
     await running.stop();
-    const stopping = running.log.lines.slice(running.log.lines.findIndex(({ msg }) => msg === 'manager stops'));
+    const lines = running.log.lines.filter(({ level }) => level !== 'debug'); // the stop may abort the event about the timeout
+    const stopping = lines.slice(lines.findIndex(({ msg }) => msg === 'manager stops'));
     expect(stopping.map(({ msg, activeReconciles }) => [msg, activeReconciles])).toEqual([
       ['manager stops', 1],
       ['manager has stopped', 1],

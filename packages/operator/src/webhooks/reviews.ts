@@ -128,7 +128,7 @@ function cacheOf(spec: WebhookSpec, operator: Promise<OperatorAccess>, signalOf:
   const synced = async (kind: AnyKind): Promise<CachedObjects> => {
     const informers = (await operator).informers.all(kind);
     await Promise.all(informers.map((informer) => informer.waitForSync({ signal: signalOf() })));
-    return new CachedObjects(spec.name, () => informers);
+    return new CachedObjects(spec.name, () => informers, spec.watches);
   };
   return {
     get: async (kind, key) => (await synced(kind)).get(kind, key),
