@@ -88,6 +88,10 @@ export default defineConfig({
     'typescript/only-throw-error': 'error',
     'typescript/switch-exhaustiveness-check': 'error',
     'unicorn/filename-case': ['error', { case: 'kebabCase' }],
+    'vitest/expect-expect': [
+      'error',
+      { assertFunctionNames: ['expect', 'expectTypeOf', 'assert', 'assertType', 'checkRecovery'] },
+    ],
     'vitest/no-conditional-in-test': 'error',
   },
   overrides: [

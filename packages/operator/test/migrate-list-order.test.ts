@@ -16,7 +16,7 @@ const spec = Type.Object({});
 const versions = { v1: { spec, served: false } };
 const Site = customResource({ group: 'example.com', version: 'v2', kind: 'Site', spec, versions });
 const operator = new Operator(Site).reconcile(async () => {});
-const names = [...'abcdefghijk'];
+const names = 'a b c d e f g h i j k'.split(' ');
 const crdPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/sites.example.com';
 
 /** `arrange` returns the items of the `list`-th list, counted from 1. */
@@ -77,7 +77,9 @@ async function clusterListing(arrange: (items: KubeObject[], list: number) => Ku
       return migrate(operator, { kubeconfig, print, pageSize: 3, signal: stop.signal });
     },
     rewritten: (): readonly unknown[] =>
-      [...new Set(api.trace.requests({ verb: 'patch', resource: 'sites.example.com' }).map(({ name }) => name))].sort(),
+      [
+        ...new Set(api.trace.requests({ verb: 'patch', resource: 'sites.example.com' }).map(({ name }) => `${name}`)),
+      ].sort(),
   };
 }
 

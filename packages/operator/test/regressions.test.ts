@@ -186,7 +186,7 @@ describe('regressions', () => {
     await using t = await testOperator(operator, { within: '40s' });
     await t.apply(webApp('a') as WebAppObject);
     await t.idle();
-    const own = (await t.get(WebApp, 'a'))?.status?.conditions ?? [];
+    const own = (await t.get(WebApp, 'a'))?.status?.conditions as object[];
     const foreign = {
       type: 'Backup',
       status: 'True',

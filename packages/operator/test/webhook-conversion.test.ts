@@ -281,7 +281,7 @@ describe('checkConversions', () => {
       versions: {
         v1: {
           spec: spec(Type.String()),
-          up: ({ spec: { name } }) => ({ spec: { name: `legacy/${name}` } }),
+          up: ({ spec: { name } }) => ({ spec: { name: `legacy/${String(name)}` } }),
           down: ({ spec: { name } }) => ({ spec: { name: String(name).replace('legacy/', '') } }),
         },
         v2: { spec: spec(Type.String({ pattern: '^[^/]*$' })), up: (same) => same, down: (same) => same },

@@ -38,9 +38,12 @@ export interface AdmissionCache {
 }
 
 /** An error, which rejects the request, or a warning, which kubectl prints. */
-export type Finding = { readonly field?: string; readonly message: string } | { readonly warning: string };
+export type Finding = { readonly field: string; readonly message: string } | { readonly warning: string };
 
-export type Findings = Finding | undefined | false | readonly (Finding | undefined | false)[];
+/** A finding, or an error about the request as a whole, such as a deletion. */
+export type RequestFinding = Finding | { readonly field?: undefined; readonly message: string };
+
+export type Findings<F = Finding> = F | undefined | false | readonly (F | undefined | false)[];
 
 /** Returns nothing to accept the object. Must have no side effects: dry runs call it, too. */
 export type Validator<K extends AnyKind> = (request: AdmissionRequest<K>) => Findings | Promise<Findings>;

@@ -10,7 +10,7 @@ import {
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
-import type { AdmissionRequest, Findings } from './admission-handlers.ts';
+import type { AdmissionRequest, Findings, RequestFinding } from './admission-handlers.ts';
 
 /** An operation on an object, as admission names it. A patch or an apply is a CREATE or an UPDATE. */
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE';
@@ -79,7 +79,7 @@ export type Mutator<K extends AnyKind, On extends Operation = 'CREATE' | 'UPDATE
 /** Returns nothing to admit the request. Must have no side effects: dry runs call it, too. */
 export type RequestValidator<K extends AnyKind, On extends Operation = Operation> = (
   request: WebhookRequest<K, On>,
-) => Findings | Promise<Findings>;
+) => Findings<RequestFinding> | Promise<Findings<RequestFinding>>;
 
 export interface AdmissionRule extends Omit<MutateOptions<Operation>, 'timeout'> {
   readonly type: 'mutate' | 'validate';

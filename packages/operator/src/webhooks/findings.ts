@@ -1,6 +1,6 @@
 /** Turns what validators return into the response of their webhook. */
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
-import type { Finding } from './admission-handlers.ts';
+import type { RequestFinding } from './admission-handlers.ts';
 import { allowed, oneLine, type Verdict } from './admission-review.ts';
 import { memberOf } from './conversion/json-object.ts';
 
@@ -20,7 +20,7 @@ export function verdictOf(results: readonly unknown[], { apiVersion, kind, metad
   return { allowed: false, warnings, status: { code: 422, reason: 'Invalid', message, details } };
 }
 
-function checkFinding(finding: unknown): Finding {
+function checkFinding(finding: unknown): RequestFinding {
   const [field, message, warning] = ['field', 'message', 'warning'].map((name) => memberOf(finding, name));
   if (typeof field === 'string' && typeof message === 'string') return { field, message };
   if (typeof warning === 'string') return { warning };

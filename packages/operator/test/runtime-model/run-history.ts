@@ -122,6 +122,7 @@ class Run implements AsyncDisposable {
   }
 
   async #act(step: Step): Promise<void> {
+    // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- #actOnSite has the other steps
     switch (step.type) {
       case 'selectNamespace': {
         const metadata = { labels: { served: step.selected ? 'yes' : 'no' } };

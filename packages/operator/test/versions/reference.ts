@@ -122,7 +122,10 @@ export class Reference {
     const view = this.view(version);
     const valueOf = (list: string): string =>
       JSON.stringify(
-        childrenOf(view, list).map((item) => [item, [...where(view, (path) => isBelow(path, item))].sort()]),
+        childrenOf(view, list).map((item) => [
+          item,
+          [...where(view, (path) => isBelow(path, item))].map((entry) => JSON.stringify(entry)).sort(),
+        ]),
       );
     const outer = where(view, (path) => !ancestorsOf(path).some((ancestor) => isAtomic(ancestor, version)));
     return new Map([...outer].map(([path, value]) => [path, isAtomic(path, version) ? valueOf(path) : value]));

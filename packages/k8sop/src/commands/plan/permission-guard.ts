@@ -31,7 +31,7 @@ export function guardPermissions(onBlocked: (call: string) => void): void {
       throw blockedCall(call);
     };
   process.dlopen = blocked('a native addon');
-  const { emitWarning } = process;
+  const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => {}; // that the module is experimental
   // A database in memory is blocked too: ATTACH and VACUUM INTO write files.
   Object.assign(process.getBuiltinModule('node:sqlite') ?? {}, { DatabaseSync: blocked('node:sqlite') });

@@ -65,7 +65,8 @@ function candidates(schema: StructuralSchema): readonly unknown[] {
       const thirds = [1, 2].map((third) => minimum + (third * (maximum - minimum)) / 3);
       return [...[low, high, low + 1, high - 1].map((factor) => factor * multipleOf), ...thirds];
     }
-    default:
+    case 'string':
+    case undefined:
       return stringCandidates(schema);
   }
 }
