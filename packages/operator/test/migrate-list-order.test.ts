@@ -76,6 +76,7 @@ async function clusterListing(arrange: (items: KubeObject[], list: number) => Ku
       const print = (): void => (--left > 0 ? undefined : stop.abort(new Error('interrupted')));
       return migrate(operator, { kubeconfig, print, pageSize: 3, signal: stop.signal });
     },
+    conflicts: () => api.trace.requests().filter(({ code }) => code === 409),
     rewritten: (): readonly unknown[] =>
       [
         ...new Set(api.trace.requests({ verb: 'patch', resource: 'sites.example.com' }).map(({ name }) => `${name}`)),
@@ -109,4 +110,14 @@ it.each([
   });
   await cluster.migrate();
   expect(cluster.rewritten()).toEqual(rewritten);
+});
+
+it('does not conflict with the writers of busy objects', async () => {
+  const outdated = (item: KubeObject): KubeObject => ({
+    ...item,
+    metadata: { ...item.metadata, resourceVersion: '1' },
+  });
+  const cluster = await clusterListing((items) => items.map(outdated));
+  await cluster.migrate();
+  expect([cluster.rewritten(), cluster.conflicts()]).toEqual([names, []]);
 });

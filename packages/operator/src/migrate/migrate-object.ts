@@ -15,7 +15,7 @@ export interface ObjectMigration {
   readonly signal: AbortSignal;
 }
 
-const attempts = 5;
+const attempts = 20;
 
 /** Status codes that may concern only one object, or its namespace. */
 const rejections = [400, 403, 413, 422];
@@ -46,8 +46,9 @@ export async function migrateObject(listed: KubeObject, migration: ObjectMigrati
       ...(managedFields === undefined ? {} : { managedFields: servedEntries(managedFields, served, kind.apiVersion) }),
     };
     try {
-      // The API server stores even an unchanged object again if its stored version differs.
-      const patch = { metadata, ...(converted === object ? {} : { spec: converted.spec }) };
+      // The API server stores even an unchanged object again if its stored version differs. An empty patch cannot conflict.
+      const content = converted === object ? {} : { spec: converted.spec };
+      const patch = leftOverOf(object, migration) === undefined ? {} : { metadata, ...content };
       const options = { fieldManager: migrationManager, signal };
       // If the API server cannot convert to the version of an entry, it silently drops all entries.
       if (metadata.managedFields?.some(({ apiVersion }) => apiVersion !== kind.apiVersion) === true) {
