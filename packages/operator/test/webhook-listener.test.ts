@@ -55,6 +55,8 @@ it.each([
   ['nested lists', '['.repeat(10_000), 1.5],
   ['keys that no other object has', listOf(10_000, (index) => `{"k${index}":0}`), 4],
   ['keys that are array indexes', listOf(1_000, () => '{"1000":0}'), 12],
+  ['integers above 2^53', listOf(1_000, (index) => `123456789012345${index}0`), 1],
+  ['JSON in the annotation of a conversion', JSON.stringify({ 'k8sop.dev/conversion': listOf(10_000, () => '{}') }), 1],
   ['escaped array indexes', listOf(1_000, () => String.raw`{"\u0031000":0}`), 12],
   [
     'large maps',
@@ -88,10 +90,17 @@ it('responds with 429 while handlers hold large reviews, and accepts them again 
 });
 
 it('logs an exception outside of the handlers, and responds with 500', async () => {
+  const unprintable = Object.create(null) as Error;
+  const { send, logger } = await serve(databaseOperator(DatabaseV2).validate(() => Promise.reject(unprintable)));
+  expect(await send(validation, reviewOf('{}'))).toMatch(/^500 the webhook failed: /);
+  expect(logger.lines.at(-1)).toMatchObject({ level: 'error', webhook: validation, err: expect.any(TypeError) });
+});
+
+it('logs a conversion that overflows the stack', async () => {
   const { send, logger } = await serve(databaseOperator(convertedDatabase()));
   const object = `{"apiVersion":"example.com/v2","kind":"Database","metadata":{"x":${'['.repeat(50_000)}${']'.repeat(50_000)}}}`;
   const review = `{"request":{"uid":"1","desiredAPIVersion":"example.com/v2","objects":[${object}]}}`;
-  expect(await send('/convert', review)).toMatch(/^500 the webhook failed: /);
+  expect(await send('/convert', review)).toMatch(/^200 .*"Failure".*call stack/);
   expect(logger.lines).toMatchObject([{ msg: 'webhook request failed', webhook: '/convert' }]);
 });
 

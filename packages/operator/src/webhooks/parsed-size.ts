@@ -3,6 +3,7 @@
  * needs 64. The weights are V8's allocations, higher for the parts that handlers and conversions copy.
  */
 import { randomInt } from 'node:crypto';
+import { parseJson } from './conversion/json-object.ts';
 
 const containerBytes = 160;
 const valueBytes = 24;
@@ -12,6 +13,8 @@ const newShapeBytes = 256;
 const [maxFastKeys, entryBytes] = [12, 96];
 /** In a copy of an object, a key such as "1000" allocates 1.5 slots for each lower index. V8 stops that at index 5,000. */
 const [indexBytes, maxDenseIndex] = [12, 5_000];
+/** The exact parser keeps several strings for each integer that may be above 2^53. */
+const [largeDigits, largeIntegerBytes] = [16, 1_024];
 
 const [quote, backslash, colon, comma, openObject, closeObject, openList] = Buffer.from('"\\:,{}[');
 /** Clients must not be able to make shapes collide. */
@@ -21,17 +24,24 @@ const seed = randomInt(2 ** 30);
 export function parsedSizeOf(body: Buffer, limit: number): number {
   const shapes = new Set<number>();
   const outer: (readonly [shape: number, keys: number])[] = [];
-  let size = 2 * body.length; // as a string, and in the strings of its value
+  // The body counts as a string, and in the strings of its value.
+  let size = 2 * body.length + largeIntegerBytes * largeIntegerCount(body);
   let [shape, keys, slots, hash, start, end] = [seed, 0, 0, 0, 0, 0];
+  let isValue = false;
   for (let at = 0; at < body.length && size <= limit; at += 1) {
     const byte = body[at];
     if (byte === quote) {
+      const holdsJson = isValue && mayHoldJson(body, start, end);
       for (hash = shape, start = at += 1; at < body.length && body[at] !== quote; at += 1) {
         if (body[at] === backslash) at += 1;
         hash = Math.imul(hash ^ (hash >>> 15) ^ (body[at] ?? 0), 0x2c1b3c6d);
       }
       end = at;
+      const inner = holdsJson ? parseJson(body.toString('utf8', start - 1, end + 1)) : undefined;
+      if (typeof inner === 'string') size += parsedSizeOf(Buffer.from(inner), limit - size);
+      isValue = false;
     } else if (byte === colon) {
+      isValue = true;
       shape = (hash + 1) >> 1; // a small integer, which a Set holds without allocating
       if (shapes.size < shapes.add(shape).size) size += newShapeBytes;
       if (++keys > maxFastKeys) size += entryBytes;
@@ -52,10 +62,27 @@ export function parsedSizeOf(body: Buffer, limit: number): number {
   return size;
 }
 
+function largeIntegerCount(body: Buffer): number {
+  let [count, digits] = [0, 0];
+  for (let at = 0; at < body.length; at += 1) {
+    digits = isDigit(body[at]) ? digits + 1 : 0;
+    if (digits === largeDigits) count += 1;
+  }
+  return count;
+}
+
+function isDigit(byte = 0): boolean {
+  return byte >= 0x30 && byte <= 0x39;
+}
+
+/** Conversions parse the values of their own annotations and status field, whose keys begin with `k8sop`, or with an escape for it. */
+function mayHoldJson(body: Buffer, start: number, end: number): boolean {
+  return (body[start] === 0x6b || body[start] === backslash) && /^k8sop|\\/.test(body.toString('latin1', start, end));
+}
+
 /** The array index that a key spells, as far as V8 allocates slots for it; otherwise 0. */
 function indexOf(body: Buffer, start: number, end: number): number {
-  const first = body[start] ?? 0;
-  if (end - start > 24 || (first !== backslash && (first < 0x30 || first > 0x39))) return 0;
+  if (end - start > 24 || (body[start] !== backslash && !isDigit(body[start]))) return 0;
   const index = Number(body.toString('latin1', start, end).replaceAll('\\u003', ''));
   return index < maxDenseIndex ? index : 0;
 }
