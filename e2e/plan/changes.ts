@@ -141,6 +141,12 @@ export const changes: readonly Change[] = [
     appliedIn: 'v2',
   },
   { name: 'a rollback to v1', installed: converted, next: { versions: 'v1' }, appliedIn: 'v2' },
+  {
+    name: 'a webhook that denies a converted Site',
+    installed: converted,
+    next: { validate: 'denies' },
+    appliedIn: 'v2',
+  },
 ];
 
 export interface Pair {

@@ -134,6 +134,17 @@ describe('versions', () => {
     expect(found.filter((one) => /^(rejects|drops)/.test(one))).toEqual([expect.stringMatching(line)]);
   });
 
+  it('asks .validate() about an object whose fields are in the conversion annotation', async () => {
+    const installed = idle(overV1(keepDays(365)));
+    const next = installed.validate(({ object }) => ({
+      field: 'spec.keepDays',
+      message: `${Object(object).spec.keepDays}`,
+    }));
+    expect(await planOf(installed, next, inV1)).toContainEqual(
+      expect.stringContaining('denies its next edit: spec.keepDays: 90'),
+    );
+  });
+
   it('reports managedFields and owner references that name a removed version', async () => {
     const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Site', name: 'shop', uid: 'Site-shop' }];
     const child = stored(new ConfigMap('shop').toJSON(), { namespace: 'default', ownerReferences });

@@ -11,6 +11,7 @@ import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';
 import { isAdmissionKind, isOwnConfiguration, NO_ADMISSION } from './admission-gates.ts';
 import type { Harmless } from './harmless.ts';
+import { callsHandlers } from './next-edits.ts';
 
 export interface Installation {
   readonly snapshot: Snapshot;
@@ -41,7 +42,7 @@ function webhookFindings(
   /** The resources whose writes fail while no pod responds. The guards of a conversion receive only writes that lose data. */
   const guarded = ({ webhooks = [] }: Configuration): string[] =>
     webhooks
-      .filter(({ name, failurePolicy }) => failurePolicy !== 'Ignore' && !/^(conversion|scale)\./.test(name))
+      .filter((webhook) => webhook.failurePolicy !== 'Ignore' && callsHandlers(webhook))
       .flatMap(({ rules = [] }) => rules)
       .flatMap(({ resources = [], apiGroups: [group] = [] }) =>
         resources.filter((name) => !name.includes('/')).map((name) => (group ? `${name}.${group}` : name)),

@@ -1,9 +1,25 @@
 /** The stored objects that the new release's `.validate()` would deny on their next edit. The API server does not check them before. */
+import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import { isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
-import { remainderAnnotation } from '../../webhooks/conversion/conversion-marks.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 
 const BATCH_SIZE = 32;
+const MARK = 'k8sop.dev/next-edit';
+
+/** Whether a webhook of the operator calls its author's handlers. The others guard conversions. */
+export function callsHandlers({ name }: { readonly name: string }): boolean {
+  return /^(validate|default|mutate)\b/.test(name);
+}
+
+/** Most handlers are called only for a change of the spec. In the copy, they are also called for the mark of `nextEditFindings`. */
+export function seeingNextEdits(configuration: KubeObject): KubeObject {
+  const copy = structuredClone(configuration) as Configuration;
+  for (const condition of (copy.webhooks ?? []).filter(callsHandlers).flatMap((one) => one.matchConditions ?? [])) {
+    if (!condition.expression.includes('oldObject.spec')) continue;
+    condition.expression += ` || has(object.metadata.annotations) && '${MARK}' in object.metadata.annotations`;
+  }
+  return copy;
+}
 
 /** Edits each object of the copy in a dry run, so that selectors and `.defaults()` apply as in a cluster. */
 export async function nextEditFindings(
@@ -14,12 +30,9 @@ export async function nextEditFindings(
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   const edit = async (object: KubeObject): Promise<void> => {
-    const { annotations, deletionTimestamp, name = '', namespace } = object.metadata;
+    const { deletionTimestamp, name = '', namespace } = object.metadata;
     if (deletionTimestamp !== undefined) return;
-    // Webhooks are called only for a change of the spec or of this annotation, in which a space changes no field.
-    const patch = {
-      metadata: { annotations: { [remainderAnnotation]: `${annotations?.[remainderAnnotation] ?? '{}'} ` } },
-    };
+    const patch = { metadata: { annotations: { [MARK]: '' } } };
     const key = namespace === undefined ? { name } : { name, namespace };
     try {
       await client.mergePatch({ ...kind, apiVersion: object.apiVersion }, key, patch, { dryRun: true, signal });

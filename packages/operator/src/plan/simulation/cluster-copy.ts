@@ -16,6 +16,7 @@ import { crdFindings, crdRejection } from '../findings/crd-findings.ts';
 import type { DraftFinding } from '../findings/draft-finding.ts';
 import type { Harmless } from '../findings/harmless.ts';
 import type { InputGaps } from '../findings/input-gaps.ts';
+import { seeingNextEdits } from '../findings/next-edits.ts';
 import { versionFindings } from '../findings/version-findings.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
@@ -85,7 +86,7 @@ export class ClusterCopy implements AsyncDisposable {
       } else if (manifest.kind.endsWith('RoleBinding')) await this.#apply({ ...manifest, subjects: [operatorUser] });
       else if (manifest.kind.endsWith('Role')) await this.#apply(manifest);
     }
-    for (const configuration of webhooks) if (!isCrd(configuration)) await this.#apply(configuration);
+    for (const configuration of webhooks) if (!isCrd(configuration)) await this.#apply(seeingNextEdits(configuration));
     return findings.flat();
   }
 
