@@ -88,7 +88,7 @@ describe('an operator with rules for other kinds', () => {
     await t.untilGone(Namespace, 'shop');
   });
 
-  it('is told by testOperator that a second invocation would change the object again', async () => {
+  it('fails in testOperator if a reinvocation would change the object again', async () => {
     const operator = new Operator(Pod).mutate(Pod, onCreate, ({ object }) => {
       object.spec.containers.forEach((container) => (container.args ??= []).push('--verbose'));
     });

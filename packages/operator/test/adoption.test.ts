@@ -68,7 +68,7 @@ describe('an object of a user', { timeout: 60_000 }, () => {
     { when: 'a minute after its creation', waits: '1m', of: 'user' },
     { when: 'in the second of its creation', waits: '0s', of: 'user' },
     { when: 'before the user edits it', waits: '1m', of: 'another-user' },
-  ] as const)('does not become our own by an apply with owned: false $when', async ({ waits, of }) => {
+  ] as const)('does not become a child through an apply with owned: false $when', async ({ waits, of }) => {
     const log = new CapturedLog();
     const operator = sites(async (ctx) => {
       await ctx.apply(new ConfigMap('a').label('seen', 'yes'), { owned: ctx.resource.spec.pages.length > 0 });
@@ -94,7 +94,7 @@ it('an apply with owned: false overwrites a field of a manager in .adoptFrom(), 
   expect((await t.get(ConfigMap, 'a'))?.data).toEqual({ url: 'new', password: 'only copy' });
 });
 
-it('a restored child stays with its restored owner, although another owner asks for it first', async () => {
+it('a restored child stays with its restored owner, although another owner applies it first', async () => {
   const log = new CapturedLog();
   await using t = await testOperator(sites(applyPages).withFinalizer().logger(log.logger()), options);
   await t.apply(other);

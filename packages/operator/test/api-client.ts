@@ -1,4 +1,4 @@
-/** The requests that a plain user of a cluster makes, by path. Waiting is a watch, which is opened again while the server is away. */
+/** A plain API client for tests, by path. Waiting uses a watch, which is reopened while the server is unavailable. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Agent, type Dispatcher, request } from 'undici';
 
@@ -32,20 +32,20 @@ export interface Answer {
   readonly body: Thing & { readonly message?: string; readonly reason?: string; readonly items?: readonly Thing[] };
 }
 
-const CONTENT_TYPES = {
+const contentTypes = {
   merge: 'application/merge-patch+json',
   json: 'application/json-patch+json',
   apply: 'application/apply-patch+yaml',
 } as const;
 
-const WAIT_LIMIT_MS = 40_000;
+const waitLimitMs = 40_000;
 
 export class ApiClient implements AsyncDisposable {
   readonly #access: ApiAccess;
   readonly #signal: AbortSignal | undefined;
   #dispatcher: Agent;
 
-  /** Everything it waits for ends when `signal` aborts; without one, waits have a limit. */
+  /** All waits end when `signal` aborts; without one, they have a timeout. */
   constructor(access: ApiAccess, signal?: AbortSignal) {
     this.#access = access;
     this.#signal = signal;
@@ -56,23 +56,26 @@ export class ApiClient implements AsyncDisposable {
     method: Dispatcher.HttpMethod,
     path: string,
     body?: unknown,
-    type: keyof typeof CONTENT_TYPES = 'merge',
+    type: keyof typeof contentTypes = 'merge',
   ): Promise<Answer> {
-    const answer = await request(this.#access.url + path, {
+    const response = await request(this.#access.url + path, {
       method,
       dispatcher: this.#dispatcher,
       signal: this.#signal ?? null,
       headers: {
         authorization: `Bearer ${this.#access.token}`,
-        'content-type': method === 'PATCH' ? CONTENT_TYPES[type] : 'application/json',
+        'content-type': method === 'PATCH' ? contentTypes[type] : 'application/json',
       },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    answer.body.on('error', () => {}); // reading it rejects, unless it breaks before that
-    return { status: answer.statusCode, body: (await answer.body.json()) as Answer['body'] };
+    response.body.on('error', () => {}); // reading it rejects, unless it breaks before that
+    return { status: response.statusCode, body: (await response.body.json()) as Answer['body'] };
   }
 
-  /** False until what the server makes at its start is there, such as the default roles; a plain request may succeed before. */
+  /**
+   * False until the server has created its bootstrap objects, such as the default roles; a plain request may succeed
+   * before.
+   */
   async isReady(): Promise<boolean> {
     const { statusCode, body } = await request(`${this.#access.url}/readyz`, {
       dispatcher: this.#dispatcher,
@@ -83,13 +86,13 @@ export class ApiClient implements AsyncDisposable {
     return statusCode === 200;
   }
 
-  /** @throws when the server refuses. */
+  /** @throws when the server rejects the request. */
   async create(path: string, body: unknown): Promise<Thing> {
     return success(`POST ${path}`, await this.send('POST', path, body));
   }
 
-  /** @throws when the server refuses. */
-  async patch(path: string, body: unknown, type: keyof typeof CONTENT_TYPES = 'merge'): Promise<Thing> {
+  /** @throws when the server rejects the request. */
+  async patch(path: string, body: unknown, type: keyof typeof contentTypes = 'merge'): Promise<Thing> {
     return success(`PATCH ${path}`, await this.send('PATCH', path, body, type));
   }
 
@@ -99,40 +102,40 @@ export class ApiClient implements AsyncDisposable {
 
   /** Undefined when there is none. */
   async get(path: string): Promise<Thing | undefined> {
-    const answer = await this.send('GET', path);
-    return answer.status === 404 ? undefined : success(`GET ${path}`, answer);
+    const response = await this.send('GET', path);
+    return response.status === 404 ? undefined : success(`GET ${path}`, response);
   }
 
   async list(path: string): Promise<readonly Thing[]> {
     return success(`GET ${path}`, await this.send('GET', path)).items ?? [];
   }
 
-  /** Resolves with the collection, by name, once `enough` holds; follows it with a watch, over restarts too. */
+  /** Resolves with the collection, by name, once `enough` holds; watches it, also across restarts. */
   async until(
     path: string,
     enough: (byName: ReadonlyMap<string, Thing>) => boolean,
     limitMs?: number,
   ): Promise<ReadonlyMap<string, Thing>> {
-    const limit = limitMs ?? (this.#signal === undefined ? WAIT_LIMIT_MS : undefined);
+    const limit = limitMs ?? (this.#signal === undefined ? waitLimitMs : undefined);
     const signals = [this.#signal ?? [], limit === undefined ? [] : AbortSignal.timeout(limit)].flat();
     const signal = AbortSignal.any(signals);
     const fromMs = performance.now();
     let last: ReadonlyMap<string, Thing> = new Map();
     while (!signal.aborted) {
       try {
-        for await (const byName of this.#follow(path, signal)) {
+        for await (const byName of this.#watch(path, signal)) {
           last = byName;
           if (enough(byName)) return byName;
         }
       } catch {
-        await delay(20); // the server is away
+        await delay(20); // the server is unavailable
       }
     }
     this.#signal?.throwIfAborted();
     throw new Error(`${path} was not as wanted after ${Math.round(performance.now() - fromMs)} ms: ${summary(last)}`);
   }
 
-  /** Breaks all connections; later requests open new ones. */
+  /** Closes all connections; later requests open new ones. */
   async disconnect(): Promise<void> {
     const before = this.#dispatcher;
     this.#dispatcher = this.#connect();
@@ -144,14 +147,14 @@ export class ApiClient implements AsyncDisposable {
   }
 
   #connect(): Agent {
-    return new Agent({ connect: { ca: this.#access.ca }, allowH2: false, connections: 64 }); // a thousand handshakes at once time out
+    return new Agent({ connect: { ca: this.#access.ca }, allowH2: false, connections: 64 }); // a thousand concurrent handshakes time out
   }
 
-  async *#follow(path: string, signal: AbortSignal): AsyncGenerator<ReadonlyMap<string, Thing>> {
+  async *#watch(path: string, signal: AbortSignal): AsyncGenerator<ReadonlyMap<string, Thing>> {
     const { body: list } = await this.send('GET', path);
     const byName = new Map((list.items ?? []).map((item) => [item.metadata.name, item]));
     yield byName;
-    const answer = await request(
+    const response = await request(
       `${this.#access.url}${path}?watch=true&resourceVersion=${list.metadata.resourceVersion}`,
       {
         dispatcher: this.#dispatcher,
@@ -159,10 +162,10 @@ export class ApiClient implements AsyncDisposable {
         signal,
       },
     );
-    answer.body.on('error', () => {});
+    response.body.on('error', () => {});
     const decoder = new TextDecoder();
     let rest = '';
-    for await (const chunk of answer.body) {
+    for await (const chunk of response.body) {
       const lines = (rest + decoder.decode(chunk as Buffer, { stream: true })).split('\n');
       rest = lines.pop() ?? '';
       for (const line of lines) {

@@ -1,4 +1,4 @@
-/** What an operator says to input it cannot use: field, value and fix; and that it goes on once that is mended. */
+/** How an operator reports invalid input (field, value and fix), and that it continues once that is fixed. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,7 +49,7 @@ describe('a cluster that is not ready for the operator', () => {
   });
   afterEach(() => cluster[Symbol.asyncDispose]());
 
-  it('waits for a missing CRD, says so, and goes on once it is installed', async () => {
+  it('waits for a missing CRD, logs it, and continues once it is installed', async () => {
     await using running = RunningOperator.launch(cluster.kubeconfig, operator);
     const line = await running.log.logged(({ msg }) => msg === 'controller waits: its kind cannot be watched');
     const { apiVersion } = WebApp;
@@ -71,7 +71,7 @@ describe('a cluster that is not ready for the operator', () => {
     expect((await running.probe('/readyz')).status).toBe(200);
   }, 30_000);
 
-  it('does what it can without rights on a kind, names kind, verb and resource, and follows the kind once they are granted', async () => {
+  it('works as far as it can without permissions on a kind, logs kind, verb and resource, and watches the kind once they are granted', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     await cluster.create(paths.webapps, webApp('a'));
     cluster.api.deny('op', [{ resources: ['deployments.apps'], verbs: ['list', 'watch'] }]);
@@ -89,7 +89,7 @@ describe('a cluster that is not ready for the operator', () => {
     await cluster.until(paths.deployments, (all) => all.has('a'));
   }, 30_000);
 
-  it('keeps only the controller waiting whose kind is missing', async () => {
+  it('blocks only the controller whose kind is missing', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     await cluster.create(paths.webapps, webApp('a'));
     const other = new Operator({ apiVersion: 'example.com/v1', kind: 'Gone', plural: 'gones', namespaced: true });
@@ -102,7 +102,7 @@ describe('a cluster that is not ready for the operator', () => {
     expect((await running.probe('/readyz?verbose')).text).toContain('[-]watch/gones failed');
   }, 30_000);
 
-  it('words the refusal of an invalid custom resource as Kubernetes does', async () => {
+  it("rejects an invalid custom resource in Kubernetes' wording", async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const { status, body } = await cluster.send('POST', paths.webapps, webApp('bad', 'nginx:1', -1));
     expect(status).toBe(422);
@@ -113,7 +113,7 @@ describe('a cluster that is not ready for the operator', () => {
   });
 });
 
-describe('incomplete descriptions', () => {
+describe('incomplete definitions', () => {
   it('lists every problem of an incomplete builder in one error', () => {
     const incomplete = new Deployment('a').container(new Container('app') as never);
     const failure = ((): unknown => {
@@ -150,7 +150,7 @@ describe('incomplete descriptions', () => {
     { call: () => operator.withFinalizer('no-domain'), says: 'no-domain' },
     { call: () => operator.fieldManager(''), says: 'fieldManager' },
     { call: () => operator.timeout('0s'), says: 'timeout' },
-  ])('names the option it refuses: $says', ({ call, says }) => {
+  ])('names the invalid option: $says', ({ call, says }) => {
     expect(call).toThrow(says);
   });
 });

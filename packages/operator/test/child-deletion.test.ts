@@ -29,7 +29,7 @@ describe('ctx.delete', { timeout: 60_000 }, () => {
     expect(t.api.trace.requests({ verb: 'delete', user: 'operator' })).toHaveLength(1);
   });
 
-  it('with owned: true spares an object that replaced the child while the cache lagged', async () => {
+  it('with owned: true keeps an object that replaced the child while the cache was stale', async () => {
     const operator = emptying((ctx) => ctx.delete(ConfigMap, 'a', { owned: true }));
     await using t = await testOperator(operator, options);
     await after(t, site('a'));
@@ -73,7 +73,7 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
     expect(t.rbac()).toEqual({ missing: [], unused: [] });
   });
 
-  it('spares a copy of a child, and the children of another controller of the same owner', async () => {
+  it('keeps a copy of a child, and the children of another controller of the same owner', async () => {
     const other = sites(async (ctx) => void (await ctx.apply(new ConfigMap('dns')))).named('dns');
     await using t = await testOperator(new Manager({ name: 'sites' }).add(pruning).add(other), options);
     await t.apply(site('a'));
@@ -91,7 +91,7 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
     expect(await after(t, site(), 'other')).toEqual(['copy']);
   });
 
-  it('deletes nothing for a spec that is out of date', async () => {
+  it('deletes nothing for a stale spec', async () => {
     const log = new CapturedLog();
     const resumed = Promise.withResolvers<void>();
     const operator = emptying(async (ctx) => {
@@ -122,7 +122,7 @@ describe('ctx.prune', { timeout: 60_000 }, () => {
     expect(await after(t, site())).toEqual(['a']);
   });
 
-  it('names the declaration that a kind lacks', async () => {
+  it('reports the declaration that a kind lacks', async () => {
     const log = new CapturedLog();
     await using t = await testOperator(sites((ctx) => ctx.prune(Service)).logger(log.logger()), options);
     await t.apply(site());

@@ -1,4 +1,4 @@
-/** What the server set by default for one form of a child must not stand in the way of another form. */
+/** A server-side default for one configuration of a child must not block a change to another. */
 import { Container, Deployment, StatefulSet } from '@k8sop/builders';
 import { customResource, Operator } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';

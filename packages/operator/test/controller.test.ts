@@ -36,7 +36,7 @@ async function applyBoth(ctx: Ctx): Promise<void> {
   await ctx.apply(new Service(ctx.name).port(80, 80));
 }
 
-/** What careless code throws. */
+/** Throws a value that is not an Error. */
 async function carelessly(name: string): Promise<Action> {
   // oxlint-disable-next-line typescript/only-throw-error -- on purpose
   if (name === 'bad') throw 'just text';
@@ -56,7 +56,7 @@ const mutations = (): number =>
     .filter(({ method, userAgent }) => method !== 'GET' && userAgent?.includes('webapps') === true).length;
 
 describe('a settled object', () => {
-  it('costs nothing: 100 further runs send no mutation and trigger no run', async () => {
+  it('costs nothing: 100 more reconciles send no write and trigger no reconcile', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       await applyBoth(ctx);
@@ -76,7 +76,7 @@ describe('a settled object', () => {
   }, 60_000);
 });
 
-it('setStatus takes conditions as setCondition does, and writes both at once', async () => {
+it('setStatus accepts conditions as setCondition does, and writes both in one request', async () => {
   const Note = customResource({
     group: 'example.com',
     version: 'v1',
@@ -94,7 +94,7 @@ it('setStatus takes conditions as setCondition does, and writes both at once', a
   expect(t.writes()).toEqual(['patch notes.example.com/status default/a']);
 });
 
-it('a write waits as long as the operator says', async () => {
+it("a write uses the operator's request timeout", async () => {
   const runs = new Tally<string>();
   const operator = webApps(async (ctx) => {
     await applyBoth(ctx);
@@ -110,7 +110,7 @@ it('a write waits as long as the operator says', async () => {
   expect(write?.query).toContain('timeout=5s');
 });
 
-it('a map function finds through an index which objects use what changed; a predicate leaves changes out', async () => {
+it('a map function finds the dependent objects through an index; a predicate filters changes', async () => {
   const runs = new Tally<string>();
   const operator = webApps(async (ctx) => {
     runs.add(`${ctx.name}: ${ctx.triggers.map(({ reason, name }) => `${reason} ${name}`).join()}`);
@@ -136,7 +136,7 @@ it('a map function finds through an index which objects use what changed; a pred
   expect((await runs.atLeast(3)).slice(2)).toEqual(['b: watched seen']);
 });
 
-it('an index over a watched kind tells map functions which objects refer to it', async () => {
+it('an index over a watched kind lets map functions find the objects that refer to it', async () => {
   const runs = new Tally<string>();
   const operator = webApps(async (ctx) => {
     runs.add(`${ctx.name}: ${ctx.triggers.map(({ name }) => name).join()}`);
@@ -159,7 +159,7 @@ it('an index over a watched kind tells map functions which objects refer to it',
   expect((await runs.atLeast(3)).slice(2)).toEqual(['b: for-b']);
 });
 
-it('a predicate of an owned kind decides which of its changes run the owner', async () => {
+it('a predicate of an owned kind decides which of its changes reconcile the owner', async () => {
   const runs = new Tally<string>();
   const operator = webApps(async (ctx) => {
     for (const name of ['quiet', 'loud']) await ctx.apply(new Service(name).port(80, 80));
@@ -175,8 +175,8 @@ it('a predicate of an owned kind decides which of its changes run the owner', as
   expect((await runs.atLeast(2)).slice(1)).toEqual(['loud']);
 });
 
-describe('throws', () => {
-  it('TerminalError waits for a change; RequeueError takes its own delay and counts no attempt', async () => {
+describe('errors', () => {
+  it('TerminalError waits for a change; RequeueError uses its own delay and counts no attempt', async () => {
     const runs = new Tally<{ readonly attempt: number; readonly atMs: number }>();
     const failures = [new TerminalError('never'), new RequeueError('soon', { after: '100ms' }), new Error('plain')];
     const operator = webApps(async (ctx) => {
@@ -196,7 +196,7 @@ describe('throws', () => {
     expect(seen.map(({ attempt }) => attempt)).toEqual([1, 1, 1, 2]);
   }, 60_000);
 
-  it('a thrown value that is not an Error stays within its key', async () => {
+  it('a thrown value that is not an Error affects only its key', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       runs.add(ctx.name);
@@ -212,8 +212,8 @@ describe('throws', () => {
   }, 60_000);
 });
 
-describe('time', () => {
-  it('a run beyond its timeout is aborted through its signal and retried', async () => {
+describe('timeouts', () => {
+  it('a reconcile that exceeds its timeout is aborted through its signal and retried', async () => {
     const runs = new Tally<number>();
     const operator = webApps(async (ctx) => {
       runs.add(ctx.attempt);
@@ -228,7 +228,7 @@ describe('time', () => {
     expect((await running.probe('/metrics')).text).toMatch(/reconcile_timeouts_total\{[^}]*\} 1/);
   }, 60_000);
 
-  it('a run that ignores its signal blocks its own key only, and readiness says so until it settles', async () => {
+  it('a reconcile that ignores its signal blocks only its own key, and readiness fails until it settles', async () => {
     const release = Promise.withResolvers<void>();
     const waits = new Map([['stuck 1', release.promise]]);
     const runs = new Tally<string>();
@@ -253,7 +253,7 @@ describe('time', () => {
     expect((await running.probe('/readyz')).status).toBe(200);
   }, 60_000);
 
-  it('a run that has ignored its signal does not hold back the end of the leadership', async () => {
+  it('a reconcile that ignores its signal does not delay releasing leadership', async () => {
     const operator = webApps(() => new Promise<never>(() => {})).timeout('50ms');
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('stuck'));
@@ -269,7 +269,7 @@ describe('time', () => {
 });
 
 describe('triggers', () => {
-  it('watches() maps the old and the new state, so a dropped reference runs too', async () => {
+  it('watches() maps the old and the new state, so an object that is no longer referenced is reconciled too', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       runs.add(`${ctx.name} ${ctx.triggers.map(({ reason }) => reason).join()}`);
@@ -286,7 +286,7 @@ describe('triggers', () => {
     expect(seen.slice(2).toSorted()).toEqual(['a watched', 'b watched']);
   }, 60_000);
 
-  it('an object that the run of another one creates is run', async () => {
+  it('an object that the reconcile of another one creates is reconciled', async () => {
     const runs = new Tally<string>();
     const writes = [{ by: 'a', object: webApp('b') as WebAppObject }];
     const operator = webApps(async (ctx) => {
@@ -299,7 +299,7 @@ describe('triggers', () => {
     expect(await runs.atLeast(2)).toEqual(['a', 'b']);
   }, 60_000);
 
-  it('what a run writes runs the other objects that watch it, and not its own', async () => {
+  it("a reconcile's write triggers the other objects that watch it, but not its own object", async () => {
     const runs = new Tally<string>();
     const writes = [{ by: 'a', object: new ConfigMap('common').data('k', 'v') }];
     const operator = webApps(async (ctx) => {
@@ -317,7 +317,7 @@ describe('triggers', () => {
     expect(runs.seen).toEqual(['b created', 'a created', 'b watched']);
   }, 60_000);
 
-  it('where() chooses which changes run an object', async () => {
+  it('where() selects which changes trigger a reconcile', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       runs.add(ctx.name);
@@ -330,7 +330,7 @@ describe('triggers', () => {
     expect(runs.seen).toEqual(['on']);
   }, 60_000);
 
-  it('namespaces() and selector() leave the rest of the cluster alone', async () => {
+  it('namespaces() and selector() exclude the rest of the cluster', async () => {
     const runs = new Tally<string>();
     await cluster.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     const operator = webApps(async (ctx) => {
@@ -373,7 +373,7 @@ describe('children outside the namespace', () => {
 });
 
 describe('a controller with a finalizer', () => {
-  it('lets an object go also when it watches other kinds', async () => {
+  it('removes it on deletion also when it watches other kinds', async () => {
     const operator = webApps(applyBoth)
       .owns(Deployment, Service)
       .watches(ConfigMap, () => [])
@@ -385,7 +385,7 @@ describe('a controller with a finalizer', () => {
     expect((await cluster.until(paths.webapps, (all) => !all.has('a'))).size).toBe(0);
   }, 60_000);
 
-  it('takes it back from an object that leaves the selector', async () => {
+  it('removes it from an object that leaves the selector', async () => {
     const operator = webApps(applyBoth).selector('tier=web').withFinalizer();
     await using _running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, { ...webApp('a'), metadata: { name: 'a', labels: { tier: 'web' } } });
@@ -397,7 +397,7 @@ describe('a controller with a finalizer', () => {
 });
 
 describe('one child for two owners', () => {
-  it('stays with the first; the second fails with who has it', async () => {
+  it('stays with the first; the second fails and names the owner', async () => {
     const operator = webApps(async (ctx) => {
       await ctx.apply(new ConfigMap('shared').data('by', ctx.name));
       return Action.awaitChange();
@@ -415,7 +415,7 @@ describe('one child for two owners', () => {
 });
 
 describe('metrics', () => {
-  it('are Prometheus text with the customary names, and do not grow with the number of objects', async () => {
+  it('are Prometheus text with the names of controller-runtime, and do not grow with the number of objects', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       await applyBoth(ctx);

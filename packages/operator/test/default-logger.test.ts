@@ -43,7 +43,7 @@ describe('the default logger', () => {
     expect(lines[0]).toBe('{"level":"info","time":"NOW","msg":"alone"}');
   });
 
-  it('does not repeat a cause that the message tells', () => {
+  it('does not repeat a cause that the message contains', () => {
     const [node, ...args] = command(`
       const cause = new Error('refused', { cause: new Error('refused') });
       log.info('failed', { err: new Error('watch: refused', { cause }) });`);
@@ -52,7 +52,7 @@ describe('the default logger', () => {
     expect(err.stack).toMatch(/caused by: Error: refused/);
   });
 
-  it('has written every line when the next statement runs, so that none is lost with a process that is killed', () => {
+  it('writes synchronously, so that no line is lost when the process is killed', () => {
     const [node, ...args] = command(`
       log.info('first');
       log.info('second');
@@ -62,7 +62,7 @@ describe('the default logger', () => {
     expect(lines.map((line) => (JSON.parse(line) as { readonly msg: string }).msg)).toEqual(['first', 'second']);
   });
 
-  it('neither waits nor grows without end while no process reads', () => {
+  it('neither blocks nor buffers without bound while no process reads', () => {
     const program = command(`
       const line = 'x'.repeat(100_000);
       for (let i = 0; i < 400; i++) log.info(line);

@@ -76,7 +76,7 @@ it('is cleared by a later attempt when the write that clears it fails', async ()
   expect(fault.hits).toBe(1);
 }, 60_000);
 
-it('is left to a handler that sets it for a reason of its own', async () => {
+it('is not overwritten if a handler sets it with its own reason', async () => {
   const log = new CapturedLog();
   const operator = new Operator(Site).degradedCondition().reconcile(async (ctx) => {
     await ctx.setCondition(Condition.custom('Degraded', true, 'OneReplicaDown'));
@@ -91,7 +91,7 @@ it('is left to a handler that sets it for a reason of its own', async () => {
   expect(degraded(await t.until(Site, 'a'))).toMatchObject({ status: 'True', reason: 'OneReplicaDown' });
 }, 60_000);
 
-it('is off by default, and the log says when the retry comes', async () => {
+it('is off by default, and the log has the retry delay', async () => {
   const log = new CapturedLog();
   await using t = await testOperator(new Operator(Site).reconcile(reconcile).logger(log.logger()), options);
   await t.apply(site(true));
@@ -100,7 +100,7 @@ it('is off by default, and the log says when the retry comes', async () => {
   expect(t.writes()).toEqual([]);
 }, 60_000);
 
-it('costs one warning where the schema has no conditions', async () => {
+it('logs one warning if the schema has no conditions', async () => {
   const log = new CapturedLog();
   const Plain = customResource({ ...identity, spec, status: Type.Object({ url: Type.Optional(Type.String()) }) });
   const operator = new Operator(Plain).degradedCondition().reconcile(() => Promise.reject(new Error('no')));

@@ -1,4 +1,4 @@
-/** Refusals by an admission policy, which come as 422 unless its author chose another reason. */
+/** Denials by an admission policy, which have the code 422 unless its author chose another reason. */
 import { Container, Deployment } from '@k8sop/builders';
 import { customResource, LeaseElection, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
@@ -53,7 +53,7 @@ it('a child that a policy protects is not replaced, and changes soon after the p
   expect(after?.metadata.uid).toBe(before?.metadata.uid);
 });
 
-it('a Lease that a policy refuses is named in readiness, and not taken for that of another replica', async () => {
+it('a Lease that a policy denies is reported in readiness, and not mistaken for that of another replica', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Site.crd().toJSON());
   const apiGroups = ['coordination.k8s.io'];

@@ -1,4 +1,4 @@
-/** Controllers of one kind side by side, and versions of one operator after each other: each keeps to what it has marked. */
+/** Several controllers of one kind, and successive versions of one operator: each handles only what it has marked. */
 import { ConfigMap } from '@k8sop/builders';
 import { Action, Manager, type Operator } from '@k8sop/operator';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -39,7 +39,7 @@ class Cleaning {
   }
 }
 
-/** Looks after `field` of the status. */
+/** Manages `field` of the status. */
 const part = (name: string, field: 'image' | 'note', cleaning: Cleaning): Operator<typeof WebApp, never> =>
   webApps(async (ctx) => {
     await ctx.setStatus({ [field]: name });
@@ -81,11 +81,11 @@ describe('two controllers of one kind', () => {
     30_000,
   );
 
-  it('with one name do not fit into one manager, which says how to tell them apart', () => {
+  it('with the same name are rejected by a manager, with a hint to name them', () => {
     expect(() => new Manager({ name: 'both' }).add(plain).add(plain)).toThrow('.named()');
   });
 
-  it('without names in two processes calm down, and the log says how to tell them apart', async () => {
+  it('without names in two processes back off, and the log suggests naming them', async () => {
     const state = (field: 'image' | 'note'): Operator<typeof WebApp, never> =>
       webApps(async (ctx) => {
         await ctx.setStatus({ [field]: 'here' });
@@ -102,7 +102,7 @@ describe('two controllers of one kind', () => {
     });
   }, 30_000);
 
-  it('with a selector each leave the objects of the other alone', async () => {
+  it('with a selector each ignore the objects of the other', async () => {
     const cleanUp = new Cleaning(false);
     const cleaned: string[] = [];
     const shard = (name: string): Operator<typeof WebApp, never> =>
@@ -133,7 +133,7 @@ describe('what an earlier version left', () => {
     { now: 'without a finalizer', operator: plain },
     { now: 'with another one', operator: plain.withFinalizer('example.com/new') },
   ])(
-    'holds a deleted object back $now: the log and an event say so',
+    'blocks a deleted object $now: the log and an event report it',
     async ({ operator }) => {
       await cluster.create(paths.webapps, labelled('a', {}, old));
       await using running = await RunningOperator.start(cluster, operator);
@@ -145,7 +145,7 @@ describe('what an earlier version left', () => {
     30_000,
   );
 
-  it('is finished like our own finalizer, and replaced on living objects', async () => {
+  it('is finalized like our own finalizer, and replaced on objects that are not being deleted', async () => {
     const cleaned: string[] = [];
     const operator = plain
       .named('site')
@@ -160,7 +160,7 @@ describe('what an earlier version left', () => {
     expect(cleaned).toEqual(['deleted']);
   }, 30_000);
 
-  it('outside of selector and namespaces is released on request', async () => {
+  it('outside of selector and namespaces is released with .adoptFrom()', async () => {
     const elsewhere = paths.webapps.replace('default', 'other');
     await cluster.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     await cluster.create(paths.webapps, labelled('a', { tier: 'db' }, old));
@@ -172,7 +172,7 @@ describe('what an earlier version left', () => {
     expect((await cluster.until(elsewhere, (all) => finalizersOf(all.get('b')).length === 0)).has('b')).toBe(true);
   }, 30_000);
 
-  it('in children of a version with another name: the log says how to remove it', async () => {
+  it('in children of a version with another name: the log explains how to remove it', async () => {
     const owner = await cluster.create(paths.webapps, webApp('a'));
     const ofOldVersion = {
       apiVersion: 'example.com/v0',
@@ -189,7 +189,7 @@ describe('what an earlier version left', () => {
     expect(remedy).toContain(".adoptFrom({ fieldManagers: ['old-operator'] })");
   }, 30_000);
 
-  it('is removed from children and status where this version states it no more', async () => {
+  it('is removed from children and status if this version no longer sets it', async () => {
     const data = { kept: 'old', dropped: 'old' };
     const child = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data };
     await cluster.create(`${paths.configmaps}?fieldManager=old-operator`, child);

@@ -1,4 +1,4 @@
-/** What the manifests of an operator grant and run, as its calls ask for. */
+/** The RBAC rules and workloads in the manifests of an operator, as derived from its calls. */
 import { readFile } from 'node:fs/promises';
 import { Deployment, Job, type KubeObject, type Manifests, Namespace, Secret, Service } from '@k8sop/builders';
 import { customResource, LeaseElection, Manager, Operator, RaftConfig } from '@k8sop/operator';
@@ -130,7 +130,7 @@ it.each([
   expect(bundle.lint({ external: ['Secret/sites-tls'] })).toEqual([]);
 });
 
-it('a manager is deployed with the definitions and rights of all its operators', async () => {
+it('a manager is deployed with the CRDs and permissions of all its operators', async () => {
   const { objects } = await new Manager({ name: 'both' })
     .add(sites)
     .add(new Operator(App).reconcile(async () => {}))
@@ -156,7 +156,7 @@ it.each([
     ['NotOneLeader', 'ReplicaMissing', 'NeedsAttention', 'CertificateEnds', 'VolumeFillsUp'],
   ],
 ])(
-  'monitoring of %s is there on request, with the alerts that it needs and the manual explains',
+  'monitoring of %s is generated on request, with the alerts that it needs and the manual explains',
   async (_, operator, more) => {
     const { objects } = await operator.manifests({ monitoring: true });
     const monitored = objects.filter(({ apiVersion }) => apiVersion === 'monitoring.coreos.com/v1');
@@ -176,7 +176,7 @@ it.each([
   },
 );
 
-it('certificates come from cert-manager when asked for', async () => {
+it('certificates come from cert-manager on request', async () => {
   const raft = sites.withLeaderElection(new RaftConfig('sites').serviceName('peers'));
   const { objects } = await raft.manifests({ certificates: 'cert-manager' });
   expect(objects).toContainEqual(
@@ -190,12 +190,12 @@ it('certificates come from cert-manager when asked for', async () => {
   );
 });
 
-it('controllers of one kind are deployed beside each other', async () => {
+it('controllers of one kind can be deployed side by side', async () => {
   const { objects } = await sites.named('dns').manifests();
   expect(objects.find(({ kind }) => kind === 'Deployment')?.metadata.name).toBe('site-dns-operator');
 });
 
-it('replicas that take turns can be given up for one pod, and taken up again', async () => {
+it('leader election can be turned off for one pod, and on again', async () => {
   await using cluster = await TestCluster.start();
   const name = 'site-operator';
   await cluster.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
@@ -211,7 +211,7 @@ it('replicas that take turns can be given up for one pod, and taken up again', a
   expect(strategies).toEqual(['RollingUpdate', 'Recreate', 'RollingUpdate']);
 });
 
-it('refuses a manager that has nothing to run', async () => {
+it('rejects a manager without operators', async () => {
   const empty = new Manager({ name: 'both' });
   await expect(empty.manifests()).rejects.toThrow('manager both has nothing to deploy; call .add(operator)');
 });
@@ -231,7 +231,7 @@ it.each([
     'namespace "c" differs from the leader election\'s, "b"; omit one of them',
   ],
   [sites.withLeaderElection(new RaftConfig('a')), {}, 'call .serviceName(…) with a name for the headless Service'],
-])('refuses what cannot run: %#', async (operator, options, message) => {
+])('rejects a configuration that cannot run: %#', async (operator, options, message) => {
   await expect(operator.manifests(options)).rejects.toThrow(message);
 });
 

@@ -1,4 +1,4 @@
-/** The reference of metrics is written from what a running operator registers: `vitest run FILE -u` rewrites it. */
+/** The reference of metrics is generated from what a running operator registers: `vitest run FILE -u` rewrites it. */
 import { RaftConfig } from '@k8sop/operator';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';

@@ -1,4 +1,4 @@
-/** `migrate` on the embedded server. `e2e/test/webhooks.test.ts` takes a kind through its whole removal on a real one. */
+/** `migrate` on the embedded server. `e2e/test/webhooks.test.ts` tests the whole removal of a version on a real one. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +52,7 @@ it('rewrites each object once although every continue token expires', async () =
   ]);
 });
 
-it('names children that refer to an old version while that version is still served', async () => {
+it('reports children that refer to an old version while that version is still served', async () => {
   await using t = await testOperator(operator, { within });
   const { metadata } = await t.apply(sized('shop'));
   await t.until(ConfigMap, 'shop');
@@ -63,7 +63,7 @@ it('names children that refer to an old version while that version is still serv
   );
 });
 
-it('names a stored object whose conversion throws, and repairs it with a corrected conversion', async () => {
+it('reports a stored object whose conversion throws, and repairs it with a corrected conversion', async () => {
   await using t = await testOperator(storesV1, { within });
   await t.apply({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'db' }, spec: { size: '13Gi' } });
   await storeV2(t);

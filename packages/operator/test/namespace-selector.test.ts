@@ -33,7 +33,7 @@ it.each([
   await t.apply(namespace('a'));
   await t.until(ConfigMap, 'web', ({ data }) => data?.['image'] === 'one', shop);
   await t.apply(namespace('b'));
-  await t.advance('11m'); // past the search for deselected objects
+  await t.advance('11m'); // past the scan for deselected objects
   await t.idle();
   await t.apply(app('two', { tier: 'web' }));
   await t.idle();

@@ -1,4 +1,4 @@
-/** Handlers that throw or return what no author means to: each costs its own object some retries, and nothing else. */
+/** Handlers that throw or return unexpected values: each causes retries of its own object, and nothing else. */
 import { Action, Operator, pinoLogger } from '@k8sop/operator';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -67,14 +67,14 @@ async function logOf(operator: Operator<typeof WebApp, never>, during: () => Pro
   return text;
 }
 
-/** Resolves once every name was tried twice. */
+/** Resolves once every name was reconciled twice. */
 async function triedTwice(runs: Tally<string>, names: readonly string[]): Promise<void> {
   const twice = (): boolean => names.every((name) => runs.seen.filter((seen) => seen === name).length > 1);
   while (!twice()) await runs.atLeast(runs.seen.length + 1);
 }
 
 describe('what a handler throws', () => {
-  it('may be anything: it is logged and tried again, and the others go on', async () => {
+  it('may be anything: it is logged and retried, and other objects continue', async () => {
     const runs = new Tally<string>();
     const operator = new Operator(WebApp).reconcile(async ({ name }) => {
       runs.add(name);
@@ -94,7 +94,7 @@ describe('what a handler throws', () => {
 });
 
 describe('what a handler returns', () => {
-  it('must be an Action or nothing: anything else is an error that says so', async () => {
+  it('must be an Action or nothing: anything else is reported as an error', async () => {
     const runs = new Tally<string>();
     const operator = new Operator(WebApp).reconcile(async ({ name }) => {
       runs.add(name);
@@ -110,7 +110,7 @@ describe('what a handler returns', () => {
     expect(log).toContain('the handler returned an Action with a delay of NaN ms; return Action.requeue');
   }, 30_000);
 
-  it('lets no object go when onDelete returns no Action', async () => {
+  it('keeps the finalizer when onDelete returns something that is not an Action', async () => {
     const runs = new Tally<string>();
     const operator = new Operator(WebApp)
       .reconcile(async () => Action.awaitChange())

@@ -1,4 +1,4 @@
-/** What an operator asks of a cluster is what Kubernetes 1.26 knows, the oldest that the manual names. */
+/** An operator uses only APIs of Kubernetes 1.26, the oldest version that the manual supports. */
 import { Deployment, Service } from '@k8sop/builders/kinds';
 import { Condition, Conditions, type Context, customResource, Operator, RaftConfig } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';

@@ -67,7 +67,7 @@ describe('the annotation k8sop.dev/paused', () => {
     expect([conditionOf('Paused', resumed)?.status, await count()]).toEqual(['False', 0]);
   });
 
-  it('does not hold up deletion', async () => {
+  it('does not block deletion', async () => {
     const deleted: string[] = [];
     await using t = await testOperator(
       sites.onDelete(async ({ name }) => void deleted.push(name)),

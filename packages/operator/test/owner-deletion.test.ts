@@ -44,7 +44,7 @@ async function reconcileOnce(...pages: string[]): Promise<void> {
 }
 
 describe('an orphan deletion', { timeout: 60_000 }, () => {
-  it('keeps the child and removes its marks, although onDelete prunes and the operator restarts during onDelete', async () => {
+  it('keeps the child and removes its owner labels, although onDelete prunes and the operator restarts during onDelete', async () => {
     await reconcileOnce('other/far');
     const calls = new Tally<void>();
     const slow = operator.onDelete(async (ctx) => {
@@ -67,7 +67,7 @@ describe('an orphan deletion', { timeout: 60_000 }, () => {
     { policy: 'Background', left: [] },
     { policy: 'Foreground', left: [] },
   ])(
-    'is told from other deletions by a child in the same namespace, after an outage: $policy',
+    'is distinguished from other deletions by a child in the same namespace, after an outage: $policy',
     async ({ policy, left }) => {
       await reconcileOnce('other/far', 'near');
       await cluster.delete(`${shop}?propagationPolicy=${policy}`);
@@ -128,7 +128,7 @@ describe('a copy of a child', { timeout: 60_000 }, () => {
     expect(await names(elsewhere)).toEqual(['copy']);
   });
 
-  it('survives with the marks of the first release, while children with these marks are upgraded and deleted', async () => {
+  it('survives with the owner labels of the first release, while children with these labels are upgraded and deleted', async () => {
     const { uid } = (await cluster.create(sitesPath, site('other/far'))).metadata;
     const marks = {
       labels: { 'k8sop.dev/owner-uid': uid },
@@ -176,7 +176,7 @@ describe('children that a newer version no longer declares', { timeout: 60_000 }
     expect(await names(elsewhere)).toEqual([]);
   });
 
-  it.each(['list', 'delete'] as const)('are named in a warning and an event when RBAC forbids %s', async (verb) => {
+  it.each(['list', 'delete'] as const)('are reported in a warning and an event when RBAC forbids %s', async (verb) => {
     await reconcileOnce('other/far');
     cluster.api.inject({ verb, resource: 'configmaps' }, { status: 403 });
     await using running = await RunningOperator.start(cluster, withoutKinds.withFinalizer());
@@ -185,7 +185,7 @@ describe('children that a newer version no longer declares', { timeout: 60_000 }
     expect(await leftBehind(running)).toEqual(['ConfigMap other/far']);
   });
 
-  it('are named when the newer version gives up the finalizer', async () => {
+  it('are reported when the newer version drops the finalizer', async () => {
     await reconcileOnce('other/far');
     await using running = await RunningOperator.start(
       cluster,
@@ -229,7 +229,7 @@ describe('the inventory', { timeout: 60_000 }, () => {
   });
 });
 
-it('an object that keeps our finalizer after the selector changed is named before anyone deletes it', async () => {
+it('an object that keeps our finalizer after the selector changed is reported before anyone deletes it', async () => {
   await cluster.create(sitesPath, { ...site(), metadata: { name: 'shop', labels: { tier: 'web' } } });
   await using first = await RunningOperator.start(cluster, operator.selector('tier=web'));
   await cluster.until(sitesPath, (all) => all.get('shop')?.metadata.finalizers !== undefined);

@@ -1,4 +1,4 @@
-/** Whose a child is, and whether its owner still exists: what only the API server knows. */
+/** The owner of a child, and whether it still exists: cases in which only the API server has the answer. */
 import { ClusterRole, ConfigMap, Job } from '@k8sop/builders';
 import { Action, type Context, customResource, type Handler, type KubeObject } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
@@ -34,13 +34,13 @@ const applying =
 const failureOf = (running: RunningOperator, key: string): Promise<unknown> =>
   running.log.logged((line) => line.msg === 'reconcile failed' && line['key'] === key).then(({ err }) => err);
 
-describe('a child whose owner was deleted unseen', () => {
+describe('a child whose owner was deleted without a watch event', () => {
   it.each([
     { watch: 'silent', fault: { delayMs: 60_000 } },
     { watch: 'refused', fault: { status: 403 } },
     { watch: 'of a version that is not served', fault: { status: 404 } },
   ])(
-    'is not created again while the watch of the owner is $watch',
+    'is not recreated while the watch of the owner is $watch',
     async ({ fault }) => {
       const operator = webApps(applying((ctx) => new ConfigMap(ctx.name))).owns(ConfigMap);
       await cluster.create(paths.webapps, webApp('a'));
@@ -58,7 +58,7 @@ describe('a child whose owner was deleted unseen', () => {
     30_000,
   );
 
-  it('is not created again while the server does not say whether the owner exists', async () => {
+  it('is not recreated while the owner cannot be read', async () => {
     const operator = webApps(applying((ctx) => new ConfigMap(ctx.name))).owns(ConfigMap);
     await cluster.create(paths.webapps, webApp('a'));
     await using running = await RunningOperator.start(cluster, operator);
@@ -86,7 +86,7 @@ describe('one child for two owners', () => {
     expect(await cluster.get(`${roles}/reader`)).toEqual(made);
   }, 30_000);
 
-  it('costs one line in the log, however often the second one tries', async () => {
+  it('is logged once, however often the second one retries', async () => {
     const operator = webApps(applying(() => new ConfigMap('shared'))).owns(ConfigMap);
     await using running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('a'));
@@ -105,7 +105,7 @@ describe('one child for two owners', () => {
     expect(await cluster.get(`${paths.configmaps}/shared`)).toEqual(made);
   }, 30_000);
 
-  it('is written by one of them only, although both begin at once', async () => {
+  it('is written by only one of them, although both start concurrently', async () => {
     const operator = webApps(applying((ctx) => new ClusterRole('reader').label('by', ctx.name)))
       .owns(ClusterRole)
       .withFinalizer();
@@ -182,7 +182,7 @@ describe('a deleted object with children outside its namespace', () => {
     expect((await cluster.get(`${paths.webapps}/a`))?.metadata.finalizers).toHaveLength(1);
   }, 30_000);
 
-  it('goes after them, and is cleaned up once', async () => {
+  it('is removed after them, and onDelete runs once', async () => {
     const cleaned: string[] = [];
     const cleaning = operator.onDelete(async ({ name }) => void cleaned.push(name));
     await using running = await RunningOperator.start(cluster, cleaning);
@@ -197,7 +197,7 @@ describe('a deleted object with children outside its namespace', () => {
   }, 30_000);
 });
 
-it('a child in another namespace takes the right to delete it, and the log says at once where it lacks', async () => {
+it('a child in another namespace needs the delete permission, and a missing one is logged immediately', async () => {
   const log = new CapturedLog();
   const operator = webApps(applying((ctx) => new ConfigMap(ctx.name).namespace('other')))
     .owns(ConfigMap)
@@ -219,7 +219,7 @@ it('a child in another namespace takes the right to delete it, and the log says 
   expect(told).toEqual([1, 1]);
 }, 60_000);
 
-describe('a run that writes', () => {
+describe('a reconcile that writes', () => {
   it('its own object, or the owner of that, does not become their owner', async () => {
     const parent = await cluster.create(paths.configmaps, {
       apiVersion: 'v1',
@@ -241,11 +241,11 @@ describe('a run that writes', () => {
     const self = await cluster.get(`${paths.webapps}/a`);
     expect(self?.metadata).toMatchObject({ annotations, ownerReferences });
     const advised = running.log.lines.filter(({ msg }) => msg.startsWith('applied kind is not owned'));
-    expect(advised).toMatchObject([{ kind: 'ConfigMap' }]); // changes of its own kind run it anyway
+    expect(advised).toMatchObject([{ kind: 'ConfigMap' }]); // changes of its own kind trigger it anyway
   }, 30_000);
 });
 
-it('ctx.delete takes along what the object owns', async () => {
+it('ctx.delete also deletes the dependents of the object', async () => {
   const jobs = '/apis/batch/v1/namespaces/default/jobs';
   const pods = '/api/v1/namespaces/default/pods';
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox' }] } };

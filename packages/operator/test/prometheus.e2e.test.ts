@@ -170,7 +170,7 @@ describe('with Prometheus', () => {
   });
 
   it.each(['healthy', 'leased'])(
-    'no alert is active for the operator in %s, beside one called web-admin',
+    'no alert is active for the operator in %s, next to one called web-admin',
     async (namespace) => {
       // The test's own process is the operator's, and a busy machine delays it.
       const others = async () => (await active(namespace)).filter((alert) => alert !== 'MainThreadIsBusy ok');

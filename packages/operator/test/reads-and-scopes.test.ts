@@ -1,4 +1,4 @@
-/** Where reads are answered from, who runs where, and metrics of the author's own. */
+/** Where reads are served from, which controllers run on which replica, and custom metrics. */
 import { ConfigMap, Namespace, Service } from '@k8sop/builders';
 import { Action, type Context, type LeadershipGate, Manager, Operator } from '@k8sop/operator';
 import { PrometheusMetrics } from '@k8sop/runtime';
@@ -30,7 +30,7 @@ const failureOf = (promise: Promise<unknown>): Promise<unknown> => promise.then(
 const namesOf = (all: readonly { readonly metadata: { readonly name?: string } }[]): string[] =>
   all.map(({ metadata }) => metadata.name ?? '').sort();
 
-/** A controller that tells what it finds by the index `by`. */
+/** A controller that reports what it finds by the index `by`. */
 const finding = (tell: (found: string) => void, who: string, value: string): Operator<typeof WebApp, never> =>
   webApps(async (ctx) => {
     const found = await ctx.list(WebApp, { index: { name: 'by', value } });
@@ -39,7 +39,7 @@ const finding = (tell: (found: string) => void, who: string, value: string): Ope
   }).named(who);
 
 describe('reads', () => {
-  it('of a kind that is not declared go to the server, are counted and told once, and start no informer', async () => {
+  it('of a kind that is not declared go to the server, are counted and logged once, and start no informer', async () => {
     const seen = new Tally<unknown[]>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       const live = await ctx.get(ConfigMap, 'settings');
@@ -64,7 +64,7 @@ describe('reads', () => {
     expect((await running.probe('/readyz?verbose')).text).not.toContain('configmaps');
   }, 30_000);
 
-  it('of a kind that is declared with uses() need no advice', async () => {
+  it('of a kind that is declared with uses() log no warning', async () => {
     const seen = new Tally<unknown>();
     const handler = async (ctx: Ctx): Promise<void> => {
       seen.add((await ctx.get(Namespace, 'default'))?.metadata.name);
@@ -75,7 +75,7 @@ describe('reads', () => {
     expect(running.log.lines.filter(({ level }) => level === 'warn')).toEqual([]);
   });
 
-  it('of Secrets and ConfigMaps find metadata in the cache, and data where that was asked for', async () => {
+  it('of Secrets and ConfigMaps get metadata from the cache, and data if that was declared', async () => {
     const seen = new Tally<unknown>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       seen.add((await ctx.get(ConfigMap, 'settings'))?.data);
@@ -99,7 +99,7 @@ describe('reads', () => {
     expect((await seen.atLeast(4)).slice(2)).toEqual([{ k: 'v' }, expect.objectContaining({ data: { k: 'v' } })]);
   });
 
-  it('of what an apply returned give an own copy, so that changing it does not pass for the state of the server', async () => {
+  it('of what an apply returned give a copy, so that mutating it does not corrupt the cache', async () => {
     const seen = new Tally<unknown>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       const applied = (await ctx.apply(new ConfigMap('own').data('k', '1'))) as { data: Record<string, string> };
@@ -114,7 +114,7 @@ describe('reads', () => {
     expect(await seen.atLeast(1)).toEqual([{ k: '2' }]);
   });
 
-  it('of what an apply returned find what it stated, also when nothing was sent and only metadata is cached', async () => {
+  it('of what an apply returned contain the applied fields, also when nothing was sent and only metadata is cached', async () => {
     const seen = new Tally<unknown>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       seen.add(await ctx.apply(new ConfigMap('own').data('k', '1')));
@@ -168,7 +168,7 @@ describe('reads', () => {
         .uses(ConfigMap, ['get']),
       told: [],
     },
-  ])('of data that the cache lacks are told at the start where $reader may miss it', async ({ operator, told }) => {
+  ])('of data that the cache lacks are logged at startup where $reader may miss it', async ({ operator, told }) => {
     await using running = await RunningOperator.start(cluster, operator);
     const lines = running.log.lines.filter(({ msg }) => msg.includes('metadata only'));
     expect(lines.map(({ kind }) => kind)).toEqual(told);
@@ -183,7 +183,7 @@ describe('reads', () => {
     expect(cluster.api.trace.requests({ resource: 'webapps.example.com', verb: 'list' })).toHaveLength(1);
   });
 
-  it('of a cluster-scoped kind take no heed of a namespace, from the cache as from the server', async () => {
+  it('of a cluster-scoped kind ignore a namespace, from the cache as from the server', async () => {
     const seen = new Tally<unknown[]>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       const options = { namespace: ctx.namespace, labels: 'tier=web' };
@@ -227,7 +227,7 @@ describe('reads', () => {
     expect((await seen.atLeast(2)).slice(0, 2)).toContainEqual([['a-near'], both, both]);
   });
 
-  it('by an index say what keeps the cache from being complete', async () => {
+  it('by an index report why the cache is not synced', async () => {
     const seen = new Tally<unknown>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       seen.add(await failureOf(ctx.list(Service, { index: { name: 'k', value: '1' } })));
@@ -245,7 +245,7 @@ describe('reads', () => {
     expect(await seen.atLeast(1)).toEqual([expect.objectContaining({ message })]);
   });
 
-  it('by an index answer from the cache, in the namespace and with the labels asked for', async () => {
+  it('by an index are served from the cache, filtered by namespace and labels', async () => {
     const seen = new Tally<unknown[]>();
     const handler = async (ctx: Ctx): Promise<Action> => {
       const index = { name: 'image', value: 'nginx:1' };
@@ -289,7 +289,7 @@ describe('a manager', () => {
     }
   }, 30_000);
 
-  it('runs on every replica what was added for everywhere, and nothing else while another leads', async () => {
+  it('runs controllers added with everywhere on every replica, and no others on a standby', async () => {
     const runs = new Tally<string>();
     const noting = (who: string) => async (): Promise<Action> => {
       runs.add(who);
@@ -309,7 +309,7 @@ describe('a manager', () => {
     expect(new Set(runs.seen)).toEqual(new Set(['everywhere']));
   }, 30_000);
 
-  it('lets one controller wait whose kind cannot be listed, and runs the others', async () => {
+  it('blocks only the controller whose kind cannot be listed, and runs the others', async () => {
     const runs = new Tally<string>();
     const manager = new Manager({ name: 'both' })
       .add(webApps(async ({ name }) => runs.add(name)))
@@ -340,7 +340,7 @@ describe('a manager', () => {
     expect((await seen.atLeast(3)).toSorted()).toEqual(['images: a', 'reader: a', 'replicas: a']);
   }, 30_000);
 
-  it('shows metrics of the author beside its own', async () => {
+  it('serves custom metrics together with its own', async () => {
     const metrics = new PrometheusMetrics();
     const seen = metrics.counter({ name: 'webapps_seen_total', help: 'WebApps seen.', labels: [] });
     const runs = new Tally<string>();

@@ -92,7 +92,7 @@ describe('regressions', () => {
     expect(restored.size).toBe(1);
   }, 60_000);
 
-  it('a failing key waits longer each time', async () => {
+  it('a failing key backs off exponentially', async () => {
     const starts = new Tally<number>();
     const operator = webApps(async () => {
       starts.add(performance.now());
@@ -105,7 +105,7 @@ describe('regressions', () => {
     expect(gaps.map((gap, i) => gap >= 200 * 2 ** i * 0.8 - 5)).toEqual(gaps.map(() => true));
   }, 60_000);
 
-  it('100 keys: never more than 10 runs at once', async () => {
+  it('100 keys: never more than 10 concurrent reconciles', async () => {
     const ends = new Tally<string>();
     let active = 0;
     let most = 0;
@@ -125,7 +125,7 @@ describe('regressions', () => {
     expect(most).toBe(10);
   }, 60_000);
 
-  it('a void result runs again after requeueAfter', async () => {
+  it('a void result is requeued after requeueAfter', async () => {
     const starts = new Tally<number>();
     const operator = webApps(async () => starts.add(performance.now())).requeueAfter('300ms');
     await using _running = await RunningOperator.start(cluster, operator);
@@ -204,7 +204,7 @@ describe('regressions', () => {
     expect(t.writes()).toHaveLength(2); // one for each generation
   }, 60_000);
 
-  it('a status write does not trigger its own controller: one run per change', async () => {
+  it('a status write does not trigger its own controller: one reconcile per change', async () => {
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
       runs.add(ctx.name);
@@ -356,7 +356,7 @@ describe('regressions', () => {
     expect(failure?.details).toEqual([{ field: '.data.owner', manager: 'first' }]);
     expect(await cluster.get(`${paths.configmaps}/shared`)).toMatchObject({ data: { owner: 'first' } });
     await cluster.until(paths.events, (all) => [...all.values()].some((event) => event['reason'] === 'ApplyConflict'));
-    // The failed run has a line of its own.
+    // The failed reconcile has its own log line.
     const told = running.log.lines.find(({ msg }) => msg === 'apply conflicts with other field managers');
     expect(told?.level).toBe('debug');
   }, 60_000);
@@ -384,7 +384,7 @@ describe('regressions', () => {
     expect(roles.get('site-one')?.metadata.ownerReferences?.[0]?.uid).toBe(site.metadata.uid);
   }, 60_000);
 
-  it('get, list and delete take the builder class as kind token', async () => {
+  it('get, list and delete accept the builder class as kind token', async () => {
     const seen = new Tally<unknown>();
     const operator = webApps(async (ctx) => {
       await ctx.apply(deploymentOf(ctx));

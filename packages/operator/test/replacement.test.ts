@@ -33,7 +33,7 @@ const imageOf = ({ spec }: { spec?: { template: { spec?: { containers: { image?:
 const task = (image: string): KubeObject => Task.manifest('a', { spec: { image } });
 const deletions = (t: OperatorTest): number => t.writes().filter((write) => write.startsWith('delete')).length;
 
-/** An operator that makes one child of each object. */
+/** An operator that applies one child for each object. */
 function making(
   child: (ctx: Ctx) => { readonly '~missing': never; toJSON(): KubeObject },
   onImmutable: NonNullable<ApplyOptions['onImmutable']>,
@@ -87,7 +87,7 @@ it('with orphan, the pods of a StatefulSet outlive it, as many as an autoscaler 
   expect((await t.get(Pod, 'a-0'))?.metadata).toMatchObject({ uid });
 });
 
-it('a StatefulSet is as large as before when another process finishes its replacement', async () => {
+it('a StatefulSet keeps its replica count when another process finishes its replacement', async () => {
   await using cluster = await startWithWebApps();
   const operator = webApps(async (ctx) => {
     const container = new Container('app').image('nginx:1');
@@ -114,7 +114,7 @@ it('a StatefulSet is as large as before when another process finishes its replac
   expect(fresh).toMatchObject({ spec: { serviceName: 'two', replicas: 3 } });
 });
 
-it('replicas that are no longer stated stay as they are, for an autoscaler', async () => {
+it('replicas that are no longer applied keep their value, for an autoscaler', async () => {
   const log = new CapturedLog();
   const stated: Readonly<Record<string, number>> = { one: 3 };
   const operator = new Operator(Task)
@@ -145,7 +145,7 @@ it('replicas that are no longer stated stay as they are, for an autoscaler', asy
   expect((await t.until(Deployment, 'a', (deployment) => imageOf(deployment) === 'three')).spec?.replicas).toBe(5);
 });
 
-it('a template that is another one in each run is replaced more and more rarely', async () => {
+it('a template that differs in each reconcile is replaced with exponential backoff', async () => {
   let run = 0;
   const operator = new Operator(Task)
     .reconcile(async (ctx) => {
@@ -162,7 +162,7 @@ it('a template that is another one in each run is replaced more and more rarely'
   expect(deletions(t)).toBeLessThan(8);
 });
 
-it('a CronJob with the name of an owner that has Jobs, too: the log says what Kubernetes does to them', async () => {
+it('a CronJob with the name of an owner that also has Jobs: the log warns that Kubernetes deletes them', async () => {
   const log = new CapturedLog();
   const operator = new Operator(Task)
     .reconcile(async (ctx) => {
@@ -177,8 +177,8 @@ it('a CronJob with the name of an owner that has Jobs, too: the log says what Ku
   expect(advice).toMatchObject({ kind: 'CronJob', msg: expect.stringContaining('a different name from its Task') });
 });
 
-it('a child stays when the server would not take the new one either', async () => {
-  const refusals = new Tally<unknown>();
+it('a child is kept when the server would reject the new one too', async () => {
+  const rejections = new Tally<unknown>();
   const operator = new Operator(Task)
     .reconcile(async (ctx) => {
       const { image } = ctx.resource.spec;
@@ -186,7 +186,7 @@ it('a child stays when the server would not take the new one either', async () =
         .set('spec.completions', image.length - 3)
         .unchecked();
       await ctx.apply(job, { onImmutable: 'replace' }).catch((refusal: unknown) => {
-        refusals.add(refusal);
+        rejections.add(refusal);
         throw refusal;
       });
     })
@@ -196,7 +196,7 @@ it('a child stays when the server would not take the new one either', async () =
   await t.apply(task('one'));
   await t.until(Job, 'a');
   await t.apply(task('1'));
-  expect(await refusals.atLeast(1)).toMatchObject([{ code: 422 }]);
+  expect(await rejections.atLeast(1)).toMatchObject([{ code: 422 }]);
   expect([imageOf(await t.until(Job, 'a')), deletions(t)]).toEqual(['one', 0]);
 });
 

@@ -1,4 +1,4 @@
-/** An operator inside the test's process, with its log at hand. */
+/** An operator inside the test's process, with its log captured. */
 import type { AnyKind, Logger, LogFields, Operator, RunOptions } from '@k8sop/operator';
 import type { TestCluster } from './test-cluster.ts';
 
@@ -7,7 +7,7 @@ export interface Line extends LogFields {
   readonly msg: string;
 }
 
-/** Remembers lines and lets tests wait for one. */
+/** Records lines and lets tests wait for one. */
 export class CapturedLog {
   readonly lines: Line[] = [];
   readonly #waiting: Set<() => void> = new Set();
@@ -17,7 +17,7 @@ export class CapturedLog {
       (level: string) =>
       (msg: string, more: LogFields = {}): void => {
         this.lines.push({ ...fields, ...more, level, msg });
-        for (const look of this.#waiting) look();
+        for (const check of this.#waiting) check();
       };
     return {
       debug: write('debug'),
@@ -31,18 +31,18 @@ export class CapturedLog {
   /** The first line that satisfies `wanted`. */
   async logged(wanted: (line: Line) => boolean, limitMs = 40_000): Promise<Line> {
     const { promise, resolve, reject } = Promise.withResolvers<Line>();
-    const look = (): void => {
+    const check = (): void => {
       const line = this.lines.find(wanted);
       if (line !== undefined) resolve(line);
     };
-    this.#waiting.add(look);
+    this.#waiting.add(check);
     const timer = setTimeout(() => reject(new Error(`not logged: ${JSON.stringify(this.lines.slice(-20))}`)), limitMs);
-    look();
+    check();
     try {
       return await promise;
     } finally {
       clearTimeout(timer);
-      this.#waiting.delete(look);
+      this.#waiting.delete(check);
     }
   }
 }
@@ -64,7 +64,7 @@ export class RunningOperator implements AsyncDisposable {
     this.done.catch(() => {});
   }
 
-  /** Starts and waits until it leads. */
+  /** Starts and waits until it is the leader. */
   static async start<K extends AnyKind>(cluster: TestCluster, operator: Operator<K, never>): Promise<RunningOperator> {
     const running = RunningOperator.launch(cluster.kubeconfig, operator);
     await running.leads();
@@ -80,11 +80,11 @@ export class RunningOperator implements AsyncDisposable {
     await Promise.race([this.log.logged(({ msg }) => msg === 'controller leads'), this.done]);
   }
 
-  /** The answer of the probe server. */
+  /** The response of the probe server. */
   async probe(path: string): Promise<{ readonly status: number; readonly text: string }> {
     const line = await this.log.logged(({ msg }) => msg === 'manager starts');
-    const answer = await fetch(`http://127.0.0.1:${line['probePort'] as number}${path}`);
-    return { status: answer.status, text: await answer.text() };
+    const response = await fetch(`http://127.0.0.1:${line['probePort'] as number}${path}`);
+    return { status: response.status, text: await response.text() };
   }
 
   async stop(): Promise<void> {

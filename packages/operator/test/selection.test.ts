@@ -1,4 +1,7 @@
-/** Controllers that look at a part of the cluster only: namespaces, selectors and predicates, with and without a finalizer. */
+/**
+ * Controllers that watch only a part of the cluster: namespaces, selectors and predicates, with and without a
+ * finalizer.
+ */
 import { ClusterRole, ConfigMap } from '@k8sop/builders';
 import { Action, type Context, customResource, type KubeObject, Operator, Predicate } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
@@ -25,7 +28,7 @@ beforeEach(async () => {
 afterEach(() => cluster[Symbol.asyncDispose]());
 
 describe('a finalizer', () => {
-  it('is taken from a deleted object that where() leaves out', async () => {
+  it('is removed from a deleted object that where() filters out', async () => {
     const operator = webApps(async () => Action.awaitChange())
       .where(new Predicate(({ object }) => object.spec.replicas > 0))
       .withFinalizer();
@@ -37,7 +40,7 @@ describe('a finalizer', () => {
     expect((await cluster.until(paths.webapps, (all) => !all.has('a'))).size).toBe(0);
   }, 60_000);
 
-  it('is taken from objects that left the selector while no operator ran', async () => {
+  it('is removed from objects that left the selector while no operator ran', async () => {
     const marked = { labels: { tier: 'db' }, finalizers, annotations: { [String(finalizers[0])]: 'tier=web' } };
     await cluster.create(paths.webapps, labelled('left', marked));
     await cluster.create(paths.webapps, labelled('deleted', marked));
@@ -55,7 +58,7 @@ describe('a finalizer', () => {
     expect(left.get('other')?.metadata.finalizers).toEqual(['example.com/other']);
   }, 60_000);
 
-  it('is looked for outside the selector by an operator that is ready meanwhile', async () => {
+  it('is searched for outside the selector without delaying readiness', async () => {
     cluster.api.inject({ resource: 'webapps.example.com', verb: 'list' }, { delayMs: 1_000 });
     const operator = webApps(async () => Action.awaitChange())
       .selector('tier=web')
@@ -66,7 +69,7 @@ describe('a finalizer', () => {
     await expect.poll(lists, { timeout: 30_000 }).toBe(2);
   }, 60_000);
 
-  it('is taken from objects outside the selector that get it while the operator runs', async () => {
+  it('is removed from objects outside the selector that get it while the operator runs', async () => {
     const selecting = new Operator(WebApp)
       .reconcile(async () => Action.awaitChange())
       .selector('tier=web')
@@ -83,7 +86,7 @@ describe('a finalizer', () => {
     expect((await t.get(WebApp, 'seen'))?.metadata.finalizers).toEqual(finalizers);
   }, 60_000);
 
-  it('is kept until children outside the namespace are gone that a cut watch has not shown', async () => {
+  it('is kept until children outside the namespace are deleted that an interrupted watch has missed', async () => {
     await cluster.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     const elsewhere = '/api/v1/namespaces/other/configmaps';
     const operator = webApps(async () => Action.awaitChange())
@@ -103,7 +106,7 @@ describe('a finalizer', () => {
     expect(await cluster.get(`${elsewhere}/unseen`)).toBeUndefined();
   }, 60_000);
 
-  it('is taken although the definition of an owned kind has been deleted', async () => {
+  it('is removed although the CRD of an owned kind has been deleted', async () => {
     const Gadget = customResource({ group: 'example.com', version: 'v1', kind: 'Gadget', spec: Type.Object({}) });
     const operator = webApps(async () => Action.awaitChange())
       .owns(Gadget)
@@ -134,7 +137,7 @@ describe('namespaces()', () => {
     expect(new Set(asked)).toEqual(new Set([paths.configmaps]));
   }, 60_000);
 
-  it('means nothing to a kind of the cluster', async () => {
+  it('has no effect on a cluster-scoped kind', async () => {
     const runs = new Tally<string>();
     const operator = new Operator(ClusterRole)
       .reconcile(async ({ name }) => runs.add(name))
@@ -153,7 +156,7 @@ describe('namespaces()', () => {
 });
 
 describe('selected children', () => {
-  it('that a run changes do not run their owner again', async () => {
+  it('that a reconcile changes do not trigger their owner again', async () => {
     const runs = new Tally<string>();
     const labels = { part: 'settings' };
     const operator = webApps(async (ctx: Ctx) => {
@@ -172,7 +175,7 @@ describe('selected children', () => {
   }, 60_000);
 });
 
-it('an index answers about the objects that the selector chooses', async () => {
+it('an index covers the objects that match the selector', async () => {
   const seen = new Tally<readonly (string | undefined)[]>();
   const operator = webApps(async (ctx: Ctx) => {
     const found = await ctx.list(WebApp, { index: { name: 'image', value: 'nginx:1' } });

@@ -1,4 +1,4 @@
-/** What objects cost that are as they should be. */
+/** The request cost of objects that are already in their desired state. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Operator } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
@@ -11,10 +11,12 @@ const Shop = customResource({
   kind: 'Shop',
   spec: Type.Object({ image: Type.String() }),
 });
-const SHOPS = 1_000;
-const RESYNCS = 100;
+const shopCount = 1_000;
+const resyncCount = 100;
 
-it(`${SHOPS} settled objects cost no request but watches in ${RESYNCS} resyncs`, { timeout: 120_000 }, async () => {
+it(`${shopCount} settled objects cost no request but watches in ${resyncCount} resyncs`, {
+  timeout: 120_000,
+}, async () => {
   let runs = 0;
   async function reconcile(ctx: Context<typeof Shop>): Promise<Action> {
     await ctx.apply(ConfigMap.manifest(ctx.name, { data: { image: ctx.resource.spec.image, empty: '' } }));
@@ -24,16 +26,16 @@ it(`${SHOPS} settled objects cost no request but watches in ${RESYNCS} resyncs`,
   await using t = await testOperator(new Operator(Shop).reconcile(reconcile).owns(ConfigMap), {
     within: '40s',
   });
-  const names = Array.from({ length: SHOPS }, (_, i) => `shop-${i}`);
+  const names = Array.from({ length: shopCount }, (_, i) => `shop-${i}`);
   await Promise.all(names.map((name) => t.apply(Shop.manifest(name, { spec: { image: 'nginx' } }))));
-  await t.until(ConfigMap, `shop-${SHOPS - 1}`);
+  await t.until(ConfigMap, `shop-${shopCount - 1}`);
   await t.advance('2s');
   await t.idle();
   const requests = (): number =>
     t.api.trace.requests({ user: 'operator' }).filter(({ verb }) => verb !== 'watch').length;
   const [sent, ran] = [requests(), runs];
-  for (let resync = 0; resync < RESYNCS; resync++) await t.advance('1s');
+  for (let resync = 0; resync < resyncCount; resync++) await t.advance('1s');
   await t.idle();
-  expect(runs - ran).toBeGreaterThanOrEqual(SHOPS * RESYNCS);
+  expect(runs - ran).toBeGreaterThanOrEqual(shopCount * resyncCount);
   expect(requests() - sent).toBe(0);
 });

@@ -1,6 +1,6 @@
 /**
- * What the controller of StatefulSets does next with a set's pods, by its documented rules: it creates missing pods from the first
- * on, and replaces outdated ones from the last on. One that works in order goes no further than the first pod that is not ready.
+ * The next action of the StatefulSet controller, by its documented rules: it creates missing pods in ascending order,
+ * and replaces outdated ones in descending order. With `OrderedReady` it stops at the first pod that is not ready.
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#deployment-and-scaling-guarantees
  */

@@ -1,4 +1,7 @@
-/** The StatefulSet of the manifests under the rules of its controller: it starts from nothing, and an update never takes the majority. */
+/**
+ * The StatefulSet of the manifests under the rules of its controller: it starts from nothing, and an update never
+ * breaks the quorum.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { customResource, Operator, RaftConfig } from '@k8sop/operator';
@@ -42,7 +45,9 @@ const view = {
   displaced: false,
 } as const;
 
-/** The pods as their readiness probes say: `down` fail, all others follow a leader if there is a majority. */
+/**
+ * The pods with the results of their readiness probes: `down` fail, all others follow a leader if there is a quorum.
+ */
 async function probed(pods: SetState['pods'], down: readonly number[]): Promise<SetState['pods']> {
   const existing = pods.filter((pod) => pod !== undefined).length;
   const running = pods.filter((pod, ordinal) => pod !== undefined && !down.includes(ordinal)).length;
@@ -74,11 +79,11 @@ const all = (revision: string): PodState[] => Array.from({ length: replicas }, (
 const none = Array.from({ length: replicas }, () => undefined);
 
 describe('the StatefulSet of the manifests', () => {
-  it('starts from nothing, though no leader is there before the last pod', async () => {
+  it('starts from nothing, although there is no leader before the last pod', async () => {
     expect((await play({ replicas, policy, revision: 'a', pods: none })).pods).toEqual(all('a'));
   });
 
-  it('is updated whole, one pod after the other', async () => {
+  it('is updated completely, one pod after the other', async () => {
     expect(await play({ replicas, policy, revision: 'b', pods: all('a') })).toEqual({
       fewest: majority,
       pods: all('b'),
@@ -90,7 +95,7 @@ describe('the StatefulSet of the manifests', () => {
     expect((await play({ ...set, policy }, [down])).fewest).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('would lose the majority to an update if it worked in parallel while its first pod is down', async () => {
+  it('would lose the quorum in an update if it used Parallel while its first pod is down', async () => {
     const set = { replicas, revision: 'b', pods: all('a') };
     expect((await play({ ...set, policy: 'Parallel' }, [0])).fewest).toBeLessThan(majority);
   });
@@ -114,7 +119,7 @@ interface Pods {
 }
 
 describe.skipIf(!existsSync(recorded))('a recorded controller', () => {
-  it('waits for the first pod before it creates the second, and its status says so', async () => {
+  it('waits for the first pod before it creates the second, and its status shows that', async () => {
     expect((await read(recording('075-statefulset-waits-for-first'))).waits).toBe(true);
     expect((await read(recording('079-statefulset-updated'))).waits).toBe(false);
     const pods = [{ revision: 'a', ready: false }, undefined];

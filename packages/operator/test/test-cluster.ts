@@ -44,7 +44,7 @@ export class TestCluster extends ApiClient {
     return file;
   }
 
-  /** Restarts the server on its port with its state; our own connections are made anew. */
+  /** Restarts the server on its port with its state; our own connections are reopened. */
   async restart(whileDown?: () => Promise<void>): Promise<void> {
     await this.disconnect();
     await this.api.restart(whileDown);

@@ -53,7 +53,7 @@ async function run(ctx: Context<typeof Note>): Promise<void> {
 }
 
 describe('testOperator', () => {
-  it('lets the process end when it cannot start', () => {
+  it('lets the process exit when it cannot start', () => {
     const script = `import { Operator, RaftConfig } from '@k8sop/operator';
       import { testOperator } from '@k8sop/operator/testing';
       import { Namespace } from '@k8sop/builders/kinds';
@@ -79,7 +79,7 @@ describe('testOperator', () => {
     expect(t.rights()).toEqual({ missing: [], unused: [] });
   });
 
-  it('lets Deployments become ready, or fail, where a test asks for workloads', async () => {
+  it('lets Deployments become ready, or fail, with workloads enabled', async () => {
     await using t = await testOperator(new Operator(Note).owns(Deployment).reconcile(deploy), {
       within,
       workloads: true,
@@ -105,7 +105,7 @@ describe('testOperator', () => {
     await granted.until(ConfigMap, 'first');
   });
 
-  it('tells the rights to add and to remove', async () => {
+  it('reports the permissions to add and to remove', async () => {
     const untidy = new Operator(Note)
       .owns(ConfigMap, Deployment)
       .uses(ConfigMap, ['delete'])
@@ -124,7 +124,7 @@ describe('testOperator', () => {
     });
   });
 
-  it('lets an operator bind a role whose rights it lacks, once it declares that', async () => {
+  it('lets an operator bind a role whose permissions it lacks, once it declares that', async () => {
     const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' };
     const sharing = new Operator(Note).owns(RoleBinding).reconcile(async (ctx) => {
       await ctx.apply(RoleBinding.manifest(ctx.name, { roleRef }));
@@ -164,7 +164,7 @@ describe('testOperator', () => {
     expect(t.rights()).toEqual({ missing: [], unused: [".uses(Secret, ['delete'])"] });
   });
 
-  it('is idle only once the operator has seen to what the test did before', async () => {
+  it("is idle only once the operator has reconciled the test's earlier writes", async () => {
     await using t = await testOperator(operator, { within });
     for (const text of ['a', 'b', 'c', 'd', 'e']) {
       await t.apply(note(text));
@@ -173,7 +173,7 @@ describe('testOperator', () => {
     }
   });
 
-  it('puts the clock forward', async () => {
+  it('advances the clock', async () => {
     await using t = await testOperator(operator, { within });
     await t.apply(note('hello'));
     await t.until(Note, 'first', ({ status }) => status?.runs === 1);
@@ -184,7 +184,7 @@ describe('testOperator', () => {
     await t.until(Note, 'first', ({ status }) => status?.runs === 2);
   });
 
-  it('tells handlers the time that it has put forward', async () => {
+  it('gives handlers the advanced time', async () => {
     const times: number[] = [];
     const due = new Date(Date.now() + 3_600_000);
     const clockwork = new Operator(Note).reconcile(async (ctx) => {
@@ -200,7 +200,7 @@ describe('testOperator', () => {
     expect(times[1]).toBeGreaterThanOrEqual(due.getTime());
   });
 
-  it('says what is wrong when a condition does not come true', async () => {
+  it('explains the failure when a condition is not met', async () => {
     await using t = await testOperator(operator, { within });
     await t.apply(note('bad'));
     await t.until(ConfigMap, 'first');
@@ -222,7 +222,7 @@ describe('testOperator', () => {
     await expect(t.until(Note, 'first', async () => false, { within: '50ms' })).rejects.toThrow('did not satisfy');
   });
 
-  it('shows the beginning of what the operator logged, however long it is', async () => {
+  it("shows the beginning of the operator's log, however long it is", async () => {
     const wordy = new Operator(Note).reconcile(async () => {
       throw new Error(`refused: ${'x'.repeat(50_000)}`);
     });
@@ -237,7 +237,7 @@ describe('testOperator', () => {
     expect(missed.length).toBeLessThan(10_000);
   });
 
-  it('tells each failure once, with the line of the author that it comes from', async () => {
+  it("reports each failure once, with the author's source line", async () => {
     await using t = await testOperator(operator, { within });
     await t.apply(note('bad'));
     const missed = t.until(Note, 'first', ({ status }) => status, { within: '1s' }); // it fails three times
@@ -247,7 +247,7 @@ describe('testOperator', () => {
     ]);
   });
 
-  it('lists objects, and plays the controller of a kind that the operator only reads', async () => {
+  it('lists objects, and sets the status of a kind that the operator only reads', async () => {
     await using t = await testOperator(new Operator(Note).owns(Job).reconcile(run), { within });
     await t.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
     await t.apply(note('hello'));
@@ -261,7 +261,7 @@ describe('testOperator', () => {
     await expect(wrong).rejects.toThrow('not found');
   });
 
-  it('follows an object until it is gone', async () => {
+  it('waits until an object is gone', async () => {
     const deleted: string[] = [];
     const keeping = operator.onDelete(async (ctx) => void deleted.push(ctx.name));
     await using t = await testOperator(keeping, { within });
@@ -272,7 +272,7 @@ describe('testOperator', () => {
     expect(deleted).toEqual(['first']);
   });
 
-  it('takes the definition of a kind that is described elsewhere', async () => {
+  it('accepts the CRD of a kind that is defined elsewhere', async () => {
     const Imported = kindToken<ObjectOf<typeof Note>>('example.com/v1', 'Note', 'notes', true);
     const reconcile = async (ctx: Context<typeof Imported>) => void (await ctx.apply(ConfigMap.manifest(ctx.name)));
     const described = new Operator(Imported).reconcile(reconcile).owns(ConfigMap);
@@ -285,7 +285,7 @@ describe('testOperator', () => {
     await t.until(ConfigMap, 'first');
   });
 
-  it('names what to add for a kind that it does not know', async () => {
+  it('reports what to add for an unknown kind', async () => {
     await using t = await testOperator(operator, { within });
     const foreign = { apiVersion: 'other.io/v1', kind: 'Other', metadata: { name: 'x' } };
     await expect(t.apply(foreign)).rejects.toThrow('add it to `kinds` of testOperator');

@@ -36,9 +36,9 @@ export interface SiteSpec {
 }
 
 /**
- * Who creates a ConfigMap with the name of a page. `empty`: a user, without fields. `annotated`: a user, and a Go operator annotates
- * it. `other`: a Go operator, for an owner of its own. `ownerless`: a Go operator, without owner. `earlier`: the Go version of our
- * operator, for the Site.
+ * Who creates a ConfigMap with the name of a page. `empty`: a user, without fields. `annotated`: a user, and a Go
+ * operator annotates it. `other`: a Go operator, for another owner. `ownerless`: a Go operator, without owner.
+ * `earlier`: the Go version of our operator, for the Site.
  */
 export type Creator = 'user' | 'empty' | 'annotated' | 'other' | 'ownerless' | 'earlier';
 

@@ -1,6 +1,6 @@
 /**
- * The invariants of the runtime, judged from the API server's commits and the handlers' journal. This file shares no code with the
- * runtime: it knows who created each object, where the runtime has to infer it.
+ * The invariants of the runtime, checked against the API server's commits and the handlers' journal. This file shares
+ * no code with the runtime: it knows who created each object, where the runtime has to infer it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, StoredCondition } from '@k8sop/runtime';
@@ -135,7 +135,8 @@ export class Invariants {
       this.#expect(false, 'keeps-object', `${page} was deleted, and is not a child`);
     } else if (creator !== undefined) {
       const { adoptExisting, adoptFrom } = this.release;
-      // Nothing tells an ownerless object of the earlier version from that of another operator with the same field manager.
+      // Nothing distinguishes an ownerless object of the earlier version from that of another operator with the same
+      // field manager.
       const isAdoptable = creator !== 'other' && (adoptExisting || (adoptFrom && creator === 'ownerless'));
       const isTakenOver = !after.metadata.managedFields?.some(({ manager }) => manager === 'manager');
       const isAdopted = siteOf(after) !== undefined || (isTakenOver && creator !== 'user' && creator !== 'empty');

@@ -1,4 +1,7 @@
-/** One life of an operator, in virtual time: the real client, caches and controllers, which a test can delay or crash. */
+/**
+ * One process lifetime of an operator, in virtual time: the real client, caches and controllers, which a test can delay
+ * or crash.
+ */
 import type { ApiServer } from '@k8sop/apiserver';
 import {
   type Clock,

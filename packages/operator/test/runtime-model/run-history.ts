@@ -250,7 +250,7 @@ class Run implements AsyncDisposable {
     for (const resume of this.#journal.hanging.splice(0)) resume();
   }
 
-  /** Ends all passing faults, waits until the operator has nothing left to do, and checks the invariants. */
+  /** Removes all transient faults, waits until the operator has nothing left to do, and checks the invariants. */
   async #rest(): Promise<void> {
     await this.#wait(1);
     this.#process.requestsLeft = Number.POSITIVE_INFINITY;

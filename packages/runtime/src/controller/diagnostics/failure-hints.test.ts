@@ -13,7 +13,7 @@ const spec = {
   ],
 };
 
-function remedyOf403(request: string): string | undefined {
+function hintFor403(request: string): string | undefined {
   const message = `x is forbidden: User "operator" cannot ${request}`;
   return hintFor(new StatusError(message, { code: 403, reason: 'Forbidden' }), spec);
 }
@@ -25,7 +25,7 @@ describe('a forbidden request', () => {
     'get resource "secrets" in API group ""',
     'delete resource "jobs" in API group "batch"',
   ])('does not suggest declaring it again: %s', (request) => {
-    expect(remedyOf403(request)).toMatch(/^the operator declares .*; if this persists/);
+    expect(hintFor403(request)).toMatch(/^the operator declares .*; if this persists/);
   });
 
   it.each([
@@ -34,12 +34,12 @@ describe('a forbidden request', () => {
     ['delete resource "secrets" in API group ""', '.uses()'],
     ['patch resource "deployments/scale" in API group "apps"', '.uses()'],
   ])('suggests declaring it: %s', (request, calls) => {
-    expect(remedyOf403(request)).toContain(`declare it with ${calls} and`);
+    expect(hintFor403(request)).toContain(`declare it with ${calls} and`);
   });
 
   it('has no hint while the API server lacks the role', () => {
     const suffix = ': RBAC: clusterrole.rbac.authorization.k8s.io "operator" not found';
-    expect(remedyOf403(`get resource "pods" in API group ""${suffix}`)).toBeUndefined();
+    expect(hintFor403(`get resource "pods" in API group ""${suffix}`)).toBeUndefined();
   });
 });
 

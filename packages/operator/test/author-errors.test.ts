@@ -1,4 +1,4 @@
-/** Mistakes an author makes sooner or later: each is told in a line that says what to do, and hurts nothing else. */
+/** Common errors of operator authors: each is logged with its fix, and affects nothing else. */
 import { ConfigMap } from '@k8sop/builders';
 import { Action, type Context, type ObjectKey } from '@k8sop/operator';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -41,8 +41,8 @@ function replicasOrThrow({ spec }: { readonly spec: { readonly replicas: number 
   return [String(spec.replicas)];
 }
 
-describe('a mistake', () => {
-  it('a CRD without status subresource: setStatus says what the CRD lacks', async () => {
+describe('an author error', () => {
+  it('a CRD without status subresource: setStatus reports what the CRD lacks', async () => {
     const crd = WebApp.crd().toJSON();
     const versions = crd.spec.versions.map(({ subresources: _none, ...version }) => version);
     await cluster.create(paths.crds, { ...crd, spec: { ...crd.spec, versions } });
@@ -55,7 +55,7 @@ describe('a mistake', () => {
     expect(String(err)).toContain('WebApp has no status subresource');
   }, 30_000);
 
-  it('a time that is not one: the failed run names the call', async () => {
+  it('an invalid Date: the failed reconcile names the call', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     await using running = await RunningOperator.start(
       cluster,
@@ -66,7 +66,7 @@ describe('a mistake', () => {
     expect(String(err)).toContain('ctx.requeueAt(): Invalid Date is not a time; give a valid Date');
   }, 30_000);
 
-  it('an object that is changed while it is being applied: what was there at the call is written', async () => {
+  it('an object that is mutated while it is being applied: its state at the call is written', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const handler = async (ctx: Ctx): Promise<Action> => {
       const data = { key: 'first' };
@@ -82,7 +82,7 @@ describe('a mistake', () => {
     expect(running.log.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
   }, 30_000);
 
-  it('a promise that was not awaited: the write after the run is told, once', async () => {
+  it('a promise that was not awaited: the write after the reconcile is logged once', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const kept = new Tally<Ctx>();
     const handler = async (ctx: Ctx): Promise<Action> => {
@@ -93,7 +93,7 @@ describe('a mistake', () => {
     await using running = await RunningOperator.start(cluster, webApps(handler));
     await cluster.create(paths.webapps, webApp('a'));
     const [ctx] = (await kept.atLeast(1)) as [Ctx];
-    await new Promise(setImmediate); // the run is over
+    await new Promise(setImmediate); // the reconcile has returned
     const advice = 'a reconcile wrote after it had returned; await every call of ctx';
     await ctx.apply(new ConfigMap('late').data('a', 'b'));
     await ctx.setStatus({ note: 'late' });
@@ -104,23 +104,26 @@ describe('a mistake', () => {
   it.each([
     { second: 'omits what the first one stated', data: { b: '2' }, advice: 1 },
     { second: 'states all of it, with another value', data: { a: '2' }, advice: 0 },
-  ])('an object applied twice in one run, where the second apply $second: told $advice times', async (given) => {
-    await cluster.create(paths.crds, WebApp.crd().toJSON());
-    const runs = new Tally<string>();
-    const operator = webApps(async (ctx) => {
-      await ctx.apply(ConfigMap.manifest('shared', { data: { a: '1' } }));
-      await ctx.apply(ConfigMap.manifest('shared', { data: given.data }));
-      runs.add(ctx.name);
-      return Action.awaitChange();
-    }).owns(ConfigMap);
-    await using running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    await runs.atLeast(1);
-    const told = running.log.lines.filter(({ msg }) => msg.startsWith('a reconcile applied an object twice'));
-    expect(told).toHaveLength(given.advice);
-  });
+  ])(
+    'an object applied twice in one reconcile, where the second apply $second: warned $advice times',
+    async (given) => {
+      await cluster.create(paths.crds, WebApp.crd().toJSON());
+      const runs = new Tally<string>();
+      const operator = webApps(async (ctx) => {
+        await ctx.apply(ConfigMap.manifest('shared', { data: { a: '1' } }));
+        await ctx.apply(ConfigMap.manifest('shared', { data: given.data }));
+        runs.add(ctx.name);
+        return Action.awaitChange();
+      }).owns(ConfigMap);
+      await using running = await RunningOperator.start(cluster, operator);
+      await cluster.create(paths.webapps, webApp('a'));
+      await runs.atLeast(1);
+      const told = running.log.lines.filter(({ msg }) => msg.startsWith('a reconcile applied an object twice'));
+      expect(told).toHaveLength(given.advice);
+    },
+  );
 
-  it('a map function that throws or names no object: readiness says so until it works again', async () => {
+  it('a map function that throws or returns an invalid key: readiness fails until it works again', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
@@ -142,7 +145,7 @@ describe('a mistake', () => {
     expect((await running.probe('/metrics')).text).toMatch(/k8sop_handler_errors_total\{kind="ConfigMap"\} 2/);
   }, 30_000);
 
-  it('an index function that throws: the object is reconciled all the same', async () => {
+  it('an index function that throws: the object is still reconciled', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
@@ -158,7 +161,7 @@ describe('a mistake', () => {
     expect(running.log.lines.filter(({ msg }) => msg.startsWith('an index function threw'))).toHaveLength(1);
   }, 30_000);
 
-  it('missing rights to create events: told once, and the runs go on', async () => {
+  it('missing permission to create events: logged once, and reconciles continue', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     cluster.api.deny('op', [{ resources: ['events.events.k8s.io'], verbs: ['create'] }]);
     const runs = new Tally<string>();

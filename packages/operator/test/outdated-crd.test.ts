@@ -1,4 +1,4 @@
-/** An operator that is newer than the definitions in its cluster. */
+/** An operator that is newer than the CRDs in its cluster. */
 import { Action, customResource, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
@@ -21,7 +21,7 @@ const New = customResource({
   }),
 });
 
-it('tells at the start and in readiness which fields the installed CRD lacks', async () => {
+it('reports at startup and in readiness which fields the installed CRD lacks', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Old.crd().toJSON());
   const operator = new Operator(New).reconcile(async () => Action.awaitChange()).probes({ port: 0, host: '127.0.0.1' });
@@ -38,7 +38,7 @@ it('tells at the start and in readiness which fields the installed CRD lacks', a
   expect((await running.probe('/readyz?verbose')).text).toContain('[+]definitions ok');
 });
 
-it('runs each object again with the defaults of the new fields, once the definition is installed', async () => {
+it('reconciles each object again with the defaults of the new fields, once the CRD is installed', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Old.crd().toJSON());
   await cluster.create('/apis/example.com/v1/namespaces/default/notes', {

@@ -1,4 +1,4 @@
-/** One name, several objects: what belonged to the first must not reach the second. */
+/** Objects that are recreated under the same name: writes for the first must not reach the second. */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap } from '@k8sop/builders';
@@ -23,7 +23,7 @@ const finalizer = 'webapp.example.com/finalizer';
 const uidOf = (ctx: Ctx): string => ctx.resource.metadata.uid ?? '';
 const noteOf = (thing: Thing | undefined): unknown => (thing?.['status'] as { note?: string } | undefined)?.note;
 
-describe('an object that is deleted and created anew while its run goes on', () => {
+describe('an object that is deleted and recreated during its reconcile', () => {
   it.each([
     { how: 'without election', elected: webApps },
     { how: 'under an election', elected: (handler) => webApps(handler).withLeaderElection(new LeaseElection('a')) },
@@ -95,7 +95,7 @@ describe('an object that is deleted and created anew while its run goes on', () 
     60_000,
   );
 
-  it('keeps its finalizer when the old one is let go', async () => {
+  it('keeps its finalizer when that of the old one is removed', async () => {
     const entered = new Tally<string>();
     const replaced = Promise.withResolvers<void>();
     const runs = new Tally<string>();
@@ -135,7 +135,7 @@ describe('an object that is deleted while its handler runs', () => {
     expect(await steps.atLeast(3)).toEqual(['began', 'ended: OBJECT_DELETED', 'onDelete']);
   });
 
-  it('goes on where the handler deletes it', async () => {
+  it('continues if the handler itself deletes it', async () => {
     const deletions = new Tally<string>();
     const operator = webApps(async (ctx) => {
       await ctx.delete(WebApp, ctx.name);
@@ -155,7 +155,7 @@ describe('an object that is deleted while its handler runs', () => {
 });
 
 describe('a child whose owner had the same name', () => {
-  it('wakes no owner, and the new one takes it over', async () => {
+  it('triggers no reconcile, and the new owner reclaims it', async () => {
     const runs = new Tally<string>();
     const owner = { apiVersion: 'example.com/v1', kind: 'WebApp', name: 'a', uid: 'long-gone', controller: true };
     const stale = { name: 'a', ownerReferences: [owner] };
@@ -176,7 +176,7 @@ describe('a child whose owner had the same name', () => {
 });
 
 describe('an object held by another finalizer', () => {
-  it('is let go by us once, and not run again while it waits for the other', async () => {
+  it('loses our finalizer once, and is not reconciled again while it waits for the other', async () => {
     const deletions = new Tally<string>();
     const runs = new Tally<string>();
     const operator = webApps(async (ctx) => {
@@ -196,7 +196,7 @@ describe('an object held by another finalizer', () => {
   }, 30_000);
 });
 
-describe('what an object lives in', () => {
+describe('the CRD or namespace of an object', () => {
   const finalizing = (deletions: Tally<string>): Operator<typeof WebApp, never> =>
     webApps(async (ctx) => {
       await ctx.apply(new ConfigMap(ctx.name).data('owner', uidOf(ctx)));
@@ -205,7 +205,7 @@ describe('what an object lives in', () => {
       .owns(ConfigMap)
       .onDelete(async (ctx) => deletions.add(ctx.name));
 
-  it('a kind that is removed takes its objects along, and is followed again once it is back', async () => {
+  it('a deleted CRD deletes its objects, and the kind is watched again once it is reinstalled', async () => {
     const deletions = new Tally<string>();
     await using running = await RunningOperator.start(cluster, finalizing(deletions));
     const crd = `${paths.crds}/webapps.example.com`;
@@ -224,7 +224,7 @@ describe('what an object lives in', () => {
     expect((await running.probe('/readyz')).status).toBe(200);
   }, 60_000);
 
-  it('a namespace that ends lets its objects be finalized, and hurts no other', async () => {
+  it('a terminating namespace lets its objects be finalized, and affects no other', async () => {
     const deletions = new Tally<string>();
     await using _running = await RunningOperator.start(cluster, finalizing(deletions));
     const doomed = '/api/v1/namespaces/doomed';

@@ -1,4 +1,4 @@
-/** What keeps an operator calm when the cluster does not do what it wants. */
+/** Backoff and log volume of an operator when the cluster rejects or reverts its writes. */
 import { ConfigMap, CustomResourceDefinition, Namespace } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Operator, Predicate } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
@@ -27,7 +27,7 @@ const Team = customResource({
   spec: Type.Object({}),
 });
 
-it('two writers that undo each other: the operator waits longer each time, and names the other one', async () => {
+it('two writers that revert each other: the operator backs off, and logs the other manager', async () => {
   const log = new CapturedLog();
   const operator = new Operator(Note)
     .reconcile(async (ctx) => {
@@ -50,7 +50,7 @@ it('two writers that undo each other: the operator waits longer each time, and n
   expect(delays.length).toBeGreaterThan(2);
 });
 
-it('with a debounce, one run answers a burst of changes', async () => {
+it('with a debounce, one reconcile handles a burst of changes', async () => {
   const changes = new Tally<string>();
   const runs = new Tally<string>();
   const operator = new Operator(Note)
@@ -67,7 +67,7 @@ it('with a debounce, one run answers a burst of changes', async () => {
     .queue({ debounce: { quiet: '1m', maxWait: '1h' } });
   await using t = await testOperator(operator, { within: '40s' });
   await t.apply(Note.manifest('first', { spec: { text: 'first' } }));
-  await changes.atLeast(1); // the operator watches by now
+  await changes.atLeast(1); // the operator is watching by now
   for (const text of ['one', 'two', 'three']) await t.apply(Note.manifest('a', { spec: { text } }));
   await changes.atLeast(4);
   await t.advance('1m');
@@ -75,7 +75,7 @@ it('with a debounce, one run answers a burst of changes', async () => {
 });
 
 const Widget = customResource({ group: 'example.com', version: 'v1', kind: 'Widget', spec: Type.Object({}) });
-/** Without its definition, so that the test's cluster does not have it from the start. */
+/** Without its CRD, so that the test's cluster does not have it from the start. */
 const widgets = { apiVersion: 'example.com/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
 
 async function applyWidgetIfServed(ctx: Context<typeof Note>): Promise<Action> {
@@ -85,7 +85,7 @@ async function applyWidgetIfServed(ctx: Context<typeof Note>): Promise<Action> {
   return Action.awaitChange();
 }
 
-it('an optional kind that is not installed holds up nothing; when it appears, everything runs again', async () => {
+it('an optional kind that is not installed blocks nothing; when it appears, all objects are reconciled again', async () => {
   const operator = new Operator(Note).reconcile(applyWidgetIfServed).owns(ConfigMap, { kind: widgets, optional: true });
   await using t = await testOperator(operator, { within: '40s' });
   await t.apply(Note.manifest('a', { spec: { text: '' } }));
@@ -96,7 +96,7 @@ it('an optional kind that is not installed holds up nothing; when it appears, ev
   expect(await t.until(widgets, 'a')).toMatchObject({ kind: 'Widget' });
 });
 
-it('a namespace that is being deleted: each object is refused once, and the log has one line', async () => {
+it('a terminating namespace: each object is rejected once, and the log has one line', async () => {
   await using cluster = await TestCluster.start({ controllers: 'none' });
   await cluster.create(paths.crds, WebApp.crd().toJSON());
   await cluster.create('/api/v1/namespaces', { metadata: { name: 'ending' }, spec: { finalizers: ['kubernetes'] } });
@@ -121,7 +121,7 @@ it('a namespace that is being deleted: each object is refused once, and the log 
   ]);
 });
 
-it('a namespace that an onDelete holds back, because it wants to create something there: the log says so', async () => {
+it('an onDelete that blocks a terminating namespace by creating an object in it is logged', async () => {
   const log = new CapturedLog();
   const operator = new Operator(Note)
     .reconcile(async () => Action.awaitChange())
@@ -137,7 +137,7 @@ it('a namespace that an onDelete holds back, because it wants to create somethin
   expect(line).toMatchObject({ level: 'error', key: 'shop/a', remedy: expect.stringContaining('onDelete') });
 });
 
-it('a namespace that is being deleted while its owner wants it: it comes back at once when it is gone', async () => {
+it('a terminating namespace that is a child is recreated as soon as it is gone', async () => {
   const log = new CapturedLog();
   const operator = new Operator(Team)
     .reconcile(async (ctx) => {
@@ -192,7 +192,7 @@ it('an API server outage is one warning with the cause and one line on recovery,
   ]);
 }, 60_000);
 
-it('a field that a user keeps removing is blamed on no manager', async () => {
+it('a field that a user keeps removing is attributed to no manager', async () => {
   const operator = webApps(async (ctx) => {
     await ctx.apply(ConfigMap.manifest(ctx.name, { metadata: { labels: { team: 'a' } } }));
   }).owns(ConfigMap);

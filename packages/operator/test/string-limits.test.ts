@@ -1,4 +1,4 @@
-/** Texts that authors write without knowing the limits of the Kubernetes API. */
+/** Strings that exceed the limits of the Kubernetes API. */
 import { ClusterRole } from '@k8sop/builders/kinds';
 import { Action, Condition, Conditions, type Context, customResource, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
@@ -27,7 +27,7 @@ async function reconcile(ctx: Context<typeof Note>): Promise<Action> {
   return Action.awaitChange();
 }
 
-it('a long condition before a status with required fields, and events that differ in their text only', async () => {
+it('a long condition before a status with required fields, and events that differ only in their message', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Note.crd().toJSON());
   await cluster.create(notes, Note.manifest('a', { spec: { text: '1' } }));
@@ -44,7 +44,7 @@ it('a long condition before a status with required fields, and events that diffe
   expect(running.log.lines.filter(({ level }) => level === 'error')).toEqual([]);
 });
 
-it('conditions alone, where the status has required fields: the failure says how to state both', async () => {
+it('conditions alone, where the status has required fields: the error explains how to set both', async () => {
   await using cluster = await TestCluster.start();
   await cluster.create(paths.crds, Note.crd().toJSON());
   await cluster.create(notes, Note.manifest('a', { spec: { text: '1' } }));
@@ -54,7 +54,7 @@ it('conditions alone, where the status has required fields: the failure says how
   expect(failure['remedy']).toContain('ctx.setStatus({ …, conditions: […] })');
 });
 
-it('an event about an object whose name no event may have', async () => {
+it('an event about an object whose name is not valid in an event name', async () => {
   await using cluster = await TestCluster.start();
   const roles = '/apis/rbac.authorization.k8s.io/v1/clusterroles';
   await cluster.create(roles, ClusterRole.manifest('system:x', { metadata: { labels: { t: '1' } }, rules: [] }));

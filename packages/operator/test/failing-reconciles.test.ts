@@ -1,4 +1,4 @@
-/** A run that fails is told on its object, where its users look. */
+/** A failed reconcile is reported in an event on its object. */
 import { ConfigMap, Secret } from '@k8sop/builders';
 import { RequeueError, StatusError } from '@k8sop/operator';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 const failures = (events: readonly Thing[]): readonly Thing[] =>
   events.filter(({ reason }) => reason === 'ReconcileFailed');
 
-it('a refused child is one Warning event of its owner, and one line in the log, however often the run fails', async () => {
+it('a rejected child causes one Warning event on its owner, and one log line, however often the reconcile fails', async () => {
   const attempts = new Tally<number>();
   const operator = webApps(async (ctx) => {
     attempts.add(ctx.attempt);
@@ -32,27 +32,27 @@ it('a refused child is one Warning event of its owner, and one line in the log, 
   await cluster.create(paths.webapps, webApp('a'));
   await attempts.atLeast(5);
   await running.stop(); // writes the count
-  const told = failures(await cluster.list(paths.events));
-  expect(told).toHaveLength(1);
-  expect(told[0]).toMatchObject({ type: 'Warning', regarding: { kind: 'WebApp', name: 'a' } });
-  expect(told[0]?.['series']).toMatchObject({ count: expect.any(Number) });
+  const events = failures(await cluster.list(paths.events));
+  expect(events).toHaveLength(1);
+  expect(events[0]).toMatchObject({ type: 'Warning', regarding: { kind: 'WebApp', name: 'a' } });
+  expect(events[0]?.['series']).toMatchObject({ count: expect.any(Number) });
   expect(running.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
 }, 30_000);
 
-it('a right that the role lacks is named with its remedy, in the event and in the log', async () => {
+it('a missing RBAC permission is reported with its remedy, in the event and in the log', async () => {
   cluster.api.deny('admin', [{ verbs: ['get'], resources: ['secrets'] }]);
   const operator = webApps(async (ctx) => void (await ctx.get(Secret, 'key')));
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   const remedy = 'to let the operator get secrets, declare it with .owns() or .uses() and apply its manifests again';
   await running.log.logged((line) => line['remedy'] === remedy);
-  const told = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
-  expect([...told.values()]).toMatchObject([
+  const events = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
+  expect([...events.values()]).toMatchObject([
     { note: expect.stringMatching(/cannot get resource "secrets".*; to let the/) },
   ]);
 }, 30_000);
 
-it('credentials that the server no longer accepts are named as such', async () => {
+it('credentials that the server no longer accepts are reported as such', async () => {
   const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap(ctx.name)))).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   cluster.api.inject({ verb: 'patch', resource: 'configmaps' }, { status: 401 });
@@ -61,7 +61,7 @@ it('credentials that the server no longer accepts are named as such', async () =
   expect(remedy).toContain('restart the pod');
 }, 30_000);
 
-it('the right to delete children is to be declared with .uses(), because .owns() does not grant it', async () => {
+it('the permission to delete children must be declared with .uses(), because .owns() does not grant it', async () => {
   cluster.api.deny('admin', [{ verbs: ['delete'], resources: ['configmaps'] }]);
   const operator = webApps(async (ctx) => ctx.delete(ConfigMap, 'old')).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
@@ -70,7 +70,7 @@ it('the right to delete children is to be declared with .uses(), because .owns()
   expect(remedy).toBe('to let the operator delete configmaps, declare it with .uses() and apply its manifests again');
 }, 30_000);
 
-it('the event of a refused role has room for the remedy, however many rights the server lists', async () => {
+it('the event of a rejected role keeps the remedy, however many permissions the server lists', async () => {
   const missing = '{APIGroups:[""], Resources:["pods"], Verbs:["get"]}\n'.repeat(50);
   const operator = webApps(async () => {
     const message = `user "operator" is attempting to grant RBAC permissions not currently held:\n${missing}`;
@@ -78,13 +78,13 @@ it('the event of a refused role has room for the remedy, however many rights the
   });
   await using _running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
-  const told = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
-  expect([...told.values()]).toMatchObject([
+  const events = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
+  expect([...events.values()]).toMatchObject([
     { note: expect.stringMatching(/not currently held:; to let the.*'bind'/) },
   ]);
 }, 30_000);
 
-it('what a run waits for is one line in the log, however often it looks', async () => {
+it('a RequeueError is logged once, however often it is thrown', async () => {
   const attempts = new Tally<number>();
   const operator = webApps(async (ctx) => {
     attempts.add(ctx.attempt);
@@ -98,7 +98,7 @@ it('what a run waits for is one line in the log, however often it looks', async 
   expect(waits[0]).toHaveProperty('err', { type: 'RequeueError', message: expect.any(String) }); // no stack trace
 }, 30_000);
 
-it('a kind that the server lacks is not a mere 404', async () => {
+it('a kind that the server does not serve is reported as such, not as a bare 404', async () => {
   const Widget = { apiVersion: 'example.com/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
   const operator = webApps(async (ctx) => void (await ctx.get(Widget, 'one')));
   await using running = await RunningOperator.start(cluster, operator);
@@ -107,17 +107,17 @@ it('a kind that the server lacks is not a mere 404', async () => {
   expect(failed).toMatchObject({ remedy: expect.stringContaining('does not serve this kind') as string });
 }, 30_000);
 
-it('the event has the whole message in one line, of which kubectl shows no more', async () => {
+it('the event has the whole message in one line, since kubectl prints only one', async () => {
   const operator = webApps(async () => {
     throw new Error('2 problems\n  spec.a  is missing\n  spec.b  is wrong');
   });
   await using _running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
-  const told = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
-  expect([...told.values()]).toMatchObject([{ note: '2 problems spec.a  is missing spec.b  is wrong' }]);
+  const events = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
+  expect([...events.values()]).toMatchObject([{ note: '2 problems spec.a  is missing spec.b  is wrong' }]);
 }, 30_000);
 
-it('a run that succeeds the second time leaves no event', async () => {
+it('a reconcile that succeeds on its first retry records no event', async () => {
   const done = new Tally<string>();
   const operator = webApps(async (ctx) => {
     await ctx.apply(new ConfigMap(ctx.name));
@@ -131,14 +131,14 @@ it('a run that succeeds the second time leaves no event', async () => {
   expect(failures(await cluster.list(paths.events))).toEqual([]);
 }, 30_000);
 
-it('an invalid manifest is retried after 5 minutes, and the log says so', async () => {
+it('an invalid manifest is retried after 5 minutes, and the log has that delay', async () => {
   const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap('Not A Name')))).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   expect(await running.log.logged(({ msg }) => msg === 'reconcile failed')).toMatchObject({ retryInMs: 300_000 });
 }, 30_000);
 
-it('an event that the API server fails to store is not blamed on RBAC', async () => {
+it('an event that the API server fails to store is not attributed to RBAC', async () => {
   cluster.api.inject({ verb: 'create', resource: 'events.events.k8s.io' }, { status: 500 });
   await using running = await RunningOperator.start(
     cluster,
