@@ -92,7 +92,7 @@ describe('.defaults()', () => {
   const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec });
   const site = new Operator(Site).reconcile(async () => {});
   const keepsZone: Validator<typeof Site> = ({ object, previous }) =>
-    object.spec.zone !== previous?.spec.zone && { message: 'is immutable' };
+    object.spec.zone !== previous?.spec.zone && { field: 'spec.zone', message: 'is immutable' };
   const review = async (operator: object, verb: string, spec: string, oldSpec?: string) => {
     const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}) };
     const object = (text: string) => `{"apiVersion":"example.com/v1","kind":"Site","metadata":{},"spec":${text}}`;

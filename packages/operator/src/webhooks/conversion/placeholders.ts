@@ -67,6 +67,7 @@ function candidates(schema: StructuralSchema): readonly unknown[] {
     }
     case 'string':
     case undefined:
+    default:
       return stringCandidates(schema);
   }
 }
