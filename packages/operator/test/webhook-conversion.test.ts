@@ -213,6 +213,15 @@ describe('an object whose conversion throws', () => {
     expect(databases.convert(standIn, v1)).toEqual(unlucky);
   });
 
+  it('keeps its remainder when admission refreshes the stand-in', () => {
+    const annotations = {
+      ...standIn.metadata.annotations,
+      'k8sop.dev/conversion': '{"v1":{"fields":{"legacy":{"value":"x"}}}}',
+    };
+    const stored = { ...standIn, metadata: { ...standIn.metadata, annotations } };
+    expect(databases.refresh(stored)).toEqual(stored);
+  });
+
   it('is recovered from its stand-in by a corrected release', () => {
     const corrected = new Converter(convertedDatabase({ unlucky: '' }));
     expect(corrected.convert(standIn, v2).spec).toEqual({ storage: { size: '13Gi' }, replicas: 1 });

@@ -82,6 +82,7 @@ export class Converter implements Versions {
 
   /** `object` without the parts of its remainders that edits have made obsolete; as it is if it does not convert. */
   refresh(object: VersionedObject): VersionedObject {
+    if (conversionFailureOf(object) !== undefined) return object;
     const version = this.version(object.apiVersion);
     try {
       const fresh = this.#encode(object, version, version, { keepsUnknownFields: true });
