@@ -24,7 +24,7 @@ const readManifest = (folder: string): Manifest => JSON.parse(readFileSync(join(
 /** Entry of the built package, without extension → its source. */
 const entries = new Map<string, string>();
 const commands = new Map<string, string>();
-/** What packages call each other → its source. */
+/** The specifier by which packages import each other → its source. */
 const sources = new Map<string, string>();
 
 for (const folder of globSync('packages/*/', { cwd: root }).map((path) => join(root, path))) {
@@ -55,15 +55,15 @@ const runtimeParts: Plugin = {
 const yaml = dirname(createRequire(import.meta.url).resolve('yaml/package.json'));
 
 /**
- * All libraries are bundled. Some have install scripts, which package managers refuse or ask about; some are large for what is
- * used of them, such as TypeBox, whose 250 files would take 12 MB and most of an operator's start; and CommonJS packages that call
- * `require` would stop a user's own bundle from running.
+ * All libraries are bundled. Some have install scripts, which package managers block or prompt for; some are large for
+ * what is used of them, such as TypeBox, whose 250 files would take 12 MB and most of an operator's start; and CommonJS
+ * packages that call `require` would stop a user's own bundle from running.
  */
 const modules: Plugin = {
   name: 'modules',
   setup: (hooks) => {
     hooks.onResolve({ filter: /^@k8sop\// }, ({ path }) => ({ path: sources.get(path) ?? '', sideEffects: false }));
-    // Its modules for browsers: a dynamic import of its CommonJS modules would find no names.
+    // Use its ES modules for browsers: a dynamic import of its CommonJS modules would find no named exports.
     hooks.onResolve({ filter: /^yaml$/ }, () => ({ path: join(yaml, 'browser/index.js') }));
     hooks.onResolve({ filter: /^[^./]/ }, ({ path, kind }) =>
       kind === 'require-call' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
@@ -104,7 +104,8 @@ const { metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node22.19',
-  // Less to read at each start, and to keep in memory. Names stay, and lines, so that a stack trace can be read.
+  // Less to parse at each start and to keep in memory. Identifiers and line breaks stay, so that stack traces are
+  // readable.
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
@@ -112,10 +113,10 @@ const { metafile } = await build({
   plugins: [runtimeParts, lessOfUndici, modules],
   metafile: true,
   logLevel: 'warning',
-  logOverride: { 'unsupported-dynamic-import': 'silent' }, // modules of users, named on a command line
+  logOverride: { 'unsupported-dynamic-import': 'silent' }, // users' modules, named on a command line
 });
 
-// A module's imports run before it does, in their order: the version of Node is looked at before anything that needs it.
+// Imports are evaluated first and in order, so the Node version is checked before any code that depends on it.
 copyFileSync(join(root, 'scripts/require-node.mjs'), join(dist, 'internal/require-node.js'));
 for (const entry of [...entries.keys(), ...commands.keys()]) {
   const file = join(dist, `${entry}.js`);

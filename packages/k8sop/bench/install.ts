@@ -1,7 +1,7 @@
 /**
- * How long an install of `k8sop` takes in an empty project, how much it leaves there, and how long it is from an empty folder to an
- * operator whose tests have passed; more means that a dependency or a build step came in. Caches are as they are: run it twice for
- * figures with warm ones.
+ * Measures the time and disk space of installing `k8sop` into an empty project, and the time from an empty folder to an
+ * operator whose tests pass. An increase points to a new dependency or build step. Caches are not cleared: run it twice
+ * for figures with warm caches.
  *
  *     npm run bench -- install [--json]
  */
@@ -15,15 +15,18 @@ interface Figures {
   readonly megabytes: number;
 }
 
-/** What is done in an empty project with the packed file, and what leaves `node_modules` there or in the folder that it names. */
-interface Way {
+/**
+ * The commands to run in an empty project with the packed file. They create `node_modules` there, or in the folder
+ * `below`.
+ */
+interface InstallMethod {
   readonly run: (folder: string, file: string) => Promise<string>;
   readonly below?: string;
 }
 
 const url = `git+file://${checkout}`;
 const start = 'cp "$0" . && npx --yes ./k8sop-*.tgz new my-operator && cd my-operator && npm install && npm test';
-const ways: Readonly<Record<string, Way>> = {
+const methods: Readonly<Record<string, InstallMethod>> = {
   'npm install, packed file': { run: (folder, file) => mustRun(folder, 'npm', 'install', file) },
   'pnpm add, packed file': { run: (folder, file) => pnpm(folder, 'add', file) },
   'npm install, git': { run: (folder) => mustRun(folder, 'npm', 'install', '--allow-git=root', url) },
@@ -37,7 +40,7 @@ const results: Figures[] = [];
 await using packed = await EmptyProject.create();
 console.error('packs the checkout');
 const [file = ''] = await packed.pack();
-for (const [what, { run, below = '.' }] of Object.entries(ways)) {
+for (const [what, { run, below = '.' }] of Object.entries(methods)) {
   await using project = await EmptyProject.create();
   const startedMs = performance.now();
   await run(project.folder, `${packed.folder}/${file}`);

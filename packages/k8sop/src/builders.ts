@@ -1,2 +1,2 @@
-/** `k8sop/builders`, for the template in this repository; the build offers every package so. */
+/** `k8sop/builders`, for the template in this repository; the build exports every package this way. */
 export * from '@k8sop/builders';

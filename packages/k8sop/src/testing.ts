@@ -1,2 +1,2 @@
-/** What `import … from 'k8sop/testing'` offers. */
+/** The exports of `k8sop/testing`. */
 export * from '@k8sop/operator/testing';

@@ -1,4 +1,4 @@
-/** The commands of `k8sop` as far as they run in the process of the test; `installed.e2e.test.ts` has the rest. */
+/** The commands of `k8sop` that can run in the test's process; `installed.e2e.test.ts` covers the rest. */
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -68,7 +68,7 @@ describe('k8sop manifests', () => {
     expect(out.match(/release: prometheus/g)).toHaveLength(2);
   });
 
-  it('names what the pods wait for', async () => {
+  it('warns about the default image and the Secret that the pods wait for', async () => {
     const { err } = await run('manifests', exported);
     expect(err).toContain('the pods run webapp-operator:latest; --image names yours');
     expect(err).toContain('the pods wait for the Secret webapp-operator-tls');
@@ -81,11 +81,11 @@ describe('k8sop manifests', () => {
     expect(out.trim().split('\n').sort()).toEqual((await readdir(directory)).map((name) => join(directory, name)));
   });
 
-  it('deploys the manager that stands beside its operators', async () => {
+  it('deploys the manager if the module also exports its operators', async () => {
     expect(await run('manifests', join(folder, 'managed.mjs'))).toEqual(await run('manifests', exported));
   });
 
-  it('writes a Helm chart whose values stay as they are when it is written again', async () => {
+  it('writes a Helm chart, and keeps values.yaml when it writes the chart again', async () => {
     const directory = join(folder, 'chart');
     const values = join(directory, 'values.yaml');
     expect(await run('manifests', exported, '--image', 'shop:1', '--helm', directory)).toMatchObject({ code: 0 });
@@ -114,7 +114,7 @@ describe('k8sop manifests', () => {
     [['FOLDER/throws.mjs'], 1, 'no DATABASE_URL'],
     [['FOLDER/empty.mjs'], 1, 'exports no operator (it exports count); add export const operator = new Operator(…)'],
     [['FOLDER/two.mjs'], 1, 'has 2 operators (a, b); export one Manager that runs them all'],
-  ])('refuses %j in one sentence', async (args, code, message) => {
+  ])('rejects %j in one sentence', async (args, code, message) => {
     const result = await run('manifests', ...args.map((arg) => arg.replace('FOLDER', folder)));
     expect(result).toMatchObject({
       code,
@@ -136,14 +136,14 @@ it.each([
   [['dev', 'gone.ts'], 1, 'gone.ts does not exist'],
   [['dev', 'FOLDER'], 1, ' is a directory; name the module in it'],
   [['dev', 'FOLDER/empty.mjs', '--samples', 'gone'], 2, '--samples gone does not exist'],
-])('refuses %j in one sentence', async (args, code, message) => {
+])('rejects %j in one sentence', async (args, code, message) => {
   const result = await run(...args.map((arg) => arg.replace('FOLDER', folder)));
   expect(result).toMatchObject({ code, out: '', err: expect.stringMatching(/^k8sop (new|dev): [^\n]*\n$/) as string });
   expect(result.err).toContain(message);
   expect(await readdir(folder)).not.toContain('My Operator');
 });
 
-it('the command explains itself, and names a word that it does not know', async () => {
+it('k8sop prints its help, and names an unknown command', async () => {
   expect(await run('--help')).toMatchObject({ code: 0, out: expect.stringContaining('manifests FILE') });
   expect(await run('manifests', '--help')).toMatchObject({ code: 0, out: expect.stringContaining('--image IMAGE') });
   expect(await run('manifest')).toMatchObject({

@@ -1,4 +1,4 @@
-/** `k8sop dev` in the background, as a user has it in a second terminal. */
+/** `k8sop dev` in the background, as a user runs it in a second terminal. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

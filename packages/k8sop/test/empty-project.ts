@@ -16,13 +16,13 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-/** Runs a program to its end, whatever its exit code. */
+/** Runs a program until it exits, with any exit code. */
 export function run(cwd: string, program: string, ...args: readonly string[]): Promise<Outcome> {
   return new Promise((done) => {
     const path = `${dirname(process.execPath)}:${process.env['PATH']}`; // commands find the Node that runs this
     const env: NodeJS.ProcessEnv = { ...process.env, PATH: path, NODE_OPTIONS: '', NODE_PATH: '' };
-    delete env['pnpm_config_verify_deps_before_run']; // says that the dependencies of this checkout are there
-    delete env['npm_config_user_agent']; // npm would pass on that of the pnpm that runs the tests
+    delete env['pnpm_config_verify_deps_before_run']; // it is about the dependencies of this checkout
+    delete env['npm_config_user_agent']; // npm would inherit the user agent of the pnpm that runs the tests
     const options = { cwd, env, maxBuffer: 2 ** 26 };
     execFile(program, args, options, (error, stdout, stderr) =>
       done({ code: error === null ? 0 : Number(error.code ?? 1), stdout, stderr }),
@@ -30,7 +30,7 @@ export function run(cwd: string, program: string, ...args: readonly string[]): P
   });
 }
 
-/** @throws with all that the program said when it fails. */
+/** @throws Error with the program's output if it fails */
 export async function mustRun(cwd: string, program: string, ...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await run(cwd, program, ...args);
   if (code !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${code}:\n${stdout}\n${stderr}`);
@@ -78,7 +78,7 @@ export class EmptyProject implements AsyncDisposable {
     return run(this.folder, program, ...args);
   }
 
-  /** Runs a module of the given text. */
+  /** Runs `text` as a module. */
   async module(text: string, ...nodeOptions: readonly string[]): Promise<Outcome> {
     await this.write('module.mjs', text);
     return this.run(process.execPath, ...nodeOptions, 'module.mjs');

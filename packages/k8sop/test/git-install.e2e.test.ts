@@ -1,10 +1,13 @@
-/** What a user gets from the URL of this repository: by npm, which clones it, builds it, and leaves nothing of its tools, or in a clone. */
+/**
+ * Installing from this repository's git URL, where the package manager clones and builds it and leaves no build tools
+ * behind, and packing in a fresh clone.
+ */
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
-import { compile, sound } from './new-operator.ts';
+import { compile, expectedCheck } from './new-operator.ts';
 
 /** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */
 async function useInstalled(project: EmptyProject): Promise<string> {
@@ -12,7 +15,7 @@ async function useInstalled(project: EmptyProject): Promise<string> {
   await mustRun(project.folder, process.execPath, 'check.ts');
   await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
   const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
-  expect(await compile(folder)).toEqual(sound.complaints);
+  expect(await compile(folder)).toEqual(expectedCheck.compilerErrors);
   return await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
 }
 

@@ -1,4 +1,4 @@
-/** The chart of `k8sop manifests --helm`, in the hands of Helm itself. */
+/** The chart of `k8sop manifests --helm`, tested with the real Helm. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ describe('a chart', () => {
   });
   afterAll(() => rm(folder, { recursive: true }));
 
-  it('installs, and keeps what its user has set when a new one takes its place', async () => {
+  it("installs, and keeps the user's values across an upgrade to a new chart", async () => {
     await using api = await startApiServer({ auth: 'rbac' });
     await using helm = await Kubectl.open(api.kubeconfig(), {}, 'helm');
     await using kubectl = await Kubectl.open(api.kubeconfig());
@@ -48,8 +48,8 @@ describe('a chart', () => {
     expect(await read('{.spec.template.spec.nodeSelector}')).toBe('{"disk":"fast"}');
 
     expect(await helm.run(['uninstall', 'operator', '--namespace', 'ops'])).toMatchObject({ code: 0 });
-    const definitions = await kubectl.run(['get', 'crd', '-o', 'name']);
-    expect(definitions.stdout).toBe('customresourcedefinition.apiextensions.k8s.io/webapps.example.com\n');
+    const crds = await kubectl.run(['get', 'crd', '-o', 'name']);
+    expect(crds.stdout).toBe('customresourcedefinition.apiextensions.k8s.io/webapps.example.com\n');
   }, 120_000);
 });
 
@@ -167,12 +167,15 @@ describe('the values of a chart', () => {
     });
   });
 
-  it.each(['webhookPort=10250', 'env.K8SOP_WEBHOOK_ADDRESS=:10250'])('--set %s moves the whole port', async (value) => {
-    const { objects, container } = await render(await chartOf(validated), ['--set', value]);
-    expect(container.env).toContainEqual({ name: 'K8SOP_WEBHOOK_ADDRESS', value: ':10250' });
-    expect(container.ports).toContainEqual({ name: 'webhooks', containerPort: 10_250 });
-    expect(JSON.stringify(objects)).not.toContain('9443');
-  });
+  it.each(['webhookPort=10250', 'env.K8SOP_WEBHOOK_ADDRESS=:10250'])(
+    '--set %s changes the webhook port everywhere',
+    async (value) => {
+      const { objects, container } = await render(await chartOf(validated), ['--set', value]);
+      expect(container.env).toContainEqual({ name: 'K8SOP_WEBHOOK_ADDRESS', value: ':10250' });
+      expect(container.ports).toContainEqual({ name: 'webhooks', containerPort: 10_250 });
+      expect(JSON.stringify(objects)).not.toContain('9443');
+    },
+  );
 
   it.each([
     ['webhookPort=8081', 'webhookPort 8081 is in use or reserved'],

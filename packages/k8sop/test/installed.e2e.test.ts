@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
 import { DevSession } from './dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from './empty-project.ts';
-import { check, compile, deploy, deployed, fromRoot, shellBlock, sound } from './new-operator.ts';
+import { check, compile, deploy, deployed, fromRoot, shellBlock, expectedCheck } from './new-operator.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
@@ -24,7 +24,7 @@ interface Manifest {
 beforeAll(async () => {
   project = await EmptyProject.create();
   [packed = ''] = await project.pack();
-  await pnpm(project.folder, 'add', '--prefer-offline', `./${packed}`); // fails on any build script that it would have to ask about
+  await pnpm(project.folder, 'add', '--prefer-offline', `./${packed}`); // fails on any build script that it would have to prompt for
   await project.copy(join(import.meta.dirname, 'project'));
 }, 300_000);
 
@@ -60,7 +60,7 @@ describe('the installed package k8sop', () => {
     expect(await project.module(script)).toEqual({ ...passed, stdout: 'webhook\n' });
   });
 
-  it('prints code that finds the builders here', async () => {
+  it('k8sop-manifests import prints code whose imports resolve in this project', async () => {
     await project.write('web.yaml', 'apiVersion: v1\nkind: Namespace\nmetadata: { name: web }\n');
     const { stdout } = await project.run('node_modules/.bin/k8sop-manifests', 'import', 'web.yaml');
     expect(await project.module(`${stdout}; console.log(webNamespace.toJSON().kind);`)).toEqual({
@@ -73,7 +73,7 @@ describe('the installed package k8sop', () => {
     expect(await readWithOidc(project, 'k8sop')).toEqual({ ...passed, stdout: 'default\n' });
   });
 
-  it('stores the log of an election on disk', async () => {
+  it('stores the Raft log on disk', async () => {
     const script = `import { openLevelLogStore } from 'k8sop/raft-level';
       await using store = await openLevelLogStore({ directory: 'data' });
       console.log('open');`;
@@ -115,13 +115,13 @@ describe('the installed package k8sop', () => {
   });
 
   it("lets a user's declarations name every type of the package", async () => {
-    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15'); // a few types are theirs
+    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15'); // a few types come from these packages
     const { emitted, errors } = await emitLibrary(project, await libraryOfEveryType(project, ['k8sop']));
     expect(errors).toBe('');
     expect(emitted).toContain('import("k8sop/builders/k8s/apps/v1").V1Deployment');
   });
 
-  it('runs bundled, but for elections, and says so', async () => {
+  it("runs in a user's bundle, except for Raft leader election, whose error names the fix", async () => {
     await project.write(
       'bundled.ts',
       `import './check.ts';
@@ -157,13 +157,13 @@ describe('the installed package k8sop', () => {
     const filter = (path: string): boolean => basename(path) !== 'node_modules';
     await cp(join(checkout, 'apps/webapp-operator'), folder, { recursive: true, filter });
     expect(await readFile(join(folder, 'package.json'), 'utf8')).not.toContain('workspace:');
-    expect(await compile(folder)).toEqual(sound.complaints);
+    expect(await compile(folder)).toEqual(expectedCheck.compilerErrors);
   });
 
   describe('k8sop new my-operator --ha', () => {
     const folder = (): string => join(project.folder, 'my-operator');
 
-    // It finds what this project has installed.
+    // The new project resolves the packages that this project has installed.
     beforeAll(async () => {
       await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator', '--ha');
     });
@@ -178,7 +178,7 @@ describe('the installed package k8sop', () => {
     });
 
     it('writes an operator that compiles, with a test that passes', async () => {
-      expect(await check(folder())).toEqual(sound);
+      expect(await check(folder())).toEqual(expectedCheck);
     });
 
     it('prints manifests that wait for no Secret', async () => {
@@ -186,7 +186,7 @@ describe('the installed package k8sop', () => {
       expect({ stdout, stderr }).toEqual({ stdout: expect.stringContaining('K8SOP_RAFT_TLS_SECRET'), stderr: '' });
     });
 
-    it('installs the package as this project does, and brings the packed file along', async () => {
+    it('installs the package as this project does, and copies the packed file', async () => {
       const { dependencies } = JSON.parse(await readFile(join(folder(), 'package.json'), 'utf8')) as Manifest;
       expect(dependencies).toEqual({ k8sop: expect.stringMatching(/^file:k8sop-.*\.tgz$/) });
       expect(await readdir(folder())).toContain(dependencies.k8sop?.slice('file:'.length));
@@ -213,12 +213,12 @@ describe('the installed package k8sop', () => {
 
     it('leaves nothing behind when npm is killed, as by a script that started `npm run dev` in the background', async () => {
       const npm = spawn('npm', ['run', 'dev'], { cwd: folder(), stdio: ['ignore', 'pipe', 'ignore'] });
-      let said = '';
-      npm.stdout.on('data', (chunk) => void (said += String(chunk)));
-      await expect.poll(() => said, { timeout: 30_000 }).toMatch(/controller leads/);
+      let output = '';
+      npm.stdout.on('data', (chunk) => void (output += String(chunk)));
+      await expect.poll(() => output, { timeout: 30_000 }).toMatch(/controller leads/);
       npm.kill('SIGTERM');
-      await once(npm.stdout, 'close'); // when the last process that writes to it has ended
-      expect(existsSync(dirname(`${said.match(/(?<=KUBECONFIG=).*/)?.[0]}`))).toBe(false);
+      await once(npm.stdout, 'close'); // when the last process that writes to it has exited
+      expect(existsSync(dirname(`${output.match(/(?<=KUBECONFIG=).*/)?.[0]}`))).toBe(false);
     });
   });
 
@@ -316,12 +316,12 @@ describe('the installed package k8sop', () => {
       const [pack, ...commands] = (await shellBlock(1)).split('\n');
       expect(pack).toBe('npm run pack');
       expect(commands.at(-1)).toBe('npm run dev');
-      const answer = 'export npm_config_yes=true'; // npx asks whether it may install
+      const autoConfirm = 'export npm_config_yes=true'; // npx asks whether it may install
       const stdout = await mustRun(
         join(started.folder, 'checkout'),
         'bash',
         '-ec',
-        `${answer}\n${commands.join('\n')} -- --once`,
+        `${autoConfirm}\n${commands.join('\n')} -- --once`,
       );
       expect(stdout).toMatch(/Tests.*3 passed/);
       expect(stdout).toContain('patch deployments.apps default/shop');
@@ -365,25 +365,25 @@ describe('the installed package k8sop', () => {
   });
 
   it.each([
-    { by: 'proxy-url', stated: (url: string) => ({ 'proxy-url': url }), env: () => ({}), tunnels: true },
-    { by: 'HTTPS_PROXY', stated: () => ({}), env: (url: string) => ({ HTTPS_PROXY: url }), tunnels: true },
+    { by: 'proxy-url', clusterFields: (url: string) => ({ 'proxy-url': url }), env: () => ({}), tunnels: true },
+    { by: 'HTTPS_PROXY', clusterFields: () => ({}), env: (url: string) => ({ HTTPS_PROXY: url }), tunnels: true },
     {
-      by: 'HTTPS_PROXY but for NO_PROXY',
-      stated: () => ({}),
+      by: 'HTTPS_PROXY unless NO_PROXY matches',
+      clusterFields: () => ({}),
       env: (url: string) => ({ HTTPS_PROXY: url, NO_PROXY: '0.0.0.0' }),
       tunnels: false,
     },
   ])(
-    'reaches the API server by $by, whatever the program does with an undici of its own',
-    async ({ stated, env, tunnels }) => {
+    'reaches the API server by $by, however the program configures its own copy of undici',
+    async ({ clusterFields, env, tunnels }) => {
       await using api = await startApiServer();
       await using proxy = await ConnectProxy.start();
-      const host = `0.0.0.0:${new URL(api.url).port}`; // not known as this machine, for which proxies do not count
+      const host = `0.0.0.0:${new URL(api.url).port}`; // a loopback name would bypass the proxy
       const cluster = {
         server: `https://${host}`,
         'tls-server-name': 'localhost',
         'certificate-authority-data': Buffer.from(api.ca).toString('base64'),
-        ...stated(proxy.url),
+        ...clusterFields(proxy.url),
       };
       const kubeconfig = {
         clusters: [{ name: 'c', cluster }],
@@ -417,13 +417,13 @@ describe('the installed package k8sop', () => {
     ["Promise.reject(new Error('too late')); await new Promise((go) => setTimeout(go, 50));", 'stray.mjs:1: too late'],
     ['await new Promise(() => {});', 'stray.mjs: has a top-level await that never settles'],
     ['process.exit(0);', 'stray.mjs:1: calls process.exit() while it is loaded'],
-  ])('tells in one sentence why %s is refused', async (text, message) => {
+  ])('rejects the module %s in one sentence', async (text, message) => {
     await project.write('stray.mjs', text);
     const outcome = await project.run('node_modules/.bin/k8sop', 'manifests', 'stray.mjs');
     expect(outcome).toEqual({ code: 1, stdout: '', stderr: `k8sop manifests: ${message}\n` });
   });
 
-  it('says in one line that Node is too old', async () => {
+  it('prints in one line that Node is too old', async () => {
     await project.write(
       'old.mjs',
       "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.20.2' } });\n",
@@ -433,7 +433,7 @@ describe('the installed package k8sop', () => {
     expect(stderr).toMatch(/^k8sop needs Node >= 22\.19 .*\n$/);
   });
 
-  it.each(['k8sop', 'k8sop-apiserver', 'k8sop-manifests', 'k8sop-raft'])('brings the command %s', async (command) => {
+  it.each(['k8sop', 'k8sop-apiserver', 'k8sop-manifests', 'k8sop-raft'])('installs the command %s', async (command) => {
     const { code, stdout } = await project.run(join('node_modules/.bin', command), '--help');
     expect({ code, stdout }).toEqual({ code: 0, stdout: expect.stringMatching(/^usage: k8sop/i) });
   });

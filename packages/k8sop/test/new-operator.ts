@@ -1,4 +1,7 @@
-/** What the README does with the installed package: tests of a new operator, a run beside a cluster, and its deployment. */
+/**
+ * The README's steps with the installed package: testing a new operator, running it outside a cluster, and deploying
+ * it.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, readFile, writeFile } from 'node:fs/promises';
@@ -15,7 +18,7 @@ export const fromRoot: NodeJS.Require = createRequire(join(checkout, 'package.js
 const program = (name: string, file: string): string => join(dirname(fromRoot.resolve(`${name}/package.json`)), file);
 const compiler = program('typescript-7', 'bin/tsc');
 
-/** The commands of the README's block of that number, without comments. */
+/** The commands of the README's shell block at `index`, without comments. */
 export async function shellBlock(index: number): Promise<string> {
   const blocks = codeBlocks(await readFile(join(checkout, 'README.md'), 'utf8'));
   const { code } = blocks.filter(({ language }) => language === 'sh')[index] ?? { code: '' };
@@ -28,24 +31,24 @@ export async function compile(folder: string): Promise<string> {
 }
 
 /** Compiles such a project, and runs its tests with the checkout's Vitest. */
-export async function check(folder: string): Promise<{ readonly complaints: string; readonly tests: string }> {
+export async function check(folder: string): Promise<{ readonly compilerErrors: string; readonly tests: string }> {
   const tested = await run(folder, process.execPath, program('vitest', 'vitest.mjs'), 'run');
-  return { complaints: await compile(folder), tests: tested.stdout };
+  return { compilerErrors: await compile(folder), tests: tested.stdout };
 }
 
-/** What `check` finds in a new operator. */
-export const sound = {
-  complaints: expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string,
+/** The expected result of `check` for a new operator. */
+export const expectedCheck = {
+  compilerErrors: expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string,
   tests: expect.stringMatching(/Tests.*3 passed/) as string,
 };
 
 export interface Deployment {
   readonly applied: Outcome;
   readonly dryRun: Outcome;
-  /** Of the wait for the Deployment that the operator makes of its sample. */
+  /** The result of waiting for the Deployment that the operator creates for its sample. */
   readonly created: Outcome;
-  /** Code and signal with which the operator ended. */
-  readonly ended: unknown;
+  /** The operator's exit code and signal. */
+  readonly exited: unknown;
 }
 
 /** Compiles the operator as its Containerfile does. */
@@ -57,7 +60,9 @@ async function build(folder: string): Promise<void> {
   await mustRun(source, process.execPath, compiler, ...options.split(' '));
 }
 
-/** Deploys the operator as the README does, and runs it as the account that it gets there, with that account's rights. */
+/**
+ * Deploys the operator as the README does, and runs it as its service account, with that account's RBAC permissions.
+ */
 export async function deploy(folder: string): Promise<Deployment> {
   const [print = '', apply = ''] = (await shellBlock(2)).split(' | kubectl ');
   const manifests = await mustRun(folder, 'bash', '-ec', print);
@@ -70,27 +75,27 @@ export async function deploy(folder: string): Promise<Deployment> {
   const env = { ...process.env, KUBECONFIG: 'account', K8SOP_PROBE_PORT: '0' };
   await build(folder);
   const operator = spawn(process.execPath, ['image/dist/main.js'], { cwd: folder, env, stdio: 'ignore' });
-  const ended = once(operator, 'exit');
+  const exited = once(operator, 'exit');
   try {
     await kubectl.run(['apply', '-f', join(folder, 'samples')]);
     const created = await kubectl.run(['wait', '--for=create', 'deployment/shop', '--timeout=60s']);
-    return { applied, dryRun, created, ended: await end() };
+    return { applied, dryRun, created, exited: await end() };
   } finally {
     await end();
   }
 
   function end(): Promise<unknown> {
     operator.kill('SIGTERM');
-    return ended;
+    return exited;
   }
 }
 
 const done = { code: 0, stderr: '' };
 
-/** What `deploy` finds of a new operator. */
+/** The expected result of `deploy` for a new operator. */
 export const deployed: Deployment = {
   applied: expect.objectContaining(done) as Outcome,
   dryRun: expect.objectContaining(done) as Outcome,
   created: expect.objectContaining(done) as Outcome,
-  ended: [0, null],
+  exited: [0, null],
 };

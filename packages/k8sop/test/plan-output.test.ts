@@ -36,7 +36,7 @@ Plan: 1 disruptive, 7 other, 1 unknown, in 10 min of simulated time. Details: --
   );
 });
 
-it('shows each field with --diff, and of a long text only the lines that differ', () => {
+it('shows each field with --diff, and of a multi-line string only the lines that differ', () => {
   const fields = [
     { path: 'data.mode', before: 'slow', after: 'fast' },
     { path: 'data["db.conf"]', before: 'a\nb\nc\n', after: 'a\nB\nc\n' },

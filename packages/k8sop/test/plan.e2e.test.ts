@@ -15,7 +15,7 @@ import { Database, databaseOperator } from './fixtures/database-operator.ts';
 
 const command = join(import.meta.dirname, '../src/bin/k8sop.ts');
 const database = join(import.meta.dirname, 'fixtures/database-operator.ts');
-const careless = join(import.meta.dirname, 'fixtures/careless-operator.ts');
+const blockedCalls = join(import.meta.dirname, 'fixtures/blocked-calls-operator.ts');
 const password = 'correct horse battery';
 let folder = '';
 let t: OperatorTest;
@@ -101,7 +101,7 @@ No changes in 10 min of simulated time.
     expect(code).toBe(3);
   });
 
-  it('asks the server in a dry run, and runs the baseline without the values of --env', async () => {
+  it('sends a server-side dry run, and runs the baseline without the values of --env', async () => {
     t.api.trace.clear();
     const args = ['--name=database-operator', '--env=IMAGE=db:2', '--server-dry-run', '--json'];
     const { out } = await plan(database, ...args, `--baseline=${database}`);
@@ -146,7 +146,7 @@ No changes in 10 min of simulated time.
     const { port } = tcp.address() as AddressInfo;
     const env = [`--env=TCP_PORT=${port}`, `--env=UDP_PORT=${udp.address().port}`, `--env=FOLDER=${folder}`];
 
-    const { out, err } = await plan(careless, '--name=not-installed', ...env, '--json', '--logs');
+    const { out, err } = await plan(blockedCalls, '--name=not-installed', ...env, '--json', '--logs');
     expect(summaries(out)).toEqual([
       'unknown orders: blocked: DNS db.test',
       `unknown orders: blocked: TCP 127.0.0.1:${port}`,
@@ -163,8 +163,8 @@ No changes in 10 min of simulated time.
     expect({ contacts, written: existsSync(join(folder, 'written')) }).toEqual({ contacts: 0, written: false });
   });
 
-  it('ends on Ctrl-C with one line, and leaves no process behind', async () => {
-    const { child, ended } = start(careless, '--name=none', '--env=HANGS=yes', '--save=interrupted.json', '--logs');
+  it('exits on Ctrl-C with one line, and leaves no process behind', async () => {
+    const { child, ended } = start(blockedCalls, '--name=none', '--env=HANGS=yes', '--save=interrupted.json', '--logs');
     await expect.poll(() => existsSync(join(folder, 'interrupted.json')), { timeout: 150_000 }).toBe(true);
     child.kill('SIGINT');
     const { code, out, err } = await ended;

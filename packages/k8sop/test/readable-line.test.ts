@@ -6,12 +6,12 @@ const time = new Date(2026, 0, 1, 12, 34, 56).toISOString();
 const line = (fields: object): string => JSON.stringify({ level: 'error', time, ...fields });
 
 describe('the log in k8sop dev', () => {
-  it('has one short line for each', () => {
+  it('has one short line for each entry', () => {
     const fields = { controller: 'apps', reconcileId: 'b6f7', attempt: 2, msg: 'reconcile failed' };
     expect(readableLine(line(fields))).toBe('12:34:56 error reconcile failed  controller=apps  attempt=2');
   });
 
-  it('names the error, and where in your own files it was thrown', () => {
+  it("names the error, and the frames in the author's own files", () => {
     const here = pathToFileURL('.').href;
     const stack = [
       'RangeError: too many',
@@ -28,7 +28,7 @@ describe('the log in k8sop dev', () => {
     ]);
   });
 
-  it.each(['hello', '{"level":"info', '{"a":1}', ''])('leaves %j of the author as it is', (text) => {
+  it.each(['hello', '{"level":"info', '{"a":1}', ''])("leaves the author's own line %j unchanged", (text) => {
     expect(readableLine(text)).toBe(text);
   });
 });

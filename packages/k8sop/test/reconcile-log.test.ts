@@ -72,7 +72,7 @@ describe('the output of k8sop dev', () => {
     );
   });
 
-  it('keeps text that the operator printed without a line end', () => {
+  it('keeps text that the operator printed without a newline', () => {
     expect(printed(`...${report()}`)).toEqual(['...', '12:04:31 shop/orders reconciled in 41 ms']);
   });
 });

@@ -1,4 +1,4 @@
-/** Which samples `k8sop dev` applies when an operator starts again. */
+/** Which samples `k8sop dev` applies when an operator restarts. */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Samples } from '../src/commands/samples.ts';
 import { SourceWatch } from '../src/commands/source-watch.ts';
 
-const definition = (fields: string): KubeObject => ({
+const crd = (fields: string): KubeObject => ({
   apiVersion: 'v1',
   kind: 'Definition',
   metadata: { name: fields },
@@ -27,14 +27,14 @@ afterEach(() => rm(folder, { recursive: true }));
 const save = (name: string, value: number): Promise<void> =>
   writeFile(join(folder, `${name}.yaml`), `apiVersion: v1\nkind: A\nmetadata: { name: ${name} }\nvalue: ${value}\n`);
 
-async function applied(...definitions: KubeObject[]): Promise<readonly (string | undefined)[]> {
+async function applied(...crds: KubeObject[]): Promise<readonly (string | undefined)[]> {
   const names: (string | undefined)[] = [];
-  await samples.apply(definitions, async ({ metadata }) => void names.push(metadata.name));
+  await samples.apply(crds, async ({ metadata }) => void names.push(metadata.name));
   return names;
 }
 
 describe('the samples', () => {
-  it('are applied once, and again when they were saved, back and forth', async () => {
+  it('are applied once, and again after each change, including a revert', async () => {
     expect(await applied()).toEqual(['a', 'b']);
     expect(await applied()).toEqual([]);
     await save('b', 2);
@@ -43,12 +43,12 @@ describe('the samples', () => {
     expect(await applied()).toEqual(['b']);
   });
 
-  it('are all applied again under new definitions, which may have fields that the earlier ones dropped', async () => {
-    await applied(definition('image'));
-    expect(await applied(definition('image, size'))).toEqual(['a', 'b']);
+  it('are all applied again when a CRD changes, because the old schema may have pruned fields', async () => {
+    await applied(crd('image'));
+    expect(await applied(crd('image, size'))).toEqual(['a', 'b']);
   });
 
-  it('are those that are there now', async () => {
+  it('include new files and exclude deleted ones', async () => {
     await applied();
     await rm(join(folder, 'a.yaml'));
     await save('c', 1);
@@ -68,13 +68,13 @@ describe('the samples', () => {
     expect({ names, problems }).toEqual({ names: ['b'], problems: [expect.stringMatching(/a\.yaml:1: .*skipped$/)] });
   });
 
-  it('are applied after the definitions among them', async () => {
+  it('are applied after the CRDs among them', async () => {
     const text = 'apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: { name: z }\n';
     await writeFile(join(folder, 'z.yaml'), text);
     expect(await applied()).toEqual(['z', 'a', 'b']);
   });
 
-  it('are one file or a folder, which has to exist if it is named', async () => {
+  it('are one file or a folder, which must exist if it is named', async () => {
     await expect(Samples.find(join(folder, 'gone'))).rejects.toThrow('does not exist');
     samples = await Samples.find(join(folder, 'a.yaml'));
     expect(await samples.files()).toEqual([join(folder, 'a.yaml')]);

@@ -64,7 +64,7 @@ describe('the separate packages', { timeout: 300_000 }, () => {
   it.each([
     { use: 'builders', packages: ['builders'] },
     { use: 'raft-core with its store and transport', packages: ['raft-core', 'raft-level', 'raft-grpc'] },
-  ])('$use: npm installs that alone, and the first example of each README runs', async ({ packages }) => {
+  ])('$use: npm installs only those packages, and the first example of each README runs', async ({ packages }) => {
     await using alone = await EmptyProject.create();
     await mustRun(alone.folder, 'npm', 'install', '--prefer-offline', '--no-audit', ...packages.map(packed));
     for (const name of packages) {

@@ -1,4 +1,4 @@
-/** Compiles a library of a user with `declaration: true` against installed packages, and then checks what it emitted. */
+/** Compiles a user's library with `declaration: true` against installed packages, and then checks what it emitted. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';

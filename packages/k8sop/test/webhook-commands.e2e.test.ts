@@ -98,7 +98,7 @@ describe('a chart with webhooks', () => {
   }, 120_000);
 });
 
-describe('an operator of webhooks alone', () => {
+describe('an operator with only webhooks', () => {
   const injector = join(checkout, 'apps/sidecar-injector/src/operator.ts');
 
   it('admits its samples under k8sop dev', async () => {

@@ -36,7 +36,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The only one of `files`. */
+/** Returns the only element of `files`. @throws UsageError if there is none, or more than one */
 export function onlyOne(files: readonly string[], what: string): string {
   const [file, ...more] = files;
   if (file === undefined) throw new UsageError(`name ${what}`);

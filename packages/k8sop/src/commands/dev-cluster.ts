@@ -13,7 +13,7 @@ const callLimitMs = 10_000;
 const removeLimitMs = 60_000;
 const operatorUser = { kind: 'User', name: 'operator', apiGroup: 'rbac.authorization.k8s.io' };
 
-interface Definition {
+interface Crd {
   readonly spec: {
     readonly group: string;
     readonly scope: string;
@@ -24,7 +24,7 @@ interface Definition {
 
 /** The kind in each version of a CRD. */
 function kindsOf(crd: KubeObject): readonly (AnyKind & { readonly storage: boolean })[] {
-  const { group, scope, names, versions } = (crd as unknown as Definition).spec;
+  const { group, scope, names, versions } = (crd as unknown as Crd).spec;
   const namespaced = scope === 'Namespaced';
   return versions.map(({ name, storage }) => ({ apiVersion: `${group}/${name}`, ...names, namespaced, storage }));
 }
@@ -128,7 +128,7 @@ export class DevCluster implements AsyncDisposable {
     for (const [id, known] of this.#kinds) if (controllerName(known) === name) this.#kinds.delete(id);
   }
 
-  /** Applies a sample, and notes its resource. */
+  /** Applies a sample, and records its resource. */
   async applySample(object: KubeObject): Promise<void> {
     await this.apply(object);
     this.#applied.add(this.resourceOf(object));
@@ -155,7 +155,7 @@ export class DevCluster implements AsyncDisposable {
     const placed = kind.namespaced ? { ...object, metadata: { ...metadata, namespace } } : object;
     const signal = AbortSignal.timeout(callLimitMs);
     await this.#client.apply(kind, placed as never, { fieldManager: 'k8sop-dev', force: true, signal });
-    if (name === CustomResourceDefinition.kind) await this.#learn(object);
+    if (name === CustomResourceDefinition.kind) await this.#registerCrd(object);
   }
 
   /** All objects of the kinds that CRDs define. */
@@ -212,13 +212,13 @@ export class DevCluster implements AsyncDisposable {
       .map((request) => ({ ...request, what: [request.resource, request.subresource].filter(Boolean).join('/') }));
   }
 
-  async #learn(definition: KubeObject): Promise<void> {
-    for (const kind of kindsOf(definition)) {
+  async #registerCrd(crd: KubeObject): Promise<void> {
+    for (const kind of kindsOf(crd)) {
       this.#kinds.set(`${kind.apiVersion} ${kind.kind}`, kind);
       if (kind.storage) this.#stored.set(controllerName(kind), kind);
     }
     const signal = AbortSignal.timeout(callLimitMs);
-    const key = { name: definition.metadata.name ?? '' };
+    const key = { name: crd.metadata.name ?? '' };
     for (;;) {
       const found = await this.#client.get(CustomResourceDefinition, key, { signal });
       if (found?.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True')) return;

@@ -30,14 +30,14 @@ export async function untilSettled(settling: Settling): Promise<Settled> {
   const { operator, limitMs, signal } = settling;
   let endMs = performance.now() + Math.max(limitMs, startLimitMs);
   await Promise.race([operator.prepared, delay(endMs - performance.now(), undefined, { signal })]);
-  let quietAt: number | undefined;
+  let settledAtCount: number | undefined;
   for (;;) {
     const { count } = operator.log;
-    const state = await look(settling);
+    const state = await observe(settling);
     if (count > 0) endMs = Math.min(endMs, performance.now() + limitMs);
     if (state === 'failed' || state === 'idle') return state;
-    if (state === 'settled' && quietAt === operator.log.count) return state;
-    quietAt = state === 'settled' ? count : undefined;
+    if (state === 'settled' && settledAtCount === operator.log.count) return state;
+    settledAtCount = state === 'settled' ? count : undefined;
     if (state !== 'settled' && performance.now() > endMs) {
       throw new Error(`the samples have not settled after ${limitMs / 1000} s: ${state.obstacle}`);
     }
@@ -45,7 +45,7 @@ export async function untilSettled(settling: Settling): Promise<Settled> {
   }
 }
 
-async function look({ cluster, operator, probePort }: Settling): Promise<Settled | { readonly obstacle: string }> {
+async function observe({ cluster, operator, probePort }: Settling): Promise<Settled | { readonly obstacle: string }> {
   const get = (path: string): Promise<{ readonly ok: boolean; readonly text: string }> =>
     fetch(`http://127.0.0.1:${probePort}${path}`, { signal: AbortSignal.timeout(requestLimitMs) })
       .then(async (response) => ({ ok: response.ok, text: await response.text() }))

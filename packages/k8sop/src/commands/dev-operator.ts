@@ -33,11 +33,11 @@ interface DevOperator extends RunnableOperator {
 export const operateCommand: Command = {
   usage: 'Internal: k8sop dev starts the operator with this command.\n',
   async run([file = '']) {
-    const tell = (message: Message): void => void process.send?.(message);
+    const notifyParent = (message: Message): void => void process.send?.(message);
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); // the command was killed
     nodeModule.registerHooks({
       load: (url, context, next) => {
-        if (url.startsWith('file:') && !url.includes('/node_modules/')) tell({ loaded: fileURLToPath(url) });
+        if (url.startsWith('file:') && !url.includes('/node_modules/')) notifyParent({ loaded: fileURLToPath(url) });
         return next(url, context);
       },
     });
@@ -46,13 +46,13 @@ export const operateCommand: Command = {
       const { objects } = await operator.manifests();
       const prepared = once(process, 'message');
       Object.assign(process.env, webhookVariables(objects));
-      tell({ manifests: objects });
+      notifyParent({ manifests: objects });
       await prepared;
       stopInterceptingRuns();
       traceReconciles((report) => process.stdout.write(`${reportPrefix}${JSON.stringify(report)}\n`));
       await operator.withLeaderElection(openGate).probes({ host: '127.0.0.1' }).run();
     } catch (error) {
-      tell({ failed: messageOf(error) });
+      notifyParent({ failed: messageOf(error) });
     }
   },
 };
@@ -88,7 +88,7 @@ export class OperatorProcess implements AsyncDisposable {
   readonly prepared: Promise<void>;
 
   constructor(file: string, { prepare, onLoaded, env, print }: OperatorHost) {
-    // In a group of its own, so that a Ctrl-C in the terminal reaches the command alone, which then stops it once.
+    // In its own process group, so that a Ctrl-C in the terminal reaches only the command, which then stops it once.
     const child = fork(process.argv[1] ?? '', ['operate', file], {
       env: { ...process.env, ...env },
       detached: true,

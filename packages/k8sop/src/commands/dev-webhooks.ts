@@ -13,7 +13,7 @@ export function webhookVariables(manifests: readonly KubeObject[]): Record<strin
 }
 
 /** The manifests with `address` in place of the operator's Service. */
-export function calledAt(manifests: readonly KubeObject[], address: string): readonly KubeObject[] {
+export function withWebhookAddress(manifests: readonly KubeObject[], address: string): readonly KubeObject[] {
   const own = `${webhookVariables(manifests)?.['K8SOP_WEBHOOK_NAME']}-webhooks`;
   const redirect = (key: string, value: { readonly service?: { name?: string; path?: string } }): unknown =>
     key === 'clientConfig' && value?.service?.name === own ? { url: `https://${address}${value.service.path}` } : value;

@@ -8,7 +8,7 @@ import { type Command, messageOf, onlyOne, type Output, readArguments, UsageErro
 import { DevCluster } from './dev-cluster.ts';
 import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
-import { calledAt, webhookVariables } from './dev-webhooks.ts';
+import { withWebhookAddress, webhookVariables } from './dev-webhooks.ts';
 import { objectTree } from './object-tree.ts';
 import { ReconcileLog } from './reconcile-log.ts';
 import { Samples } from './samples.ts';
@@ -80,7 +80,7 @@ RBAC permissions that k8sop manifests would grant.
         for (const { apiVersion, kind } of await cluster.removeReplacedKinds(crds)) {
           output.out(`the operator no longer defines ${apiVersion} ${kind}; deleted its CRD and objects\n`);
         }
-        await cluster.prepare(calledAt(manifests, webhookAddress));
+        await cluster.prepare(withWebhookAddress(manifests, webhookAddress));
         if (webhookVariables(manifests) !== undefined) await start(); // the samples pass through the webhooks
         skipped = await samples.apply(crds, (object) => cluster.applySample(object));
         for (const problem of skipped) warn(problem);

@@ -96,7 +96,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
       ...(replicas === undefined ? {} : { replicas: Number(replicas) }),
     };
     Object.assign(process.env, options.env); // the module's settings may depend on them, as they do in the pod
-    process.env['POD_NAME'] ??= 'operator-0'; // for modules that ask for their ordinal
+    process.env['POD_NAME'] ??= 'operator-0'; // for modules that read their ordinal
     const operator = await loadOperator(file);
     const bundle = await operator.manifests(options);
     if (helm === undefined) {
@@ -105,7 +105,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
       for (const path of await writeChart(helm, bundle, { version, onWarning })) output.out(`${path}\n`);
     }
     warnOfLostFields(bundle, output);
-    remind(bundle, image, output);
+    printReminders(bundle, image, output);
   },
 };
 
@@ -131,7 +131,7 @@ function warnOfLostFields({ objects }: Manifests, { err }: Output): void {
 }
 
 /** Reports what the user still has to provide. */
-function remind({ objects }: Manifests, image: string | undefined, { err }: Output): void {
+function printReminders({ objects }: Manifests, image: string | undefined, { err }: Output): void {
   const workload = objects.find(isWorkload);
   if (workload === undefined) return;
   const {

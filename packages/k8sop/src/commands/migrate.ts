@@ -21,7 +21,7 @@ CRD and its status.
   async run(args, { out }) {
     const { values, positionals } = readArguments(args, { kubeconfig: { type: 'string' } });
     const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
-    process.env['POD_NAME'] ??= 'operator-0'; // for modules that ask for their ordinal
+    process.env['POD_NAME'] ??= 'operator-0'; // for modules that read their ordinal
     const print = (line: string): void => out(`${line}\n`);
     await migrate(await loadOperator(file), {
       kubeconfig: values.kubeconfig,

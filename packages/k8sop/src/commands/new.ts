@@ -121,7 +121,7 @@ async function filesOf(folder: string, parts: readonly string[]): Promise<readon
   return (await Promise.all(found)).flat();
 }
 
-/** A sample's file as it must be outside this repository, where the one package `k8sop` stands for all others. */
+/** A sample's file as it must be outside this repository, where the one package `k8sop` replaces all others. */
 function adapted(file: string, original: string, { name, from, ha }: Project): string {
   const text = original
     .replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop')
@@ -136,7 +136,7 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
   return from === template && basename(file) === 'operator.ts' ? withOwnName(text, name, ha) : text;
 }
 
-/** Adds the project's name, and a leader election from the first release on: adding one later needs a step by hand. */
+/** Adds the project's name, and a leader election from the first release on: adding one later needs a manual step. */
 function withOwnName(text: string, name: string, ha: boolean): string {
   const election = ha
     ? `new RaftConfig('${name}').serviceName('${name}-peers').certificates('managed')`

@@ -30,7 +30,7 @@ export function entryOf(line: string): (Entry & { readonly [field: string]: unkn
   try {
     return JSON.parse(line) as Entry & { readonly [field: string]: unknown };
   } catch {
-    return undefined; // a line of the author's own
+    return undefined; // a line that the author's code printed
   }
 }
 

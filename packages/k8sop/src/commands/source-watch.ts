@@ -12,7 +12,7 @@ export class SourceWatch implements Disposable {
   #saved = Promise.withResolvers<void>();
   #timer: NodeJS.Timeout | undefined;
 
-  /** `isSource`: which files beside the added ones count, in their folders, so that new ones are noticed. */
+  /** `isSource` selects further files in the folders of the added ones, so that new files are noticed. */
   constructor(isSource: (file: string) => boolean) {
     this.#isSource = isSource;
   }

@@ -1,4 +1,7 @@
-/** `Chart.yaml`. Flux and chart repositories tell releases apart by its `version`, which therefore follows the image. */
+/**
+ * `Chart.yaml`. Flux and chart repositories distinguish releases by its `version`, which therefore is derived from the
+ * image.
+ */
 import { imageParts, type Workload } from './chart-template.ts';
 
 const fallback = '0.1.0';
@@ -36,7 +39,7 @@ export function chartMetadata(existing: string, workload: Workload, options: Cha
   }, existing);
 }
 
-/** The tag `v1.2` gives `1.2.0`. A digest, or a tag that is no version, becomes build metadata. */
+/** The tag `v1.2` gives `1.2.0`. A digest, or a tag that is not a version, becomes build metadata. */
 function versionOf(tag: string, digest = ''): string {
   const padded = tag.replace(
     /^v?(\d+)(\.\d+)?(\.\d+)?/,

@@ -6,7 +6,7 @@ import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
 import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import { chartGuards, isElectionRole } from './chart-guards.ts';
 
-/** Stands for the release's namespace in the manifests that `chartTemplate` receives. */
+/** Placeholder for the release's namespace in the manifests that `chartTemplate` receives. */
 export const releaseNamespace = 'k8sop-release-namespace';
 
 /** The operator's Deployment or StatefulSet. */
@@ -51,7 +51,7 @@ export function chartTemplate({ objects }: Manifests, workload: Workload): strin
   return `${variables(workload)}${chartGuards(objects, workload)}${body}`;
 }
 
-/** Stands for the number `$port` in a `literal`. */
+/** Placeholder for the number `$port` in a `literal`. */
 const port = 'k8sop-webhook-port';
 
 /** A JSON value as an expression. */

@@ -61,7 +61,7 @@ export type Reply =
   | { readonly plan: Plan }
   | { readonly failed: string };
 
-const PROGRESS_EVERY_MS = 100;
+const progressEveryMs = 100;
 
 export const planHandlersCommand: Command = {
   usage: 'A part of k8sop plan.\n',
@@ -70,8 +70,8 @@ export const planHandlersCommand: Command = {
     const next = async (): Promise<Request> => (await requests.next()).value?.[0] as Request;
     const reply = (message: Reply): void => void process.send?.(message);
     process.once('disconnect', () => process.exit(1)); // the command was killed
-    const blind = `Node ${process.version} does not report blocked files, processes and workers; use the latest Node 24`;
-    const ofGuard = reportsDenials() ? [] : [note('unknown', blind)];
+    const noDenialReports = `Node ${process.version} does not report blocked files, processes and workers; use the latest Node 24`;
+    const ofGuard = reportsDenials() ? [] : [note('unknown', noDenialReports)];
     const unknowns = new Unknowns();
     for (const guard of [guardNetwork, guardPermissions]) guard((call) => unknowns.add(`blocked: ${call}`));
     const dryRun: DryRun = async (writes) => {
@@ -124,7 +124,7 @@ function throttled(report: (progress: Progress) => void): (progress: Progress) =
   let nextMs = 0;
   return (progress) => {
     if (performance.now() < nextMs) return;
-    nextMs = performance.now() + PROGRESS_EVERY_MS;
+    nextMs = performance.now() + progressEveryMs;
     report(progress);
   };
 }

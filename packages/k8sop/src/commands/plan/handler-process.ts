@@ -11,10 +11,10 @@ import type { KubeObject } from '@k8sop/runtime';
 import type { LoadRequest, Progress, Reply, Request, SimulateRequest } from './handler-process-main.ts';
 import { readablePaths } from './readable-paths.ts';
 
-const OBJECTS_PER_MESSAGE = 500;
+const objectsPerMessage = 500;
 /** A handler in an endless synchronous loop cannot be stopped from within its process. */
-const SILENCE_LIMIT_MS = 120_000;
-const KEPT_OUTPUT_CHARACTERS = 8_000_000;
+const silenceLimitMs = 120_000;
+const keptOutputCharacters = 8_000_000;
 
 export interface HandlerProcessOptions {
   /** Further files and directories that handlers may read. */
@@ -73,7 +73,7 @@ export class HandlerProcess implements AsyncDisposable {
     dryRun: DryRun | undefined,
   ): Promise<Plan> {
     while (objects.length > 0 && !this.#options.signal.aborted) {
-      await this.#send({ objects: objects.splice(0, OBJECTS_PER_MESSAGE) });
+      await this.#send({ objects: objects.splice(0, objectsPerMessage) });
     }
     await this.#send({ simulate: { ...request, asksServer: dryRun !== undefined } });
     let reply = await this.#result();
@@ -97,7 +97,7 @@ export class HandlerProcess implements AsyncDisposable {
   async #result(): Promise<Reply> {
     const { mask, onProgress, signal } = this.#options;
     let isSilent = false;
-    const silence = setTimeout(() => (isSilent = this.#child.kill('SIGKILL')), SILENCE_LIMIT_MS);
+    const silence = setTimeout(() => (isSilent = this.#child.kill('SIGKILL')), silenceLimitMs);
     try {
       for (let next = await this.#replies.next(); next.done !== true; next = await this.#replies.next()) {
         const reply = next.value[0] as Reply;
@@ -112,16 +112,16 @@ export class HandlerProcess implements AsyncDisposable {
     }
     signal.throwIfAborted();
     if (isSilent)
-      throw new Error(`the operator made no progress for ${SILENCE_LIMIT_MS / 1000} s; look for an endless loop`);
+      throw new Error(`the operator made no progress for ${silenceLimitMs / 1000} s; look for an endless loop`);
     const { exitCode, signalCode } = this.#child;
     throw new Error(`the operator's process exited with ${signalCode ?? `code ${exitCode}`}; --logs shows its output`);
   }
 
   #keep(text: string): void {
     this.#output += text;
-    if (this.#output.length < 2 * KEPT_OUTPUT_CHARACTERS) return;
+    if (this.#output.length < 2 * keptOutputCharacters) return;
     // Whole lines, so that no part of a Secret value is left that the mask would not recognize.
-    const start = this.#output.indexOf('\n', KEPT_OUTPUT_CHARACTERS);
+    const start = this.#output.indexOf('\n', keptOutputCharacters);
     this.#output = `(earlier output was dropped)${start === -1 ? '\n' : this.#output.slice(start)}`;
   }
 }

@@ -7,27 +7,31 @@ import dns from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 
-const LOOPBACK = '127.0.0.1';
-const CODE = 'ERR_K8SOP_PLAN_BLOCKED';
+const loopback = '127.0.0.1';
+const blockedErrorCode = 'ERR_K8SOP_PLAN_BLOCKED';
 
 type Method = (this: never, ...args: unknown[]) => unknown;
 
 export function blockedCall(call: string): Error {
-  return Object.assign(new Error(`k8sop plan blocks ${call}; skip the call if ctx.planning is true`), { code: CODE });
+  return Object.assign(new Error(`k8sop plan blocks ${call}; skip the call if ctx.planning is true`), {
+    code: blockedErrorCode,
+  });
 }
 
 export function isBlockedCall(error: unknown): boolean {
-  return Object(error).code === CODE;
+  return Object(error).code === blockedErrorCode;
 }
 
-/** `onBlocked` is called synchronously, with a text such as `TCP db.example.com:5432`. The guard cannot be removed. */
+/**
+ * `onBlocked` is called synchronously, with a string such as `TCP db.example.com:5432`. The guard cannot be removed.
+ */
 export function guardNetwork(onBlocked: (call: string) => void): void {
   const block = (call: string): Error => {
     onBlocked(call);
     return blockedCall(call);
   };
   const ownPorts = new Set<number>();
-  const isOwn = (host: unknown, port: unknown): boolean => host === LOOPBACK && ownPorts.has(Number(port));
+  const isOwn = (host: unknown, port: unknown): boolean => host === loopback && ownPorts.has(Number(port));
 
   // A server of the operator must not be reachable from outside, or occupy the port of a real process.
   patch(
@@ -40,7 +44,7 @@ export function guardNetwork(onBlocked: (call: string) => void): void {
           ownPorts.add(port);
           this.once('close', () => ownPorts.delete(port));
         });
-        return Reflect.apply(listen, this, [{ host: LOOPBACK, port: 0 }, ...args.filter(isFunction)]);
+        return Reflect.apply(listen, this, [{ host: loopback, port: 0 }, ...args.filter(isFunction)]);
       },
   );
   patch(

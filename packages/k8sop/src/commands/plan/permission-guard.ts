@@ -13,7 +13,7 @@ const deniedCalls: Readonly<Record<string, string>> = {
 /** Module resolution and k8sop itself look for these files and do without them. */
 const optionalFile = /node_modules|package\.json$|^\/etc\/resolv\.conf$|serviceaccount\/namespace$/;
 
-/** `onBlocked` is called synchronously, with a text such as `writing /data/a`. */
+/** `onBlocked` is called synchronously, with a string such as `writing /data/a`. */
 export function guardPermissions(onBlocked: (call: string) => void): void {
   for (const scope of ['fs', 'child', 'worker', 'inspector', 'wasi']) {
     subscribe(`node:permission-model:${scope}`, (message) => {
@@ -32,7 +32,7 @@ export function guardPermissions(onBlocked: (call: string) => void): void {
     };
   process.dlopen = blocked('a native addon');
   const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => {}; // that the module is experimental
+  process.emitWarning = () => {}; // hides the warning that the module is experimental
   // A database in memory is blocked too: ATTACH and VACUUM INTO write files.
   Object.assign(process.getBuiltinModule('node:sqlite') ?? {}, { DatabaseSync: blocked('node:sqlite') });
   process.emitWarning = emitWarning;

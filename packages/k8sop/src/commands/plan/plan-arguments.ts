@@ -36,7 +36,7 @@ Output
   --exit-code         exit with 3 if something is disruptive, 4 if something is unknown, and 5 if both
 `;
 
-/** What decides a plan. */
+/** The options that affect the content of a plan. */
 export interface PlanOptions {
   readonly file: string;
   readonly kubeconfig: string | undefined;

@@ -6,7 +6,7 @@ import { planMarkdown } from './plan-markdown.ts';
 import { makePlan } from './plan-run.ts';
 import { planText } from './plan-text.ts';
 
-const EXIT_INTERRUPTED = 130;
+const exitInterrupted = 130;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export const planCommand: Command = {
@@ -24,7 +24,7 @@ export const planCommand: Command = {
     } catch (error) {
       if (!interrupt.signal.aborted) throw error;
       output.err('k8sop plan: interrupted; nothing was changed\n');
-      return EXIT_INTERRUPTED;
+      return exitInterrupted;
     } finally {
       for (const name of signals) process.off(name, onSignal);
     }

@@ -3,18 +3,18 @@ import { isDisruptive, type Plan } from '@k8sop/operator/plan';
 import { actionWords, diffLines, headline, namesText, numberText, planRows, printable, verdict } from './plan-rows.ts';
 
 /** GitHub rejects a comment of more than 65,536 characters. The rest is for the notes below, and for what a CI job adds. */
-const MAX_CHARACTERS = 64_000;
-const MAX_SUMMARY_CHARACTERS = 1_000;
+const maxCharacters = 64_000;
+const maxSummaryCharacters = 1_000;
 
 export function planMarkdown(plan: Plan, { diff }: { readonly diff: boolean }): string {
   const rows = planRows(plan).map(({ action, count, kind, summary, names }) => {
     const words = isDisruptive(action) ? `**${actionWords[action]}**` : actionWords[action];
     const objects = count === undefined ? '' : `${numberText(count)} ${cell(kind)}`;
-    const what = summary.length > MAX_SUMMARY_CHARACTERS ? `${summary.slice(0, MAX_SUMMARY_CHARACTERS)}…` : summary;
+    const what = summary.length > maxSummaryCharacters ? `${summary.slice(0, maxSummaryCharacters)}…` : summary;
     return `| ${words} | ${objects} | ${cell(what)} | ${namesText(names, cell)} |`;
   });
   const parts = [`**${verdict(plan)}**`, headline(plan, code)];
-  const room = (): number => MAX_CHARACTERS - parts.join('\n\n').length;
+  const room = (): number => maxCharacters - parts.join('\n\n').length;
   const leftOut = (all: readonly unknown[], shown: readonly unknown[], what: string): string[] => {
     const counts = `${numberText(all.length - shown.length)} of ${numberText(all.length)}`;
     return all.length === shown.length
@@ -41,7 +41,7 @@ export function planMarkdown(plan: Plan, { diff }: { readonly diff: boolean }): 
   return `${parts.join('\n\n')}\n`;
 }
 
-/** The texts that fit, one to a line. A long text does not displace the shorter ones after it. */
+/** The strings that fit, one per line. A long string does not displace the shorter ones after it. */
 function fitting(texts: readonly string[], characters: number): readonly string[] {
   let left = characters;
   return texts.filter((text) => text.length < left && (left -= text.length + 1) >= 0);

@@ -1,4 +1,7 @@
-/** The words of a plan that its text and Markdown forms share: a headline, findings grouped into rows, a verdict, and a diff. */
+/**
+ * The parts of a plan that its text and Markdown forms share: a headline, findings grouped into rows, a verdict, and a
+ * diff.
+ */
 import {
   describeFields,
   type FieldChange,
@@ -36,18 +39,18 @@ export const actionWords: Readonly<Record<PlanAction, string>> = {
 };
 
 /** Per action and kind. With more, rows leave out the values, and then the rarest rows are merged. */
-const MAX_ROWS = 5;
-const SHOWN_NAMES = 3;
+const maxRows = 5;
+const shownNames = 3;
 
 export function planRows({ findings }: Plan): readonly PlanRow[] {
   const sections = Map.groupBy(findings, ({ action, subject }) => `${action} ${subject?.kind}`);
   return [...sections.values()].flatMap((section) => {
     const withValues = Map.groupBy(section, ({ summary }) => summary);
     const isGeneral = section[0]?.subject === undefined;
-    const groups = withValues.size <= MAX_ROWS || isGeneral ? withValues : Map.groupBy(section, withoutValues);
+    const groups = withValues.size <= maxRows || isGeneral ? withValues : Map.groupBy(section, withoutValues);
     const sorted = [...groups].sort(([, a], [, b]) => b.length - a.length);
-    if (sorted.length <= MAX_ROWS || isGeneral) return sorted.map(([summary, group]) => rowOf(summary, group));
-    const rest = sorted.splice(MAX_ROWS - 1).flatMap(([, group]) => group);
+    if (sorted.length <= maxRows || isGeneral) return sorted.map(([summary, group]) => rowOf(summary, group));
+    const rest = sorted.splice(maxRows - 1).flatMap(([, group]) => group);
     return [...sorted.map(([summary, group]) => rowOf(summary, group)), rowOf('others; see --diff', rest)];
   });
 }
@@ -80,7 +83,7 @@ export function numberText(count: number): string {
 export function namesText(
   names: readonly string[],
   quote: (name: string) => string,
-  shown: number = SHOWN_NAMES,
+  shown: number = shownNames,
 ): string {
   const more = names.length - shown;
   return names.slice(0, shown).map(quote).join(', ') + (more > 0 ? ` and ${numberText(more)} more` : '');

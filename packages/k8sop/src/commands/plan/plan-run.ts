@@ -23,7 +23,7 @@ import type { PlanOptions } from './plan-arguments.ts';
 import { numberText, printable } from './plan-rows.ts';
 import { openSource, type PlanSource } from './plan-source.ts';
 
-/** What the manifests of every operator set. */
+/** The variables that the manifests of every operator set. */
 const defaultEnvironment = { NODE_ENV: 'production', POD_NAME: 'operator-0' };
 
 /** Writes only progress and logs, to `output.err`. @throws Error with one line for the user; `signal.reason` */

@@ -13,8 +13,8 @@ export interface TextOptions {
 type Style = Parameters<typeof styleText>[0];
 
 /** Longer summaries do not widen their column. */
-const MAX_SUMMARY_WIDTH = 44;
-const MAX_SUMMARY_CHARACTERS = 300;
+const maxSummaryWidth = 44;
+const maxSummaryCharacters = 300;
 
 export function planText(plan: Plan, { diff, colour, columns }: TextOptions): string {
   const paint = (style: Style, text: string): string =>
@@ -33,7 +33,7 @@ export function planText(plan: Plan, { diff, colour, columns }: TextOptions): st
   const summaryWidth = widest(
     rows
       .flatMap(({ count, summary }) => (count === undefined ? [] : [summary]))
-      .filter(({ length }) => length <= MAX_SUMMARY_WIDTH),
+      .filter(({ length }) => length <= maxSummaryWidth),
   );
   const table = rows.flatMap((row) => {
     const action = `  ${paint(styleOf(row.action), row.words.padEnd(words ?? 0))}  `;
@@ -68,5 +68,5 @@ function styleOf(action: PlanAction): Style {
 }
 
 function shortened(text: string): string {
-  return text.length <= MAX_SUMMARY_CHARACTERS ? text : `${text.slice(0, MAX_SUMMARY_CHARACTERS - 1)}…`;
+  return text.length <= maxSummaryCharacters ? text : `${text.slice(0, maxSummaryCharacters - 1)}…`;
 }
