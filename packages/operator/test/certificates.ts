@@ -1,4 +1,4 @@
-/** Certificates for tests: authorities, and nodes signed by them, as the files of a mounted Secret. */
+/** Test certificates: CAs, and the node certificates that they sign, as the files of a mounted Secret. */
 import 'reflect-metadata';
 import type { webcrypto } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
@@ -39,7 +39,7 @@ export class Authority {
     return new Authority(certificate, keys);
   }
 
-  /** Signs a new key for all the names; negative `validForMs`: expired. */
+  /** Issues a certificate with a new key for all `names`. A negative `validForMs` gives an expired certificate. */
   async issue(names: readonly string[], validForMs: number = dayMs): Promise<{ certificate: string; key: string }> {
     const keys = await newKeys();
     const certificate = await X509CertificateGenerator.create({
@@ -67,7 +67,7 @@ export interface SecretContent {
   readonly validForMs?: number;
 }
 
-/** Writes `tls.crt`, `tls.key` and `ca.crt` in one step; returns the directory. */
+/** Writes `tls.crt`, `tls.key` and `ca.crt` atomically; returns the directory. */
 export async function writeSecret(directory: string, content: SecretContent): Promise<string> {
   const { signer, trusts, names, validForMs } = content;
   const { certificate, key } = await signer.issue(names, validForMs);
@@ -75,7 +75,7 @@ export async function writeSecret(directory: string, content: SecretContent): Pr
   return directory;
 }
 
-/** Changes whom a node believes, and nothing else. */
+/** Replaces the CAs that a node trusts, and keeps its certificate and key. */
 export async function writeTrust(directory: string, trusts: readonly Authority[]): Promise<void> {
   const [certificate, key] = await Promise.all(
     ['tls.crt', 'tls.key'].map((name) => readFile(join(directory, name), 'utf8')),
@@ -88,8 +88,8 @@ function bundle(authorities: readonly Authority[]): string {
 }
 
 /**
- * As kubelet mounts a Secret: each file is a link through `..data`, which names the directory of the newest content and is
- * replaced in one step; the directory before it is removed afterwards.
+ * Mounts a Secret as the kubelet does. Each file is a symlink through `..data`, which points to the directory of the
+ * newest content and is replaced atomically. The previous directory is removed afterwards.
  */
 async function mount(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   await mkdir(directory, { recursive: true });

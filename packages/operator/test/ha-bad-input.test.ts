@@ -18,66 +18,68 @@ afterEach(async () => {
 
 const config: RaftConfig = new RaftConfig('bad').nodeId(0).peers({ 0: '127.0.0.1:7000' }).port(0).bootstrap('expect');
 
-describe('a configuration that cannot work says what to change', () => {
+describe('an invalid configuration is rejected with a message that names the fix', () => {
   it.each([
     {
       what: 'an even number of voters',
       attempt: () => config.maxVoters(4),
-      says: 'maxVoters 4 is not 1, 3, 5 or 7: an even number needs a larger quorum and tolerates no more failures',
+      expected: 'maxVoters 4 is not 1, 3, 5 or 7: an even number needs a larger quorum and tolerates no more failures',
     },
     {
       what: 'an election timeout below the heartbeat',
       attempt: () => config.electionTimeout('100ms').heartbeat('200ms').settings(),
-      says: 'heartbeat 200 ms is more than a quarter of the election timeout of 100 ms: lower it, or raise the timeout',
+      expected:
+        'heartbeat 200 ms is more than a quarter of the election timeout of 100 ms: lower it, or raise the timeout',
     },
     {
       what: 'a heartbeat too slow for the timeout',
       attempt: () => config.heartbeat('40ms').settings(),
-      says: 'heartbeat 40 ms is more than a quarter of the election timeout of 150 ms: lower it, or raise the timeout',
+      expected:
+        'heartbeat 40 ms is more than a quarter of the election timeout of 150 ms: lower it, or raise the timeout',
     },
     {
       what: 'a heartbeat of less than two ticks',
       attempt: () => config.heartbeat('15ms').settings(),
-      says: 'heartbeat 15 ms is below 20 ms: raise it',
+      expected: 'heartbeat 15 ms is below 20 ms: raise it',
     },
     ...[99, 155, 20_000].map((timeoutMs) => ({
       what: `an election timeout of ${timeoutMs} ms`,
       attempt: () => config.electionTimeout(`${timeoutMs}ms`).heartbeat('20ms').settings(),
-      says: `electionTimeout ${timeoutMs} ms is not one of 100 ms, 110 ms … 10 s: use the nearest`,
+      expected: `electionTimeout ${timeoutMs} ms is not one of 100 ms, 110 ms … 10 s: use the nearest`,
     })),
     {
-      what: 'an ordinal that is none',
+      what: 'a negative ordinal',
       attempt: () => config.nodeId(-1),
-      says: 'nodeId -1 is not an ordinal: use an integer of at least 0',
+      expected: 'nodeId -1 is not an ordinal: use an integer of at least 0',
     },
     {
-      what: 'an ordinal that the peers lack',
+      what: 'an ordinal that is not among the peers',
       attempt: () => config.nodeId(3).settings(),
-      says: 'nodeId 3 is not among peers 0: add its host:port there, or correct the id',
+      expected: 'nodeId 3 is not among peers 0: add its host:port there, or correct the id',
     },
     {
       what: 'a peer without a port',
       attempt: () => config.peers({ 0: 'elsewhere' }).settings(),
-      says: 'peers: "elsewhere" is not host:port, as in "127.0.0.1:8080"',
+      expected: 'peers: "elsewhere" is not host:port, as in "127.0.0.1:8080"',
     },
     {
-      what: 'a port that is none',
+      what: 'a port out of range',
       attempt: () => config.port(70_000).settings(),
-      says: 'port 70000 is not valid: use 1 to 65535, or 0 for any free one',
+      expected: 'port 70000 is not valid: use 1 to 65535, or 0 for any free one',
     },
     {
-      what: 'a cluster that has no name',
+      what: 'an invalid cluster name',
       attempt: () => new RaftConfig('No Name'),
-      says: 'clusterName "No Name" is not a valid name: use at most 200 of a-z, 0-9, "-" and "."',
+      expected: 'clusterName "No Name" is not a valid name: use at most 200 of a-z, 0-9, "-" and "."',
     },
     {
       what: 'neither Service nor peers',
       attempt: () => new RaftConfig('c').nodeId(0).settings(),
-      says: 'call .serviceName(…) with the headless Service of the StatefulSet, or .peers(…) without one',
+      expected: 'call .serviceName(…) with the headless Service of the StatefulSet, or .peers(…) without one',
     },
-  ])('$what', ({ attempt, says }) => {
+  ])('$what', ({ attempt, expected }) => {
     expect(attempt).toThrow(
-      expect.objectContaining({ code: 'RAFT_INVALID_OPTION', message: expect.stringContaining(says) }),
+      expect.objectContaining({ code: 'RAFT_INVALID_OPTION', message: expect.stringContaining(expected) }),
     );
   });
 
@@ -85,7 +87,7 @@ describe('a configuration that cannot work says what to change', () => {
     { field: 'namespace', value: 'Bad NS', attempt: (good: RaftConfig) => good.namespace('Bad NS') },
     { field: 'service', value: 'my_raft', attempt: (good: RaftConfig) => good.serviceName('my_raft') },
     { field: 'clusterDomain', value: 'local.', attempt: (good: RaftConfig) => good.clusterDomain('local.') },
-  ])('a $field that is no DNS name', ({ field, value, attempt }) => {
+  ])('a $field that is not a DNS name', ({ field, value, attempt }) => {
     vi.stubEnv('POD_NAME', 'ha-0');
     const wrong = attempt(new RaftConfig('c').serviceName('c-raft').namespace('default'));
     expect(() => wrong.settings()).toThrow(
@@ -117,7 +119,7 @@ describe('a configuration that cannot work says what to change', () => {
     );
   });
 
-  it('a list of peers that is none', () => {
+  it('a malformed K8SOP_RAFT_PEERS', () => {
     vi.stubEnv('K8SOP_RAFT_PEERS', '0=somewhere');
     expect(() => config.settings()).toThrow('K8SOP_RAFT_PEERS: "0=somewhere" is not ordinal=host:port');
   });
@@ -128,15 +130,15 @@ describe('a configuration that cannot work says what to change', () => {
   });
 });
 
-describe('a data directory that is not ours', () => {
-  it('of another program is refused, and left as it is', async () => {
+describe('an unusable data directory', () => {
+  it('of another program is rejected and left unchanged', async () => {
     await writeFile(join(directory, 'holiday.jpg'), 'x');
     await using node = RaftNodeManager.withLevel(config, directory);
     await expect(node.start()).rejects.toThrow(directory);
     expect(await readdir(directory)).toEqual(['holiday.jpg']);
   });
 
-  it('that cannot be written to is refused, and named', async () => {
+  it('that is not writable is rejected with its path', async () => {
     const file = join(directory, 'a-file');
     await writeFile(file, 'x');
     await using node = RaftNodeManager.withLevel(config, join(file, 'data'));
@@ -146,7 +148,7 @@ describe('a data directory that is not ours', () => {
     });
   });
 
-  it('of a newer version is refused, and left as it is', async () => {
+  it('of a newer format is rejected and left unchanged', async () => {
     const first = RaftNodeManager.withLevel(config, directory);
     await first.start();
     await first.shutdown();
@@ -161,7 +163,7 @@ describe('a data directory that is not ours', () => {
     expect((await readdir(directory)).sort()).toEqual(before);
   });
 
-  it('in use by another process is refused', async () => {
+  it('in use by another process is rejected', async () => {
     await using first = RaftNodeManager.withLevel(config, directory);
     await first.start();
     await using second = RaftNodeManager.withLevel(config, directory);

@@ -6,7 +6,7 @@ import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { RunningOperator } from './running-operator.ts';
 import { paths, TestCluster } from './test-cluster.ts';
 
-/** Each replica has a kind of its own, so the test decides which one can reconcile. */
+/** Each replica has its own kind, so the test decides which one can reconcile. */
 const kindOf = (ordinal: number) =>
   customResource({ group: 'example.com', version: 'v1', kind: `Thing${ordinal}`, spec: Type.Object({}) });
 
@@ -19,7 +19,7 @@ it.concurrent.for([
   { by: 'a Lease', elections: async () => () => new LeaseElection('things').namespace('default') },
   { by: 'Raft', elections: raftElections },
 ])(
-  'a leader by $by that cannot reconcile fails /leader, and leadership moves on to the one replica that can',
+  'a leader elected by $by that cannot reconcile fails /leader, and leadership moves to the only replica that can',
   { timeout: 120_000 },
   async ({ elections }, { expect }) => {
     await using cluster = await TestCluster.start();
@@ -43,7 +43,7 @@ it.concurrent.for([
       return ordinal;
     }, 30_000);
     expect((await replicas[blocked]?.probe('/metrics'))?.text).toMatch(/^leader_election_master_status\{.*\} 0$/m);
-    const able = (blocked + 2) % 3; // with Raft, the last in turn
+    const able = (blocked + 2) % 3; // with Raft, the last to receive leadership
     await cluster.create(paths.crds, kindOf(able).crd());
     await expect.poll(() => replicas[able]?.probe('/leader'), { timeout: 80_000 }).toMatchObject({ status: 200 });
   },

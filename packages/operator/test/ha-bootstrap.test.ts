@@ -30,8 +30,8 @@ async function connect(cluster: TestCluster): Promise<HttpKubeClient> {
   return new HttpKubeClient({ ...ports, auth, userAgent: 'genesis' });
 }
 
-describe('the founding of a cluster', () => {
-  it('has one founder however many race; a crash after it repeats it; a wiped founder joins', async () => {
+describe('bootstrapping a cluster', () => {
+  it('picks one initial member in a race, which bootstraps again after a crash and joins after a disk wipe', async () => {
     await using cluster = await TestCluster.start();
     await using client = await connect(cluster);
     const configMap = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'race' });
@@ -54,7 +54,7 @@ describe('the founding of a cluster', () => {
     expect(await begin(wiped)).toMatchObject({ type: 'join' });
   });
 
-  it("is not repeated from a copy of the founder's directory once there are other voters", () => {
+  it("is not repeated from a copy of the initial member's directory once there are other voters", () => {
     const storage = emptyStorage(1);
     const { founder, ...record } = bootstrapRecord(storage);
     const other = { id: 2, uuid: 'other' };
@@ -65,7 +65,7 @@ describe('the founding of a cluster', () => {
     expect(beginningOf(storage, { ...record, founder, voters: [founder, other] })).toMatchObject({ type: 'join' });
   });
 
-  it('asks again, ever more slowly, while the record cannot be read, and never guesses', async () => {
+  it('retries with exponential backoff while the membership ConfigMap is unreadable, and never guesses', async () => {
     await using cluster = await TestCluster.start();
     await using client = await connect(cluster);
     const broken = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'away' });
@@ -91,8 +91,8 @@ describe('the founding of a cluster', () => {
   });
 });
 
-describe('three nodes from nothing', () => {
-  it('found one cluster, the same after each was restarted: memory storage', async () => {
+describe('three nodes with empty storage', () => {
+  it('bootstrap one cluster, and keep its id across a rolling restart with memory storage', async () => {
     await using group = await NodeGroup.open(3);
     await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal, 'memory')));
     await group.membership([0, 1, 2]);
@@ -105,7 +105,7 @@ describe('three nodes from nothing', () => {
     expect(await group.record()).toMatchObject({ clusterId: before.clusterId, generation: 1 });
   }, 120_000);
 
-  it('found nothing while the API server is away, and one cluster when it is back', async () => {
+  it('bootstrap nothing while the API server is unreachable, and one cluster when it is back', async () => {
     await using group = await NodeGroup.open(3);
     const starting: Promise<unknown>[] = [];
     await group.kube.api.restart(async () => {
@@ -119,23 +119,23 @@ describe('three nodes from nothing', () => {
   }, 120_000);
 
   const clusterId = '00000000-0000-4000-8000-00000000cafe';
-  /** What a founder stores, in its order. */
-  const founding: readonly ((store: LogStore) => Promise<void>)[] = [
+  /** The writes of an initial member to its storage, in order. */
+  const bootstrapWrites: readonly ((store: LogStore) => Promise<void>)[] = [
     (store) => store.saveCluster({ clusterId, generation: 1 }, { signal }),
     (store) => store.saveHardState({ term: 1, vote: 0, promiseMs: 0 }, { signal }),
   ];
 
   it.each([
-    { after: 'the record was created', stored: 0 },
-    { after: 'its storage knew the cluster', stored: 1 },
-    { after: 'its storage knew the first term', stored: 2 },
+    { after: 'the membership ConfigMap was created', stored: 0 },
+    { after: 'it stored the cluster id', stored: 1 },
+    { after: 'it stored the first term', stored: 2 },
   ])(
-    'a founder that crashed right after $after founds that very cluster',
+    'an initial member that crashed right after $after bootstraps the same cluster',
     async ({ stored }) => {
       await using group = await NodeGroup.open(3);
       const store = await openLevelLogStore({ directory: group.dataDir(1) });
       const { identity } = await store.load({ signal });
-      for (const write of founding.slice(0, stored)) await write(store);
+      for (const write of bootstrapWrites.slice(0, stored)) await write(store);
       await store[Symbol.asyncDispose]();
       const founder = { id: 2, uuid: identity.uuid };
       const configMap = new MembershipConfigMap(group.client, { namespace: 'default', clusterName: 'group' });
@@ -147,7 +147,7 @@ describe('three nodes from nothing', () => {
     120_000,
   );
 
-  it('agree on who leads', async () => {
+  it('agree on the leader and the term', async () => {
     await using group = await NodeGroup.open(3);
     await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal)));
     await group.membership([0, 1, 2]);
@@ -168,7 +168,7 @@ describe('three nodes from nothing', () => {
 });
 
 describe('a state machine', () => {
-  it('is the same after a restart, its old entries compacted away', async () => {
+  it('has the same state after a restart from a compacted log', async () => {
     await using group = await NodeGroup.open(1);
     const machine = new KvStateMachine();
     const open = async (stateMachine: KvStateMachine): Promise<RaftNodeManager> => {

@@ -1,4 +1,4 @@
-/** A node whose disk is full: it says so, acknowledges nothing, and goes on when there is room. */
+/** A node whose disk is full reports the problem, acknowledges nothing, and continues when space is freed. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,10 +9,10 @@ const directory = mkdtempSync(join(tmpdir(), 'k8sop-full-disk-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const mountable = spawnSync('unshare', ['-rm', 'sh', '-c', 'mount -t tmpfs k8sop "$0"', tmpdir()]).status === 0;
-const where = mountable ? '' : ' (skipped: needs a mount namespace of its own, `unshare -rm`)';
+const skipNote = mountable ? '' : ' (skipped: needs a mount namespace of its own, `unshare -rm`)';
 
-describe.skipIf(!mountable)(`a node on a full disk${where}`, () => {
-  it('says so, acknowledges nothing meanwhile, and has everything after a restart', { timeout: 120_000 }, () => {
+describe.skipIf(!mountable)(`a node on a full disk${skipNote}`, () => {
+  it('reports it, acknowledges nothing meanwhile, and has every command after a restart', { timeout: 120_000 }, () => {
     const program = join(import.meta.dirname, 'fixtures/full-disk-node.ts');
     const script = 'mount -t tmpfs -o size=80m k8sop "$0" && exec "$@"';
     const command = [script, directory, process.execPath, '--conditions=@k8sop/source', program, directory];
@@ -22,7 +22,7 @@ describe.skipIf(!mountable)(`a node on a full disk${where}`, () => {
     });
     expect({ status, stderr }).toMatchObject({ status: 0 });
     expect(JSON.parse(stdout)).toEqual({
-      said: expect.stringMatching(
+      problem: expect.stringMatching(
         /^no room for \d+ B in .*: \d+ B left above the reserve of \d+ B; free space or enlarge/,
       ),
       acknowledgedWhileFull: false,

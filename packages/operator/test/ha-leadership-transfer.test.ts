@@ -1,4 +1,4 @@
-/** A planned hand-over over real sockets: what is true when it has ended, and what those notice who work meanwhile. */
+/** A leadership transfer over real sockets: what holds when it has completed. */
 import { configurationOf } from '@k8sop/raft-core';
 import { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
@@ -8,7 +8,7 @@ import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 
 const bounds = { timeout: 20_000, interval: 5 };
 
-/** Three voters, and the terms whose leader was told to stop. */
+/** Three voters, and the terms whose leadership was revoked. */
 class Nodes implements AsyncDisposable {
   readonly nodes: readonly RaftNode[];
   readonly revoked: readonly number[];
@@ -58,8 +58,8 @@ async function openNode(
   });
 }
 
-describe('a planned hand-over', () => {
-  it('has ended once the successor has committed an entry: until then it needs the answers of who leaves', async () => {
+describe('a leadership transfer', () => {
+  it("completes only when the new leader has committed an entry, for which it needs the old leader's responses", async () => {
     await using group = await Nodes.start();
     const leader = await group.leader();
     const before = leader.driver.status();

@@ -23,7 +23,7 @@ async function launch(
 }
 
 describe('two replicas and one Lease', () => {
-  it('never lead together, and hand over when the leader stops', async () => {
+  it('never lead concurrently, and transfer leadership when the leader stops', async () => {
     await using cluster = await TestCluster.start();
     await cluster.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', Thing.crd().toJSON());
     await using first = await launch(cluster);
@@ -40,17 +40,17 @@ describe('two replicas and one Lease', () => {
     expect(after?.['spec']).toMatchObject({ leaseTransitions: 2 });
   });
 
-  it('hand over first; how often events happened is written afterwards', async () => {
+  it('release the Lease before they flush the counts of event series', async () => {
     await using cluster = await TestCluster.start();
     await cluster.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', Thing.crd().toJSON());
-    const runs = new Tally<string>();
+    const reconciles = new Tally<string>();
     await using leader = await launch(cluster, async (ctx) => {
       for (let i = 0; i < 5; i++) await ctx.event('Same', 'again and again');
-      runs.add(ctx.name);
+      reconciles.add(ctx.name);
     });
     await leader.leads();
     await cluster.create(thingsPath, Thing.manifest('a', { spec: {} }));
-    await runs.atLeast(1);
+    await reconciles.atLeast(1);
     await leader.stop();
     expect(await cluster.list(paths.events)).toMatchObject([{ reason: 'Same', series: { count: 5 } }]);
     const written = cluster.api.trace.requests().filter(({ method }) => ['PATCH', 'PUT'].includes(method));
@@ -110,12 +110,12 @@ describe('a leader that sees a higher fencing token on a child', () => {
       kind: 'ConfigMap',
       metadata: { name: 'of-successor', annotations: { 'k8sop.dev/fence': stamp } },
     });
-    // No renewal is due for minutes: each of these requests asks for confirmation.
-    const asked = (times: number): Promise<void> =>
+    // No renewal is due for minutes, so each of these requests tries to confirm the Lease.
+    const untilRequests = (times: number): Promise<void> =>
       expect.poll(() => outage.hits, { timeout: 20_000 }).toBeGreaterThanOrEqual(times);
-    await asked(2);
+    await untilRequests(2);
     const paused = await cluster.get(path);
-    await asked(outage.hits + 2);
+    await untilRequests(outage.hits + 2);
     expect(await cluster.get(path)).toEqual(paused);
     outage.remove();
     await expect.poll(() => cluster.get(path), { timeout: 20_000 }).not.toEqual(paused);

@@ -1,4 +1,4 @@
-/** Who belongs to a cluster, and how that changes: joining, leaving, scaling; never by silence. */
+/** Membership changes by joining, leaving and scaling. A member is never removed for being unreachable. */
 import type { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
 import { NodeGroup } from './node-group.ts';
@@ -14,26 +14,26 @@ const ids = (members: readonly { readonly id: number }[]): number[] => members.m
 const other = (leader: number): number => (leader + 1) % 3;
 
 describe('leaving a cluster', () => {
-  it('a follower leaves for good: it is removed, recorded, and does not come back by itself', async () => {
+  it('a follower leaves permanently: it is removed, also from the membership ConfigMap, and does not rejoin', async () => {
     await using group = await groupOfThree();
     const leader = await group.leader();
-    const gone = other(leader);
-    await group.node(gone).cluster.leave();
-    const rest = [0, 1, 2].filter((ordinal) => ordinal !== gone);
+    const leaving = other(leader);
+    await group.node(leaving).cluster.leave();
+    const rest = [0, 1, 2].filter((ordinal) => ordinal !== leaving);
     const members = group.node(leader).cluster.members();
     expect(members.map(({ ordinal }) => ordinal)).toEqual(rest);
     await group.membership(
       [leader],
       rest.filter((ordinal) => ordinal !== leader),
-    ); // two members: one votes
+    ); // of two members, only one is a voter
     expect(ids((await group.record()).voters)).toEqual([leader]);
-    await group.stop(gone);
+    await group.stop(leaving);
     const warning = /^2 members \(.*\): an even number .*; set spec\.replicas to 3, or use LeaseElection/m;
-    expect(group.problems.join('\n')).not.toMatch(warning); // nor was one given when the three founded the cluster
+    expect(group.problems.join('\n')).not.toMatch(warning); // the bootstrap did not cause the warning either
     await vi.waitFor(() => expect(group.problems.join('\n')).toMatch(warning), 20_000);
   }, 120_000);
 
-  it('a leader gives its leadership away first', async () => {
+  it('a leader transfers leadership first', async () => {
     await using group = await groupOfThree();
     const leader = await group.leader();
     await group.node(leader).cluster.leave();
@@ -44,7 +44,7 @@ describe('leaving a cluster', () => {
     expect(members.map(({ ordinal }) => ordinal)).not.toContain(leader);
   }, 120_000);
 
-  it('a node that was removed already is told so by the present leader', async () => {
+  it('leave() succeeds under a new leader for a node that is already removed', async () => {
     await using group = await NodeGroup.open(5);
     await Promise.all([0, 1, 2, 3, 4].map((ordinal) => group.start(ordinal)));
     await group.membership([0, 1, 2, 3, 4]);
@@ -54,10 +54,10 @@ describe('leaving a cluster', () => {
     await expect(group.node(4).cluster.leave()).resolves.toBeUndefined();
   }, 120_000);
 
-  it('is refused when the others would have no live majority', async () => {
+  it('is rejected if the remaining voters would have no live majority', async () => {
     await using group = await groupOfThree();
     const leader = await group.leader();
-    await group.stop(other(leader)); // storage on disk: it stays a member
+    await group.stop(other(leader)); // with storage on disk, it stays a member
     const last = other(other(leader));
     await vi.waitFor(() => {
       const peer = group
@@ -83,23 +83,23 @@ describe('leaving a cluster', () => {
   }, 120_000);
 });
 
-describe('a founder that stops while it makes voters of the others', () => {
-  it('completes the change first, so that they can elect without it', async () => {
+describe('an initial member that stops while it promotes the others', () => {
+  it('completes the membership change first, so that they can elect a leader without it', async () => {
     await using group = await NodeGroup.open(3);
-    const patient = (ordinal: number): RaftConfig => group.config(ordinal).electionTimeout('1s'); // a stop takes four of them at most
-    await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal, 'level', patient(ordinal))));
-    const founder = await group.leader();
-    const votersOf = (): number => group.node(founder).status().configuration.voters.length;
-    await vi.waitFor(() => expect(votersOf()).toBe(3), { timeout: 40_000, interval: 1 }); // in its joint phase, mostly
-    await group.stop(founder);
+    const withLongTimeout = (ordinal: number): RaftConfig => group.config(ordinal).electionTimeout('1s'); // a shutdown takes at most four election timeouts
+    await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal, 'level', withLongTimeout(ordinal))));
+    const initialMember = await group.leader();
+    const votersOf = (): number => group.node(initialMember).status().configuration.voters.length;
+    await vi.waitFor(() => expect(votersOf()).toBe(3), { timeout: 40_000, interval: 1 }); // usually during joint consensus
+    await group.stop(initialMember);
     const next = await group.leader();
-    expect(next).not.toBe(founder);
+    expect(next).not.toBe(initialMember);
     expect(group.node(next).status().configuration.outgoing).toEqual([]);
   }, 120_000);
 });
 
 describe('a removed node that still runs', () => {
-  it('asks to be let in again, as a learner too, which names its last leader for ever', async () => {
+  it('rejoins, even as a learner, which never forgets its last leader', async () => {
     await using group = await NodeGroup.open(4);
     await Promise.all([0, 1, 2, 3].map((ordinal) => group.start(ordinal)));
     const leader = group.node(await group.leader());
@@ -113,11 +113,11 @@ describe('a removed node that still runs', () => {
   }, 120_000);
 });
 
-describe('the wanted replicas', () => {
-  it('lowered below the leader: it hands over first, and the others remove it', async () => {
+describe('the desired number of replicas', () => {
+  it("lowered below the leader's ordinal: the leader transfers leadership, and is then removed", async () => {
     await using group = await groupOfThree();
     const [first, leader] = [0, await group.leader()];
-    await group.node(leader).cluster.leave(); // so that another one than the founder leads
+    await group.node(leader).cluster.leave(); // so that the initial member is no longer the leader
     await group.stop(leader);
     await group.start(leader);
     await group.membership([0, 1, 2]);

@@ -19,7 +19,7 @@ describe('nodes without an operator', () => {
     const peers = Object.fromEntries((await freePorts(3)).map((port, ordinal) => [ordinal, `127.0.0.1:${port}`]));
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-nodes-'));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));
-    // Three nodes share this thread, and on a busy machine the default lease of 120 ms lapses between two assertions.
+    // Three nodes share this thread, and on a busy machine the default lease of 120 ms expires between two assertions.
     const nodes = [0, 1, 2].map((i) =>
       RaftNodeManager.withLevel(configFor(peers, i).electionTimeout('2s'), join(directory, `${i}`)),
     );
@@ -44,7 +44,7 @@ describe('nodes without an operator', () => {
     await Promise.all(nodes.map((node) => node.shutdown()));
   }, 120_000);
 
-  it('complete a founding that a crash cut short', async () => {
+  it('complete a bootstrap that a crash interrupted', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-nodes-'));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));
     const signal = AbortSignal.timeout(40_000);
@@ -60,7 +60,7 @@ describe('nodes without an operator', () => {
     expect(await node.election.guard(async ({ stamp }) => stamp)).toContain(`${clusterId}.`);
   }, 60_000);
 
-  it('say what is missing when nothing tells who founds the cluster', async () => {
+  it('name the missing setting if they have neither a client nor a static bootstrap', async () => {
     await using node = RaftNodeManager.withMemory(new RaftConfig('nodes').nodeId(0).peers({ 0: '127.0.0.1:1' }));
     await node.start();
     await expect(node.bootstrapOrJoin()).rejects.toThrow(
@@ -70,7 +70,7 @@ describe('nodes without an operator', () => {
 });
 
 describe('a node that has failed', () => {
-  it('is closed by shutdown all the same: its storage and port are free again', async () => {
+  it('is still closed by shutdown, which releases its storage and port', async () => {
     const [port = 0] = await freePorts(1);
     const config = configFor({ 0: `127.0.0.1:${port}` }, 0);
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-nodes-'));
@@ -87,7 +87,7 @@ describe('a node that has failed', () => {
     await node.start();
     await node.bootstrapOrJoin();
     await node.election.waitForLeadership({ signal: AbortSignal.timeout(40_000) });
-    await node.propose(Buffer.from('x')).catch(() => {}); // the state machine refuses it, and the node ends
+    await node.propose(Buffer.from('x')).catch(() => {}); // the state machine throws, and the node fails
     await failed.promise;
     await node.shutdown();
     await using again = RaftNodeManager.withLevel(config, directory);
@@ -97,8 +97,8 @@ describe('a node that has failed', () => {
   }, 60_000);
 });
 
-describe('what a configuration leaves out', () => {
-  it('follows from the pod, and is otherwise as documented', () => {
+describe('an omitted setting', () => {
+  it('is derived from the pod, or has its documented default', () => {
     vi.stubEnv('POD_NAME', 'my-operator-2');
     vi.stubEnv('POD_NAMESPACE', 'prod');
     expect(new RaftConfig('my-cluster').serviceName('my-operator-headless').settings()).toMatchObject({
@@ -120,7 +120,7 @@ describe('what a configuration leaves out', () => {
     });
   });
 
-  it('the environment decides over the program: where to listen, whom to meet, where to write', () => {
+  it('environment variables override the port, peers and data directory in the code', () => {
     vi.stubEnv('K8SOP_RAFT_PORT', '9000');
     vi.stubEnv('K8SOP_RAFT_PEERS', '0=10.0.0.1:9000,1=10.0.0.2:9000');
     vi.stubEnv('K8SOP_RAFT_DATA_DIR', '/data/raft');
@@ -141,7 +141,7 @@ describe('the ordinal of a pod', () => {
     expect(() => RaftNodeManager.nodeIdFromHostname()).toThrow(expect.objectContaining({ code: 'POD_NAME_INVALID' }));
   });
 
-  it('reads as in the documentation', () => {
+  it('can be passed to RaftConfig as in the documentation', () => {
     vi.stubEnv('POD_NAME', 'my-operator-2');
     const WebApp = customResource({ group: 'example.com', version: 'v1', kind: 'WebApp', spec: Type.Object({}) });
     const operator = new Operator(WebApp)

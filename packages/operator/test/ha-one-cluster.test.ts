@@ -1,4 +1,4 @@
-/** One cluster writes, and one does: after a second bootstrap, a restore from backup, or the loss of the only voter. */
+/** Exactly one cluster writes after a second bootstrap, a restore from backup, or the loss of the only voter. */
 import { expect, it, vi } from 'vitest';
 import { MembershipConfigMap } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { NodeGroup } from './node-group.ts';
@@ -6,7 +6,7 @@ import { paths } from './test-cluster.ts';
 
 const path = `${paths.configmaps}/raft-group`;
 
-it('an only voter that comes back to a second cluster does not lead until that cluster is gone', async () => {
+it('a sole voter that restarts beside a second cluster does not lead until that cluster is gone', async () => {
   await using group = await NodeGroup.open(3);
   await group.scale(1);
   await group.start(0);
@@ -16,7 +16,7 @@ it('an only voter that comes back to a second cluster does not lead until that c
   await group.scale(3);
   await new MembershipConfigMap(group.client, { namespace: 'default', clusterName: 'group' }).vacate(
     AbortSignal.timeout(40_000),
-  ); // a person agrees by mistake
+  ); // an administrator allows a new bootstrap by mistake
   await group.start(1);
   await group.start(2);
   const second = await group.record();
@@ -34,7 +34,7 @@ it('an only voter that comes back to a second cluster does not lead until that c
   expect(await group.record()).toMatchObject({ clusterId: first.clusterId });
 }, 120_000);
 
-it('a leader overwrites a ConfigMap of an earlier install that was restored from a backup, and leads on', async () => {
+it('a leader overwrites a ConfigMap of an earlier install that was restored from a backup, and keeps leading', async () => {
   await using group = await NodeGroup.open(3);
   await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal)));
   await group.membership([0, 1, 2]);
@@ -42,14 +42,14 @@ it('a leader overwrites a ConfigMap of an earlier install that was restored from
   const voters = [1, 2, 3].map((id) => ({ id, uuid: `earlier-${id}` }));
   const stale = { clusterId: 'earlier', generation: 4, founder: voters[0], voters, pendingVoters: null };
   await group.kube.patch(path, { data: { 'record.json': JSON.stringify(stale) } });
-  await group.stop(await group.leader()); // its successor reads the ConfigMap immediately
+  await group.stop(await group.leader()); // the next leader reads the ConfigMap immediately
   await group.problem('was stale and has been overwritten');
   await group.leader();
   expect(await group.record()).toMatchObject({ clusterId, generation: 1 });
   expect(group.problems.join('\n')).not.toContain('stopped writing');
 }, 120_000);
 
-it('the next generation is bootstrapped when the only voter is lost after it has planned two more', async () => {
+it('the next generation is bootstrapped when the only voter is lost after it has recorded two more as pending', async () => {
   await using group = await NodeGroup.open(3);
   await group.scale(1);
   const first = await group.start(0, 'level', group.config(0).maxVoters(1)); // it promotes no learner

@@ -1,4 +1,4 @@
-/** Directories that cannot be written: what a node says of them, and what `k8sop-raft` tells of one all the same. */
+/** Read-only data directories: the error that a node reports, and what `k8sop-raft` can still print. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,13 +13,13 @@ const empty = join(directory, 'empty');
 const used = join(directory, 'used');
 const program = join(import.meta.dirname, 'fixtures/opening-node.ts');
 
-/** Shows `$0` at its own place as a file system that takes no writes, in a namespace that ends with the command. */
+/** Remounts `$0` read-only, in a mount namespace that lasts as long as the command. */
 const readOnly = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$@"';
-/** And nothing else where temporary files could go, as in a container with `readOnlyRootFilesystem`. */
-const sealed = `export TMPDIR="$0" && mount -t tmpfs -o ro k8sop /dev/shm && ${readOnly}`;
+/** Also leaves no writable directory for temporary files, as in a container with `readOnlyRootFilesystem`. */
+const readOnlyRoot = `export TMPDIR="$0" && mount -t tmpfs -o ro k8sop /dev/shm && ${readOnly}`;
 
-function inNamespace(script: string, place: string, command: readonly string[]): ReturnType<typeof run> {
-  return run('unshare', ['-rm', 'sh', '-c', script, place, ...command]);
+function inNamespace(script: string, dataDir: string, command: readonly string[]): ReturnType<typeof run> {
+  return run('unshare', ['-rm', 'sh', '-c', script, dataDir, ...command]);
 }
 
 function run(file: string, args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
@@ -30,10 +30,13 @@ chmodSync(directory, 0o755);
 mkdirSync(empty, { mode: 0o700 });
 const mountable = inNamespace(readOnly, empty, ['true']).status === 0;
 const asNobody = ['--reuid', '65534', '--clear-groups'];
-const reaches = 'test -r "$1" && test -r "$2" && "$0" --version';
-const demotable = run('setpriv', [...asNobody, 'sh', '-c', reaches, process.execPath, program, directory]).status === 0;
-const where = mountable ? '' : ' (skipped: needs a mount namespace of its own, `unshare -rm`)';
-const who = demotable ? '' : ' (skipped: needs to become a user who can read this checkout, `setpriv --reuid`)';
+const checkAccess = 'test -r "$1" && test -r "$2" && "$0" --version';
+const canDropPrivileges =
+  run('setpriv', [...asNobody, 'sh', '-c', checkAccess, process.execPath, program, directory]).status === 0;
+const mountSkipNote = mountable ? '' : ' (skipped: needs a mount namespace of its own, `unshare -rm`)';
+const userSkipNote = canDropPrivileges
+  ? ''
+  : ' (skipped: needs to become a user who can read this checkout, `setpriv --reuid`)';
 const node = [process.execPath, '--conditions=@k8sop/source', program];
 
 let command: RaftCommand;
@@ -56,29 +59,29 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-describe.skipIf(!mountable)(`on a file system that takes no writes${where}`, () => {
+describe.skipIf(!mountable)(`on a read-only file system${mountSkipNote}`, () => {
   it.each([
-    { what: 'an empty directory', place: empty },
-    { what: 'its own directory', place: used },
+    { what: 'an empty directory', dataDir: empty },
+    { what: 'its own directory', dataDir: used },
   ])(
-    '$what: the node does not begin, and says where to look',
-    ({ place }) => {
-      const before = new Set(readdirSync(place, { recursive: true, encoding: 'utf8' }));
-      const { status, stderr } = inNamespace(readOnly, place, [...node, place]);
+    '$what: the node does not start, and the error names what to check',
+    ({ dataDir }) => {
+      const before = new Set(readdirSync(dataDir, { recursive: true, encoding: 'utf8' }));
+      const { status, stderr } = inNamespace(readOnly, dataDir, [...node, dataDir]);
       expect({ status, stderr }).toEqual({
         status: 1,
         stderr: expect.stringMatching(
           new RegExp(
-            `^STORAGE_FAILED data directory ${place} is not writable \\(EROFS.*; check owner, mode and mount\n$`,
+            `^STORAGE_FAILED data directory ${dataDir} is not writable \\(EROFS.*; check owner, mode and mount\n$`,
           ),
         ),
       });
-      expect(new Set(readdirSync(place, { recursive: true, encoding: 'utf8' }))).toEqual(before);
+      expect(new Set(readdirSync(dataDir, { recursive: true, encoding: 'utf8' }))).toEqual(before);
     },
     90_000,
   );
 
-  it('a missing directory: the node does not begin, and says that it wants a volume', () => {
+  it('a missing directory: the node does not start, and the error asks for a volume', () => {
     const missing = join(empty, 'data/raft');
     const { status, stderr } = inNamespace(readOnly, empty, [...node, missing]);
     expect({ status, stderr }).toEqual({
@@ -88,7 +91,7 @@ describe.skipIf(!mountable)(`on a file system that takes no writes${where}`, () 
   }, 90_000);
 
   it.each(['status', 'inspect'])(
-    'k8sop-raft %s reads a directory all the same',
+    'k8sop-raft %s still reads the directory',
     (what) => {
       const { status, stdout, stderr } = inNamespace(readOnly, used, [...command.line, what, used]);
       expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
@@ -97,27 +100,27 @@ describe.skipIf(!mountable)(`on a file system that takes no writes${where}`, () 
     90_000,
   );
 
-  it('k8sop-raft says what to set where nothing at all can be written', () => {
-    const { status, stdout } = inNamespace(sealed, used, [...command.line, 'inspect', used]);
+  it('k8sop-raft suggests TMPDIR if no directory is writable', () => {
+    const { status, stdout } = inNamespace(readOnlyRoot, used, [...command.line, 'inspect', used]);
     expect(status).toBe(1);
     expect(stdout).toContain('set TMPDIR to a writable directory');
-    expect(stdout).toMatch(/cluster +[0-9a-f-]{36}/); // what needs no copy is told
+    expect(stdout).toMatch(/cluster +[0-9a-f-]{36}/); // it still prints what needs no temporary copy
   }, 90_000);
 });
 
-describe.skipIf(!demotable)(`by a user who may not${who}`, () => {
+describe.skipIf(!canDropPrivileges)(`as a user without the permission${userSkipNote}`, () => {
   it.each([
-    { what: 'write it', place: empty },
-    { what: 'create it', place: join(directory, 'missing') },
+    { what: 'write it', dataDir: empty },
+    { what: 'create it', dataDir: join(directory, 'missing') },
   ])(
-    '$what: the node does not begin, and says where to look',
-    ({ place }) => {
-      const { status, stderr } = run('setpriv', [...asNobody, ...node, place]);
+    '$what: the node does not start, and the error names what to check',
+    ({ dataDir }) => {
+      const { status, stderr } = run('setpriv', [...asNobody, ...node, dataDir]);
       expect({ status, stderr }).toEqual({
         status: 1,
         stderr: expect.stringMatching(
           new RegExp(
-            `^STORAGE_FAILED data directory ${place} is not writable \\(EACCES.*; check owner, mode and mount\n$`,
+            `^STORAGE_FAILED data directory ${dataDir} is not writable \\(EACCES.*; check owner, mode and mount\n$`,
           ),
         ),
       });

@@ -1,6 +1,6 @@
 /**
- * What released versions stored opens whole, forever. Below `golden/format-1`, the first release wrote `log` and `tables`, and the
- * second wrote `second-release`. They are never written again.
+ * Data that a released version stored must always open without loss. Below `golden/format-1`, the first release wrote
+ * `log` and `tables`, and the second wrote `second-release`. They are never regenerated.
  */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,18 +31,21 @@ async function entriesOf(store: LogStore): Promise<readonly string[]> {
   return entries.map(({ index, term, type }) => `${index} ${term} ${type}`);
 }
 
-/** The stored node among new peers under the names of its fellow voters; it leads, because only its log is whole. */
+/**
+ * The stored node, with empty peers that have the UUIDs of the other voters. It becomes leader because only it has the
+ * log.
+ */
 class Restarted implements AsyncDisposable {
   readonly #clock = new ManualClock();
   readonly #network = new MemoryNetwork();
   readonly #drivers: RaftDriver[] = [];
   readonly maps: KvStateMachine[] = [];
 
-  static async start(store: LogStore, fellows: readonly string[]): Promise<Restarted> {
+  static async start(store: LogStore, peerUuids: readonly string[]): Promise<Restarted> {
     const nodes = new Restarted();
     const { clusterId, generation } = (await store.load({ signal })).identity;
     await nodes.#start(1, store);
-    for (const [i, uuid] of fellows.entries()) {
+    for (const [i, uuid] of peerUuids.entries()) {
       const empty = openMemoryLogStore({ uuid });
       await empty.saveCluster({ clusterId, generation }, { signal });
       await nodes.#start(i + 2, empty);
@@ -55,8 +58,8 @@ class Restarted implements AsyncDisposable {
     return this.#drivers[0] as RaftDriver;
   }
 
-  /** What a client is answered that repeats its last command. */
-  async repeat(clientId: string, sequence: number): Promise<readonly number[]> {
+  /** The result that a client gets when it retries its last command. */
+  async retry(clientId: string, sequence: number): Promise<readonly number[]> {
     const never = encodeCommand({ op: 'put', key: 'applied', value: Uint8Array.of(2) });
     let result: Uint8Array | undefined;
     void this.leader.propose(never, { session: { clientId, sequence } }).then((outcome) => (result = outcome.result));
@@ -90,13 +93,13 @@ class Restarted implements AsyncDisposable {
   }
 }
 
-const textOf = (map: KvStateMachine, key: string): string | undefined => {
+const stringAt = (map: KvStateMachine, key: string): string | undefined => {
   const value = map.get(key);
   return value && Buffer.from(value).toString();
 };
 
 describe('a data directory of format 1', () => {
-  it('opens with its whole log behind its snapshot, and its node leads others to the same state', async () => {
+  it('opens with its snapshot and all later entries, and its node replicates the same state to its peers', async () => {
     await using store = await openCopy('log');
     expect(await store.load({ signal })).toMatchObject({
       identity: { uuid: 'b5a1a9f0-0000-4000-8000-000000000001', clusterId: 'fixture-cluster', generation: 1 },
@@ -108,10 +111,10 @@ describe('a data directory of format 1', () => {
     });
     expect(await entriesOf(store)).toEqual(['4 4 empty', '5 4 timing', '6 4 command']);
     await using nodes = await Restarted.start(store, ['uuid-2', 'uuid-3']);
-    expect(await nodes.repeat('client-1', 1)).toEqual([1]);
+    expect(await nodes.retry('client-1', 1)).toEqual([1]);
     await nodes.untilEqual();
     for (const map of nodes.maps) {
-      expect(['colour', 'shape', 'applied'].map((key) => textOf(map, key))).toEqual(['green', 'round', undefined]);
+      expect(['colour', 'shape', 'applied'].map((key) => stringAt(map, key))).toEqual(['green', 'round', undefined]);
     }
     expect(nodes.leader.status().timing).toEqual({ electionTimeoutMs: 150, heartbeatMs: 30 });
   });
@@ -127,13 +130,13 @@ describe('a data directory of format 1', () => {
     });
     expect((await entriesOf(store)).slice(18)).toEqual(['19 3 command', '20 4 empty', '21 4 command']);
     await using nodes = await Restarted.start(store, ['uuid-2', 'uuid-3']);
-    expect(await nodes.repeat('in-snapshot', 1)).toEqual([0]); // the comparison failed then
-    expect(await nodes.repeat('in-log', 1)).toEqual([1]);
+    expect(await nodes.retry('in-snapshot', 1)).toEqual([0]); // the comparison had failed originally
+    expect(await nodes.retry('in-log', 1)).toEqual([1]);
     await nodes.untilEqual();
     const numbers = Array.from({ length: 15 }, (_, i) => i + 1);
     for (const map of nodes.maps) {
-      expect(numbers.map((i) => textOf(map, `item/${i}`))).toEqual(numbers.map((i) => `value ${i}`));
-      expect(['kept', 'truncated', 'applied'].map((key) => textOf(map, key))).toEqual([
+      expect(numbers.map((i) => stringAt(map, `item/${i}`))).toEqual(numbers.map((i) => `value ${i}`));
+      expect(['kept', 'truncated', 'applied'].map((key) => stringAt(map, key))).toEqual([
         'instead',
         undefined,
         undefined,
@@ -141,7 +144,7 @@ describe('a data directory of format 1', () => {
     }
   });
 
-  it('opens after LevelDB made tables of its log, without the entries that were truncated', async () => {
+  it('opens after LevelDB has compacted its log into tables, without the entries that were truncated', async () => {
     await using store = await openCopy('tables');
     const { hardState, snapshot, lastIndex } = await store.load({ signal });
     expect({ hardState, snapshotIndex: snapshot?.index, lastIndex }).toEqual({
@@ -150,14 +153,14 @@ describe('a data directory of format 1', () => {
       lastIndex: 34,
     });
     await using nodes = await Restarted.start(store, []);
-    expect(await nodes.repeat('client-a', 20)).toEqual([1]);
-    expect(await nodes.repeat('client-b', 2)).toEqual([0]); // the comparison failed then
-    expect(await nodes.repeat('client-d', 1)).toEqual([1]);
+    expect(await nodes.retry('client-a', 20)).toEqual([1]);
+    expect(await nodes.retry('client-b', 2)).toEqual([0]); // the comparison had failed originally
+    expect(await nodes.retry('client-d', 1)).toEqual([1]);
     const [map] = nodes.maps as [KvStateMachine];
-    const items = Array.from({ length: 20 }, (_, i) => textOf(map, `item/${String(i + 1).padStart(2, '0')}`));
+    const items = Array.from({ length: 20 }, (_, i) => stringAt(map, `item/${String(i + 1).padStart(2, '0')}`));
     const untouched = Array.from({ length: 16 }, (_, i) => `value ${i + 5}`);
     expect(items).toEqual(['changed', 'value 2', undefined, 'after the snapshot', ...untouched]);
-    const others = ['größe', 'empty', 'truncated', 'kept', 'last', 'applied'].map((key) => textOf(map, key));
+    const others = ['größe', 'empty', 'truncated', 'kept', 'last', 'applied'].map((key) => stringAt(map, key));
     expect(others).toEqual(['ünïcödé ✓', '', '1', 'instead', 'in the log file', undefined]);
   });
 });

@@ -1,11 +1,11 @@
-/** A disk that was wiped or damaged is a new member: it never votes as the one it was. */
+/** A node with a wiped or corrupt disk is a new member. It never votes under its former identity. */
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { MembershipRecord } from '../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { NodeGroup } from './node-group.ts';
 
-/** Three voters, and ordinal 0 stopped. */
+/** Three voters, of which ordinal 0 is stopped. */
 async function withoutTheFirst(): Promise<{ group: NodeGroup; uuid: string }> {
   const group = await NodeGroup.open(3);
   await Promise.all([0, 1, 2].map((ordinal) => group.start(ordinal)));
@@ -17,11 +17,11 @@ async function withoutTheFirst(): Promise<{ group: NodeGroup; uuid: string }> {
 }
 
 const threeVotersWithout =
-  (gone: string) =>
+  (oldUuid: string) =>
   ({ voters, pendingVoters }: MembershipRecord): boolean =>
-    voters.length === 3 && pendingVoters === null && voters.every(({ uuid }) => uuid !== gone);
+    voters.length === 3 && pendingVoters === null && voters.every(({ uuid }) => uuid !== oldUuid);
 
-async function damage(directory: string): Promise<void> {
+async function corrupt(directory: string): Promise<void> {
   for (const slot of ['slot-a', 'slot-b']) {
     const file = join(directory, 'meta', slot);
     const bytes = await readFile(file);
@@ -31,7 +31,7 @@ async function damage(directory: string): Promise<void> {
 }
 
 describe('a wiped voter', () => {
-  it('alone neither votes nor founds; back among the others it is replaced by a learner, then promoted', async () => {
+  it('neither votes nor bootstraps while isolated; once it reaches its peers, it rejoins as a learner and is promoted', async () => {
     const { group, uuid } = await withoutTheFirst();
     await using _group = group;
     await rm(group.dataDir(0), { recursive: true });
@@ -59,19 +59,19 @@ describe('a wiped voter', () => {
     const [one = '', two = ''] = [uuids.get(1), uuids.get(2)];
     const steps = votersOf.filter((voters, i) => JSON.stringify(voters) !== JSON.stringify(votersOf[i - 1]));
     expect(steps).toEqual([
-      [uuid, one, two], // as it was
-      [one, two], // one change replaces the voter by a learner …
+      [uuid, one, two], // the original voters
+      [one, two], // one change replaces the voter with a learner …
       [fresh, one, two], // … a second promotes it
     ]);
     expect(new Set(records.map(({ generation }) => generation))).toEqual(new Set([1]));
   }, 120_000);
 });
 
-describe('a damaged data directory', () => {
-  it('is set aside, not deleted, and the node rejoins under a new uuid', async () => {
+describe('a corrupt data directory', () => {
+  it('is quarantined, not deleted, and the node rejoins under a new uuid', async () => {
     const { group, uuid } = await withoutTheFirst();
     await using _group = group;
-    await damage(group.dataDir(0));
+    await corrupt(group.dataDir(0));
     const before = await readdir(group.dataDir(0));
     await group.start(0);
     await group.membership([0, 1, 2]);
@@ -80,17 +80,17 @@ describe('a damaged data directory', () => {
     expect((await group.record()).generation).toBe(1);
   }, 120_000);
 
-  it("with onCorruptStorage('stop') ends the node, and moves nothing", async () => {
+  it("with onCorruptStorage('stop') fails the start, and moves no file", async () => {
     const { group } = await withoutTheFirst();
     await using _group = group;
-    await damage(group.dataDir(0));
+    await corrupt(group.dataDir(0));
     const before = await readdir(group.dataDir(0));
     const stopping = group.make(0, 'level', group.config(0).onCorruptStorage('stop'));
     await expect(stopping.start()).rejects.toMatchObject({
       code: 'STORAGE_CORRUPT',
       message: expect.stringContaining(group.dataDir(0)),
     });
-    expect((await readdir(group.dataDir(0))).sort()).toEqual(before.sort()); // nothing set aside, nothing new
+    expect((await readdir(group.dataDir(0))).sort()).toEqual(before.sort()); // nothing is quarantined or created
     await stopping.shutdown();
   }, 120_000);
 });

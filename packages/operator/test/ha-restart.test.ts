@@ -1,4 +1,4 @@
-/** A pod that restarts is level with the others again, whether the leader's log still holds what it missed or not. */
+/** A restarted pod catches up, whether or not the leader's log still holds the entries that it missed. */
 import { RaftNodeManager } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeCommand } from '../src/leader-election/raft/protocol/kv-command.ts';
@@ -7,7 +7,7 @@ import { NodeGroup } from './node-group.ts';
 
 const ordinals = [0, 1, 2];
 const batchSize = 500;
-/** Enough for a snapshot, after which half of them are dropped. */
+/** Enough entries for a snapshot, after which half of them are compacted. */
 const many = 12_000;
 
 type Storage = 'level' | 'memory';
@@ -33,7 +33,7 @@ class Pods implements AsyncDisposable {
   async run(ordinal: number): Promise<RaftNodeManager> {
     const { group } = this;
     const stateMachine = new KvStateMachine();
-    const config = group.config(ordinal).electionTimeout('1s'); // the leader goes on leading on a busy disk
+    const config = group.config(ordinal).electionTimeout('1s'); // avoids an election when the disk is busy
     const node =
       this.#storage === 'memory'
         ? RaftNodeManager.withMemory(config, { stateMachine })
@@ -45,7 +45,7 @@ class Pods implements AsyncDisposable {
     return node;
   }
 
-  /** So many writes through the leader, the last of them of the key `last`; resolves once all are committed. */
+  /** Proposes `count` writes, of which the final one sets the key `last`. Resolves when all are committed. */
   async put(count: number, last: string): Promise<void> {
     const leader = this.group.node(await this.group.leader());
     const put = (key: string, value: string): Promise<Uint8Array> =>
@@ -56,11 +56,11 @@ class Pods implements AsyncDisposable {
     await put('last', last);
   }
 
-  /** Resolves once each replica has applied all of it. */
-  async level(last: string): Promise<void> {
+  /** Resolves when every replica has applied the write with the value `last`. */
+  async untilApplied(last: string): Promise<void> {
     await vi.waitFor(() => {
-      const held = ordinals.map((ordinal) => Buffer.from(this.states.get(ordinal)?.get('last') ?? []).toString());
-      if (held.some((one) => one !== last)) throw new Error(`not all hold ${last}: ${held.join(', ')}`);
+      const values = ordinals.map((ordinal) => Buffer.from(this.states.get(ordinal)?.get('last') ?? []).toString());
+      if (values.some((one) => one !== last)) throw new Error(`not all hold ${last}: ${values.join(', ')}`);
     }, 40_000);
   }
 
@@ -74,37 +74,37 @@ describe('a pod that restarts', () => {
     { what: 'from the log', missed: 50, bySnapshot: false },
     { what: 'by snapshot', missed: many, bySnapshot: true },
   ])(
-    'is the member it was, and catches up with the leader $what',
+    'keeps its identity, and catches up with the leader $what',
     async ({ missed, bySnapshot }) => {
       await using pods = await Pods.start('level');
       const { group } = pods;
       await pods.put(10, 'before');
-      const gone = ((await group.leader()) + 1) % 3;
-      const { uuid, applied } = group.node(gone).status();
-      await group.stop(gone);
+      const stopped = ((await group.leader()) + 1) % 3;
+      const { uuid, applied } = group.node(stopped).status();
+      await group.stop(stopped);
       await pods.put(missed, 'meanwhile');
       const leader = group.node(await group.leader());
       const isDropped = (): boolean => leader.status().storeFirst > applied + 1;
       await expect.poll(isDropped, { timeout: 40_000 }).toBe(bySnapshot);
-      const node = await pods.run(gone);
-      await pods.level('meanwhile');
+      const node = await pods.run(stopped);
+      await pods.untilApplied('meanwhile');
       expect(node.status().uuid).toBe(uuid);
       expect(node.status().snapshotIndex > applied).toBe(bySnapshot);
       await pods.put(10, 'after');
-      await pods.level('after');
+      await pods.untilApplied('after');
     },
     120_000,
   );
 
-  it('in memory is another member, which takes the place and catches up', async () => {
+  it('with memory storage is a new member, which replaces the old one and catches up', async () => {
     await using pods = await Pods.start('memory');
     const { group } = pods;
-    const gone = ((await group.leader()) + 1) % 3;
-    const { uuid } = group.node(gone).status();
-    await group.stop(gone);
+    const stopped = ((await group.leader()) + 1) % 3;
+    const { uuid } = group.node(stopped).status();
+    await group.stop(stopped);
     await pods.put(50, 'meanwhile');
-    const node = await pods.run(gone);
-    await pods.level('meanwhile');
+    const node = await pods.run(stopped);
+    await pods.untilApplied('meanwhile');
     await group.membership(ordinals);
     expect(node.status().uuid).not.toBe(uuid);
   }, 120_000);

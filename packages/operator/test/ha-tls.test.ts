@@ -1,4 +1,6 @@
-/** Mutual TLS between three real nodes: who is let in, what the others say about who is not, and certificates that change. */
+/**
+ * Mutual TLS between three real nodes: which peers are accepted, how rejections are reported, and certificate rotation.
+ */
 import { TlsConfig } from '@k8sop/operator';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Authority, type SecretContent, writeTrust } from './certificates.ts';
@@ -16,41 +18,43 @@ beforeAll(async () => {
 interface Fault {
   readonly fault: string;
   readonly secret: () => SecretContent;
-  /** Which node tells what. */
-  readonly says: readonly (readonly [ordinal: number, text: RegExp])[];
+  /** The problems that each node must report. */
+  readonly expected: readonly (readonly [ordinal: number, text: RegExp])[];
 }
 
-/** What the nodes said, but for a count of members that is even until the third has joined. */
-function complaints(nodes: SecuredNodes): string[] {
+/**
+ * The problems that the nodes reported, except the warning about an even number of members before the third has joined.
+ */
+function reportedProblems(nodes: SecuredNodes): string[] {
   return nodes.problems.flat().filter((text) => !/^\d members \(/.test(text));
 }
 
 describe('three nodes with mutual TLS', () => {
-  it('elect a leader whose commands commit, and complain about nothing', async () => {
+  it('elect a leader whose commands commit, and report no problem', async () => {
     await using nodes = await SecuredNodes.start(ours);
     expect(await nodes.leader.propose(Buffer.from('command'))).toEqual(new Uint8Array(0));
-    expect(complaints(nodes)).toEqual([]);
+    expect(reportedProblems(nodes)).toEqual([]);
   }, 120_000);
 });
 
-describe('a node that is not who it should be stays out until it is put right', () => {
+describe('a node with a wrong TLS identity cannot join until it is fixed', () => {
   const good = (): SecretContent => ({ signer: ours, trusts: [ours], names: [dnsName(2)] });
 
   it.each<Fault>([
     {
-      fault: 'of another authority',
+      fault: 'of another CA',
       secret: () => ({ ...good(), signer: theirs, trusts: [theirs] }),
-      says: [[2, /^nodes-[01] presents a certificate from an untrusted CA: add its CA to caFile/]],
+      expected: [[2, /^nodes-[01] presents a certificate from an untrusted CA: add its CA to caFile/]],
     },
     {
-      fault: 'that trusts us, signed by another authority',
+      fault: 'that trusts us, signed by another CA',
       secret: () => ({ ...good(), signer: theirs }),
-      says: [[0, /the client at 127\.0\.0\.1 presents a certificate from an untrusted CA/]],
+      expected: [[0, /the client at 127\.0\.0\.1 presents a certificate from an untrusted CA/]],
     },
     {
       fault: 'with the certificate of another pod',
       secret: () => ({ ...good(), names: [dnsName(7)] }),
-      says: [
+      expected: [
         [
           0,
           /^nodes-2 must present a certificate for nodes-2\.\S+, and presents one for DNS:nodes-7\.\S+: issue one for that name/,
@@ -63,19 +67,19 @@ describe('a node that is not who it should be stays out until it is put right', 
     },
   ])(
     '$fault',
-    async ({ secret, says }) => {
+    async ({ secret, expected }) => {
       await using nodes = await SecuredNodes.start(ours);
       await nodes.node(2).shutdown();
       await nodes.until(() => nodes.leader.status().role === 'leader');
       await nodes.secret(2, secret());
       const outsider = await nodes.open(2);
       const joining = outsider.bootstrapOrJoin();
-      for (const [ordinal, text] of says) await nodes.told(ordinal, text);
+      for (const [ordinal, text] of expected) await nodes.untilReported(ordinal, text);
       const { term, id } = nodes.leader.status();
-      await nodes.leader.propose(Buffer.from('command')); // the others work on
+      await nodes.leader.propose(Buffer.from('command')); // the others keep committing
       expect(outsider.status().configuration.voters).toEqual([]);
 
-      await nodes.secret(2, good()); // as a mounted Secret changes: no node restarts
+      await nodes.secret(2, good()); // a mounted Secret changes without a restart
       await joining;
       await nodes.until(() => nodes.leader.cluster.members().filter(({ role }) => role === 'voter').length === 3);
       expect(nodes.leader.status()).toMatchObject({ term, id });
@@ -90,15 +94,15 @@ describe('a node that is not who it should be stays out until it is put right', 
     const stop = new AbortController();
     const outsider = await nodes.open(2, TlsConfig.disabled());
     const joining = outsider.bootstrapOrJoin({ signal: stop.signal }).catch((error: Error) => error.message);
-    const says =
+    const expected =
       /the client at 127\.0\.0\.1 uses plaintext and this node uses TLS: configure the same TLS mode on every node/;
-    await nodes.told(0, says);
+    await nodes.untilReported(0, expected);
     await nodes.leader.propose(Buffer.from('command'));
     stop.abort(new Error('seen enough'));
     expect(await joining).toBe('seen enough');
   }, 120_000);
 
-  it('with an expired certificate does not even begin, and names the file', async () => {
+  it('with an expired certificate does not start, and names the file', async () => {
     await using nodes = await SecuredNodes.start(ours);
     await nodes.node(2).shutdown();
     await nodes.secret(2, { ...good(), validForMs: -60_000 });
@@ -112,8 +116,8 @@ describe('a node that is not who it should be stays out until it is put right', 
   }, 120_000);
 });
 
-describe('authority and certificates are replaced under traffic', () => {
-  it('without a change of leader, a lost command or a complaint', async () => {
+describe('the CA and the certificates are rotated under traffic', () => {
+  it('without a leader change, a lost command or a reported problem', async () => {
     await using nodes = await SecuredNodes.start(ours);
     const { term, id } = nodes.leader.status();
     const stop = new AbortController();
@@ -141,12 +145,12 @@ describe('authority and certificates are replaced under traffic', () => {
     stop.abort();
     expect(await proposing).toBeGreaterThan(10);
     expect(nodes.leader.status()).toMatchObject({ term, id });
-    expect(complaints(nodes).filter((text) => !text.startsWith('the client at'))).toEqual([]); // those are the test's own calls
+    expect(reportedProblems(nodes).filter((text) => !text.startsWith('the client at'))).toEqual([]); // those are about the test's own connections
   }, 120_000);
 });
 
 describe('a node of another version', () => {
-  it('that speaks ours too replaces one under way, without a change of leader', async () => {
+  it('with a common protocol version replaces a running node without a leader change', async () => {
     await using nodes = await SecuredNodes.start(ours);
     await nodes.node(2).shutdown();
     await nodes.until(() => nodes.leader.status().role === 'leader');
@@ -159,16 +163,16 @@ describe('a node of another version', () => {
     expect(nodes.leader.status()).toMatchObject({ term, id });
   }, 120_000);
 
-  it('that no longer speaks ours is refused, and the others go on', async () => {
+  it('without a common protocol version is rejected, and the others continue', async () => {
     await using nodes = await SecuredNodes.start(ours);
     await nodes.node(2).shutdown();
     await nodes.until(() => nodes.leader.status().role === 'leader');
     const { term, id } = nodes.leader.status();
     await using newer = await startNodeOfVersion(3, { protocolMin: 3, protocolMax: 4 }, nodes.transportOf(2));
-    const says = 'speaks protocol 3-4, not 1-2: upgrade by one version at a time';
+    const expected = 'speaks protocol 3-4, not 1-2: upgrade by one version at a time';
     await nodes.until(async () => {
-      await newer.driver.join(id, { signal }); // its identity is as good as any; its streams are another matter
-      return nodes.problems.flat().some((text) => text.includes(says));
+      await newer.driver.join(id, { signal }); // its certificate is valid, but its streams are rejected
+      return nodes.problems.flat().some((text) => text.includes(expected));
     });
     await nodes.leader.propose(Buffer.from('command'));
     expect(newer.applied).toEqual([]);

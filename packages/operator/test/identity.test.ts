@@ -23,7 +23,7 @@ const labelled = (name: string, labels: Record<string, string>, finalizers: read
   ...webApp(name),
   metadata: { name, labels, finalizers },
 });
-const seenHeld = (count: number): Promise<ReadonlyMap<string, Thing>> =>
+const untilFinalizerCount = (count: number): Promise<ReadonlyMap<string, Thing>> =>
   cluster.until(paths.webapps, (all) => finalizersOf(all.get('a')).length === count);
 
 const statusOf = (thing: Thing | undefined): object => (thing?.['status'] ?? {}) as object;
@@ -34,7 +34,7 @@ class Cleaning {
   constructor(isClean: boolean) {
     this.isClean = isClean;
   }
-  async answer(): Promise<Action> {
+  async finalize(): Promise<Action> {
     return this.isClean ? Action.awaitChange() : Action.requeue('10ms');
   }
 }
@@ -46,7 +46,7 @@ const part = (name: string, field: 'image' | 'note', cleaning: Cleaning): Operat
     return Action.awaitChange();
   })
     .named(name)
-    .onDelete(() => cleaning.answer());
+    .onDelete(() => cleaning.finalize());
 
 /** One process for each manager. */
 function launch(...managers: readonly Manager[]): AsyncDisposable {
@@ -74,7 +74,7 @@ describe('two controllers of one kind', () => {
       expect(both.get('a')).toMatchObject({ status: { image: 'dns', note: 'bucket' } });
       expect([...finalizersOf(both.get('a'))].sort()).toEqual(['webapp.example.com/bucket', 'webapp.example.com/dns']);
       await cluster.delete(`${paths.webapps}/a`);
-      expect(finalizersOf((await seenHeld(1)).get('a'))).toEqual(['webapp.example.com/bucket']);
+      expect(finalizersOf((await untilFinalizerCount(1)).get('a'))).toEqual(['webapp.example.com/bucket']);
       cleaning.isClean = true;
       expect((await cluster.until(paths.webapps, (all) => !all.has('a'))).size).toBe(0);
     },
@@ -86,14 +86,14 @@ describe('two controllers of one kind', () => {
   });
 
   it('without names in two processes back off, and the log suggests naming them', async () => {
-    const state = (field: 'image' | 'note'): Operator<typeof WebApp, never> =>
+    const statusWriter = (field: 'image' | 'note'): Operator<typeof WebApp, never> =>
       webApps(async (ctx) => {
         await ctx.setStatus({ [field]: 'here' });
         return Action.requeue('50ms');
       });
     await cluster.create(paths.webapps, webApp('a'));
-    await using one = await RunningOperator.start(cluster, state('image'));
-    await using _other = await RunningOperator.start(cluster, state('note'));
+    await using one = await RunningOperator.start(cluster, statusWriter('image'));
+    await using _other = await RunningOperator.start(cluster, statusWriter('note'));
     const line = await one.log.logged(({ msg }) => msg.startsWith('another client undoes'));
     expect(line).toMatchObject({
       kind: 'WebApp',
@@ -108,11 +108,11 @@ describe('two controllers of one kind', () => {
     const shard = (name: string): Operator<typeof WebApp, never> =>
       plain.selector(`shard=${name}`).onDelete(async () => {
         cleaned.push(name);
-        return cleanUp.answer();
+        return cleanUp.finalize();
       });
     await cluster.create(paths.webapps, labelled('a', { shard: 'b' }));
     await using _b = await RunningOperator.start(cluster, shard('b'));
-    const held = (await seenHeld(1)).get('a');
+    const held = (await untilFinalizerCount(1)).get('a');
     expect(held?.metadata.annotations).toEqual({ 'webapp.example.com/finalizer': 'shard=b' });
     await cluster.delete(`${paths.webapps}/a`);
     await using a = await RunningOperator.start(cluster, shard('a'));
@@ -168,7 +168,7 @@ describe('what an earlier version left', () => {
     const operator = plain.selector('tier=web').namespaces('default').withFinalizer();
     const earlier = { selectors: ['tier=db'], namespaces: ['other'] };
     await using _running = await RunningOperator.start(cluster, operator.adoptFrom(earlier));
-    await seenHeld(0);
+    await untilFinalizerCount(0);
     expect((await cluster.until(elsewhere, (all) => finalizersOf(all.get('b')).length === 0)).has('b')).toBe(true);
   }, 30_000);
 

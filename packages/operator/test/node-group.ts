@@ -1,4 +1,4 @@
-/** Nodes without an operator, in this process, that keep their cluster's record in a real API server. */
+/** In-process Raft nodes without an operator, which keep their membership ConfigMap in the embedded API server. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ export class NodeGroup implements AsyncDisposable {
   readonly client: HttpKubeClient;
   readonly directory: string;
   readonly nodes: Map<number, RaftNodeManager> = new Map();
-  /** What the nodes said needs a person. */
+  /** The messages that the nodes passed to `onProblem`. */
   readonly problems: string[] = [];
   readonly #peers: Readonly<Record<number, string>>;
   readonly #name: string;
@@ -35,7 +35,7 @@ export class NodeGroup implements AsyncDisposable {
     this.#name = name;
   }
 
-  /** @param size ordinals that may run. */
+  /** @param size the number of ordinals that may run. */
   static async open(size: number, name = 'group'): Promise<NodeGroup> {
     const kube = await TestCluster.start();
     const auth = await openClusterAuth({ kubeconfig: kube.kubeconfig });
@@ -59,7 +59,7 @@ export class NodeGroup implements AsyncDisposable {
     return join(this.directory, `${ordinal}`);
   }
 
-  /** Opens a node without letting it take part. */
+  /** Creates a node without starting it. */
   make(ordinal: number, storage: 'memory' | 'level', config: RaftConfig = this.config(ordinal)): RaftNodeManager {
     const options = { onProblem: (message: string): void => void this.problems.push(message) };
     return storage === 'memory'
@@ -67,7 +67,7 @@ export class NodeGroup implements AsyncDisposable {
       : RaftNodeManager.withLevel(config, this.dataDir(ordinal), options);
   }
 
-  /** Starts a node and lets it take part. */
+  /** Starts a node, which then bootstraps or joins the cluster. */
   async start(
     ordinal: number,
     storage: 'memory' | 'level' = 'level',
@@ -86,7 +86,7 @@ export class NodeGroup implements AsyncDisposable {
     return node;
   }
 
-  /** Resolves once a node has said something that contains the text. */
+  /** Resolves when a node has reported a problem that contains `text`. */
   async problem(text: string): Promise<string> {
     return await vi.waitFor(() => {
       const found = this.problems.find((problem) => problem.includes(text));
@@ -95,7 +95,7 @@ export class NodeGroup implements AsyncDisposable {
     }, waitMs);
   }
 
-  /** Each state of the record from now on, up to the first that is as wanted. */
+  /** Every state of the membership ConfigMap from now on, up to the first that satisfies `wanted`. */
   async recordsUntil(wanted: (record: StoredRecord['record']) => boolean): Promise<readonly StoredRecord['record'][]> {
     const records: StoredRecord['record'][] = [];
     await this.kube.until(
@@ -138,7 +138,7 @@ export class NodeGroup implements AsyncDisposable {
     return JSON.stringify([...this.nodes].map(([ordinal, node]) => [ordinal, of(node.status())]));
   }
 
-  /** Waits until the leader knows exactly these voters and learners. */
+  /** Waits until the leader's configuration has exactly these voters and learners. */
   async membership(voters: readonly number[], learners: readonly number[] = []): Promise<void> {
     const wanted = JSON.stringify({ voters, learners });
     await vi.waitFor(() => {
@@ -151,7 +151,7 @@ export class NodeGroup implements AsyncDisposable {
     }, waitMs);
   }
 
-  /** The record, once settled. */
+  /** The content of the membership ConfigMap, once no change is pending. */
   async record(): Promise<StoredRecord['record']> {
     const records = new MembershipConfigMap(this.client, { namespace: 'default', clusterName: this.#name });
     return await vi.waitFor(async () => {

@@ -1,4 +1,4 @@
-/** A real consensus node whose hello names another range of protocol versions, as a build before or after ours would. */
+/** A real Raft node whose hello advertises another range of protocol versions, as an older or newer release would. */
 import { monotonicClock } from '@k8sop/discovery-dns';
 import { randomUUID } from 'node:crypto';
 import { openMemoryLogStore, type RaftDriver, startRaftDriver } from '@k8sop/raft-core';
@@ -10,7 +10,7 @@ export interface VersionRange {
   readonly protocolMax: number;
 }
 
-/** Starts it as an empty node, which may join. Disposing the driver leaves the transport to the caller. */
+/** Starts the node with empty storage, so that it may join. Disposing the driver leaves the transport to the caller. */
 export async function startNodeOfVersion(
   id: number,
   range: VersionRange,

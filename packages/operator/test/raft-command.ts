@@ -1,4 +1,4 @@
-/** The command `k8sop-raft` as it is installed: built, and run as a process. `npm test` has built it before. */
+/** The command `k8sop-raft` as it is installed: built, and run as a process. `npm test` builds it beforehand. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export interface CommandResult {
 
 export class RaftCommand implements AsyncDisposable {
   readonly #directory: string;
-  /** For a shell; arguments follow. */
+  /** The command line without arguments, for use in a shell. */
   readonly line: readonly [string, ...string[]];
 
   private constructor(directory: string, line: readonly string[]) {
@@ -23,7 +23,7 @@ export class RaftCommand implements AsyncDisposable {
     this.line = [process.execPath, ...line];
   }
 
-  /** By itself, a test must not meet an old build: it builds the command beside the package's dependencies, not in `dist`. */
+  /** A test that runs alone must not use a stale `dist`, so it builds the command into the package's `node_modules`. */
   static async build(): Promise<RaftCommand> {
     const directory = await mkdtemp(join(root, 'node_modules', '.raft-command-'));
     if (process.env['K8SOP_TEST_BUILT'] === 'yes') {
@@ -37,7 +37,7 @@ export class RaftCommand implements AsyncDisposable {
       config: false,
       silent: true,
       removeNodeProtocol: false,
-      external: [/^[^./]/], // dependencies stay outside, as in the published build
+      external: [/^[^./]/], // dependencies stay external, as in the published build
     });
     return new RaftCommand(directory, ['--conditions=@k8sop/source', join(directory, 'k8sop-raft.js')]);
   }

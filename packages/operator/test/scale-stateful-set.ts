@@ -1,6 +1,6 @@
 import type { ApiClient } from './api-client.ts';
 
-/** Creates the StatefulSet, or changes the ordinals that it wants. No pod results from it. */
+/** Creates the StatefulSet, or changes the ordinals that it specifies. No pod is created. */
 export async function scaleStatefulSet(
   api: ApiClient,
   { name, replicas, start }: { readonly name: string; readonly replicas: number; readonly start: number },

@@ -1,4 +1,4 @@
-/** Three consensus nodes with mutual TLS over loopback, each with a Secret of its own, and traffic through their leader. */
+/** Three Raft nodes with mutual TLS over loopback, each with its own Secret, and helpers that send them traffic. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ export class SecuredNodes implements AsyncDisposable {
     this.peers = peers;
   }
 
-  /** Founds a cluster of three whose Secrets are signed by `authority`; resolves when all vote. */
+  /** Bootstraps a cluster of three whose certificates are signed by `authority`. Resolves when all are voters. */
   static async start(authority: Authority): Promise<SecuredNodes> {
     const nodes = new SecuredNodes(await mkdtemp(join(tmpdir(), 'k8sop-tls-')), await loopback());
     for (const ordinal of ordinals) {
@@ -61,7 +61,7 @@ export class SecuredNodes implements AsyncDisposable {
     await writeSecret(this.secretOf(ordinal), content);
   }
 
-  /** A node with memory storage, its own TLS unless told otherwise; it does not take part yet. */
+  /** Starts a node with memory storage, by default with TLS from its own Secret. It does not bootstrap or join yet. */
   async open(ordinal: number, tls: TlsConfig = this.#tls(ordinal)): Promise<RaftNodeManager> {
     const config = new RaftConfig('nodes')
       .nodeId(ordinal)
@@ -70,7 +70,7 @@ export class SecuredNodes implements AsyncDisposable {
       .namespace('prod')
       .host('127.0.0.1')
       .bootstrap('expect')
-      .electionTimeout('1s') // who leads must not depend on how busy the machine is
+      .electionTimeout('1s') // a busy machine must not cause an election
       .tls(tls);
     const node = RaftNodeManager.withMemory(config, {
       onProblem: (message) => void this.problems[ordinal]?.push(message),
@@ -80,7 +80,7 @@ export class SecuredNodes implements AsyncDisposable {
     return node;
   }
 
-  /** What a transport in the place of that node needs. */
+  /** The options for a transport that replaces that node. */
   transportOf(ordinal: number): GrpcTransportOptions {
     return {
       discovery: staticDiscovery(this.peers),
@@ -91,12 +91,12 @@ export class SecuredNodes implements AsyncDisposable {
     };
   }
 
-  /** Until a node has told of it. */
-  async told(ordinal: number, text: RegExp): Promise<void> {
+  /** Waits until the node has reported a matching problem. */
+  async untilReported(ordinal: number, text: RegExp): Promise<void> {
     await this.until(() => this.problems[ordinal]?.some((problem) => text.test(problem)) ?? false);
   }
 
-  /** Looks again and again, for 40 s at most. */
+  /** Polls `condition` for at most 40 s. */
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
     const limit = AbortSignal.timeout(40_000);
     while (!(await attempt(condition))) {
@@ -123,11 +123,11 @@ async function attempt(condition: () => boolean | Promise<boolean>): Promise<boo
   try {
     return await condition();
   } catch {
-    return false; // no node leads at this moment
+    return false; // there is no leader at the moment
   }
 }
 
-/** Proposes one command after the other until it is stopped; counts those that were committed. */
+/** Proposes commands sequentially until `stop` aborts. Returns the number that were committed. */
 export async function propose(nodes: SecuredNodes, stop: AbortSignal): Promise<number> {
   let count = 0;
   const { leader } = nodes;
@@ -143,16 +143,18 @@ export interface Caller {
   readonly key: string;
 }
 
-/** Who signed what a node shows, when it believes the caller; undefined when it hangs up on the caller. */
+/**
+ * The issuer of the certificate that a node presents, if it trusts the caller; undefined if it closes the connection.
+ */
 export async function issuerSeenBy(port: number, { certificate, key }: Caller): Promise<string | undefined> {
   const session = connect(`https://127.0.0.1:${port}`, { cert: certificate, key, rejectUnauthorized: false });
   session.on('error', () => {}); // 'close' follows
   try {
-    const answered = new Promise<boolean>((resolve) => {
+    const responded = new Promise<boolean>((resolve) => {
       session.once('close', () => resolve(false));
       session.once('connect', () => session.ping((error) => resolve(error === null)));
     });
-    if (!(await answered)) return undefined;
+    if (!(await responded)) return undefined;
     return (session.socket as TLSSocket).getPeerX509Certificate()?.issuer;
   } finally {
     session.destroy();

@@ -61,7 +61,7 @@ async function probed(pods: SetState['pods'], down: readonly number[]): Promise<
   return pods.map((pod, ordinal) => pod && { ...pod, ready: isReady(ordinal) });
 }
 
-/** Lets the controller work until it waits. @returns the fewest pods that ran on the way, and those that there are in the end. */
+/** Runs the controller until it waits. @returns the lowest number of running pods on the way, and the final pods. */
 async function play(set: SetState, down: readonly number[] = []): Promise<{ fewest: number; pods: SetState['pods'] }> {
   let pods = await probed(set.pods, down);
   let fewest = Number.POSITIVE_INFINITY;

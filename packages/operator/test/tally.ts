@@ -1,4 +1,4 @@
-/** Collects what happened and lets a test wait until there were `n`. */
+/** Collects values, and lets a test wait until there are `n` of them. */
 
 export class Tally<T> {
   readonly seen: T[] = [];

@@ -1,4 +1,7 @@
-/** The leader's care for the cluster's record: what a person deletes or edits is put right, what is not its own is left alone. */
+/**
+ * The leader maintains the membership ConfigMap. It repairs deletions and manual edits, and does not overwrite the
+ * ConfigMap of another cluster that may be alive.
+ */
 import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -28,11 +31,11 @@ import { paths, TestCluster } from './test-cluster.ts';
 
 const signal = new AbortController().signal;
 const self = { id: 1, uuid: 'u1' };
-const stranger = { id: 2, uuid: 'u2' };
+const peer = { id: 2, uuid: 'u2' };
 const ours: MembershipRecord = {
   clusterId: 'c',
   generation: 2,
-  founder: stranger,
+  founder: peer,
   voters: [self],
   pendingVoters: null,
 };
@@ -55,13 +58,13 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** A cluster of one voter on a clock that stands still, and its record in the API server. */
+/** A cluster of one voter on a manual clock, and its membership ConfigMap in the API server. */
 class Leader implements AsyncDisposable {
-  readonly records: MembershipConfigMap;
+  readonly configMap: MembershipConfigMap;
   readonly path: string;
   readonly problems: string[] = [];
   readonly #clock = new ManualClock();
-  readonly #asked: Promise<unknown>[] = [];
+  readonly #requests: Promise<unknown>[] = [];
   readonly #name: string;
   #driver: RaftDriver | undefined;
   #loop: MembershipLoop | undefined;
@@ -69,19 +72,19 @@ class Leader implements AsyncDisposable {
   constructor() {
     names += 1;
     this.#name = `record-${names}`;
-    this.records = new MembershipConfigMap(client, { namespace: 'default', clusterName: this.#name });
+    this.configMap = new MembershipConfigMap(client, { namespace: 'default', clusterName: this.#name });
     this.path = `${paths.configmaps}/raft-${this.#name}`;
   }
 
-  /** @param known whether this process has read the record before. */
+  /** @param known whether this process has read the ConfigMap before. */
   static async start(known = true): Promise<Leader> {
     const leader = new Leader();
-    await leader.records.create(ours, signal);
-    await leader.#lead(known ? leader.records : leader.#recordsOfAnother());
+    await leader.configMap.create(ours, signal);
+    await leader.#lead(known ? leader.configMap : leader.#freshConfigMap());
     return leader;
   }
 
-  async #lead(records: MembershipConfigMap): Promise<void> {
+  async #lead(configMap: MembershipConfigMap): Promise<void> {
     const driver = await startRaftDriver({
       id: self.id,
       store: openMemoryLogStore({ uuid: self.uuid }),
@@ -96,7 +99,7 @@ class Leader implements AsyncDisposable {
     this.#loop = new MembershipLoop({
       driver,
       maxVoters: 5,
-      record: (change) => this.#ask(records, change),
+      record: (change) => this.#recordVoters(configMap, change),
       replicas: () => ({ admitted: undefined, kept: undefined }),
       problem: (message) => void this.problems.push(message),
       clock: this.#clock,
@@ -104,16 +107,16 @@ class Leader implements AsyncDisposable {
     this.#loop.start();
   }
 
-  /** Lets time pass, and waits for what was asked of the API server meanwhile. @returns how often it was. */
-  async pass(ms: number): Promise<number> {
-    const before = this.#asked.length;
+  /** Advances the clock, and waits for the ConfigMap checks that started meanwhile. @returns their number */
+  async runFor(ms: number): Promise<number> {
+    const before = this.#requests.length;
     for (let passed = 0; passed < ms; passed += 10) {
       this.#clock.advance(10);
       for (let turn = 0; turn < 3; turn++) await setImmediate();
     }
-    await Promise.allSettled(this.#asked);
+    await Promise.allSettled(this.#requests);
     await setImmediate();
-    return this.#asked.length - before;
+    return this.#requests.length - before;
   }
 
   /** Whether the leader may act on a lease that it is granted now. */
@@ -122,7 +125,7 @@ class Leader implements AsyncDisposable {
   }
 
   async stored(): Promise<MembershipRecord | undefined> {
-    return (await this.#recordsOfAnother().read(signal))?.record;
+    return (await this.#freshConfigMap().read(signal))?.record;
   }
 
   async replace(record: MembershipRecord): Promise<void> {
@@ -134,26 +137,28 @@ class Leader implements AsyncDisposable {
     await this.#driver?.[Symbol.asyncDispose]();
   }
 
-  #ask(records: MembershipConfigMap, change: VotersChange): Promise<RecordOutcome> {
+  #recordVoters(configMap: MembershipConfigMap, change: VotersChange): Promise<RecordOutcome> {
     const confirm = (): Promise<void> => confirmVoters(this.#driver as RaftDriver, change.voters);
-    const asked = records.recordVoters(change, { signal: AbortSignal.timeout(30_000), confirm, signOfLife });
-    this.#asked.push(asked);
-    return asked;
+    const request = configMap.recordVoters(change, { signal: AbortSignal.timeout(30_000), confirm, signOfLife });
+    this.#requests.push(request);
+    return request;
   }
 
-  #recordsOfAnother(): MembershipConfigMap {
+  #freshConfigMap(): MembershipConfigMap {
     return new MembershipConfigMap(client, { namespace: 'default', clusterName: this.#name });
   }
 }
 
-async function recordsWith(clusterName: string, record: MembershipRecord | undefined): Promise<MembershipConfigMap> {
-  const records = new MembershipConfigMap(client, { namespace: 'default', clusterName });
-  await cluster.delete(`${paths.configmaps}/raft-${clusterName}`).catch(() => {}); // from the case before
-  if (record !== undefined) await records.create(record, signal);
-  return records;
+async function configMapWith(clusterName: string, record: MembershipRecord | undefined): Promise<MembershipConfigMap> {
+  const configMap = new MembershipConfigMap(client, { namespace: 'default', clusterName });
+  await cluster.delete(`${paths.configmaps}/raft-${clusterName}`).catch(() => {}); // left by the previous case
+  if (record !== undefined) await configMap.create(record, signal);
+  return configMap;
 }
 
-/** Three voters; one leads on a clock that stands still, and another one does, too, with one voter less. */
+/**
+ * Three voters. A partitioned leader's clock is stopped, while the other two have elected a new leader and removed it.
+ */
 class Deposed implements AsyncDisposable {
   leader = 0;
   readonly #clocks: readonly ManualClock[] = [new ManualClock(), new ManualClock(), new ManualClock()];
@@ -165,18 +170,18 @@ class Deposed implements AsyncDisposable {
     const deposed = new Deposed();
     const ids = [1, 2, 3];
     for (const id of ids) await deposed.#open(id);
-    await deposed.#pass(ids, 1_000);
+    await deposed.#runFor(ids, 1_000);
     deposed.leader = deposed.#leaderAmong(ids);
     const others = ids.filter((id) => id !== deposed.leader);
     for (const other of others) {
       deposed.#network.cutSilently(deposed.leader, other);
       deposed.#network.cutSilently(other, deposed.leader);
     }
-    await deposed.#pass(others, 2_000);
+    await deposed.#runFor(others, 2_000);
     const change = deposed
       .driver(deposed.#leaderAmong(others))
       .changeConfiguration({ transition: 'auto', steps: [{ type: 'remove', id: deposed.leader }] });
-    await deposed.#pass(others, 500);
+    await deposed.#runFor(others, 500);
     await change;
     return deposed;
   }
@@ -185,7 +190,7 @@ class Deposed implements AsyncDisposable {
     return ids.find((id) => this.driver(id).status().role === 'leader') ?? 0;
   }
 
-  async #pass(ids: readonly number[], ms: number): Promise<void> {
+  async #runFor(ids: readonly number[], ms: number): Promise<void> {
     for (let passed = 0; passed < ms; passed += 10) {
       for (const id of ids) await this.advance(this.clock(id), 10);
     }
@@ -227,177 +232,177 @@ class Deposed implements AsyncDisposable {
 }
 
 describe('the leader, every 10 s', () => {
-  it('reads a record that is as it should be, and writes nothing', async () => {
+  it('reads an up-to-date membership ConfigMap, and writes nothing', async () => {
     await using leader = await Leader.start();
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     const before = await cluster.get(leader.path);
-    expect(await leader.pass(4 * intervalMs)).toBe(4);
+    expect(await leader.runFor(4 * intervalMs)).toBe(4);
     expect((await cluster.get(leader.path))?.metadata.resourceVersion).toBe(before?.metadata.resourceVersion);
     expect(leader.problems).toEqual([]);
   });
 
   it.each([
-    { why: 'with the founder that it has read', known: true, founder: stranger },
-    { why: 'with itself as founder if it has never read it', known: false, founder: self },
-  ])('writes a deleted record again, $why', async ({ known, founder }) => {
+    { why: 'with the initial member that it has read', known: true, founder: peer },
+    { why: 'with itself as initial member if it has never read it', known: false, founder: self },
+  ])('recreates a deleted membership ConfigMap, $why', async ({ known, founder }) => {
     await using leader = await Leader.start(known);
     await cluster.delete(leader.path);
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     expect(await leader.stored()).toEqual({ ...ours, founder });
     await cluster.delete(leader.path);
-    await leader.pass(intervalMs);
+    await leader.runFor(intervalMs);
     expect(await leader.stored()).toEqual({ ...ours, founder });
     expect(leader.problems).toEqual(Array(2).fill(expect.stringContaining('ConfigMap was missing')));
   });
 
   it.each([
-    { why: 'a voter added by hand', edited: { ...ours, voters: [self, stranger] }, after: ours },
+    { why: 'a voter added by hand', edited: { ...ours, voters: [self, peer] }, after: ours },
     { why: 'no voter left', edited: { ...ours, voters: [] }, after: ours },
-    { why: 'a change that is not under way', edited: { ...ours, pendingVoters: [stranger] }, after: ours },
+    { why: 'a change that is not in progress', edited: { ...ours, pendingVoters: [peer] }, after: ours },
     {
-      why: 'an agreement to give the generation up, which is kept',
-      edited: { ...ours, voters: [stranger], abandon: 2 },
+      why: 'consent to abandon the generation, which is kept',
+      edited: { ...ours, voters: [peer], abandon: 2 },
       after: { ...ours, abandon: 2 },
     },
-  ])('puts right what a person edited: $why', async ({ edited, after }) => {
+  ])('repairs a manual edit: $why', async ({ edited, after }) => {
     await using leader = await Leader.start();
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     await leader.replace(edited);
-    await leader.pass(intervalMs);
+    await leader.runFor(intervalMs);
     expect(await leader.stored()).toEqual(after);
     expect(leader.problems).toEqual([expect.stringContaining('has been corrected')]);
   });
 
-  it('puts right a record of an earlier generation: an old copy was put back', async () => {
+  it('repairs a membership ConfigMap of an earlier generation, as after a restore', async () => {
     await using leader = await Leader.start();
-    await leader.pass(5_000);
-    await leader.replace({ ...ours, generation: 1, founder: stranger, voters: [stranger] });
-    await leader.pass(intervalMs);
+    await leader.runFor(5_000);
+    await leader.replace({ ...ours, generation: 1, founder: peer, voters: [peer] });
+    await leader.runFor(intervalMs);
     expect(await leader.stored()).toMatchObject({ generation: 2, voters: [self], founder: self });
   });
 
   it.each([
-    { why: 'a later generation', foreign: { ...ours, generation: 3, voters: [stranger] } },
+    { why: 'a later generation', foreign: { ...ours, generation: 3, voters: [peer] } },
     { why: 'another cluster', foreign: { ...ours, clusterId: 'other', generation: 1 } },
   ])(
-    'stops writing when the ConfigMap names $why that may be alive, and logs what to do, once a minute at most',
+    'stops writing when the ConfigMap names $why that may be alive, and logs what to do, at most once a minute',
     async ({ foreign }) => {
       await using leader = await Leader.start();
-      await leader.pass(5_000);
+      await leader.runFor(5_000);
       await leader.replace(foreign);
-      await leader.pass(intervalMs);
+      await leader.runFor(intervalMs);
       expect(await leader.stored()).toEqual(foreign);
       expect(leader.problems).toEqual([expect.stringContaining('delete the ConfigMap: this leader recreates it')]);
       expect(leader.mayWrite).toBe(false);
-      await leader.pass(4 * intervalMs);
+      await leader.runFor(4 * intervalMs);
       expect(await leader.stored()).toEqual(foreign);
       expect(leader.problems.length).toBeLessThanOrEqual(2);
       await cluster.delete(leader.path);
-      await leader.pass(intervalMs);
+      await leader.runFor(intervalMs);
       expect([await leader.stored(), leader.mayWrite]).toMatchObject([{ clusterId: 'c', generation: 2 }, false]);
-      await leader.pass(4 * intervalMs); // the other cluster has noticed by now
+      await leader.runFor(4 * intervalMs); // the other cluster has noticed by now
       expect(leader.mayWrite).toBe(true);
     },
   );
 
-  it('only tries again next time while the API server is away', async () => {
+  it('retries at the next check while the API server is unreachable', async () => {
     await using leader = await Leader.start();
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     await cluster.delete(leader.path);
     await cluster.api.restart(async () => {
-      expect(await leader.pass(intervalMs)).toBeGreaterThan(0);
+      expect(await leader.runFor(intervalMs)).toBeGreaterThan(0);
     });
-    await leader.pass(intervalMs);
+    await leader.runFor(intervalMs);
     expect(await leader.stored()).toEqual(ours);
     expect(leader.problems).toEqual([expect.stringContaining('ConfigMap was missing')]);
   });
 
-  it('as only voter writes after it has read the ConfigMap, and for less time than a bootstrap waits', async () => {
+  it('as the only voter writes after it has read the ConfigMap, and for less time than a bootstrap waits', async () => {
     await using leader = await Leader.start();
     expect(leader.mayWrite).toBe(false);
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     await cluster.api.restart(async () => {
-      await leader.pass(20_000);
+      await leader.runFor(20_000);
       expect(leader.mayWrite).toBe(true);
-      await leader.pass(10_000);
+      await leader.runFor(10_000);
       expect(leader.mayWrite).toBe(false);
     });
-    await leader.pass(3_000);
+    await leader.runFor(3_000);
     expect(leader.mayWrite).toBe(true);
   });
 
   it('keeps writing when the ConfigMap is invalid: no replica can bootstrap then', async () => {
     await using leader = await Leader.start();
     await cluster.patch(leader.path, { data: { 'record.json': 'garbage' } });
-    await leader.pass(5_000);
+    await leader.runFor(5_000);
     expect(leader.mayWrite).toBe(true);
     expect(leader.problems).toEqual([expect.stringContaining('it is not valid JSON')]);
   });
 
-  it.each([429, 500, 503])('takes an API server that answers %i for one that is away', async (code) => {
+  it.each([429, 500, 503])('treats an API server that responds with %i as unreachable', async (code) => {
     const busy = {
       get: () => Promise.reject(new StatusError('not now', { code, reason: '' })),
     } as unknown as KubeClient;
-    const records = new MembershipConfigMap(busy, { namespace: 'default', clusterName: 'busy' });
-    const asked = records.recordVoters({ ...ours, leader: self }, { signal, confirm: async () => {}, signOfLife });
-    await expect(asked).rejects.toMatchObject({ code: 'API_UNREACHABLE', message: 'not now' });
+    const configMap = new MembershipConfigMap(busy, { namespace: 'default', clusterName: 'busy' });
+    const request = configMap.recordVoters({ ...ours, leader: self }, { signal, confirm: async () => {}, signOfLife });
+    await expect(request).rejects.toMatchObject({ code: 'API_UNREACHABLE', message: 'not now' });
   });
 
-  it('two leaders that race to write it again end with one record', async () => {
+  it('creates one membership ConfigMap when concurrent attempts race to recreate it', async () => {
     await using leader = await Leader.start();
     await cluster.delete(leader.path);
     const change: VotersChange = { ...ours, leader: self };
     const outcomes = await Promise.all(
-      [1, 2, 3].map(() => leader.records.recordVoters(change, { signal, confirm: async () => {}, signOfLife })),
+      [1, 2, 3].map(() => leader.configMap.recordVoters(change, { signal, confirm: async () => {}, signOfLife })),
     );
     expect(outcomes.sort()).toEqual(['created', 'kept', 'kept']);
   });
 });
 
-describe('a leader of the past', () => {
+describe('a deposed leader', () => {
   it.each([
     { why: 'before it writes', stored: ours },
-    { why: 'before it writes a missing one anew', stored: undefined },
-  ])('asks a quorum after it has read the record and $why', async ({ stored }) => {
-    const records = await recordsWith('confirmed', stored);
+    { why: 'before it recreates a missing one', stored: undefined },
+  ])('confirms its leadership with a quorum after it has read the ConfigMap and $why', async ({ stored }) => {
+    const configMap = await configMapWith('confirmed', stored);
     const seen: unknown[] = [];
-    const asked = records.recordVoters(
-      { ...ours, leader: self, voters: [stranger] },
+    const request = configMap.recordVoters(
+      { ...ours, leader: self, voters: [peer] },
       {
         signal,
         signOfLife,
         confirm: async () => {
-          seen.push((await records.read(signal))?.record);
+          seen.push((await configMap.read(signal))?.record);
           throw new Error('another one leads');
         },
       },
     );
-    await expect(asked).rejects.toThrow('another one leads');
+    await expect(request).rejects.toThrow('another one leads');
     expect(seen).toEqual([stored]);
-    expect((await records.read(signal))?.record).toEqual(stored);
+    expect((await configMap.read(signal))?.record).toEqual(stored);
   });
 
-  it('never overwrites what its successor wrote after the quorum had answered', async () => {
-    const records = await recordsWith('overtaken', ours);
-    const newer = { ...ours, voters: [self, stranger] };
+  it('never overwrites what the next leader wrote after the quorum had responded', async () => {
+    const configMap = await configMapWith('overtaken', ours);
+    const newer = { ...ours, voters: [self, peer] };
     const successor = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'overtaken' });
-    const answers = [
+    const confirmations = [
       async (): Promise<void> =>
         void (await successor.recordVoters(
-          { ...newer, leader: stranger },
+          { ...newer, leader: peer },
           { signal, confirm: async () => {}, signOfLife },
         )),
       async (): Promise<void> => Promise.reject(new Error('another one leads')),
     ];
-    const asked = records.recordVoters(
-      { ...ours, leader: self, voters: [stranger] },
-      { signal, signOfLife, confirm: async () => await answers.shift()?.() },
+    const request = configMap.recordVoters(
+      { ...ours, leader: self, voters: [peer] },
+      { signal, signOfLife, confirm: async () => await confirmations.shift()?.() },
     );
-    await expect(asked).rejects.toThrow('another one leads');
-    expect((await records.read(signal))?.record).toEqual(newer);
+    await expect(request).rejects.toThrow('another one leads');
+    expect((await configMap.read(signal))?.record).toEqual(newer);
   });
 
-  it('that has not noticed its end settles on nothing', async () => {
+  it('that still believes it leads records no voters', async () => {
     await using deposed = await Deposed.start();
     const driver = deposed.driver(deposed.leader);
     const late: unknown[] = [];
@@ -415,16 +420,16 @@ describe('a leader of the past', () => {
     });
     loop.start();
     expect(driver.status().role).toBe('leader');
-    await deposed.advance(deposed.loopClock, 600); // it looks, and asks
-    await deposed.advance(deposed.clock(deposed.leader), 1_000); // it notices
+    await deposed.advance(deposed.loopClock, 600); // it checks the ConfigMap, and asks for a quorum
+    await deposed.advance(deposed.clock(deposed.leader), 1_000); // it steps down
     loop.stop();
     expect(driver.status().role).not.toBe('leader');
     expect(late).toEqual([]);
   });
 });
 
-describe('a cluster whose record was deleted', () => {
-  it('has it back within 10 s, and an empty pod joins that very cluster', async () => {
+describe('a cluster whose membership ConfigMap was deleted', () => {
+  it('recreates it within 10 s, and a pod with empty storage joins the same cluster', async () => {
     await using group = await groupOfThree(4);
     const before = await group.record();
     await group.kube.delete(`${paths.configmaps}/raft-group`);
@@ -439,7 +444,7 @@ describe('a cluster whose record was deleted', () => {
   }, 120_000);
 
   it.each(['level', 'memory'] as const)(
-    'takes in an empty pod that starts before it has it back, instead of standing beside a second one: %s',
+    'admits a pod with empty storage that starts before it is recreated, and no second cluster forms: %s',
     async (storage) => {
       await using group = await groupOfThree(4, storage);
       await group.kube.delete(`${paths.configmaps}/raft-group`);
@@ -450,7 +455,7 @@ describe('a cluster whose record was deleted', () => {
     120_000,
   );
 
-  it('has it back at once under a new leader, and a replaced disk joins that very cluster', async () => {
+  it('recreates it immediately under a new leader, and a pod with a replaced disk joins the same cluster', async () => {
     await using group = await groupOfThree(3);
     const before = await group.record();
     const gone = await group.leader();
@@ -480,12 +485,12 @@ const threeVotersWithout =
   ({ voters, pendingVoters }: MembershipRecord): boolean =>
     voters.length === 3 && pendingVoters === null && voters.every(({ uuid }) => uuid !== gone);
 
-it('a record that the first release wrote is read, with the change that was under way', async () => {
+it('reads a membership ConfigMap of the first release, including the change that was in progress', async () => {
   const path = join(import.meta.dirname, 'golden', 'format-1', 'cluster-record.json');
   await cluster.create(paths.configmaps, JSON.parse(readFileSync(path, 'utf8')));
   const member = (id: number): unknown => ({ id, uuid: `b5a1a9f0-0000-4000-8000-00000000000${id}` });
-  const records = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'released' });
-  expect((await records.read(signal))?.record).toEqual({
+  const configMap = new MembershipConfigMap(client, { namespace: 'default', clusterName: 'released' });
+  expect((await configMap.read(signal))?.record).toEqual({
     clusterId: 'b5a1a9f0-0000-4000-8000-0000000000ff',
     generation: 1,
     founder: member(1),
