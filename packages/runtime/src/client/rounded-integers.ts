@@ -11,7 +11,7 @@ const originals = new Map<string, string>();
 
 /** Call with all JSON that the API server sends. */
 export function recordRoundedIntegers(json: string): void {
-  if (!/\d{16}/.test(json)) return;
+  if (!/\d\d\d\d\d\d\d\d\d{8}/.test(json)) return; // 16 digits; V8 skips ahead only over an unrolled prefix
   for (const [digits] of json.matchAll(/(?<=[:,[]-?)\d{16,19}(?=[,}\]])/g)) {
     const rounded = String(Number(digits));
     if (rounded === digits) continue;

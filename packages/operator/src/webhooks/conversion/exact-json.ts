@@ -17,7 +17,7 @@ const digitRuns = /(?<![\d.])\d{16,21}(?![\d.])/g;
 const largeInteger = /^-?(\d{16,21})$/;
 
 export function hasLargeIntegers(json: string): boolean {
-  return /\d{16}/.test(json);
+  return /\d\d\d\d\d\d\d\d\d{8}/.test(json); // 16 digits; V8 skips ahead only over an unrolled prefix
 }
 
 /** Undefined if `json` is malformed. */
@@ -61,14 +61,19 @@ function parseLarge(json: string): ExactJson {
 
 /** The first field of `result` with an integer above 2^53 that is not a copy of exactly one number or string of `input`. */
 export function roundedField(result: unknown, input: unknown): string | undefined {
+  if (!hasLargeNumber(result)) return undefined;
   const computed = largeValues(result).filter(({ value }) => typeof value === 'number');
-  if (computed.length === 0) return undefined;
   const sources = Map.groupBy(new Set(largeValues(input).map(({ value }) => value)), Number);
   const isCopy = (value: unknown): boolean => {
     const same = sources.get(value as number) ?? [];
     return same.length === 1 || same.includes(value);
   };
   return computed.find(({ value }) => !isCopy(value))?.path.slice(1);
+}
+
+function hasLargeNumber(value: unknown): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasLargeNumber);
 }
 
 function largeValues(root: unknown): readonly { readonly path: string; readonly value: unknown }[] {

@@ -33,7 +33,9 @@ export function copyOf(value: unknown): unknown {
     return parseJson(JSON.stringify(value));
   }
   const copy: Record<string, unknown> = {};
-  for (const name of Object.keys(value).sort()) setMember(copy, name, copyOf(value[name]));
+  const names = Object.keys(value);
+  if (names.some((name, index) => index > 0 && name < (names[index - 1] ?? ''))) names.sort();
+  for (const name of names) setMember(copy, name, copyOf(value[name]));
   return copy;
 }
 

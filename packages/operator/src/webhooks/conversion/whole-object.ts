@@ -77,7 +77,7 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
       rests[third.name] = specRemainder(view, attempt(converter, content, own, third), third);
     }
     content = restored(content, remainderFor(own), own);
-    if (isApply !== true) content = defaultValue(content, own.schema) as VersionContent;
+    content = withSchemaDefaults(content, own, isApply);
     rests[from.name] = stamped(converter, specRemainder(given, attempt(converter, content, own, from), from));
   }
   for (const third of thirds) {
@@ -134,10 +134,14 @@ function viewOf(
   if (version === converter.own) return content;
   const view = restored(
     converter.call(content, converter.own, version),
-    { fields: { spec: rests[version.name] } },
+    rests[version.name] && { fields: { spec: rests[version.name] } },
     version,
   );
-  return isApply === true ? view : (defaultValue(view, version.schema) as VersionContent);
+  return withSchemaDefaults(view, version, isApply);
+}
+
+function withSchemaDefaults(content: VersionContent, { schema }: Version, isApply = false): VersionContent {
+  return isApply || isComplete(content, schema) ? content : (defaultValue(content, schema) as VersionContent);
 }
 
 /** The remainders if each third version held what it can express; undefined if that is nothing. */
@@ -234,8 +238,9 @@ function attempt(converter: Versions, content: VersionContent, from: Version, to
 
 /** `content` with its remainder, unless that is malformed. */
 function restored(content: VersionContent, remainder: unknown, { schema }: Version): VersionContent {
+  if (remainder === undefined) return content;
   try {
-    return wellTyped(restore(content, remainder as Remainder | undefined, schema), content, schema) as VersionContent;
+    return wellTyped(restore(content, remainder as Remainder, schema), content, schema) as VersionContent;
   } catch {
     return content;
   }
