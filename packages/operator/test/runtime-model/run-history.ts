@@ -98,7 +98,10 @@ class Run implements AsyncDisposable {
 
   async perform(step: Step): Promise<void> {
     this.#logger.info('step', { step });
-    await this.#act(step);
+    // A denial hits the user's requests too, and an object may be gone or exist already.
+    await this.#act(step).catch((error: { code?: number }) => {
+      if (![403, 404, 409].includes(error.code ?? 0)) throw error;
+    });
     if (step.wait === 'second') await this.#wait(1);
     if (step.wait === 'rest') await this.#rest();
   }
@@ -141,10 +144,7 @@ class Run implements AsyncDisposable {
         this.#invariants.release = step.release;
         return this.#launch();
       default:
-        // A denial or a deletion may come first.
-        return this.#actOnSite(step).catch((error: { code?: number }) => {
-          if (![403, 404, 409].includes(error.code ?? 0)) throw error;
-        });
+        return this.#actOnSite(step);
     }
   }
 
