@@ -9,7 +9,7 @@ import { configure } from 'safe-stable-stringify';
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 type Level = (typeof levels)[number];
 
-/** What a log collector that hangs may leave unread, in bytes; later lines are dropped. */
+/** How many bytes a hung log collector may leave unread; later lines are dropped. */
 const maxUnreadBytes = 16 * 1024 * 1024;
 
 /**
@@ -18,14 +18,14 @@ const maxUnreadBytes = 16 * 1024 * 1024;
  */
 export function openDefaultLogger(level: string): Logger {
   const { stdout } = process;
-  stdout.off('error', goOn).on('error', goOn);
+  stdout.off('error', ignoreWriteError).on('error', ignoreWriteError);
   return loggerWith('', levels.slice(levels.indexOf(level as Level)));
 }
 
-/** The reader of the log is gone: no reason to end. */
-function goOn(): void {}
+/** The log's reader is gone, which must not crash the process. */
+function ignoreWriteError(): void {}
 
-/** `context`: the fields of all its lines, as text. */
+/** `context`: the fields of all its lines, as a string. */
 function loggerWith(context: string, shown: readonly Level[]): Logger {
   const writer = (level: Level): Logger[Level] => {
     if (!shown.includes(level)) return () => {};
@@ -63,7 +63,7 @@ function errorOf(error: unknown): unknown {
   return cause instanceof Error && message.includes(cause.message) ? { ...fields, message } : fields;
 }
 
-/** For what JSON cannot hold, such as circles. */
+/** For values that `JSON.stringify` rejects, such as circular references. */
 const stringifySafely = configure({ maximumDepth: 5, maximumBreadth: 100 });
 
 /** Undefined for a function, and for undefined. */

@@ -50,14 +50,14 @@ function portOf(text: string | undefined, variable: string): number | undefined 
   );
 }
 
-const LEVELS = ['debug', 'info', 'warn', 'error'];
+const levels = ['debug', 'info', 'warn', 'error'];
 
 function levelOf(text: string | undefined): string {
   if (text === undefined || text === '') return 'info';
-  if (LEVELS.includes(text)) return text;
+  if (levels.includes(text)) return text;
   throw new RuntimeError(
     'OPTION_INVALID',
-    `K8SOP_LOG_LEVEL: ${JSON.stringify(text)} is not a level; set ${LEVELS.join(', ')}`,
+    `K8SOP_LOG_LEVEL: ${JSON.stringify(text)} is not a level; set ${levels.join(', ')}`,
   );
 }
 

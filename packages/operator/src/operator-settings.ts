@@ -1,6 +1,4 @@
-/**
- * What an operator has collected, kept outside of its public surface so that `Manager` can read it.
- */
+/** An operator's settings, kept outside of its public API so that `Manager` can read them. */
 
 import {
   type AnyKind,
@@ -22,7 +20,7 @@ import { conversionFailureOf } from './webhooks/conversion/conversion-marks.ts';
 import { originalVersionOf } from './webhooks/conversion/original-version.ts';
 import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
 
-export const DEFAULT_PROBE_PORT = 8081;
+export const defaultProbePort = 8081;
 
 /** Options of `.probes()`: where health checks and metrics are served. */
 export interface ProbeOptions {
@@ -88,19 +86,19 @@ export interface Use extends UseOptions {
   readonly verbs: readonly Verb[];
 }
 
-/** A controller, with what only its manifests have to know. */
+/** A controller, with the settings that only its manifests need. */
 export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
-  /** What `.named()` was given. */
+  /** The argument of `.named()`. */
   readonly label?: string;
   readonly uses?: readonly Use[];
   /** For a warning: the calls of an operator that have no effect, because a `Manager` runs it. */
   readonly ignoredCalls?: readonly string[];
 }
 
-/** By what the cluster knows a controller; what is absent derives from the name, or from the kind. */
+/** The names under which the cluster knows a controller. An absent one is derived from the name, or from the kind. */
 export interface Identity {
   readonly name?: string;
-  /** `true`: the one that derives. */
+  /** `true`: the derived finalizer. */
   readonly finalizer?: string | true;
   readonly fieldManager?: string;
   /** The default of `DeployOptions.name`. */
@@ -129,7 +127,7 @@ export function settingsOf(operator: object): OperatorSettings {
   throw new RuntimeError('OPTION_INVALID', 'expected an Operator of this copy of @k8sop/operator');
 }
 
-/** What one process runs. */
+/** The controllers and settings of one process. */
 export interface ProcessParts {
   readonly controllers: readonly ManagedController[];
   readonly settings: ManagerSettings;
@@ -142,7 +140,7 @@ export function keepParts(manager: object, parts: ProcessParts): void {
   partsByManager.set(manager, parts);
 }
 
-/** What an operator or a manager runs. */
+/** The controllers and settings of an operator or a manager. */
 export function partsOf(runnable: object): ProcessParts {
   const parts = partsByManager.get(runnable);
   if (parts !== undefined) return parts;
@@ -208,7 +206,7 @@ function assertCached({ kind: own, owns, watches }: OperatorSettings['spec'], { 
   );
 }
 
-/** What a new operator of `kind` has. */
+/** The settings of a new operator of `kind`. */
 export function defaultSettings(kind: AnyKind): OperatorSettings {
   return {
     spec: {

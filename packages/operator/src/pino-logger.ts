@@ -1,7 +1,7 @@
-/** Lets a pino logger take an operator's lines. */
+/** Adapts a pino logger, so that it receives an operator's log lines. */
 import type { LogFields, Logger } from '@k8sop/runtime';
 
-/** What is used of a logger of pino, in any version. */
+/** The methods of a pino logger that are used; every version of pino has them. */
 export interface PinoLogger {
   debug(fields: LogFields, message: string): void;
   info(fields: LogFields, message: string): void;

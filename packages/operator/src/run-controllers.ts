@@ -23,10 +23,10 @@ import {
 } from '@k8sop/runtime';
 import { asElection, type OpenElection } from './leader-election/election.ts';
 import { type OperatorEnvironment, readEnvironment, readWebhookEnvironment } from './env.ts';
-import { ModelCheck } from './model-check.ts';
+import { CrdSchemaCheck } from './crd-schema-check.ts';
 import { StoredObjectCheck } from './stored-object-check.ts';
 import {
-  DEFAULT_PROBE_PORT,
+  defaultProbePort,
   type DeployedSpec,
   type ManagerSettings,
   type ProbeOptions,
@@ -158,18 +158,18 @@ async function runElected(
   const { gate, replicated = noReplication, liveChecks = [], readyChecks = [], pages = {} } = election;
   const { drainTimeoutMs } = settings;
   const probes = probesFor(settings.probes, environment);
-  const models = new ModelCheck(
+  const crdSchemas = new CrdSchemaCheck(
     controllers.map(({ spec }) => spec),
     { ...ports, informers },
   );
-  models.start(signal);
+  crdSchemas.start(signal);
   const manager = new RuntimeManager(
     {
       controllers: controllers.filter(({ spec }) => reconciles(spec)),
       instance: environment.instance,
       election: settings.election && asElection(settings.election).name,
       liveChecks,
-      readyChecks: serving === undefined ? [models.check, ...readyChecks] : readyChecks,
+      readyChecks: serving === undefined ? [crdSchemas.check, ...readyChecks] : readyChecks,
       serving,
       onStarted: () => {
         for (const cached of controllers.flatMap(({ spec }) => cachedWithoutController(spec)))
@@ -190,7 +190,7 @@ function probesFor(
   { probePort }: OperatorEnvironment,
 ): { port: number; host?: string } | undefined {
   if (probes === false) return undefined;
-  const port = probePort ?? probes.port ?? DEFAULT_PROBE_PORT;
+  const port = probePort ?? probes.port ?? defaultProbePort;
   return probes.host === undefined ? { port } : { port, host: probes.host };
 }
 

@@ -1,7 +1,7 @@
 import { customResource, IntOrString } from '@k8sop/builders/crd';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { modelOf } from './model-check.ts';
+import { declaredSchemaOf } from './crd-schema-check.ts';
 import { mismatches } from './stored-object-check.ts';
 
 const Thing = customResource({
@@ -20,7 +20,7 @@ const Thing = customResource({
   }),
 });
 
-const schema = modelOf(Thing) ?? {};
+const schema = declaredSchemaOf(Thing) ?? {};
 
 it.each<{ spec: object; problems: string[] }>([
   { spec: { size: 0, ratio: 1, port: 'http', note: null, unknown: 1 }, problems: [] },

@@ -1,16 +1,16 @@
 /**
- * Warns about stored objects that do not have the types that handlers are promised. The API server validates an object only when it is
- * written, so after a schema change old objects keep their old shape.
+ * Warns about stored objects that do not have the types that handlers expect. The API server validates an object only
+ * when it is written, so after a schema change old objects keep their old shape.
  *
  * Only what TypeScript types express is compared: types, required fields and enums. Values are never logged.
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import type { Informer, KubeObject, Logger } from '@k8sop/runtime';
-import { modelOf } from './model-check.ts';
+import { declaredSchemaOf } from './crd-schema-check.ts';
 
-const MAX_EXAMPLES = 5;
-const MAX_PROBLEMS_PER_OBJECT = 3;
-const REMEDY =
+const maxExamples = 5;
+const maxProblemsPerObject = 3;
+const mismatchFix =
   'edit these objects, or let the schema accept both shapes; until then handlers get values that their types rule out';
 
 export class StoredObjectCheck {
@@ -25,7 +25,7 @@ export class StoredObjectCheck {
   /** Checks what `informer` lists and watches, and warns once per kind. Call it before the informer starts. */
   watch(informer: Informer<KubeObject>): void {
     const { apiVersion, kind } = informer.kind;
-    const schema = informer.metadataOnly ? undefined : modelOf(informer.kind);
+    const schema = informer.metadataOnly ? undefined : declaredSchemaOf(informer.kind);
     if (schema === undefined) return;
     const id = `${apiVersion}/${kind}`;
     const examples: string[] = [];
@@ -33,7 +33,7 @@ export class StoredObjectCheck {
     const report = (): void => {
       if (count === 0 || !informer.hasSynced || this.#reported.has(id)) return;
       this.#reported.add(id);
-      const fields = { kind, apiVersion, count, examples, remedy: REMEDY };
+      const fields = { kind, apiVersion, count, examples, remedy: mismatchFix };
       this.#logger.warn('stored objects do not match the schema', fields);
     };
     informer.onState(report);
@@ -41,10 +41,10 @@ export class StoredObjectCheck {
       if (change.type === 'deleted' || this.#reported.has(id)) return;
       const { generation, namespace, name = '' } = change.object.metadata;
       if (change.type === 'updated' && change.previous.metadata.generation === generation) return;
-      const problems = mismatches(change.object, schema).slice(0, MAX_PROBLEMS_PER_OBJECT);
+      const problems = mismatches(change.object, schema).slice(0, maxProblemsPerObject);
       if (problems.length === 0) return;
       const key = namespace === undefined ? name : `${namespace}/${name}`;
-      if (++count <= MAX_EXAMPLES) examples.push(`${kind} ${key}: ${problems.join('; ')}`);
+      if (++count <= maxExamples) examples.push(`${kind} ${key}: ${problems.join('; ')}`);
       report();
     });
   }
@@ -79,7 +79,7 @@ function fieldMismatches(
     if (schema !== undefined) mismatches(object[name], schema, prefix + name, found);
   }
   for (const name of required) {
-    // The API server fills in a default once the CRD has it; `ModelCheck` reports an outdated CRD.
+    // The API server fills in a default once the CRD has it; `CrdSchemaCheck` reports an outdated CRD.
     const isMissing = !Object.hasOwn(object, name) && properties[name]?.default === undefined;
     if (isMissing) found.push(`${prefix}${name}: required, but missing`);
   }

@@ -1,4 +1,4 @@
-/** Where a command writes: its result, and what went wrong. */
+/** Where a command writes: its result, and its errors. */
 export interface RaftCommandOutput {
   out(text: string): void;
   err(text: string): void;

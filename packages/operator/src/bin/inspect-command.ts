@@ -1,9 +1,9 @@
-/** `k8sop-raft inspect DIR`: what a data directory holds. Changes nothing, damaged or not. */
+/** `k8sop-raft inspect DIR`: prints what a data directory holds. Read-only, also for a corrupt one. */
 import { inspect } from 'node:util';
 import { type DataDirectoryReport, inspectDataDirectory } from '@k8sop/raft-level';
 import type { RaftCommandOutput } from './command-output.ts';
 
-/** @returns 0 for a sound directory, 1 for a damaged one. @throws for a directory that is not there. */
+/** @returns 0 for a healthy directory, 1 for a corrupt one. @throws for a directory that does not exist. */
 export async function inspectCommand(
   directory: string,
   { json }: { readonly json: boolean },
@@ -11,10 +11,10 @@ export async function inspectCommand(
 ): Promise<number> {
   const report = await inspectDataDirectory(directory);
   output.out(json ? `${JSON.stringify({ ...report, entries: report.entries.map(plainEntry) })}\n` : textOf(report));
-  return isSound(report) ? 0 : 1;
+  return isHealthy(report) ? 0 : 1;
 }
 
-export function isSound({ format, slots, watermark, damaged, gaps, problems }: DataDirectoryReport): boolean {
+export function isHealthy({ format, slots, watermark, damaged, gaps, problems }: DataDirectoryReport): boolean {
   const meta = slots.some((slot) => slot !== undefined);
   return (
     format !== undefined && meta && watermark !== 'damaged' && damaged.length + gaps.length + problems.length === 0

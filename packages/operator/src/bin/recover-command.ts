@@ -27,7 +27,7 @@ export interface RecoverOptions {
   readonly namespace: string | undefined;
   readonly kubeconfig: string | undefined;
   readonly acceptDataLoss: boolean;
-  /** Takes the agreement back. */
+  /** Withdraws the confirmation. */
   readonly withdraw: boolean;
   /** How long to wait for the next generation. */
   readonly waitMs: number;
@@ -49,15 +49,15 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
   const stored = await configMap.read(signal);
   if (stored === undefined && options.acceptDataLoss) return await bootstrapAgain(configMap, options, signal, output);
   const { record } = stored ?? missing(configMap);
-  const tell = (type: string, text: string): void =>
+  const print = (type: string, text: string): void =>
     output.out(options.json ? `${JSON.stringify({ ...summary(record), type })}\n` : text);
   if (options.withdraw) {
     await mark(configMap, undefined, signal);
-    tell('withdrawn', `cluster ${clusterName}: generation ${record.generation} is kept\n`);
+    print('withdrawn', `cluster ${clusterName}: generation ${record.generation} is kept\n`);
     return 0;
   }
   if (!options.acceptDataLoss) {
-    tell('refused', textOf(clusterName, record));
+    print('refused', textOf(clusterName, record));
     output.err('k8sop-raft: nothing was changed; run it again with --accept-data-loss to confirm\n');
     return 1;
   }
@@ -110,7 +110,7 @@ function missing(configMap: MembershipConfigMap): never {
   );
 }
 
-/** Sets or takes back the agreement, whatever else changes at the same time. */
+/** Sets or withdraws the confirmation, and retries on a conflict. */
 async function mark(
   configMap: MembershipConfigMap,
   agreed: MembershipRecord | undefined,
@@ -120,7 +120,7 @@ async function mark(
     signal.throwIfAborted();
     const stored = await readRecord(configMap, signal);
     const { abandon: _before, ...record } = stored.record;
-    if (agreed !== undefined && record.generation !== agreed.generation) return; // left already
+    if (agreed !== undefined && record.generation !== agreed.generation) return; // already abandoned
     const next = agreed === undefined ? record : { ...record, abandon: agreed.generation };
     if ((await configMap.swap(stored, next, signal)) !== undefined) return;
   }

@@ -22,7 +22,7 @@ async function run(...args: string[]): Promise<{ code: number; out: string; err:
 }
 
 describe('k8sop-raft inspect', () => {
-  it('tells what a directory holds and leaves it as it was', async () => {
+  it('prints what a directory holds, and does not change it', async () => {
     const store = await openLevelLogStore({ directory });
     const { identity } = await store.load({ signal: new AbortController().signal });
     await store[Symbol.asyncDispose]();
@@ -34,14 +34,14 @@ describe('k8sop-raft inspect', () => {
     expect(json).toMatchObject({ entryCount: 0, format: expect.any(String) });
   });
 
-  it('ends with 1 and says what is damaged', async () => {
+  it('exits 1 and names what is corrupt', async () => {
     await (await openLevelLogStore({ directory }))[Symbol.asyncDispose]();
     for (const slot of ['slot-a', 'slot-b']) await writeFile(join(directory, 'meta', slot), 'garbage');
     const { code, out } = await run('inspect', directory);
     expect([code, out]).toEqual([1, expect.stringContaining('corrupt: both copies')]);
   });
 
-  it('names a directory that is not there, and explains itself when called wrongly', async () => {
+  it('names a missing directory, and exits 2 on a usage error', async () => {
     expect(await run('inspect', join(directory, 'absent'))).toMatchObject({
       code: 1,
       err: expect.stringContaining('absent'),

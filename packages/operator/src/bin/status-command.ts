@@ -6,10 +6,10 @@ import { stat } from 'node:fs/promises';
 import { decodeConfiguration, ordinalOf, RaftError } from '@k8sop/raft-core';
 import { inspectDataDirectory } from '@k8sop/raft-level';
 import type { ElectionReport, MemberReport } from '../leader-election/raft/protocol/node-report.ts';
-import { isSound } from './inspect-command.ts';
+import { isHealthy } from './inspect-command.ts';
 import type { RaftCommandOutput } from './command-output.ts';
 
-/** What a directory alone can tell. */
+/** The part of a report that a data directory holds. */
 interface StoredReport extends Pick<ElectionReport, 'clusterId' | 'generation' | 'uuid' | 'term' | 'lastIndex'> {
   readonly members: readonly MemberReport[];
   readonly health: ElectionReport['health'];
@@ -21,7 +21,7 @@ type TargetReport = { readonly target: string } & (
   | { readonly from: 'nothing'; readonly error: string }
 );
 
-const answerLimitMs = 5_000;
+const responseLimitMs = 5_000;
 
 /** @returns 0 when every target is healthy, else 1. */
 export async function statusCommand(
@@ -46,7 +46,7 @@ async function reportOf(target: string): Promise<TargetReport> {
 
 async function askReplica(target: string): Promise<TargetReport> {
   const url = new URL('/raft', target).href;
-  const answer = await fetch(url, { signal: AbortSignal.timeout(answerLimitMs) }).catch((cause: unknown) => {
+  const response = await fetch(url, { signal: AbortSignal.timeout(responseLimitMs) }).catch((cause: unknown) => {
     const why = ((cause as Error).cause as Error | undefined)?.message ?? (cause as Error).message;
     throw new RaftError(
       'RAFT_PEER_UNREACHABLE',
@@ -54,14 +54,14 @@ async function askReplica(target: string): Promise<TargetReport> {
       { cause },
     );
   });
-  const text = await answer.text();
-  if (answer.status === 404) {
+  const text = await response.text();
+  if (response.status === 404) {
     throw new RaftError(
       'RAFT_PEER_UNREACHABLE',
       `${url}: this operator does not use Raft for leader election; it needs .withLeaderElection(new RaftConfig(…))`,
     );
   }
-  if (!answer.ok) throw new RaftError('RAFT_PEER_UNREACHABLE', `${url}: ${answer.status} ${text.trim()}`);
+  if (!response.ok) throw new RaftError('RAFT_PEER_UNREACHABLE', `${url}: ${response.status} ${text.trim()}`);
   return { target, from: 'replica', ...(JSON.parse(text) as ElectionReport) };
 }
 
@@ -80,7 +80,7 @@ async function readDirectory(target: string): Promise<TargetReport> {
   const { voters = [], learners = [] } = configuration ?? {};
   const as = (role: MemberReport['role'], members: typeof voters): MemberReport[] =>
     members.map(({ id, uuid }) => ({ ordinal: ordinalOf(id), uuid, role }));
-  const sound = isSound(report);
+  const healthy = isHealthy(report);
   return {
     target,
     from: 'directory',
@@ -90,7 +90,7 @@ async function readDirectory(target: string): Promise<TargetReport> {
     term: meta?.hardState.term ?? 0,
     lastIndex: report.entries.at(-1)?.index ?? meta?.snapshot?.index ?? 0,
     members: [...as('voter', voters), ...as('learner', learners)],
-    health: sound ? { ok: true } : { ok: false, detail: `corrupt; see k8sop-raft inspect ${target}` },
+    health: healthy ? { ok: true } : { ok: false, detail: `corrupt; see k8sop-raft inspect ${target}` },
   };
 }
 

@@ -12,7 +12,7 @@ import type {
 import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
 import type { CertificateSource, ElectionNeeds } from '../leader-election/election.ts';
-import { DEFAULT_PROBE_PORT, type DeployedSpec, type ProcessSettings } from '../operator-settings.ts';
+import { defaultProbePort, type DeployedSpec, type ProcessSettings } from '../operator-settings.ts';
 
 /** Options of `.manifests()`: the image, the namespace and the settings of the pods. */
 export interface DeployOptions {
@@ -166,12 +166,12 @@ export function resolveDeployment(
   }
   // A free port cannot be declared in a pod, so the variable, which overrides the call, fixes it.
   const isAnyPort = isReachable && probes.port === 0;
-  const fixedPort = isAnyPort ? [{ name: 'K8SOP_PROBE_PORT', value: String(DEFAULT_PROBE_PORT) }] : [];
+  const fixedPort = isAnyPort ? [{ name: 'K8SOP_PROBE_PORT', value: String(defaultProbePort) }] : [];
   return {
     ...options,
     monitoring,
     env: [...fixedPort, ...variablesOf(options.env)],
-    probePort: isReachable ? probes.port || DEFAULT_PROBE_PORT : undefined,
+    probePort: isReachable ? probes.port || defaultProbePort : undefined,
     drainTimeoutMs,
     name,
     namespace,

@@ -46,7 +46,7 @@ export function operatorManifests(
   const roles = rolesOf(specs, name);
   const bundle = manifests(
     ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity(podSecurity)] : []),
-    ...definitionsOf(specs),
+    ...crdsOf(specs),
     account,
     roles,
     roles.map((role) =>
@@ -69,7 +69,7 @@ Then call .withLeaderElection(new LeaseElection('${name}')), which keeps this Le
 }
 
 /** The CRDs of the kinds that `customResource` defined. */
-function definitionsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
+function crdsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
   const byName = new Map(definedKinds(specs).map((kind) => [`${kind.plural} ${kind.apiVersion}`, kind.crd()]));
   return [...byName.values()] as unknown as ManifestsInput[];
 }

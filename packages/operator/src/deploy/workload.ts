@@ -126,8 +126,8 @@ export function statefulSetOf(
   const pods = new StatefulSet(name, peers)
     .namespace(namespace)
     .replicas(replicas)
-    // Pods in order: unlike a parallel set, this one updates none while another is not ready. What counts as ready is read every
-    // five seconds, hence the wait.
+    // Ordered pods: unlike a parallel StatefulSet, this one updates no pod while another is unready. Readiness is read
+    // every five seconds, hence the wait.
     .minReady('10s')
     .container(container)
     .volume(hasTls ? tlsVolume : undefined)

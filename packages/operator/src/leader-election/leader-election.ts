@@ -1,4 +1,4 @@
-/** Leadership for code other than reconcilers: ask, wait, and run work that ends with the leadership. */
+/** Leadership for code other than reconcilers: check it, wait for it, and run work that is aborted when it is lost. */
 import { type Leadership, type LeadershipGate, RuntimeError } from '@k8sop/runtime';
 
 /** Leadership for programs other than operators: check it, wait for it, and guard work with it. */

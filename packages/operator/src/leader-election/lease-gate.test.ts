@@ -3,7 +3,7 @@ import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { type GrantedLease, LeaseGate, tokenOf } from './lease-gate.ts';
 
-/** A gate on a manual clock, with a lease that the test moves, and a lead() that lasts until its signal. */
+/** A gate on a manual clock, with a lease that the test renews, and a lead() that runs until its signal aborts. */
 class Scene {
   readonly clock = new ManualClock();
   readonly stop = new AbortController();
@@ -49,7 +49,7 @@ class Scene {
 }
 
 describe('a gate over a lease', () => {
-  it('opens with the grant and closes when the lease runs out', async () => {
+  it('opens with the grant and closes when the lease expires', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 120));
@@ -64,7 +64,7 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('follows renewals without a word', async () => {
+  it('stays open while the lease is renewed, without a new grant', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 120));
@@ -76,18 +76,18 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('refuses a write after the lease even when no timer could fire: the check reads the clock', async () => {
+  it('rejects a write after the lease has expired, even when no timer could fire', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 120));
     await scene.clock.advanceAsync(0);
     scene.untilMs = -1; // what a blocked event loop would find
     expect(() => scene.led[0]?.assertHeld()).toThrow('the lease has expired');
-    expect(scene.led[0]?.signal.aborted).toBe(true); // or the work would try again and again until a timer fires
+    expect(scene.led[0]?.signal.aborted).toBe(true); // otherwise the work would keep retrying until a timer fires
     await scene.end(running);
   });
 
-  it('resumes after a lapse with a fresh signal and the same token', async () => {
+  it('resumes an expired lease that is granted again, with a new signal and the same token', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 120));
@@ -102,7 +102,7 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('says "stopped" only after the work has settled, and at once when there is none', async () => {
+  it('calls onStopped only after the work has settled, and immediately when there is none', async () => {
     const scene = new Scene();
     const settle = Promise.withResolvers<void>();
     const running = scene.gate.run(() => settle.promise, { signal: scene.stop.signal });
@@ -122,7 +122,7 @@ describe('a gate over a lease', () => {
     expect(idle.stopped).toEqual([8]);
   });
 
-  it('does not say "stopped" when the lease came back while the work ended: it begins again', async () => {
+  it('restarts the work without onStopped when the lease was renewed while the work stopped', async () => {
     const scene = new Scene();
     const ends: (() => void)[] = [];
     const running = scene.gate.run(() => new Promise((done) => ends.push(done)), { signal: scene.stop.signal });
@@ -139,7 +139,7 @@ describe('a gate over a lease', () => {
     expect(scene.stopped).toEqual([7]);
   });
 
-  it('does not say "stopped" when a write was cut off: the lease runs out by itself', async () => {
+  it('does not call onStopped after a write was aborted in flight, so the lease has to expire', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 1_000));
@@ -152,11 +152,11 @@ describe('a gate over a lease', () => {
     await scene.clock.advanceAsync(0);
     scene.gate.revoke('leadership transfer');
     await scene.clock.advanceAsync(0);
-    expect(scene.stopped).toEqual([9]); // another term, whose writes were answered
+    expect(scene.stopped).toEqual([9]); // another term, whose writes got responses
     await scene.end(running);
   });
 
-  it('keeps it to itself when the process stops too, and for a revocation that comes afterwards', async () => {
+  it('does not call onStopped after an aborted write on shutdown either, nor for a later revocation', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 1_000));
@@ -167,7 +167,7 @@ describe('a gate over a lease', () => {
     expect(scene.story).toEqual(['ended, may still write']);
   });
 
-  it('says "stopped" again once a lost write is too old to be carried out', async () => {
+  it('calls onStopped again once an aborted write is too old to be applied', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 60_000));
@@ -180,7 +180,7 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('waits out the takeover grace before it lets a controller act', async () => {
+  it('waits for takeoverGrace before a controller may act', async () => {
     const scene = new Scene(50);
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 1_000));
@@ -228,7 +228,7 @@ describe('a gate over a lease', () => {
     await scene.end(running);
   });
 
-  it('does not begin work again that ended early, until the lease is another', async () => {
+  it('does not restart work that returned early until a new lease is granted', async () => {
     const scene = new Scene();
     let begun = 0;
     const running = scene.gate.run(async () => void (begun += 1), { signal: scene.stop.signal });
@@ -252,7 +252,7 @@ describe('a gate over a lease', () => {
     expect(scene.stopped).toEqual([7]);
   });
 
-  it('says that it has ended only once nothing acts on the lease', async () => {
+  it('calls onEnded only once nothing acts on the lease', async () => {
     const scene = new Scene();
     const running = scene.run();
     scene.gate.grant(scene.lease(7, 1_000));

@@ -4,7 +4,7 @@
  */
 import { type Clock, type Leadership, type LeadershipGate, RuntimeError, sleep, type Timer } from '@k8sop/runtime';
 
-/** One won term. `remainingMs` follows every renewal and is right even when the event loop is late. */
+/** One won term. `remainingMs` reflects every renewal and is correct even when the event loop is late. */
 export interface GrantedLease {
   readonly clusterId: string;
   readonly generation: number;
@@ -18,8 +18,8 @@ export interface LeaseGateOptions {
   /** Wait between winning a term and acting on it, in ms. Closes the window in which the last leader's requests may land. */
   readonly takeoverGraceMs: number;
   /**
-   * Resolves once this process is confirmed to lead the term still, by a quorum asked after the call; rejects otherwise.
-   * Asked when a higher token of the same cluster was seen.
+   * Resolves once a quorum, asked after the call, confirms that this process still leads the term; rejects otherwise.
+   * Called when a higher token of the same cluster was seen.
    */
   readonly confirm: (lease: GrantedLease) => Promise<void>;
   /** Starts a leadership transfer. Absent: the election has none. */
@@ -50,7 +50,7 @@ export class LeaseGate implements LeadershipGate {
   readonly #options: LeaseGateOptions;
   #granted: GrantedLease | undefined;
   #held: HeldLeadership | undefined;
-  /** The last one whose work has settled. */
+  /** The last leadership whose work has settled. */
   #settled: HeldLeadership | undefined;
   /** Stamp of a leadership that saw a higher token and has not been confirmed since. */
   #unconfirmed: string | undefined;
@@ -145,9 +145,9 @@ export class LeaseGate implements LeadershipGate {
       held.end('the work has settled');
       this.#held = undefined;
       this.#settled = held;
-      const goesOn = this.#granted === lease && lease.remainingMs() > 0; // renewed while the work ended
-      if (this.#granted === lease && !goesOn) this.#granted = undefined; // comes back with a new grant
-      if (!goesOn || signal.aborted) this.#acknowledge(lease);
+      const isRenewed = this.#granted === lease && lease.remainingMs() > 0; // renewed while the work ended
+      if (this.#granted === lease && !isRenewed) this.#granted = undefined; // comes back with a new grant
+      if (!isRenewed || signal.aborted) this.#acknowledge(lease);
     }
   }
 
@@ -201,7 +201,7 @@ class HeldLeadership implements Leadership {
   readonly #clock: Clock;
   readonly #controller = new AbortController();
   #timer: Timer | undefined;
-  /** Set while a higher token is being looked into. */
+  /** Set while a higher token is being checked. */
   #paused = false;
   #unansweredMs = Number.NEGATIVE_INFINITY;
 
@@ -225,7 +225,7 @@ class HeldLeadership implements Leadership {
 
   assertHeld(): void {
     if (!this.#paused && this.remainingMs() > 0) return;
-    if (!this.#paused) this.end('the lease has expired'); // no timer has noticed yet: work stops instead of trying on
+    if (!this.#paused) this.end('the lease has expired'); // no timer has fired yet: abort the work, so that it does not keep retrying
     const why = this.#paused ? 'a higher token was seen on a watched object' : 'the lease has expired';
     throw new RuntimeError('LEADERSHIP_LOST', `leadership ${this.token} may not write: ${why}`);
   }
@@ -256,7 +256,7 @@ class HeldLeadership implements Leadership {
     this.#controller.abort(new RuntimeError('LEADERSHIP_LOST', `leadership ${this.token} ended: ${reason}`));
   }
 
-  /** Wakes when the lease would end; renewals in between only move the next look. */
+  /** Fires when the lease would expire; a renewal in between only postpones the next check. */
   #arm(): void {
     const remainingMs = this.lease.remainingMs();
     if (remainingMs <= 0) return this.end('the lease has expired');

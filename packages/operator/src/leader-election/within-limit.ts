@@ -1,4 +1,4 @@
-/** Requests to the API server that must not hold up what comes after them. */
+/** A timeout for requests to the API server that must not block what comes after them. */
 import { type Clock, isRuntimeError, isStatusError, RuntimeError } from '@k8sop/runtime';
 
 /** @param work should end when its signal aborts, which it does after the limit. @throws RuntimeError `API_UNREACHABLE` then. */
@@ -18,7 +18,7 @@ export async function withinLimit<T>(
 }
 
 /** Whether the API server is unreachable or overloaded. Unlike a rejected request, that is temporary. */
-export function isServerAway(error: unknown): boolean {
+export function isServerUnavailable(error: unknown): boolean {
   return (
     isRuntimeError(error, 'API_UNREACHABLE') || (isStatusError(error) && (error.code === 429 || error.code >= 500))
   );

@@ -8,13 +8,13 @@ export function unconvertedFields({ spec }: CustomResourceDefinition, storedVers
   return spec.versions
     .filter((version) => version !== target && storedVersions.includes(version.name))
     .flatMap(({ name, schema }) =>
-      [...misfits(schema.openAPIV3Schema, target.schema.openAPIV3Schema, '')].map(
+      [...incompatibilities(schema.openAPIV3Schema, target.schema.openAPIV3Schema, '')].map(
         ([path, problem]) => `${path.slice(1)} of ${name} ${problem} in ${target.name}`,
       ),
     );
 }
 
-function* misfits(
+function* incompatibilities(
   from: StructuralSchema,
   to: StructuralSchema | undefined,
   path: string,
@@ -25,10 +25,14 @@ function* misfits(
   const other = to.additionalProperties ?? (isOpen(to) ? anything : undefined);
   for (const [name, schema] of Object.entries(from.properties ?? {})) {
     if (path === '' && ['apiVersion', 'kind', 'metadata'].includes(name)) continue; // never pruned
-    yield* misfits(schema, Object.hasOwn(to.properties ?? {}, name) ? to.properties?.[name] : other, `${path}.${name}`);
+    yield* incompatibilities(
+      schema,
+      Object.hasOwn(to.properties ?? {}, name) ? to.properties?.[name] : other,
+      `${path}.${name}`,
+    );
   }
-  if (from.items !== undefined) yield* misfits(from.items, to.items ?? other, `${path}[*]`);
-  if (from.additionalProperties !== undefined) yield* misfits(from.additionalProperties, other, `${path}.*`);
+  if (from.items !== undefined) yield* incompatibilities(from.items, to.items ?? other, `${path}[*]`);
+  if (from.additionalProperties !== undefined) yield* incompatibilities(from.additionalProperties, other, `${path}.*`);
   if (isOpen(from) && !isOpen(to)) yield [`${path}.*`, 'does not exist'];
 }
 

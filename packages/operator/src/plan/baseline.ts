@@ -1,5 +1,5 @@
-/** Tells what an upgrade causes from what the installed release would do anyway. */
-import { GATE_SUMMARY } from './findings/write-findings.ts';
+/** Separates what an upgrade causes from what the installed release would do anyway. */
+import { gateSummary } from './findings/write-findings.ts';
 import { type Finding, note, type Plan, planOf } from './plan.ts';
 
 /** UIDs and times, which differ between two simulations of one release. */
@@ -18,7 +18,7 @@ export function withoutBaseline(plan: Plan, baseline: Plan): Plan {
     return planOf(facts, [...findings, note('unknown', summary, crd.subject)]);
   }
   const isAboutWrite = ({ action, object, summary }: Finding): boolean =>
-    action !== 'unknown' || object !== undefined || GATE_SUMMARY.test(summary);
+    action !== 'unknown' || object !== undefined || gateSummary.test(summary);
   const routine = new Set(baseline.findings.filter(isAboutWrite).map(keyOf));
   const rest = findings.filter((finding) => !routine.has(keyOf(finding)));
   return { ...planOf(facts, rest), inBaseline: findings.length - rest.length };

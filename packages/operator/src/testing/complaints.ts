@@ -1,9 +1,9 @@
-/** Keeps the newest warnings and errors of an operator, to explain why a condition did not come true. */
+/** Keeps the newest warnings and errors of an operator, to explain why a condition was not met. */
 import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
 
-const KEPT = 5;
+const maxLines = 5;
 /** Per line: an API server that forbids a role lists every missing permission. */
-const SHOWN_CHARS = 1_000;
+const shownChars = 1_000;
 
 export class Complaints {
   readonly logger: Logger;
@@ -11,7 +11,7 @@ export class Complaints {
   leadingCount = 0;
   #newest: readonly string[] = [];
 
-  /** Passes everything on to `next`, the logger that the operator was given. */
+  /** Forwards every line to `next`, the logger that the operator was given. */
   constructor(next: Logger = silentLogger) {
     this.logger = this.#listen(next, {});
   }
@@ -35,9 +35,11 @@ export class Complaints {
   #listen(next: Logger, context: LogFields): Logger {
     const keep = (msg: string, fields: LogFields = {}): void => {
       const { reconcileId: _, attempt: __, retryInMs: ___, ...told } = { ...context, ...fields }; // they differ with each retry
-      const details = JSON.stringify(told, (_key, value: unknown) => (value instanceof Error ? placed(value) : value));
-      const line = `${msg} ${details}`.slice(0, SHOWN_CHARS);
-      this.#newest = [...this.#newest.filter((earlier) => earlier !== line), line].slice(-KEPT);
+      const details = JSON.stringify(told, (_key, value: unknown) =>
+        value instanceof Error ? withSourceLine(value) : value,
+      );
+      const line = `${msg} ${details}`.slice(0, shownChars);
+      this.#newest = [...this.#newest.filter((earlier) => earlier !== line), line].slice(-maxLines);
     };
     return {
       debug: (msg, fields) => next.debug(msg, fields),
@@ -58,8 +60,8 @@ export class Complaints {
   }
 }
 
-/** The message and, before it, the line of the author's own files that it comes from. */
-function placed({ message, stack = '' }: Error): string {
+/** The error's message, preceded by the stack frame in the author's own files that it comes from. */
+function withSourceLine({ message, stack = '' }: Error): string {
   const frame = stack.split('\n').find((line) => /^ +at /.test(line) && !/node_modules|node:/.test(line));
   return frame === undefined ? message : `${frame.trim()}: ${message}`;
 }

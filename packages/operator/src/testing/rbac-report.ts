@@ -2,7 +2,7 @@
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { groupOf, type Right, rightsOf } from '../deploy/rbac.ts';
+import { groupOf, type Permission, permissionsOf } from '../deploy/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
 /** The result of `t.rbac()`. */
@@ -13,23 +13,23 @@ export interface RightsReport {
   readonly unused: readonly string[];
 }
 
-/** One verb on one object; creating by apply takes two. */
+/** One verb on one object; an apply that creates the object counts as two. */
 interface Act extends Pick<TracedRequest, 'namespace' | 'name'> {
   readonly group: string;
   readonly resource: string;
   readonly verb: Verb;
 }
 
-/** What the server looks up while it judges a write of a role or a binding. No request has these verbs. */
+/** The API server checks these verbs when it authorizes a write of a role or a binding. No request has them. */
 const unseen: readonly Verb[] = ['bind', 'escalate'];
 
 /** `requests`: all that the operator sent. */
-export function reportRights(specs: readonly DeployedSpec[], requests: readonly TracedRequest[]): RightsReport {
+export function reportRbac(specs: readonly DeployedSpec[], requests: readonly TracedRequest[]): RightsReport {
   const acts = requests.flatMap(actsOf);
-  const rights = specs.flatMap(rightsOf);
-  const beyond = acts.filter((act) => !rights.some((right) => allows(right, act)));
+  const permissions = specs.flatMap(permissionsOf);
+  const beyond = acts.filter((act) => !permissions.some((permission) => allows(permission, act)));
   const unused = new Set(specs.flatMap((spec) => unusedCalls(spec, acts)));
-  return { missing: callsFor(beyond, rights, specs), unused: [...unused] };
+  return { missing: callsFor(beyond, permissions, specs), unused: [...unused] };
 }
 
 function actsOf(request: TracedRequest): readonly Act[] {
@@ -41,14 +41,25 @@ function actsOf(request: TracedRequest): readonly Act[] {
   return request.verb === 'patch' && request.code === 201 ? [act, { ...act, verb: 'create' }] : [act];
 }
 
-function allows(right: Right, { group, resource, verb, namespace, name = '' }: Act): boolean {
-  const isWithin = right.namespaces === undefined || right.namespaces.includes(namespace ?? '');
-  const isNamed = right.names.length === 0 || right.names.includes(name);
-  return right.group === group && right.resource === resource && right.verbs.includes(verb) && isWithin && isNamed;
+function allows(permission: Permission, { group, resource, verb, namespace, name = '' }: Act): boolean {
+  const isWithin = permission.namespaces === undefined || permission.namespaces.includes(namespace ?? '');
+  const isNamed = permission.names.length === 0 || permission.names.includes(name);
+  return (
+    permission.group === group &&
+    permission.resource === resource &&
+    permission.verbs.includes(verb) &&
+    isWithin &&
+    isNamed
+  );
 }
 
-function callsFor(acts: readonly Act[], rights: readonly Right[], specs: readonly DeployedSpec[]): readonly string[] {
-  const isElsewhere = (act: Act): boolean => rights.some((right) => allows({ ...right, namespaces: undefined }, act));
+function callsFor(
+  acts: readonly Act[],
+  permissions: readonly Permission[],
+  specs: readonly DeployedSpec[],
+): readonly string[] {
+  const isElsewhere = (act: Act): boolean =>
+    permissions.some((permission) => allows({ ...permission, namespaces: undefined }, act));
   const namespaces = acts.filter(isElsewhere).map(({ namespace = '' }) => `.namespaces('${namespace}')`);
   const byTarget = Map.groupBy(
     acts.filter((act) => !isElsewhere(act)),
@@ -87,7 +98,7 @@ function usesCall(kind: string, verbs: readonly Verb[], subresource?: string): s
   return `.uses(${kind}, [${list}]${subresource === undefined ? '' : `, { subresource: '${subresource}' }`})`;
 }
 
-/** As authors name the kind; its plural where it is unknown here. */
+/** The kind's name, or its plural if the kind is unknown here. */
 function kindNameOf(plural: string, group: string, specs: readonly DeployedSpec[]): string {
   const tokens = Object.values(builtIn).filter((token) => 'plural' in token) as readonly AnyKind[];
   const kinds = [...specs.flatMap(kindsOf), ...tokens];

@@ -119,7 +119,7 @@ function reattachable(webhooks: RunningWebhooks): RunningWebhooks {
   return { ...webhooks, attach: (access) => webhooks.attach(Object.assign(latest, access)) };
 }
 
-/** Both have the call; the types differ in what it may be called on. */
+/** Both have the method, but with different `this` types. */
 function manifestsOf<K extends AnyKind>(operator: Operator<K, never> | Manager): Promise<Manifests> {
   return 'add' in operator ? operator.manifests() : operator.manifests();
 }

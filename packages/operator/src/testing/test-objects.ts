@@ -30,9 +30,9 @@ interface Wait extends WaitOptions {
   readonly withinMs: number;
 }
 
-const CALL_LIMIT_MS = 60_000;
-const WATCH_SECONDS = 300;
-const SHOWN_CHARS = 2_000;
+const callLimitMs = 60_000;
+const watchSeconds = 300;
+const shownChars = 2_000;
 
 const same = (a: AnyKind, b: { readonly apiVersion: string; readonly kind: string }): boolean =>
   a.apiVersion === b.apiVersion && a.kind === b.kind;
@@ -40,18 +40,18 @@ const same = (a: AnyKind, b: { readonly apiVersion: string; readonly kind: strin
 export class TestObjects {
   readonly #client: KubeClient;
   readonly #kinds: readonly AnyKind[];
-  readonly #complaints: Complaints;
+  readonly #log: Complaints;
 
-  /** `kinds`: those that are not built in, or more. */
-  constructor(client: KubeClient, kinds: readonly AnyKind[], complaints: Complaints) {
+  /** `kinds`: at least those that are not built in. */
+  constructor(client: KubeClient, kinds: readonly AnyKind[], log: Complaints) {
     this.#client = client;
     this.#kinds = kinds;
-    this.#complaints = complaints;
+    this.#log = log;
   }
 
   /** Installs the CRDs of all kinds that have one, further CRDs, and the objects that configure webhooks. */
   async install(definitions: readonly Manifestable<KubeObject>[], webhooks: readonly KubeObject[] = []): Promise<void> {
-    for (const definition of definitions) await this.apply(definition);
+    for (const crd of definitions) await this.apply(crd);
     for (const kind of this.#kinds) {
       if ('crd' in kind && typeof kind.crd === 'function') {
         await this.apply((kind.crd as () => Manifestable<KubeObject>)());
@@ -60,7 +60,7 @@ export class TestObjects {
     for (const object of webhooks) await this.apply(object);
   }
 
-  /** Lets a user do what the roles among `manifests` allow. */
+  /** Grants a user the permissions of the roles among `manifests`. */
   async grant(user: string, manifests: readonly KubeObject[]): Promise<void> {
     const subjects = [{ kind: 'User', name: user, apiGroup: 'rbac.authorization.k8s.io' }];
     for (const object of manifests) {
@@ -86,10 +86,10 @@ export class TestObjects {
       );
     }
     const namespace = object.metadata.namespace ?? 'default';
-    const placed = kind.namespaced ? { ...object, metadata: { ...object.metadata, namespace } } : object;
-    const options = { fieldManager: 'test', force: true, signal: AbortSignal.timeout(CALL_LIMIT_MS) };
+    const withSourceLine = kind.namespaced ? { ...object, metadata: { ...object.metadata, namespace } } : object;
+    const options = { fieldManager: 'test', force: true, signal: AbortSignal.timeout(callLimitMs) };
     const { object: applied } = await this.#client
-      .apply(kind as ResourceKind<T>, placed, options)
+      .apply(kind as ResourceKind<T>, withSourceLine, options)
       .catch(async (error: unknown) => {
         if (!isStatusError(error, 404) || (await this.#client.serves(kind, options))) throw error;
         throw new RuntimeError(
@@ -108,31 +108,31 @@ export class TestObjects {
   }
 
   /** Waits until a CRD is established. */
-  async #served(definition: string): Promise<void> {
+  async #served(crd: string): Promise<void> {
     await this.until(
       CustomResourceDefinition,
-      definition,
+      crd,
       ({ status }) => status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True'),
-      { withinMs: CALL_LIMIT_MS },
+      { withinMs: callLimitMs },
     );
   }
 
   async delete(kind: AnyKind, name: string, options?: ObjectOptions): Promise<void> {
-    await this.#client.delete(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(CALL_LIMIT_MS) });
+    await this.#client.delete(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) });
   }
 
   get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ObjectOptions): Promise<T | undefined> {
-    return this.#client.get(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(CALL_LIMIT_MS) });
+    return this.#client.get(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) });
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, options?: ObjectOptions): Promise<readonly T[]> {
     const { namespace } = keyOf(kind, '', options);
-    const scope = { ...(namespace === undefined ? {} : { namespace }), signal: AbortSignal.timeout(CALL_LIMIT_MS) };
+    const scope = { ...(namespace === undefined ? {} : { namespace }), signal: AbortSignal.timeout(callLimitMs) };
     return (await this.#client.listPage(kind, scope)).items;
   }
 
   async setStatus(kind: AnyKind, name: string, status: object, options?: ObjectOptions): Promise<void> {
-    const call = { subresource: 'status', fieldManager: 'test', signal: AbortSignal.timeout(CALL_LIMIT_MS) };
+    const call = { subresource: 'status', fieldManager: 'test', signal: AbortSignal.timeout(callLimitMs) };
     await this.#client.mergePatch(kind, keyOf(kind, name, options), { status }, call);
   }
 
@@ -142,30 +142,30 @@ export class TestObjects {
     condition: ((object: T) => unknown) | undefined,
     wait: Wait,
   ): Promise<T> {
-    let objection: unknown;
+    let conditionError: unknown;
     const met = async (object: T | undefined): Promise<boolean> => {
       try {
-        objection = undefined;
+        conditionError = undefined;
         return object !== undefined && (condition === undefined || Boolean(await condition(object)));
       } catch (error) {
-        objection = error;
+        conditionError = error;
         return false;
       }
     };
-    const last = await this.#follow(kind, name, wait, met);
+    const last = await this.#watchUntil(kind, name, wait, met);
     if (last.met && last.object !== undefined) return last.object;
-    const threw = objection instanceof Error ? `\n  threw: ${objection.message}` : '';
+    const threw = conditionError instanceof Error ? `\n  threw: ${conditionError.message}` : '';
     const missed = condition === undefined ? 'did not appear' : `did not satisfy ${condition.toString()}${threw}`;
     throw this.#failure(kind, name, wait, missed, last.object);
   }
 
   async untilGone(kind: AnyKind, name: string, wait: Wait): Promise<void> {
-    const last = await this.#follow(kind, name, wait, (object) => object === undefined);
+    const last = await this.#watchUntil(kind, name, wait, (object) => object === undefined);
     if (!last.met) throw this.#failure(kind, name, wait, 'was still there', last.object);
   }
 
-  /** The object's states until one is `enough` or time is up. */
-  async #follow<T extends KubeObject>(
+  /** Watches the object until a state satisfies `enough`, or the wait times out. */
+  async #watchUntil<T extends KubeObject>(
     kind: ResourceKind<T>,
     name: string,
     wait: Wait,
@@ -180,7 +180,7 @@ export class TestObjects {
         const { items, resourceVersion } = await this.#client.listPage(kind, scope);
         object = items[0];
         if (await enough(object)) return { met: true, object };
-        const stream = await this.#client.watch(kind, { ...scope, resourceVersion, timeoutSeconds: WATCH_SECONDS });
+        const stream = await this.#client.watch(kind, { ...scope, resourceVersion, timeoutSeconds: watchSeconds });
         for await (const events of stream) {
           for (const event of events) {
             if (event.type === 'ERROR' || event.type === 'BOOKMARK') continue;
@@ -199,11 +199,10 @@ export class TestObjects {
     const { namespace } = keyOf(kind, name, wait);
     const subject = `${kind.kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
     const { managedFields: _, ...metadata } = last?.metadata ?? {};
-    const shown =
-      last === undefined ? 'it does not exist' : JSON.stringify({ ...last, metadata }).slice(0, SHOWN_CHARS);
+    const shown = last === undefined ? 'it does not exist' : JSON.stringify({ ...last, metadata }).slice(0, shownChars);
     return new RuntimeError(
       'WAIT_TIMEOUT',
-      `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#complaints.text}`,
+      `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#log.text}`,
     );
   }
 }

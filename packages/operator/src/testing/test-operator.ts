@@ -17,7 +17,7 @@ import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
 import type { Interference } from './operator-client.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { reportRights, type RightsReport } from './rbac-report.ts';
+import { reportRbac, type RightsReport } from './rbac-report.ts';
 import { startTestCluster, type TestCluster, type TestOptions } from './test-cluster.ts';
 import type { ObjectOptions, WaitOptions } from './test-objects.ts';
 
@@ -30,7 +30,7 @@ export interface OperatorTest extends AsyncDisposable {
   readonly api: ApiServer;
   /** Creates or changes an object as a user does, by server-side apply. */
   apply<T extends KubeObject>(manifest: Manifestable<T>): Promise<T>;
-  /** Asks for the deletion of an object; finalizers hold it until the operator has handled that. */
+  /** Requests the deletion of an object; finalizers hold it until the operator has handled that. */
   delete(kind: AnyKind, name: string, options?: ObjectOptions): Promise<void>;
   /** Undefined when it does not exist. */
   get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ObjectOptions): Promise<T | undefined>;
@@ -111,7 +111,7 @@ export function runOperator<K extends AnyKind>(
 ): { readonly t: OperatorTest; readonly current: () => OperatorProcess } {
   const { api, clock, objects, withinMs } = cluster;
   const specs = partsOf(first).controllers.map(({ spec }) => spec);
-  const rbac = (): RightsReport => reportRights(specs, api.trace.requests({ user: 'operator' }));
+  const rbac = (): RightsReport => reportRbac(specs, api.trace.requests({ user: 'operator' }));
   let process = new OperatorProcess(cluster, partsOf(first), interference);
   let restarting: Promise<void> | undefined;
   const restart = async (): Promise<void> => {

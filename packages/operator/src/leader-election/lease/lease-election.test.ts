@@ -23,7 +23,7 @@ type Patch = readonly { readonly value: unknown }[];
 class OneLease {
   stored: Stored | undefined;
   down = false;
-  /** What a request ends with while it is down. */
+  /** The error of each request while the server is down. */
   outage: Error = new RuntimeError('API_UNREACHABLE', 'connection refused');
   #version = 0;
 
@@ -32,16 +32,16 @@ class OneLease {
   readonly client = {
     watch: async () => this.#changes(),
     get: async () => {
-      this.#refuseWhenDown();
+      this.#failWhenDown();
       return this.stored;
     },
     create: async (_kind: unknown, object: Stored) => {
-      this.#refuseWhenDown();
+      this.#failWhenDown();
       if (this.stored !== undefined) throw conflict();
       return this.#store(object);
     },
     jsonPatch: async (_kind: unknown, _key: unknown, [test, replace]: Patch) => {
-      this.#refuseWhenDown();
+      this.#failWhenDown();
       if (this.stored?.metadata.resourceVersion !== test?.value) throw conflict();
       return this.#store({ ...(this.stored as Stored), spec: replace?.value as Stored['spec'] });
     },
@@ -61,7 +61,7 @@ class OneLease {
   #store(object: Stored): { object: Stored } {
     this.#version += 1;
     this.stored = { ...object, metadata: { ...object.metadata, uid: 'u1', resourceVersion: String(this.#version) } };
-    for (const tell of this.#watchers) tell([{ type: 'MODIFIED', object: this.stored }]);
+    for (const notify of this.#watchers) notify([{ type: 'MODIFIED', object: this.stored }]);
     return { object: this.stored };
   }
 
@@ -74,7 +74,7 @@ class OneLease {
     }
   }
 
-  #refuseWhenDown(): void {
+  #failWhenDown(): void {
     if (this.down) throw this.outage;
   }
 }
@@ -133,7 +133,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('passes on at once when the holder stops', async () => {
+  it('fails over immediately when the holder releases the Lease', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
     await scene.clock.advanceAsync(0);
@@ -145,7 +145,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('is over 10 s after the last renewal that succeeded, and comes back in the same term', async () => {
+  it('expires 10 s after the last successful renewal, and resumes in the same term', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
     await scene.clock.advanceAsync(1_000);
@@ -165,25 +165,22 @@ describe('an election by a Lease object', () => {
   it.each([
     new RuntimeError('API_UNREACHABLE', 'connection refused'),
     new StatusError('etcdserver: request timed out', { code: 500, reason: 'InternalError' }),
-  ])(
-    'comes back half a second after the API server, however long that was away; the log has one line: $message',
-    async (outage) => {
-      const scene = new Scene();
-      scene.api.outage = outage;
-      const a = await scene.candidate();
-      await scene.clock.advanceAsync(1_000);
-      scene.api.down = true;
-      await scene.clock.advanceAsync(60_250);
-      expect(a.election.gate.current).toBeUndefined();
-      scene.api.down = false;
-      await scene.clock.advanceAsync(500);
-      expect(a.election.gate.current?.term).toBe(1);
-      expect(scene.warnings).toEqual(['lease: request failed; retrying']);
-      await a.stop();
-    },
-  );
+  ])('resumes half a second after an API server outage of any length, and logs one line: $message', async (outage) => {
+    const scene = new Scene();
+    scene.api.outage = outage;
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(1_000);
+    scene.api.down = true;
+    await scene.clock.advanceAsync(60_250);
+    expect(a.election.gate.current).toBeUndefined();
+    scene.api.down = false;
+    await scene.clock.advanceAsync(500);
+    expect(a.election.gate.current?.term).toBe(1);
+    expect(scene.warnings).toEqual(['lease: request failed; retrying']);
+    await a.stop();
+  });
 
-  it('passes on no earlier than 15 s after the record stood still, long after the holder stopped', async () => {
+  it('fails over no earlier than 15 s after the last renewal, long after the holder stopped acting', async () => {
     const scene = new Scene();
     const cut = new OneLease();
     const flaky = { ...scene.api.client } as unknown as KubeClient;
@@ -204,7 +201,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('outlasts its Lease: a replica that saw another hold it waits as long when the Lease is deleted', async () => {
+  it('waits the whole duration after the Lease is deleted, if the replica saw another holder', async () => {
     const scene = new Scene();
     const flaky = { ...scene.api.client } as unknown as KubeClient;
     const a = await scene.candidate(flaky);
@@ -213,7 +210,7 @@ describe('an election by a Lease object', () => {
     await scene.clock.advanceAsync(100);
     scene.api.stored = undefined;
     await scene.clock.advanceAsync(2_000);
-    expect(scene.api.stored).toBeDefined(); // its holder made it anew
+    expect(scene.api.stored).toBeDefined(); // its holder recreated it
     expect([a.election.gate.current?.term, b.election.gate.current]).toEqual([1, undefined]);
     const cut = new OneLease();
     cut.down = true;
@@ -227,7 +224,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('passes on within two seconds when the holder stops and the Lease may not be watched', async () => {
+  it('fails over within two seconds when the holder stops and watching the Lease is forbidden', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
     await scene.clock.advanceAsync(100);
@@ -241,7 +238,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('is not released while a write that was cut off may still land: it runs out', async () => {
+  it('lets the Lease expire instead of releasing it while an aborted write may still be applied', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
     await scene.clock.advanceAsync(100);
@@ -256,7 +253,7 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
-  it('passes on as soon as its holder promised, whatever the others would promise', async () => {
+  it("fails over after the holder's leaseDurationSeconds, whatever the standby's own duration is", async () => {
     const scene = new Scene();
     const flaky = { ...scene.api.client } as unknown as KubeClient;
     const a = await scene.candidate(flaky, '3s');
@@ -429,11 +426,11 @@ describe('an election by a Lease object', () => {
     await a.stop();
   });
 
-  it('refuses a name that no Lease can have', () => {
+  it('rejects an invalid Lease name', () => {
     expect(() => new LeaseElection('My_Lease')).toThrow('is not a valid Lease name');
   });
 
-  it.each(['2s', '3500ms', '61m'] as const)('refuses to last %s', (duration) => {
+  it.each(['2s', '3500ms', '61m'] as const)('rejects a duration of %s', (duration) => {
     expect(() => new LeaseElection('op').duration(duration)).toThrow("must be whole seconds from '3s' to '1h'");
   });
 });

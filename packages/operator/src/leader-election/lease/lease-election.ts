@@ -20,7 +20,7 @@ import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../el
 import { readRaftEnvironment } from '../../env.ts';
 import { type GrantedLease, LeaseGate } from '../lease-gate.ts';
 import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseRecordOptions } from './lease-record.ts';
-import { isServerAway } from '../within-limit.ts';
+import { isServerUnavailable } from '../within-limit.ts';
 
 /** Between two attempts while the API server is unreachable. Watches reconnect at the same interval. */
 const retryEveryMs = 500;
@@ -104,7 +104,7 @@ class OpenLeaseElection implements OpenElection {
   readonly #stop = new AbortController();
   #held: HeldLease | undefined;
   #problem = 'the Lease has not been read yet';
-  #isServerAway = false;
+  #isServerUnavailable = false;
   /** The end of the queue of attempts, transfers and the release. */
   #queue: Promise<unknown> = Promise.resolve();
   #released: Promise<void> | undefined;
@@ -114,7 +114,7 @@ class OpenLeaseElection implements OpenElection {
   #watching = false;
   /** Ends the current wait between two attempts. */
   #wake: () => void = () => {};
-  /** Tells a leadership transfer that the work has stopped. */
+  /** Notifies a leadership transfer that the work has stopped. */
   #workStopped: () => void = () => {};
 
   constructor(
@@ -155,7 +155,7 @@ class OpenLeaseElection implements OpenElection {
       if (this.#held === undefined) void this.#watchRelease();
       const wake = new AbortController();
       this.#wake = () => wake.abort();
-      const intervalMs = this.#isServerAway ? Math.min(retryEveryMs, this.#renewEveryMs) : this.#renewEveryMs;
+      const intervalMs = this.#isServerUnavailable ? Math.min(retryEveryMs, this.#renewEveryMs) : this.#renewEveryMs;
       await this.#sleep(startedMs + intervalMs - this.#clock.nowMs(), wake.signal);
     }
   }
@@ -234,7 +234,7 @@ class OpenLeaseElection implements OpenElection {
     try {
       const held = await this.#record.attempt();
       this.#problem = '';
-      this.#isServerAway = false;
+      this.#isServerUnavailable = false;
       if (held === undefined) this.#lost();
       else this.#won(held);
       return held;
@@ -244,7 +244,7 @@ class OpenLeaseElection implements OpenElection {
       const problem = `cannot read or write the Lease: ${message}`;
       if (problem !== this.#problem) this.#logger.warn('lease: request failed; retrying', { error: message });
       this.#problem = problem;
-      this.#isServerAway = isServerAway(error);
+      this.#isServerUnavailable = isServerUnavailable(error);
       return undefined;
     }
   }

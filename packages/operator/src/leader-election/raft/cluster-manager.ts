@@ -28,7 +28,7 @@ export class ClusterManager {
     this.#onLeave = onLeave;
   }
 
-  /** As this node knows it, by ordinal. */
+  /** The members as this node knows them, sorted by ordinal. */
   members(): readonly ClusterMember[] {
     const { voters, learners } = this.#status.configuration;
     const as = (role: ClusterMember['role']) => (member: { id: number; uuid: string }) => ({

@@ -239,7 +239,7 @@ function podOf(hostname: string, ordinal: number | undefined): { set: string; or
   }
 }
 
-/** Where the others expect this node. */
+/** The port at which the peers expect this node. */
 function ownPort(peers: Readonly<Record<number, string>> | undefined, ordinal: number): number | undefined {
   const port = Number(/:(\d+)$/.exec(peers?.[ordinal] ?? '')?.[1]);
   return Number.isInteger(port) ? port : undefined;

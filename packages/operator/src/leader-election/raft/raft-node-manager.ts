@@ -11,7 +11,7 @@ import { ClusterManager } from './cluster-manager.ts';
 import { readRaftEnvironment } from '../../env.ts';
 import { MembershipConfigMap } from './bootstrap/membership-config-map.ts';
 import { LeaseGate } from '../lease-gate.ts';
-import { Participation } from './bootstrap/participation.ts';
+import { NodeLifecycle } from './bootstrap/node-lifecycle.ts';
 import type { RecordVoters } from './raft-thread/membership-loop.ts';
 import type { RaftNode } from './raft-thread/raft-node.ts';
 import type { RaftSettings } from './protocol/raft-settings.ts';
@@ -48,7 +48,7 @@ export class RaftNodeManager implements AsyncDisposable {
   /** Undefined without a client: no ConfigMap is kept. */
   #recordVoters: RecordVoters | undefined;
   #node: RaftNode | undefined;
-  #participating: Promise<void> = Promise.resolve();
+  #lifecycleRun: Promise<void> = Promise.resolve();
   #lease = { term: 0, validUntilMs: 0 };
 
   private constructor(settings: RaftSettings, options: RaftNodeOptions) {
@@ -76,7 +76,7 @@ export class RaftNodeManager implements AsyncDisposable {
     return new RaftNodeManager({ ...config.settings(), dataDir }, options);
   }
 
-  /** A node that forgets with its process; a restart is a new member. @throws `RAFT_INVALID_OPTION`. */
+  /** A node whose log is only in memory; a restart is a new member. @throws `RAFT_INVALID_OPTION`. */
   static withMemory(config: RaftConfig, options: RaftNodeOptions = {}): RaftNodeManager {
     return new RaftNodeManager({ ...config.settings(), dataDir: undefined }, options);
   }
@@ -131,7 +131,7 @@ export class RaftNodeManager implements AsyncDisposable {
     if (this.#node?.status()?.role === 'leader') await this.#node.transferLeadership({ work: 'ends' });
     await this.#leaveFromMemory();
     await this.election[Symbol.asyncDispose]();
-    await this.#participating;
+    await this.#lifecycleRun;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -144,7 +144,7 @@ export class RaftNodeManager implements AsyncDisposable {
   }
 
   async #open(): Promise<RaftNode> {
-    const { RaftNode } = await import('./raft-thread/raft-node.ts'); // with gRPC and LevelDB: only who runs a node pays for it
+    const { RaftNode } = await import('./raft-thread/raft-node.ts'); // loads gRPC and LevelDB, which only a process that runs a node needs
     return await RaftNode.open(this.#settings, {
       stateMachine: this.#options.stateMachine ?? noState,
       leadership: {
@@ -186,7 +186,7 @@ export class RaftNodeManager implements AsyncDisposable {
     const refused = new AbortController(); // the caller gave up before this node was a member
     const ended = AbortSignal.any([this.#stop.signal, this.#leaving.signal, refused.signal]);
     const configMap = new MembershipConfigMap(client, this.#settings);
-    const participation = new Participation({
+    const lifecycle = new NodeLifecycle({
       node: {
         start: (bootstrap) => node.start(bootstrap),
         restart: (bootstrap) => node.restart(bootstrap),
@@ -210,13 +210,13 @@ export class RaftNodeManager implements AsyncDisposable {
       configMap.recordVoters(change, {
         signal: this.#stop.signal,
         confirm: () => node.confirmVoters(change.voters),
-        signOfLife: (record) => participation.signOfLife(record),
+        signOfLife: (record) => lifecycle.signOfLife(record),
       });
-    this.#participating = participation.run().catch((error: unknown) => {
+    this.#lifecycleRun = lifecycle.run().catch((error: unknown) => {
       this.#options.onProblem?.(`the node can no longer participate in the cluster: ${(error as Error).message}`);
     });
     try {
-      await Promise.race([participation.joined, rejected(signal)]);
+      await Promise.race([lifecycle.joined, rejected(signal)]);
     } catch (error) {
       refused.abort(error);
       throw error;
@@ -249,21 +249,21 @@ export class RaftNodeManager implements AsyncDisposable {
     });
   }
 
-  /** False as soon as one of them belongs to a cluster: then there is one to join. */
+  /** False as soon as one of the peers belongs to a cluster: then this node joins it. */
   async #allEmpty(others: readonly number[], signal: AbortSignal): Promise<boolean> {
     const waiting = new Set(others);
     for (;;) {
       for (const other of waiting) {
-        const answer = await this.#opened.identify(other, 1_000, signal);
-        if (answer?.empty === false) return false;
-        if (answer?.empty === true) waiting.delete(other);
+        const response = await this.#opened.identify(other, 1_000, signal);
+        if (response?.empty === false) return false;
+        if (response?.empty === true) waiting.delete(other);
       }
       if (waiting.size === 0) return true;
       await sleep(systemClock, 200, { signal });
     }
   }
 
-  /** What is only in memory never comes back, so the others need not count on it. */
+  /** A log in memory never comes back, so the node leaves, and no longer counts toward the majority. */
   async #leaveFromMemory(): Promise<void> {
     const status = this.#node?.status();
     if (this.#settings.dataDir !== undefined || status === undefined || status.role === 'leader') return;

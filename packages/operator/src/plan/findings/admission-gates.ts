@@ -30,7 +30,8 @@ export const gateKinds: readonly ResourceKind[] = [
   LimitRange,
 ];
 
-export const NO_ADMISSION = 'the input has no admission webhooks or policies; the plan assumes the cluster has none';
+export const noAdmissionSummary =
+  'the input has no admission webhooks or policies; the plan assumes the cluster has none';
 
 export function isAdmissionKind(typed: Pick<KubeObject, 'apiVersion'>): boolean {
   return apiGroup(typed) === 'admissionregistration.k8s.io';
@@ -67,7 +68,7 @@ export interface Gate {
 type Matcher = Pick<V1ValidatingWebhook, 'rules' | 'namespaceSelector' | 'objectSelector'>;
 type Labels = Readonly<Record<string, string>>;
 
-const ENFORCE = 'pod-security.kubernetes.io/enforce';
+const enforceLabel = 'pod-security.kubernetes.io/enforce';
 /** The keys of a quota that a write uses up, beside the count of its kind. Workloads also create ReplicaSets, Jobs and claims. */
 const quotaKeys: Readonly<Record<string, RegExp>> = {
   pods: /pods|replicasets|jobs|cpu|memory|storage|persistentvolumeclaims|^(requests\.|limits\.|hugepages)/,
@@ -116,7 +117,7 @@ export class AdmissionGates {
         add(metadata.namespace, { ...named(), affects });
       } else if (kind === 'Namespace') {
         namespaces.set(metadata.name, metadata.labels ?? {});
-        if ((metadata.labels?.[ENFORCE] ?? 'privileged') === 'privileged') continue;
+        if ((metadata.labels?.[enforceLabel] ?? 'privileged') === 'privileged') continue;
         add(metadata.name, { name: 'Pod Security', affects: (write) => write.resource === 'pods' && grows(write) });
       }
     }
@@ -141,7 +142,7 @@ export class AdmissionGates {
     const summaries =
       coverage === undefined
         ? [
-            lacks(isAdmissionKind) && NO_ADMISSION,
+            lacks(isAdmissionKind) && noAdmissionSummary,
             lacks(({ kind }) => kind === 'ResourceQuota' || kind === 'LimitRange') &&
               'the input has no ResourceQuotas or LimitRanges; the plan assumes the cluster has none',
           ]

@@ -99,8 +99,8 @@ export function crdFindings({
   if (fields.length === 0) return findings;
   const change = harmless.judge({ action: 'changes', subject, summary: (text) => text, fields });
   const summary = 'its next write may fail, because of a change of the CRD that the plan cannot check';
-  const doubts = change.action === 'unknown' ? objects.map((one) => note('unknown', summary, subjectOf(one))) : [];
-  return [change, ...findings, ...doubts];
+  const unknowns = change.action === 'unknown' ? objects.map((one) => note('unknown', summary, subjectOf(one))) : [];
+  return [change, ...findings, ...unknowns];
 }
 
 /** A list whose items have no keys changes as a whole, so its items are compared by position. */

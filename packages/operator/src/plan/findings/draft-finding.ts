@@ -3,10 +3,10 @@ import type { KubeObject } from '@k8sop/runtime';
 import { isSecret } from '../input/snapshot.ts';
 import type { FieldChange, Finding } from '../plan.ts';
 import { describeFields } from './field-changes.ts';
-import { MASKED, type SecretMask } from './secret-mask.ts';
+import { maskedValue, type SecretMask } from './secret-mask.ts';
 
 /** Stands for the description of the fields while the rest of a summary is masked. */
-const FIELDS = '\0\uffff';
+const fieldsPlaceholder = '\0\uffff';
 
 /** A finding whose values are not masked yet. */
 export interface DraftFinding extends Omit<Finding, 'summary'> {
@@ -32,11 +32,11 @@ export function maskedFinding(draft: DraftFinding, mask: SecretMask): Finding {
   const holdsSecrets = draft.subject !== undefined && isSecret({ ...draft.subject, metadata: {} });
   const fields = draft.fields.map(({ path, ...values }): FieldChange => {
     const isData = holdsSecrets && /^data\b|last-applied-configuration/.test(path);
-    const masked = Object.entries(values).map(([side, value]) => [side, isData ? MASKED : mask.json(value)]);
+    const masked = Object.entries(values).map(([side, value]) => [side, isData ? maskedValue : mask.json(value)]);
     return { path: mask.name(path), ...Object.fromEntries(masked) };
   });
   const description = (): string => describeFields(fields.slice(0, describedFields));
-  const summary = mask.text(summaryOf(draft, FIELDS)).replace(FIELDS, description);
+  const summary = mask.text(summaryOf(draft, fieldsPlaceholder)).replace(fieldsPlaceholder, description);
   return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
 }
 

@@ -8,8 +8,8 @@ type Fields = Readonly<Record<string, unknown>>;
 const listKeys = ['name', 'type', 'mountPath', 'containerPort', 'port'];
 /** Maps whose entries are reported one by one, even if the map itself is new. */
 const openedMap = /(?:^|\.)(?:metadata|labels|annotations|data|status)$/;
-const SHOWN_FIELDS = 3;
-const SHOWN_CHARACTERS = 40;
+const shownFields = 3;
+const shownCharacters = 40;
 
 export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
   if (sameJson(before, after)) return [];
@@ -79,8 +79,8 @@ export function describeFields(
   { values = true }: { readonly values?: boolean } = {},
 ): string {
   const phrases = [...new Set(fields.map((field) => describeField(field, values)))];
-  const more = phrases.length - SHOWN_FIELDS;
-  return phrases.slice(0, SHOWN_FIELDS).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const more = phrases.length - shownFields;
+  return phrases.slice(0, shownFields).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 function describeField({ path, before, after }: FieldChange, values: boolean): string {
@@ -104,6 +104,6 @@ function withoutCommonPath(before: unknown, after: unknown): readonly unknown[] 
 /** Undefined for a value that does not fit into a summary. */
 function shortValue(value: unknown): string | undefined {
   const text = JSON.stringify(value);
-  if (typeof value === 'object' || text.length > SHOWN_CHARACTERS) return undefined;
+  if (typeof value === 'object' || text.length > shownCharacters) return undefined;
   return /^"[^\s"\\]+"$/.test(text) ? text.slice(1, -1) : text;
 }

@@ -7,7 +7,7 @@ import type { Coverage, Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf } from '../plan.ts';
 import { isAdmissionKind } from './admission-gates.ts';
 
-const CRD = 'CustomResourceDefinition.apiextensions.k8s.io';
+const crdKind = 'CustomResourceDefinition.apiextensions.k8s.io';
 
 export class InputGaps {
   readonly findings: readonly Finding[];
@@ -50,9 +50,9 @@ export class InputGaps {
     if (result === undefined && !this.#presentKinds.has(groupKind(kind))) {
       findings[0] = `the input has no ${plural}; the plan assumes the cluster has none`;
     }
-    const hasCrd = this.#snapshot.objects.some((one) => one.metadata.name === resource && groupKind(one) === CRD);
+    const hasCrd = this.#snapshot.objects.some((one) => one.metadata.name === resource && groupKind(one) === crdKind);
     if (kind.ownCrd && !hasCrd && kindOf(kind.apiVersion, kind.kind) === undefined) {
-      const why = this.#snapshot.coverage?.some((one) => one.kind === CRD && one.result === 'forbidden')
+      const why = this.#snapshot.coverage?.some((one) => one.kind === crdKind && one.result === 'forbidden')
         ? `cannot get CRD ${resource} (forbidden)`
         : `the input lacks CRD ${resource}`;
       if (this.#presentKinds.has(groupKind(kind))) findings.push(`${why}, so its stored versions were not checked`);

@@ -9,7 +9,7 @@ import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';
-import { isAdmissionKind, isOwnConfiguration, NO_ADMISSION } from './admission-gates.ts';
+import { isAdmissionKind, isOwnConfiguration, noAdmissionSummary } from './admission-gates.ts';
 import type { Harmless } from './harmless.ts';
 import { callsHandlers } from './next-edits.ts';
 
@@ -70,7 +70,7 @@ function webhookFindings(
     .filter((kind) => servesWebhooks && !isRead(kind) && !wanted.some((one) => one.kind === kind))
     .map((kind) =>
       snapshot.coverage === undefined
-        ? note('unknown', NO_ADMISSION)
+        ? note('unknown', noAdmissionSummary)
         : note('unknown', `cannot list ${pluralOf(kind)} (forbidden); the release may leave one behind`),
     );
   const added = wanted.flatMap((configuration) => {
@@ -82,10 +82,10 @@ function webhookFindings(
       .flatMap(ruleWebhooks)
       .filter(({ name }) => configuration.webhooks?.some((one) => one.name === name));
     const [kinds, entry] = [listed(rules.map(({ kind }) => pluralOf(kind.kind))), `${subject.kind}:webhooks`];
-    const doubt = `other people's requests for ${kinds} are not simulated; test the handlers, then pass --harmless ${entry}`;
+    const unknownSummary = `other people's requests for ${kinds} are not simulated; test the handlers, then pass --harmless ${entry}`;
     return [
       ...(resources === '' || !isRead(subject.kind) ? [] : [note('creates', summary, subject)]),
-      ...(kinds === '' || harmless.hasEntry(entry) ? [] : [note('unknown', doubt, subject)]),
+      ...(kinds === '' || harmless.hasEntry(entry) ? [] : [note('unknown', unknownSummary, subject)]),
     ];
   });
   return [...left, ...unread, ...added];

@@ -3,8 +3,8 @@ import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/b
 import { isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 
-const BATCH_SIZE = 32;
-const MARK = 'k8sop.dev/next-edit';
+const batchSize = 32;
+const nextEditMark = 'k8sop.dev/next-edit';
 
 /** Whether a webhook of the operator calls its author's handlers. The others guard conversions. */
 export function callsHandlers({ name }: { readonly name: string }): boolean {
@@ -16,7 +16,7 @@ export function seeingNextEdits(configuration: KubeObject): KubeObject {
   const copy = structuredClone(configuration) as Configuration;
   for (const condition of (copy.webhooks ?? []).filter(callsHandlers).flatMap((one) => one.matchConditions ?? [])) {
     if (!condition.expression.includes('oldObject.spec')) continue;
-    condition.expression += ` || has(object.metadata.annotations) && '${MARK}' in object.metadata.annotations`;
+    condition.expression += ` || has(object.metadata.annotations) && '${nextEditMark}' in object.metadata.annotations`;
   }
   return copy;
 }
@@ -32,7 +32,7 @@ export async function nextEditFindings(
   const edit = async (object: KubeObject): Promise<void> => {
     const { deletionTimestamp, name = '', namespace } = object.metadata;
     if (deletionTimestamp !== undefined) return;
-    const patch = { metadata: { annotations: { [MARK]: '' } } };
+    const patch = { metadata: { annotations: { [nextEditMark]: '' } } };
     const key = namespace === undefined ? { name } : { name, namespace };
     try {
       await client.mergePatch({ ...kind, apiVersion: object.apiVersion }, key, patch, { dryRun: true, signal });
@@ -45,11 +45,11 @@ export async function nextEditFindings(
       findings.push(note('rejects', summary, subjectOf(object)));
     }
   };
-  for (let start = 0; start < objects.length; start += BATCH_SIZE) {
+  for (let start = 0; start < objects.length; start += batchSize) {
     if (findings.some(({ summary }) => summary.includes('the webhook failed: timed out'))) {
       return [...findings, note('unknown', `.validate() timed out, so not all ${pluralOf(kind.kind)} were checked`)];
     }
-    await Promise.all(objects.slice(start, start + BATCH_SIZE).map(edit));
+    await Promise.all(objects.slice(start, start + batchSize).map(edit));
   }
   return findings;
 }

@@ -2,7 +2,7 @@
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import type { KubeObject } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
-import { LAST_APPLIED } from '../input/snapshot.ts';
+import { lastAppliedAnnotation } from '../input/snapshot.ts';
 import { type FieldChange, type PlanAction, subjectOf } from '../plan.ts';
 import type { ObjectHistory, WrittenObject } from '../simulation/change-log.ts';
 import type { DraftFinding } from './draft-finding.ts';
@@ -121,7 +121,7 @@ function statusChanges(before: KubeObject, after: KubeObject): readonly FieldCha
 
 function withoutBookkeeping(object: KubeObject): KubeObject {
   const { managedFields: _, resourceVersion: __, ...metadata } = object.metadata;
-  if (metadata.annotations?.[LAST_APPLIED] === undefined) return { ...object, metadata };
-  const { [LAST_APPLIED]: ___, ...annotations } = metadata.annotations;
+  if (metadata.annotations?.[lastAppliedAnnotation] === undefined) return { ...object, metadata };
+  const { [lastAppliedAnnotation]: ___, ...annotations } = metadata.annotations;
   return { ...object, metadata: { ...metadata, annotations } };
 }

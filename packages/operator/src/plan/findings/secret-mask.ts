@@ -8,14 +8,14 @@
 import type { KubeObject } from '@k8sop/runtime';
 import { isSecret } from '../input/snapshot.ts';
 
-export const MASKED = '***';
-const ANYWHERE_FROM = 8;
-const AS_WORD_FROM = 4;
+export const maskedValue = '***';
+const anywhereFrom = 8;
+const asWordFrom = 4;
 /** Longer values, such as Helm releases, are not embedded in URLs or other encodings. */
-const ENCODED_UP_TO = 4_096;
+const encodedUpTo = 4_096;
 const wordCharacter = /[A-Za-z0-9]/;
 /** Such as a URL in a parameter of a URL, in JSON. */
-const MAX_NESTED_ENCODINGS = 3;
+const maxNestedEncodings = 3;
 
 type Range = readonly [start: number, end: number];
 
@@ -55,12 +55,12 @@ export class SecretMask {
     if (base64 === '' || this.#values.has(base64)) return;
     this.#values.add(base64);
     for (const form of formsOf(base64)) {
-      if (form.length < AS_WORD_FROM) {
+      if (form.length < asWordFrom) {
         if (form !== '') this.#tiny.add(form);
         continue;
       }
       const key = withPlus(form);
-      const prefix = key.slice(0, AS_WORD_FROM);
+      const prefix = key.slice(0, asWordFrom);
       this.#forms.add(key);
       this.#lengths.set(prefix, (this.#lengths.get(prefix) ?? new Set()).add(key.length));
     }
@@ -72,14 +72,14 @@ export class SecretMask {
   }
 
   text(text: string): string {
-    return this.#tiny.has(text) ? MASKED : this.#masked(text, AS_WORD_FROM);
+    return this.#tiny.has(text) ? maskedValue : this.#masked(text, asWordFrom);
   }
 
   /** Masks every string in a JSON value, including keys. */
   json<T>(value: T): T {
     if (typeof value === 'string') return this.text(value) as T;
-    if (typeof value === 'number' && String(value).length >= ANYWHERE_FROM) {
-      return (this.text(String(value)) === MASKED ? MASKED : value) as T;
+    if (typeof value === 'number' && String(value).length >= anywhereFrom) {
+      return (this.text(String(value)) === maskedValue ? maskedValue : value) as T;
     }
     if (this.#values.size === 0 || typeof value !== 'object' || value === null) return value;
     if (Array.isArray(value)) return value.map((item: unknown) => this.json(item)) as T;
@@ -89,7 +89,7 @@ export class SecretMask {
 
   /** For field names and paths. A short value such as `name` or `port` is not masked there. */
   name(name: string): string {
-    return this.#masked(name, ANYWHERE_FROM);
+    return this.#masked(name, anywhereFrom);
   }
 
   #masked(text: string, shortest: number): string {
@@ -97,10 +97,10 @@ export class SecretMask {
     let masked = '';
     /** Everything before this index has been copied or masked. */
     let done = 0;
-    for (const [start, end] of this.#rangesIn(text, shortest, MAX_NESTED_ENCODINGS).sort(
+    for (const [start, end] of this.#rangesIn(text, shortest, maxNestedEncodings).sort(
       ([a, aEnd], [b, bEnd]) => a - b || bEnd - aEnd,
     )) {
-      if (start >= done) masked += text.slice(done, start) + MASKED;
+      if (start >= done) masked += text.slice(done, start) + maskedValue;
       done = Math.max(done, end);
     }
     return masked + text.slice(done);
@@ -111,11 +111,11 @@ export class SecretMask {
     const ranges: Range[] = [];
     const searched = withPlus(text);
     for (let at = 0; at + shortest <= text.length; at++) {
-      for (const length of this.#lengths.get(searched.slice(at, at + AS_WORD_FROM)) ?? []) {
+      for (const length of this.#lengths.get(searched.slice(at, at + asWordFrom)) ?? []) {
         if (length < shortest || at + length > text.length || !this.#forms.has(searched.slice(at, at + length)))
           continue;
         const neighbours = `${text[at - 1] ?? ''}${text[at + length] ?? ''}`;
-        if (length >= ANYWHERE_FROM || !wordCharacter.test(neighbours)) ranges.push([at, at + length]);
+        if (length >= anywhereFrom || !wordCharacter.test(neighbours)) ranges.push([at, at + length]);
       }
     }
     for (const [escape, decode] of encodings === 0 ? [] : decoders) {
@@ -153,10 +153,10 @@ function originsOf(text: string, escape: RegExp, decode: (escape: string) => str
 function formsOf(base64: string): readonly string[] {
   const bytes = Buffer.from(base64, 'base64');
   const plain = bytes.toString();
-  if (bytes.length > ENCODED_UP_TO && !plain.includes('\n')) return [base64, plain];
+  if (bytes.length > encodedUpTo && !plain.includes('\n')) return [base64, plain];
   const lines = plain.split(/\r?\n/).map((line) => line.trim());
-  const forms = [base64, plain, plain.trim(), ...lines.filter((line) => line.length >= 2 * ANYWHERE_FROM)];
-  if (bytes.length > ENCODED_UP_TO) return forms;
+  const forms = [base64, plain, plain.trim(), ...lines.filter((line) => line.length >= 2 * anywhereFrom)];
+  if (bytes.length > encodedUpTo) return forms;
   // Inside a longer base64 string, the first and last characters also depend on the neighbouring bytes.
   const embedded = [0, 1, 2].map((skip) => {
     const wholeGroups = Math.max(0, Math.floor((bytes.length - skip) / 3));
@@ -164,5 +164,5 @@ function formsOf(base64: string): readonly string[] {
   });
   // `URL` leaves a `%` as it is, so decoding also changes what looks like an escape in the value itself.
   const decoded = decoders.map(([escape, decode]) => plain.replaceAll(escape, decode));
-  return [...forms, ...decoded, ...embedded.filter((form) => form.length >= ANYWHERE_FROM)];
+  return [...forms, ...decoded, ...embedded.filter((form) => form.length >= anywhereFrom)];
 }

@@ -38,8 +38,8 @@ interface Check {
 }
 
 /** Begins the finding of a gate. Each write that the gate may deny has a finding of its own. */
-export const GATE_SUMMARY: RegExp = /^may (change or )?deny the writes to /;
-const DEPENDS = 'it depends on an earlier write, which a dry run does not store';
+export const gateSummary: RegExp = /^may (change or )?deny the writes to /;
+const dependsOnEarlierWrite = 'it depends on an earlier write, which a dry run does not store';
 
 export async function writeFindings(changed: readonly ChangedObject[], judges: Judges): Promise<DraftFinding[]> {
   const checked = changed.map((object) => ({ object, checks: checksOf(object, judges.gates) }));
@@ -53,11 +53,11 @@ export async function writeFindings(changed: readonly ChangedObject[], judges: J
     (gate) => gate,
   );
   /** Undefined if the server has accepted the write. */
-  const doubtOf = ({ result, requests }: Check, gate: Gate): string | undefined => {
+  const uncertaintyOf = ({ result, requests }: Check, gate: Gate): string | undefined => {
     if (requests === undefined) return 'no dry run covers the pods of a workload';
     if (judges.dryRun === undefined) return 'check with --server-dry-run';
-    if (result?.outcome !== 'accepted') return `no dry run: ${result?.reason ?? DEPENDS}`;
-    if (requests.length > 1 || (gate.counts === true && uses.get(gate)?.length !== 1)) return DEPENDS;
+    if (result?.outcome !== 'accepted') return `no dry run: ${result?.reason ?? dependsOnEarlierWrite}`;
+    if (requests.length > 1 || (gate.counts === true && uses.get(gate)?.length !== 1)) return dependsOnEarlierWrite;
     return result.asUser && gate.readsUser === true ? "the dry run was not sent as the operator's account" : undefined;
   };
   const open = new Map<Gate, { readonly kinds: Set<string>; readonly why: string }>();
@@ -70,19 +70,19 @@ export async function writeFindings(changed: readonly ChangedObject[], judges: J
         { action: 'fails', subject: finding.subject, summary: denial.reason, fields: finding.fields } as DraftFinding,
       ];
     }
-    let doubt: string | undefined;
+    let uncertainty: string | undefined;
     for (const check of checks) {
       for (const gate of check.gates) {
-        const why = doubtOf(check, gate);
+        const why = uncertaintyOf(check, gate);
         if (why === undefined) continue;
         const kinds = open.get(gate)?.kinds ?? new Set();
         open.set(gate, { kinds: kinds.add(pluralOf(check.write.object.kind)), why });
-        doubt ??= `${gate.name} may ${verbOf(gate)} ${check.requests === undefined ? 'its pods' : 'it'}; ${why}`;
+        uncertainty ??= `${gate.name} may ${verbOf(gate)} ${check.requests === undefined ? 'its pods' : 'it'}; ${why}`;
       }
     }
     const judged = judges.harmless.judge(asMutated(object, checks) ?? finding);
-    const isSettled = doubt === undefined || isDisruptive(judged.action) || judged.action === 'unknown';
-    return [isSettled ? judged : uncertain(judged, doubt)];
+    const isSettled = uncertainty === undefined || isDisruptive(judged.action) || judged.action === 'unknown';
+    return [isSettled ? judged : uncertain(judged, uncertainty)];
   });
   const ofGates = [...open].flatMap(([gate, { kinds, why }]) => {
     const summary = `may ${verbOf(gate)} the writes to ${[...kinds].sort().join(', ')}; ${why}`;

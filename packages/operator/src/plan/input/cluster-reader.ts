@@ -9,7 +9,7 @@ import type { Finder } from './pod-environment.ts';
 import { distinct } from './snapshot-file.ts';
 import type { Coverage, Snapshot } from './snapshot.ts';
 
-const PAGE_SIZE = 500;
+const pageSize = 500;
 
 type ReadOnlyClient = Pick<KubeClient, 'listPage' | 'get' | 'servedVersions'>;
 type Scope = Pick<Coverage, 'namespaces' | 'names'>;
@@ -133,7 +133,7 @@ export class ClusterReader {
     const objects: KubeObject[] = [];
     let next = {};
     for (;;) {
-      const page = await this.#client.listPage(kind, { ...scope, ...selector, ...next, limit: PAGE_SIZE, signal });
+      const page = await this.#client.listPage(kind, { ...scope, ...selector, ...next, limit: pageSize, signal });
       objects.push(...page.items);
       onPage?.(kind.kind, objects.length);
       if (page.continue === undefined || page.continue === '') return objects;

@@ -53,7 +53,7 @@ export async function podEnvironment(find: Finder, wanted: WorkloadName): Promis
   const variables = new Map<string, string>();
   const objects: KubeObject[] = [workload];
   const unresolved = new Map<string, Finding>();
-  const doubt = (name: string, why: string): void =>
+  const noteUnresolved = (name: string, why: string): void =>
     void unresolved.set(name, note('unknown', `env ${name} of the operator: ${why}; set it with --env`));
 
   const dataOf = async (
@@ -63,11 +63,11 @@ export async function podEnvironment(find: Finder, wanted: WorkloadName): Promis
   ): Promise<Readonly<Record<string, string>>> => {
     const [found] = await find(kind, name, namespace);
     if (found === undefined) {
-      if (!optional) doubt(variable, `cannot read ${kind.kind} ${namespace}/${name}`);
+      if (!optional) noteUnresolved(variable, `cannot read ${kind.kind} ${namespace}/${name}`);
       return {};
     }
     objects.push(found);
-    if (lacksSecretData(found)) doubt(variable, `the snapshot omits the data of Secret ${namespace}/${name}`);
+    if (lacksSecretData(found)) noteUnresolved(variable, `the snapshot omits the data of Secret ${namespace}/${name}`);
     const { data = {} } = withPlaceholders(found as SecretObject);
     if (!isSecret(found)) return data;
     return Object.fromEntries(
@@ -80,7 +80,7 @@ export async function podEnvironment(find: Finder, wanted: WorkloadName): Promis
     if (secretKeyRef !== undefined) return (await dataOf(name, Secret, secretKeyRef))[secretKeyRef.key];
     if (configMapKeyRef !== undefined) return (await dataOf(name, ConfigMap, configMapKeyRef))[configMapKeyRef.key];
     const field = podField(workload, fieldRef?.fieldPath ?? '');
-    if (field === undefined) doubt(name, 'only a running pod has its value');
+    if (field === undefined) noteUnresolved(name, 'only a running pod has its value');
     return field;
   };
 

@@ -21,7 +21,7 @@ export type DryRunResult =
 /** Resolves with one result for each request. */
 export type DryRun = (requests: readonly WriteRequest[]) => Promise<readonly DryRunResult[]>;
 
-const CONCURRENCY = 8;
+const concurrency = 8;
 /** Others, such as `proxy` and `exec`, ignore `dryRun`. */
 const subresources = new Set([undefined, 'status', 'scale', 'eviction']);
 const byRbac = /cannot \w+ resource|attempting to grant RBAC permissions|you can't (delete|set finalizers on)/;
@@ -58,7 +58,7 @@ export function serverDryRun(auth: ClusterAuth, workload: OperatorNeeds['workloa
     const work = async (): Promise<void> => {
       for (const [index, request] of queue) results[index] = await send(operator, request);
     };
-    await Promise.all(Array.from({ length: CONCURRENCY }, work));
+    await Promise.all(Array.from({ length: concurrency }, work));
     return results;
   };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { readSnapshot, saveSnapshot } from './snapshot-file.ts';
-import { LAST_APPLIED, type Snapshot } from './snapshot.ts';
+import { lastAppliedAnnotation, type Snapshot } from './snapshot.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'k8sop-snapshots-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -76,7 +76,7 @@ it('saves Secret data only on request, also where kubectl apply has repeated it'
   expect(await readSnapshot(file)).toEqual({ ...snapshot, source: file });
   const applied = {
     ...secret,
-    metadata: { ...secret.metadata, annotations: { [LAST_APPLIED]: JSON.stringify(secret) } },
+    metadata: { ...secret.metadata, annotations: { [lastAppliedAnnotation]: JSON.stringify(secret) } },
   };
   await saveSnapshot(file, { ...snapshot, objects: [applied] }, { secrets: false, signal });
   expect(await readFile(file, 'utf8')).not.toContain('aHVudGVyMg');

@@ -11,8 +11,8 @@ import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { objectId } from '../identity.ts';
 import { type Coverage, type Snapshot, withoutSecretData } from './snapshot.ts';
 
-const FORMAT = 1;
-const HOW = 'write it with k8sop plan --save, or with kubectl get -o yaml --show-managed-fields';
+const formatVersion = 1;
+const howToSave = 'write it with k8sop plan --save, or with kubectl get -o yaml --show-managed-fields';
 /** Only these messages of the YAML reader are shown. Others may quote the input, which may be a Secret. */
 const fixedAdvice = /^(this line|this is a template|this command needs|lines end|Tabs are)/;
 
@@ -30,7 +30,7 @@ export interface SaveOptions {
 /** Writes the file completely or not at all. Only its owner can read it. @throws RuntimeError `PLAN_FAILED` */
 export async function saveSnapshot(file: string, snapshot: Snapshot, { secrets, signal }: SaveOptions): Promise<void> {
   const { source, coverage, objects } = snapshot;
-  const header = { format: FORMAT, source, savedAt: new Date().toISOString(), coverage };
+  const header = { format: formatVersion, source, savedAt: new Date().toISOString(), coverage };
   function* lines(): Generator<string> {
     yield `{"apiVersion":"v1","kind":"List","k8sop":${JSON.stringify(header)},"items":[`;
     for (const [index, object] of objects.entries()) {
@@ -60,7 +60,7 @@ export async function readSnapshot(path: string): Promise<Snapshot> {
   const objects = distinct(parts.flatMap((part) => part.objects));
   const recorded = parts.flatMap(({ coverage }) => (coverage === undefined ? [] : [coverage]));
   if (recorded.length === 0) {
-    if (objects.length === 0) throw invalid(`${path} has no objects; ${HOW}`);
+    if (objects.length === 0) throw invalid(`${path} has no objects; ${howToSave}`);
     assertManagedFields(path, objects);
   }
   return { source: path, objects, coverage: recorded.length === 0 ? undefined : recorded.flat() };
@@ -87,7 +87,7 @@ export function distinct(objects: readonly KubeObject[]): readonly KubeObject[] 
 
 async function filesOf(path: string): Promise<readonly string[]> {
   const found = await stat(path).catch(() => undefined);
-  if (found === undefined) throw invalid(`${path} does not exist; ${HOW}`);
+  if (found === undefined) throw invalid(`${path} does not exist; ${howToSave}`);
   if (!found.isDirectory()) return [path];
   const names = await readdir(path, { recursive: true });
   const isInput = (name: string): boolean => /\.(ya?ml|json)$/i.test(name) && !/(^|[\\/])\./.test(name);
@@ -99,7 +99,7 @@ async function filesOf(path: string): Promise<readonly string[]> {
 
 async function readOne(file: string): Promise<Snapshot> {
   const { k8sop: header, items } = await parse(file);
-  if (header !== undefined && header?.format !== FORMAT) {
+  if (header !== undefined && header?.format !== formatVersion) {
     throw invalid(`${file} has a snapshot format that this version of k8sop cannot read; save it again`);
   }
   const objects = (items as readonly unknown[]).map((item, index) => checked(item, `${file}: object ${index + 1}`));
@@ -135,7 +135,7 @@ async function parse(file: string): Promise<SnapshotFile> {
     if (fixedAdvice.test(reason))
       throw invalid(line === undefined ? `${file}: ${reason}` : `${file}:${line}: ${reason}`);
     const place = line === undefined ? '' : ` (line ${line})`;
-    throw invalid(`${file} is truncated or is not a list of Kubernetes objects${place}; ${HOW}`);
+    throw invalid(`${file} is truncated or is not a list of Kubernetes objects${place}; ${howToSave}`);
   }
 }
 
@@ -157,7 +157,7 @@ function checked(item: unknown, place: string): KubeObject {
     Object.entries(lists).find(([, value]) => !Array.isArray(value) || value.some((one) => Object(one) !== one)) ??
     [];
   if (field === undefined) return item as KubeObject;
-  throw invalid(`${place} has no valid ${field}, so it is not a complete copy from a cluster; ${HOW}`);
+  throw invalid(`${place} has no valid ${field}, so it is not a complete copy from a cluster; ${howToSave}`);
 }
 
 function isCoverage(value: unknown): value is Coverage {

@@ -27,11 +27,11 @@ export interface SecretObject extends KubeObject {
 }
 
 /** On a Secret in a snapshot file: the keys of its data, separated by commas. */
-const OMITTED_KEYS = 'k8sop.dev/omitted-data';
+const omittedKeysAnnotation = 'k8sop.dev/omitted-data';
 /** `kubectl apply` keeps a second copy of the data in this annotation. */
-export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** Handlers read this string in place of each omitted value. */
-export const OMITTED_VALUE = 'omitted-from-the-k8sop-snapshot';
+export const omittedValue = 'omitted-from-the-k8sop-snapshot';
 
 export function isSecret(object: KubeObject): object is SecretObject {
   return object.kind === 'Secret' && object.apiVersion === 'v1';
@@ -40,20 +40,20 @@ export function isSecret(object: KubeObject): object is SecretObject {
 export function withoutSecretData(object: KubeObject): KubeObject {
   if (!isSecret(object)) return object;
   const { data = {}, stringData = {}, metadata, ...rest } = object;
-  const { [LAST_APPLIED]: _, ...annotations } = metadata.annotations ?? {};
+  const { [lastAppliedAnnotation]: _, ...annotations } = metadata.annotations ?? {};
   const keys = Object.keys({ ...data, ...stringData }).join();
-  return { ...rest, metadata: { ...metadata, annotations: { [OMITTED_KEYS]: keys, ...annotations } } };
+  return { ...rest, metadata: { ...metadata, annotations: { [omittedKeysAnnotation]: keys, ...annotations } } };
 }
 
 export function lacksSecretData(object: KubeObject): boolean {
-  return isSecret(object) && (object.metadata.annotations?.[OMITTED_KEYS] ?? '') !== '';
+  return isSecret(object) && (object.metadata.annotations?.[omittedKeysAnnotation] ?? '') !== '';
 }
 
-/** Gives a Secret without data its keys back, each with `OMITTED_VALUE`. */
+/** Gives a Secret without data its keys back, each with `omittedValue`. */
 export function withPlaceholders<T extends KubeObject>(object: T): T {
-  const { [OMITTED_KEYS]: keys, ...annotations } = object.metadata.annotations ?? {};
+  const { [omittedKeysAnnotation]: keys, ...annotations } = object.metadata.annotations ?? {};
   if (keys === undefined || !isSecret(object)) return object;
-  const placeholder = Buffer.from(OMITTED_VALUE).toString('base64');
+  const placeholder = Buffer.from(omittedValue).toString('base64');
   const data = Object.fromEntries(keys.split(',').map((key) => [key, placeholder]));
   const { annotations: _, ...metadata } = object.metadata;
   return {

@@ -8,7 +8,7 @@ import type { WriteRequest } from '../input/server-dry-run.ts';
 import type { SentWrite } from './observed-access.ts';
 
 /** Bounds the memory for an object that changes in a loop. */
-const MAX_STATES = 20;
+const maxStates = 20;
 
 export interface ObjectHistory {
   /** Undefined if the plan created the object. */
@@ -58,7 +58,7 @@ export class ChangeLog {
     history.last = last;
     history.exists = after !== undefined;
     if (before === undefined || after === undefined) return;
-    if (before !== history.before && history.between.length < MAX_STATES) history.between.push(before);
+    if (before !== history.before && history.between.length < maxStates) history.between.push(before);
     if (!sameJson(podTemplateOf(before), podTemplateOf(after))) history.templateChanges++;
     const replicas = (after as Partial<V1Deployment>).spec?.replicas;
     history.fewestReplicas = Math.min(history.fewestReplicas, replicas ?? Number.POSITIVE_INFINITY);

@@ -16,9 +16,9 @@ import {
 import { scopeId, type Unknowns } from './unknowns.ts';
 
 /** A few reconciles of one object at the same instant are normal: one for each step, and for each child that changes. */
-const NORMAL_RECONCILES = 3;
+const normalReconciles = 3;
 /** This many more are a loop, if no other object has had a normal reconcile in the meantime. */
-const LOOP_RECONCILES = 20;
+const loopReconciles = 20;
 
 export interface ObjectRecord {
   /** What the last reconcile threw. */
@@ -87,9 +87,9 @@ export class ReconcileMonitor {
     return async (ctx) => {
       const id = scopeId(currentReconcile());
       const record = this.#recordOf(id);
-      if (record.repeats > LOOP_RECONCILES) {
+      if (record.repeats > loopReconciles) {
         // Polling without a delay is wasteful, but ends once time passes.
-        if (record.repeatedWrites < LOOP_RECONCILES / 2)
+        if (record.repeatedWrites < loopReconciles / 2)
           throw new RequeueError('polls without a delay', { after: '1s' });
         record.stopped = 'loops';
       }
@@ -131,7 +131,7 @@ export class ReconcileMonitor {
     const record = this.#recordOf(id);
     record.reconciles = record.instant === this.#instant ? record.reconciles + 1 : 1;
     record.instant = this.#instant;
-    if (record.reconciles <= NORMAL_RECONCILES) this.#progress++;
+    if (record.reconciles <= normalReconciles) this.#progress++;
     if (record.progress === this.#progress) record.repeats++;
     else Object.assign(record, { progress: this.#progress, repeats: 0, repeatedWrites: 0 });
   }

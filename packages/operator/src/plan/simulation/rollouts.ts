@@ -11,7 +11,7 @@ import { sameJson } from '@k8sop/builders/syntax';
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
 import { groupKind, objectId } from '../identity.ts';
 
-const ROLLOUT_MS = 5_000;
+const rolloutMs = 5_000;
 
 /** Returns a merge patch of the status, or undefined if the object does not progress. */
 type FinalStatus = (object: never, now: string) => object | undefined;
@@ -110,7 +110,7 @@ export class Rollouts {
     const isTerminatingPod = after.kind === 'Pod' && after.metadata.deletionTimestamp !== undefined;
     if (!hasNewSpec && !isTerminatingPod && before?.metadata.generation === after.metadata.generation && !pending)
       return;
-    const dueMs = pending?.dueMs ?? this.#clock.nowMs() + ROLLOUT_MS;
+    const dueMs = pending?.dueMs ?? this.#clock.nowMs() + rolloutMs;
     this.#pending.set(objectId(after), { object: after, dueMs, hasNewSpec });
   }
 

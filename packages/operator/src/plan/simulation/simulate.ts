@@ -30,7 +30,7 @@ import { type ChangedObject, writeFindings } from '../findings/write-findings.ts
 import { apiGroup, groupKind, objectId } from '../identity.ts';
 import { type NeededKind, type OperatorNeeds, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
 import type { DryRun } from '../input/server-dry-run.ts';
-import { lacksSecretData, OMITTED_VALUE, type Snapshot } from '../input/snapshot.ts';
+import { lacksSecretData, omittedValue, type Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, type Plan, planOf, pluralOf } from '../plan.ts';
 import { ChangeLog } from './change-log.ts';
 import { ClusterCopy } from './cluster-copy.ts';
@@ -42,10 +42,10 @@ import { Rollouts } from './rollouts.ts';
 import { inRealTime, runToHorizon } from './simulated-time.ts';
 import { scopeId, Unknowns } from './unknowns.ts';
 
-const HUNG_AFTER_MS = 10_000;
-const RECONCILES_PER_OBJECT = 50;
+const maxHungAfterMs = 10_000;
+const reconcilesPerObject = 50;
 /** Two plans with one `startMs` begin to reconcile at a multiple of this, however long their caches took to sync. */
-const START_GRID_MS = 10_000;
+const startGridMs = 10_000;
 
 export interface SimulateOptions {
   readonly horizonMs: number;
@@ -220,7 +220,7 @@ class Simulation {
         onSynced: () => {
           const { startMs } = this.#options;
           if (startMs !== undefined)
-            this.#clock.advance(START_GRID_MS - ((this.#clock.wallMs() - startMs) % START_GRID_MS));
+            this.#clock.advance(startGridMs - ((this.#clock.wallMs() - startMs) % startGridMs));
           this.#isRecording = true;
           onSynced();
         },
@@ -243,8 +243,8 @@ class Simulation {
       monitor: this.#monitor,
       changes: this.#changes,
       horizonMs: this.#options.horizonMs,
-      hungAfterMs: Math.min(HUNG_AFTER_MS, Math.max(...specs.map(({ timeoutMs }) => timeoutMs))),
-      maxReconciles: RECONCILES_PER_OBJECT * (snapshot.objects.length + 20) * specs.length,
+      hungAfterMs: Math.min(maxHungAfterMs, Math.max(...specs.map(({ timeoutMs }) => timeoutMs))),
+      maxReconciles: reconcilesPerObject * (snapshot.objects.length + 20) * specs.length,
       onStep: async (elapsedMs) => {
         this.#elapsedMs = elapsedMs;
         this.#reportProgress();
@@ -340,7 +340,7 @@ function isBuiltIn({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>
 /** An environment variable from an omitted Secret has reached the object. */
 function hasPlaceholder({ fields }: DraftFinding): boolean {
   const text = JSON.stringify(fields.map(({ after }) => after));
-  return text.includes(OMITTED_VALUE) || text.includes(Buffer.from(OMITTED_VALUE).toString('base64'));
+  return text.includes(omittedValue) || text.includes(Buffer.from(omittedValue).toString('base64'));
 }
 
 function countObjects(objects: readonly KubeObject[], kinds: readonly NeededKind[]): Plan['read'] {

@@ -7,15 +7,15 @@ import type { ManualClock } from '@k8sop/runtime/testing';
 import type { ChangeLog } from './change-log.ts';
 import type { ReconcileMonitor } from './reconcile-monitor.ts';
 
-const SHORTEST_STEP_MS = 1_000;
-const FEWEST_STEPS = 20;
+const shortestStepMs = 1_000;
+const fewestSteps = 20;
 /** A change reaches the operator through a socket and a cache, which takes a few turns of the event loop. */
-const QUIET_LOOKS = 4;
-const FINAL_QUIET_LOOKS = 25;
+const stepQuietLooks = 4;
+const finalQuietLooks = 25;
 /** A busy machine delays timers, so a handler only counts as hung if the event loop has also turned this often. */
-const HUNG_AFTER_LOOKS = 100;
+const hungAfterLooks = 100;
 /** After this many rounds of hung handlers, waiting for the remaining objects would take too long. */
-const MAX_HANGS = 3;
+const maxHangs = 3;
 
 export interface SimulatedTimeOptions {
   readonly clock: ManualClock;
@@ -46,20 +46,20 @@ export async function runToHorizon(options: SimulatedTimeOptions): Promise<strin
       if (now === activity) looks++;
       else [activity, sinceMs, looks] = [now, performance.now(), 0];
       if (monitor.total - firstReconcile > maxReconciles) return 'reconciles kept starting without time passing';
-      if (looks < HUNG_AFTER_LOOKS || performance.now() - sinceMs < hungAfterMs) continue;
+      if (looks < hungAfterLooks || performance.now() - sinceMs < hungAfterMs) continue;
       monitor.abandonAll(`a reconcile did not return within ${hungAfterMs / 1000} s`);
       activity = '';
-      if (++hangs === MAX_HANGS) return 'too many reconciles did not return';
+      if (++hangs === maxHangs) return 'too many reconciles did not return';
     }
     return undefined;
   };
 
-  let [elapsedMs, stepMs, commits] = [0, SHORTEST_STEP_MS, -1];
+  let [elapsedMs, stepMs, commits] = [0, shortestStepMs, -1];
   for (;;) {
-    const problem = await untilIdle(elapsedMs === 0 || elapsedMs === horizonMs ? FINAL_QUIET_LOOKS : QUIET_LOOKS);
+    const problem = await untilIdle(elapsedMs === 0 || elapsedMs === horizonMs ? finalQuietLooks : stepQuietLooks);
     if (problem !== undefined || elapsedMs === horizonMs) return problem;
-    const longestMs = Math.max(SHORTEST_STEP_MS, horizonMs / FEWEST_STEPS);
-    stepMs = commits === changes.commits ? Math.min(2 * stepMs, longestMs) : SHORTEST_STEP_MS;
+    const longestMs = Math.max(shortestStepMs, horizonMs / fewestSteps);
+    stepMs = commits === changes.commits ? Math.min(2 * stepMs, longestMs) : shortestStepMs;
     commits = changes.commits;
     const nextMs = Math.min(horizonMs, elapsedMs + stepMs);
     monitor.timePassed();

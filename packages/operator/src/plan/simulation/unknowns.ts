@@ -2,7 +2,7 @@
 import { currentReconcile, type ReconcileScope } from '@k8sop/runtime';
 
 /** Per object. A handler that calls another host in every reconcile must not fill the memory. */
-const MAX_REASONS = 5;
+const maxReasons = 5;
 
 /** Identifies an object within one controller. The empty string stands for code outside any reconcile. */
 export function scopeId(scope: Pick<ReconcileScope, 'controller' | 'key'> | undefined): string {
@@ -15,7 +15,7 @@ export class Unknowns {
   /** By default, the reason belongs to the reconcile around the caller. */
   add(reason: string, id: string = scopeId(currentReconcile())): void {
     const reasons = this.#reasons.get(id) ?? new Set();
-    if (reasons.size < MAX_REASONS) this.#reasons.set(id, reasons.add(reason));
+    if (reasons.size < maxReasons) this.#reasons.set(id, reasons.add(reason));
   }
 
   has(id: string): boolean {

@@ -16,16 +16,16 @@ export type Beginning =
   /** No cluster is recorded: ask the other replicas whether there is one. */
   | { readonly type: 'search' };
 
-/** Pure: what an opened storage and the record say. */
+/** Pure: decides from an opened storage and the membership ConfigMap. */
 export function beginningOf(storage: OpenedStorage, record: MembershipRecord | undefined): Beginning {
   const { identity, id } = storage;
   if (hasLog(storage)) return { type: 'resume' };
   if (record !== undefined && isInitialMember(storage, record)) {
     const { founder, clusterId, generation } = record;
-    const configuration = configurationOf([founder]); // crashed between the record and the first entry
+    const configuration = configurationOf([founder]); // crashed between creating the ConfigMap and the first entry
     return { type: 'bootstrap', bootstrap: { clusterId, generation, configuration } };
   }
-  if (identity.clusterId !== '') return { type: 'resume' }; // was let in, and has not been sent an entry yet
+  if (identity.clusterId !== '') return { type: 'resume' }; // was admitted, and has not been sent an entry yet
   if (record === undefined) return { type: 'search' };
   const { founder } = record;
   const others = [...record.voters, founder].map((member) => member.id).filter((other) => other !== id);
@@ -36,7 +36,7 @@ export interface BeginOptions {
   readonly storage: OpenedStorage;
   readonly configMap: MembershipConfigMap;
   readonly signal: AbortSignal;
-  /** Told of each failure to reach the record, before the next try. */
+  /** Called for each failure to read the membership ConfigMap, before the retry. */
   readonly onRetry: (error: unknown, delayMs: number) => void;
   readonly sleep: (delayMs: number) => Promise<void>;
 }
@@ -44,7 +44,7 @@ export interface BeginOptions {
 const firstRetryMs = 250;
 const lastRetryMs = 5_000;
 
-/** Reads the record, for as long as it takes. @throws only the signal's reason. */
+/** Reads the membership ConfigMap, and retries without a limit. @throws only the signal's reason. */
 export async function decideBeginning({
   storage,
   configMap,

@@ -19,9 +19,12 @@ const member = (id: number, clusterId: string, generation = 1): [number, SelfDes
   id,
   { ...empty(id)[1], clusterId, generation, empty: false },
 ];
-const facts = (answers: readonly [number, SelfDescription][], more: Partial<BootstrapFacts> = {}): BootstrapFacts => ({
+const facts = (
+  responses: readonly [number, SelfDescription][],
+  more: Partial<BootstrapFacts> = {},
+): BootstrapFacts => ({
   selfId: 1,
-  answers: new Map(answers),
+  responses: new Map(responses),
   replicas: [1, 2, 3],
   maxVoters: 5,
   heldMs: 0,
@@ -34,9 +37,9 @@ const facts = (answers: readonly [number, SelfDescription][], more: Partial<Boot
 });
 
 describe('an empty node without a membership ConfigMap', () => {
-  it('joins a cluster that any replica knows of, in its latest generation, whatever else holds', () => {
-    const answers = [empty(1), member(2, 'c', 4), member(3, 'c', 5)];
-    expect(bootstrapVerdict(facts(answers))).toMatchObject({ type: 'join', clusterId: 'c', generation: 5 });
+  it('joins the latest generation of a cluster that any replica belongs to, whatever else holds', () => {
+    const responses = [empty(1), member(2, 'c', 4), member(3, 'c', 5)];
+    expect(bootstrapVerdict(facts(responses))).toMatchObject({ type: 'join', clusterId: 'c', generation: 5 });
     const sure = { agreed: true, volumesReturn: false, heldMs: 1e9 };
     expect(bootstrapVerdict(facts([empty(1), member(2, 'c')], sure))).toMatchObject({ type: 'join', clusterId: 'c' });
     const beyond = [empty(1), empty(2), empty(3), member(7, 'c')];
@@ -48,9 +51,9 @@ describe('an empty node without a membership ConfigMap', () => {
     expect(verdict).toMatchObject({ type: 'wait', why: '3 is not among the wanted replicas' });
   });
 
-  it('takes no side between several clusters', () => {
-    const answers = [empty(1), member(2, 'c'), member(3, 'd')];
-    expect(bootstrapVerdict(facts(answers, { agreed: true }))).toMatchObject({
+  it('leaves the choice between several clusters to an administrator', () => {
+    const responses = [empty(1), member(2, 'c'), member(3, 'd')];
+    expect(bootstrapVerdict(facts(responses, { agreed: true }))).toMatchObject({
       type: 'ask',
       why: expect.stringContaining('c, d'),
     });
@@ -82,22 +85,26 @@ describe('an empty node without a membership ConfigMap', () => {
     'with volumes, after the wait: $replicas replicas, silent $silent, new set $isNewSet, $maxVoters voters: $type',
     ({ replicas, silent, isNewSet, maxVoters, type }) => {
       const ids = Array.from({ length: replicas }, (_, index) => index + 1);
-      const answers = ids.filter((id) => !silent.includes(id - 1));
-      const more = { selfId: answers[0] as number, replicas: ids, maxVoters, isNewSet, heldMs: recreateWaitMs };
-      expect(bootstrapVerdict(facts(answers.map(empty), more))).toMatchObject({ type });
+      const responses = ids.filter((id) => !silent.includes(id - 1));
+      const more = { selfId: responses[0] as number, replicas: ids, maxVoters, isNewSet, heldMs: recreateWaitMs };
+      expect(bootstrapVerdict(facts(responses.map(empty), more))).toMatchObject({ type });
     },
   );
 
   it.each([
     {
-      why: 'a leader may still write the record again',
+      why: 'a leader may still recreate the ConfigMap',
       more: { heldMs: recreateWaitMs - 1, volumesReturn: false },
       type: 'wait',
     },
-    { why: 'what the silent held is gone', more: { heldMs: recreateWaitMs, volumesReturn: false }, type: 'bootstrap' },
-    { why: 'the silent may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
+    {
+      why: 'the state of the silent replicas is gone',
+      more: { heldMs: recreateWaitMs, volumesReturn: false },
+      type: 'bootstrap',
+    },
+    { why: 'the silent replicas may come back with their volumes', more: { heldMs: 1e9 }, type: 'ask' },
     { why: 'the StatefulSet has yet to create them', more: { heldMs: 1e9, createsPods: true }, type: 'wait' },
-    { why: 'a person says that they do not', more: { agreed: true }, type: 'bootstrap' },
+    { why: 'an administrator confirms that they do not', more: { agreed: true }, type: 'bootstrap' },
   ])('with a silent majority: $type, because $why', ({ more, type }) => {
     expect(bootstrapVerdict(facts([empty(1)], more))).toMatchObject({
       type,

@@ -21,7 +21,7 @@ import { voterTarget } from '../raft-thread/membership-plan.ts';
 export interface BootstrapFacts {
   readonly selfId: NodeId;
   /** By the id that was asked, with our own; a node that did not respond is absent. */
-  readonly answers: ReadonlyMap<NodeId, SelfDescription>;
+  readonly responses: ReadonlyMap<NodeId, SelfDescription>;
   /** Ids of the wanted replicas, in ascending order. */
   readonly replicas: readonly NodeId[];
   readonly maxVoters: number;
@@ -53,8 +53,8 @@ export const onlyVoterLimitMs = 30_000;
 export const recreateWaitMs = 40_000;
 
 export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
-  const { selfId, answers, replicas, heldMs, volumesReturn, hasSurplusPods, agreed } = facts;
-  const members = [...answers.values()].filter(({ clusterId }) => clusterId !== '');
+  const { selfId, responses, replicas, heldMs, volumesReturn, hasSurplusPods, agreed } = facts;
+  const members = [...responses.values()].filter(({ clusterId }) => clusterId !== '');
   const clusters = [...new Set(members.map(({ clusterId }) => clusterId))].sort();
   const [clusterId] = clusters;
   if (clusters.length > 1) return { type: 'ask', why: `there are several clusters: ${clusters.join(', ')}` };
@@ -64,7 +64,7 @@ export function bootstrapVerdict(facts: BootstrapFacts): BootstrapVerdict {
     return { type: 'join', clusterId, generation, why };
   }
   if (!replicas.includes(selfId)) return { type: 'wait', why: `${selfId - 1} is not among the wanted replicas` };
-  const silent = replicas.filter((id) => answers.get(id)?.empty !== true);
+  const silent = replicas.filter((id) => responses.get(id)?.empty !== true);
   const named = (ids: readonly NodeId[]): string => ordinalsOf(ids.map((id) => ({ id })));
   const surplus = hasSurplusPods ? '; pods from before a scale-down still exist' : '';
   const why = `of the replicas ${named(replicas)}, silent: ${named(silent)}${surplus}`;

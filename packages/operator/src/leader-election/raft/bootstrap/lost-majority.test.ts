@@ -18,7 +18,7 @@ function recordOf(voters: readonly number[], pending: readonly number[] | null =
 }
 
 const plain = { leaderId: 0, leaderSeenMsAgo: -1, promiseMs: 150 };
-/** Started again with nothing. */
+/** Restarted with an empty storage. */
 const fresh = (id: number): SelfDescription => ({
   ...plain,
   id,
@@ -27,7 +27,7 @@ const fresh = (id: number): SelfDescription => ({
   generation: 0,
   empty: true,
 });
-/** The member it was. */
+/** Still the recorded member. */
 const member3 = (id: number, change: Partial<SelfDescription> = {}): SelfDescription => ({
   ...plain,
   id,
@@ -41,87 +41,92 @@ const led = (id: number): SelfDescription => member3(id, { leaderId: 2, leaderSe
 
 function verdictOn(
   record: MembershipRecord,
-  answers: readonly SelfDescription[],
+  responses: readonly SelfDescription[],
   heldMs = 300,
   gone: readonly number[] = [],
 ): LossVerdict {
   const isGone = (id: number): boolean => gone.includes(id);
-  return lostMajority(record, { answers: new Map(answers.map((a) => [a.id, a])), isGone, heldMs, promiseMs: 150 });
+  return lostMajority(record, { responses: new Map(responses.map((a) => [a.id, a])), isGone, heldMs, promiseMs: 150 });
 }
 
 describe('a lost majority', () => {
   it.each([
-    { why: 'all three come back with nothing', voters: [1, 2, 3], answers: [fresh(1), fresh(2), fresh(3)], is: 'lost' },
+    {
+      why: 'all three restart with empty storage',
+      voters: [1, 2, 3],
+      responses: [fresh(1), fresh(2), fresh(3)],
+      is: 'lost',
+    },
     {
       why: 'two of three, and the third, silent, may lead still',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2)],
+      responses: [fresh(1), fresh(2)],
       is: 'suspected',
     },
     {
       why: 'two of three, the third still there without a leader',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2), member3(3, { leaderId: 2, leaderSeenMsAgo: 400 })],
+      responses: [fresh(1), fresh(2), member3(3, { leaderId: 2, leaderSeenMsAgo: 400 })],
       is: 'lost',
     },
-    { why: 'the only voter of all', voters: [1], answers: [fresh(1), member3(2)], is: 'lost' },
+    { why: 'the only voter of all', voters: [1], responses: [fresh(1), member3(2)], is: 'lost' },
     {
       why: 'one of two voters: the other can never win alone',
       voters: [1, 2],
-      answers: [fresh(1), member3(2)],
+      responses: [fresh(1), member3(2)],
       is: 'lost',
     },
-    { why: 'one of three', voters: [1, 2, 3], answers: [fresh(1), member3(2), member3(3)], is: 'alive' },
-    { why: 'silence proves nothing', voters: [1, 2, 3], answers: [fresh(1)], is: 'alive' },
-    { why: 'silence of all', voters: [1, 2, 3], answers: [], is: 'alive' },
+    { why: 'one of three', voters: [1, 2, 3], responses: [fresh(1), member3(2), member3(3)], is: 'alive' },
+    { why: 'silence proves nothing', voters: [1, 2, 3], responses: [fresh(1)], is: 'alive' },
+    { why: 'silence of all', voters: [1, 2, 3], responses: [], is: 'alive' },
     {
       why: 'a third one still hears a leader',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2), led(3)],
+      responses: [fresh(1), fresh(2), led(3)],
       is: 'alive',
     },
     {
       why: 'a learner still hears a leader',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2), led(7)],
+      responses: [fresh(1), fresh(2), led(7)],
       is: 'alive',
     },
     {
       why: 'another cluster has a leader: the ConfigMap is stale, and that leader overwrites it',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2), { ...led(3), clusterId: 'other' }],
+      responses: [fresh(1), fresh(2), { ...led(3), clusterId: 'other' }],
       is: 'alive',
     },
     {
-      why: 'empty under the same uuid: a founder that crashed before it began',
+      why: 'empty under the same uuid: an initial member that crashed before its first entry',
       voters: [1],
-      answers: [{ ...fresh(1), uuid: 'old-1' }],
+      responses: [{ ...fresh(1), uuid: 'old-1' }],
       is: 'alive',
     },
     {
-      why: 'another uuid that is not empty: a replaced voter that the record lags behind',
+      why: 'another uuid that is not empty: a replaced voter that the ConfigMap does not name yet',
       voters: [1, 2, 3],
-      answers: [fresh(1), member3(2, { uuid: 'new-2' }), member3(3)],
+      responses: [fresh(1), member3(2, { uuid: 'new-2' }), member3(3)],
       is: 'alive',
     },
     {
-      why: 'a replica is of the next generation: the record read is old',
+      why: 'a replica is of the next generation: the ConfigMap that was read is stale',
       voters: [1, 2, 3],
-      answers: [fresh(1), fresh(2), member3(3, { generation: 4 })],
+      responses: [fresh(1), fresh(2), member3(3, { generation: 4 })],
       is: 'alive',
     },
-  ])('$is: $why', ({ voters, answers, is }) => {
-    expect(verdictOn(recordOf(voters), answers).type).toBe(is);
+  ])('$is: $why', ({ voters, responses, is }) => {
+    expect(verdictOn(recordOf(voters), responses).type).toBe(is);
   });
 
-  it('is not proven by an answer under an id that was not asked', () => {
-    const answers = new Map([[1, fresh(2)]]); // an address that leads elsewhere
-    expect(lostMajority(recordOf([1]), { answers, isGone: () => false, heldMs: 300, promiseMs: 150 }).type).toBe(
+  it('is not proven by a response with another node id than the one that was asked', () => {
+    const responses = new Map([[1, fresh(2)]]); // an address that leads elsewhere
+    expect(lostMajority(recordOf([1]), { responses, isGone: () => false, heldMs: 300, promiseMs: 150 }).type).toBe(
       'alive',
     );
   });
 
-  it('counts those whose pods were scaled away, unless they answer still', () => {
+  it('counts voters whose pods were scaled away as lost, unless they still respond', () => {
     expect(verdictOn(recordOf([3]), [fresh(1)], 300, [3])).toEqual({
       type: 'lost',
       why: 'of the voters 2, lost: 2; silent: none',
@@ -129,11 +134,11 @@ describe('a lost majority', () => {
     expect(verdictOn(recordOf([3]), [fresh(1), member3(3)], 300, [3]).type).toBe('alive');
   });
 
-  it('must hold for voters and for those of a pending change', () => {
-    const answers = [fresh(1), fresh(2), member3(3), member3(4), member3(5)];
-    expect(verdictOn(recordOf([1, 2, 3], [1, 2, 3, 4, 5]), answers).type).toBe('alive');
-    expect(verdictOn(recordOf([1, 2, 3, 4, 5], [1, 2, 3]), answers).type).toBe('alive');
-    expect(verdictOn(recordOf([1, 2, 3], [1, 2]), answers).type).toBe('lost');
+  it('must hold for the current and for the pending voters', () => {
+    const responses = [fresh(1), fresh(2), member3(3), member3(4), member3(5)];
+    expect(verdictOn(recordOf([1, 2, 3], [1, 2, 3, 4, 5]), responses).type).toBe('alive');
+    expect(verdictOn(recordOf([1, 2, 3, 4, 5], [1, 2, 3]), responses).type).toBe('alive');
+    expect(verdictOn(recordOf([1, 2, 3], [1, 2]), responses).type).toBe('lost');
   });
 
   const knows = (id: number, voters: number[], outgoing: number[] = [], settled = true): SelfDescription =>
@@ -163,30 +168,30 @@ describe('a lost majority', () => {
     expect(verdictOn(recordOf([1, 2], [2]), [fresh(1), knows(2, [2])]).type).toBe('alive');
   });
 
-  it('must hold for twice the longest promise', () => {
-    const answers = [fresh(1), fresh(2), fresh(3)];
+  it('must hold for twice the longest vote promise', () => {
+    const responses = [fresh(1), fresh(2), fresh(3)];
     const record = recordOf([1, 2, 3]);
-    expect(verdictOn(record, answers, 299).type).toBe('suspected');
-    expect(verdictOn(record, answers, 300).type).toBe('lost');
-    const slow = [...answers, member3(4, { promiseMs: 1_000 })];
+    expect(verdictOn(record, responses, 299).type).toBe('suspected');
+    expect(verdictOn(record, responses, 300).type).toBe('lost');
+    const slow = [...responses, member3(4, { promiseMs: 1_000 })];
     expect(verdictOn(record, slow, 1_999).type).toBe('suspected');
     expect(verdictOn(record, slow, 2_000).type).toBe('lost');
   });
 
   it('must hold for as long as any timing lets a lease last, while a voter is silent', () => {
-    const answers = [fresh(1), fresh(2)];
-    expect(verdictOn(recordOf([1, 2, 3]), answers, 9_999).type).toBe('suspected');
-    expect(verdictOn(recordOf([1, 2, 3]), answers, 10_000).type).toBe('lost');
-    expect(verdictOn(recordOf([1, 2], [1, 2, 3]), answers, 9_999).type).toBe('suspected');
-    expect(verdictOn(recordOf([1, 2, 3]), answers, 300, [3]).type).toBe('lost');
+    const responses = [fresh(1), fresh(2)];
+    expect(verdictOn(recordOf([1, 2, 3]), responses, 9_999).type).toBe('suspected');
+    expect(verdictOn(recordOf([1, 2, 3]), responses, 10_000).type).toBe('lost');
+    expect(verdictOn(recordOf([1, 2], [1, 2, 3]), responses, 9_999).type).toBe('suspected');
+    expect(verdictOn(recordOf([1, 2, 3]), responses, 300, [3]).type).toBe('lost');
   });
 
-  it('is told in one sentence', () => {
+  it('is explained in one sentence', () => {
     expect(verdictOn(recordOf([1, 2, 3]), [fresh(1), member3(2)]).why).toBe(
       'of the voters 0, 1, 2, lost: 0; silent: 2',
     );
-    const strangers = [fresh(1), member3(2, { clusterId: 'other' })];
-    expect(verdictOn(recordOf([1]), strangers).why).toBe(
+    const foreignNodes = [fresh(1), member3(2, { clusterId: 'other' })];
+    expect(verdictOn(recordOf([1]), foreignNodes).why).toBe(
       'of the voters 0, lost: 0; silent: none; of a cluster that the ConfigMap does not name: 1',
     );
   });
@@ -197,8 +202,8 @@ describe('a lost majority', () => {
     const subset = fc.subarray(ids, { minLength: 1 });
     fc.assert(
       fc.property(fc.tuple(state, state, state, state, state), subset, fc.option(subset), (states, voters, pending) => {
-        const answers = ids.flatMap((id) => answerOf[states[id - 1] as State](id));
-        const { type } = verdictOn(recordOf(voters, pending), answers, 1e9);
+        const responses = ids.flatMap((id) => responsesOf[states[id - 1] as State](id));
+        const { type } = verdictOn(recordOf(voters, pending), responses, 1e9);
         expect(type).toBe(expectedVerdict(states, voters, pending));
       }),
       { numRuns: 500 },
@@ -208,13 +213,13 @@ describe('a lost majority', () => {
 
 type State = 'member' | 'fresh' | 'silent';
 
-const answerOf: Readonly<Record<State, (id: number) => readonly SelfDescription[]>> = {
+const responsesOf: Readonly<Record<State, (id: number) => readonly SelfDescription[]>> = {
   member: (id) => [member3(id)],
   fresh: (id) => [fresh(id)],
   silent: () => [],
 };
 
-/** A silent replica may come back with its votes; a fresh one never will. */
+/** A silent replica may come back with its votes; one with an empty storage never will. */
 function expectedVerdict(
   states: readonly State[],
   voters: readonly number[],

@@ -43,11 +43,11 @@ export interface LossVerdict {
 }
 
 export interface LossFacts {
-  /** By the id that was asked; a node that did not answer is absent. */
-  readonly answers: ReadonlyMap<NodeId, SelfDescription>;
+  /** By the id that was asked; a node that did not respond is absent. */
+  readonly responses: ReadonlyMap<NodeId, SelfDescription>;
   /** Whether the pod is gone and kept what it knew in memory only. */
   readonly isGone: (id: NodeId) => boolean;
-  /** For how long every round of answers before this one said the same. */
+  /** For how long every earlier round of responses showed the same. */
   readonly heldMs: number;
   /** Our own vote promise. */
   readonly promiseMs: number;
@@ -55,12 +55,12 @@ export interface LossFacts {
 
 /** @see `begin-node.ts` for who may bootstrap a cluster in the first place. */
 export function lostMajority(record: MembershipRecord, facts: LossFacts): LossVerdict {
-  const { answers, heldMs, promiseMs } = facts;
-  const others = [...answers.values()];
-  const newer = others.find((answer) => isOf(record, answer) && answer.generation > record.generation);
+  const { responses, heldMs, promiseMs } = facts;
+  const others = [...responses.values()];
+  const newer = others.find((response) => isOf(record, response) && response.generation > record.generation);
   if (newer !== undefined) return alive(`${newer.id - 1} is of generation ${newer.generation} already`);
-  const longestPromiseMs = Math.max(promiseMs, ...others.map((answer) => answer.promiseMs));
-  const led = others.find((answer) => hearsLeader(answer, longestPromiseMs)); // of any cluster: the record may be stale
+  const longestPromiseMs = Math.max(promiseMs, ...others.map((response) => response.promiseMs));
+  const led = others.find((response) => hearsLeader(response, longestPromiseMs)); // of any cluster: the ConfigMap may be stale
   if (led !== undefined) return alive(`${led.id - 1} has a leader: ${led.leaderId - 1}`);
   const sets = record.pendingVoters === null ? [record.voters] : [record.voters, record.pendingVoters];
   const [intact, ...alsoIntact] = sets.filter((voters) => !isLost(voters, facts));
@@ -72,16 +72,16 @@ export function lostMajority(record: MembershipRecord, facts: LossFacts): LossVe
   return { type: heldMs >= enoughMs ? 'lost' : 'suspected', why };
 }
 
-function isVoterLost({ id, uuid }: Member, { answers, isGone }: LossFacts): boolean {
-  const answer = answers.get(id);
-  return answer === undefined ? isGone(id) : answer.id === id && answer.empty && answer.uuid !== uuid;
+function isVoterLost({ id, uuid }: Member, { responses, isGone }: LossFacts): boolean {
+  const response = responses.get(id);
+  return response === undefined ? isGone(id) : response.id === id && response.empty && response.uuid !== uuid;
 }
 
-function isSilent({ id }: Member, { answers, isGone }: LossFacts): boolean {
-  return !answers.has(id) && !isGone(id);
+function isSilent({ id }: Member, { responses, isGone }: LossFacts): boolean {
+  return !responses.has(id) && !isGone(id);
 }
 
-/** Fewer remain than must agree. An empty list proves nothing. */
+/** Fewer than a majority remain. An empty list proves nothing. */
 function isLost(voters: readonly Member[], facts: LossFacts): boolean {
   return voters.length > 0 && !hasMajority(voters, (voter) => !isVoterLost(voter, facts));
 }
@@ -93,14 +93,14 @@ export function hasMajority<T>(voters: readonly T[], remains: (voter: T) => bool
 function noneCanBeElected(record: MembershipRecord, voters: readonly Member[], facts: LossFacts): boolean {
   const lost = new Set(voters.filter((voter) => isVoterLost(voter, facts)).map(({ id }) => id));
   return voters.every(({ id }) => {
-    const answer = facts.answers.get(id);
-    return lost.has(id) || (answer !== undefined && isOf(record, answer) && !mayBeElected(answer, lost));
+    const response = facts.responses.get(id);
+    return lost.has(id) || (response !== undefined && isOf(record, response) && !mayBeElected(response, lost));
   });
 }
 
 /** A candidate needs a majority of the voters that it knows, and of both sets while the configuration is joint. */
-function mayBeElected(answer: SelfDescription, lost: ReadonlySet<NodeId>): boolean {
-  const { id, electorate, leaderId, leaderSeenMsAgo, promiseMs } = answer;
+function mayBeElected(response: SelfDescription, lost: ReadonlySet<NodeId>): boolean {
+  const { id, electorate, leaderId, leaderSeenMsAgo, promiseMs } = response;
   // A voter forgets its leader when it campaigns, so a node that still names a leader that is long gone is a learner.
   if (electorate === undefined) return leaderId === 0 || leaderSeenMsAgo < maxElectionTimeoutMs + 8 * promiseMs;
   const { voters, outgoing, settled } = electorate;
@@ -108,8 +108,8 @@ function mayBeElected(answer: SelfDescription, lost: ReadonlySet<NodeId>): boole
   return !settled || ([...voters, ...outgoing].includes(id) && canAgree(voters) && canAgree(outgoing));
 }
 
-function isOf({ clusterId }: MembershipRecord, answer: SelfDescription): boolean {
-  return answer.clusterId === clusterId;
+function isOf({ clusterId }: MembershipRecord, response: SelfDescription): boolean {
+  return response.clusterId === clusterId;
 }
 
 export function hearsLeader({ leaderId, leaderSeenMsAgo }: SelfDescription, withinMs: number): boolean {
@@ -119,9 +119,11 @@ export function hearsLeader({ leaderId, leaderSeenMsAgo }: SelfDescription, with
 function describe(record: MembershipRecord, voters: readonly Member[], facts: LossFacts): string {
   const lost = voters.filter((voter) => isVoterLost(voter, facts));
   const silent = voters.filter((voter) => isSilent(voter, facts));
-  const strangers = [...facts.answers.values()].filter((answer) => answer.clusterId !== '' && !isOf(record, answer));
+  const foreignNodes = [...facts.responses.values()].filter(
+    (response) => response.clusterId !== '' && !isOf(record, response),
+  );
   const foreign =
-    strangers.length === 0 ? '' : `; of a cluster that the ConfigMap does not name: ${ordinalsOf(strangers)}`;
+    foreignNodes.length === 0 ? '' : `; of a cluster that the ConfigMap does not name: ${ordinalsOf(foreignNodes)}`;
   return `of the voters ${ordinalsOf(voters)}, lost: ${ordinalsOf(lost)}; silent: ${ordinalsOf(silent)}${foreign}`;
 }
 

@@ -7,7 +7,7 @@
 import type { KubeClient, ResourceKind } from '@k8sop/runtime';
 import { isOvertaken, type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { isRaftError, type Member, RaftError } from '@k8sop/raft-core';
-import { isServerAway } from '../../within-limit.ts';
+import { isServerUnavailable } from '../../within-limit.ts';
 
 export interface MembershipRecord {
   readonly clusterId: string;
@@ -33,11 +33,14 @@ interface SetIdentity {
   readonly createdAt: string;
 }
 
-/** What the leader wants the record to say. */
+/** The voters that the leader wants to record. */
 export interface VotersChange {
   readonly clusterId: string;
   readonly generation: number;
-  /** The leader that asks. It is named as initial member where the ConfigMap is missing and this process has never read it. */
+  /**
+   * The leader that requests the change. It is named as initial member where the ConfigMap is missing and this process
+   * has never read it.
+   */
   readonly leader: Member;
   readonly voters: readonly Member[];
   readonly pendingVoters: readonly Member[] | null;
@@ -59,12 +62,12 @@ export interface RecordOptions {
 /** - `kept`: it was up to date. - `changed`: it is now. - `created`: it was missing. - `replaced`: it named a cluster that is gone. */
 export type RecordOutcome = 'kept' | 'changed' | 'created' | 'replaced';
 
-/** The record of the next generation, with its initial member. */
+/** The ConfigMap's content for the next generation, with its initial member. */
 export function nextGeneration({ clusterId, generation }: MembershipRecord, founder: Member): MembershipRecord {
   return { clusterId, generation: generation + 1, founder, voters: [founder], pendingVoters: null };
 }
 
-/** A record as read, with what the next swap must find unchanged. */
+/** The ConfigMap's content as read, with the `resourceVersion` that the next swap requires. */
 export interface StoredRecord {
   readonly record: MembershipRecord;
   readonly resourceVersion: string;
@@ -88,7 +91,7 @@ const configMaps: ResourceKind<ConfigMap> = {
   namespaced: true,
 } as ResourceKind<ConfigMap>;
 const dataKey = 'record.json';
-/** In place of a record: a person agrees that an empty node bootstraps a new cluster. */
+/** In place of a membership: a person agrees that an empty node bootstraps a new cluster. */
 const vacant = '{"vacant":true}';
 
 function isVacant({ data }: ConfigMap): boolean {
@@ -109,8 +112,8 @@ export class MembershipConfigMap {
   }
 
   /**
-   * Undefined: there is none, or a user says that the cluster is gone.
-   * @throws `RAFT_INVALID_INPUT` for a ConfigMap that does not hold a valid record; failures of the API server as they come.
+   * Undefined: there is none, or a user has confirmed that the cluster is gone.
+   * @throws `RAFT_INVALID_INPUT` for a ConfigMap that does not hold a valid record; errors of the API server unchanged.
    */
   async read(signal: AbortSignal): Promise<StoredRecord | undefined> {
     const found = await this.#get(signal);
@@ -127,20 +130,20 @@ export class MembershipConfigMap {
   }
 
   /**
-   * A user says, by `k8sop-raft recover`, that no node is left of the cluster whose record is gone. A leader that is left all
-   * the same writes its record over that. False: there is a record.
+   * Records a user's confirmation, through `k8sop-raft recover`, that no node is left of the cluster whose ConfigMap is
+   * missing. A leader that is left after all overwrites it. False: the ConfigMap names a cluster.
    */
   async vacate(signal: AbortSignal): Promise<boolean> {
     return (await this.#create(vacant, signal)) !== undefined || (await this.isVacant(signal));
   }
 
-  /** Whether a user says that no node is left. */
+  /** Whether a user has confirmed that no node is left. */
   async isVacant(signal: AbortSignal): Promise<boolean> {
     const found = await this.#get(signal);
     return found !== undefined && isVacant(found);
   }
 
-  /** Replaces the record unless it has changed since it was read. Undefined: it has; read again. */
+  /** Replaces the ConfigMap's content unless it has changed since it was read. Undefined: it has; read again. */
   async swap(
     from: Pick<StoredRecord, 'resourceVersion'>,
     to: MembershipRecord,
@@ -172,7 +175,7 @@ export class MembershipConfigMap {
     try {
       return await this.#record(change, options);
     } catch (error) {
-      if (!isServerAway(error)) throw error;
+      if (!isServerUnavailable(error)) throw error;
       throw new RuntimeError('API_UNREACHABLE', (error as Error).message, { cause: error });
     }
   }
@@ -227,7 +230,7 @@ export class MembershipConfigMap {
     return await this.#client.get(configMaps, { namespace: this.#namespace, name: this.#name }, { signal });
   }
 
-  /** Undefined: there is one already. */
+  /** Undefined: the ConfigMap exists already. */
   async #create(text: string, signal: AbortSignal): Promise<ConfigMap | undefined> {
     const configMap = {
       apiVersion: 'v1',

@@ -11,16 +11,18 @@ import type { MembershipRecord } from './membership-config-map.ts';
 /** Why the recorded cluster may be alive; undefined when it cannot be. A silent voter may be. */
 export function signOfLife(
   record: MembershipRecord,
-  { answers, isGone }: Pick<LossFacts, 'answers' | 'isGone'>,
+  { responses, isGone }: Pick<LossFacts, 'responses' | 'isGone'>,
 ): string | undefined {
   const isMember = ({ clusterId, generation }: SelfDescription): boolean =>
     clusterId === record.clusterId && generation >= record.generation;
-  const led = [...answers.values()].find((answer) => isMember(answer) && hearsLeader(answer, answer.promiseMs));
+  const led = [...responses.values()].find(
+    (response) => isMember(response) && hearsLeader(response, response.promiseMs),
+  );
   if (led !== undefined) return `its leader is ${led.leaderId - 1}`;
   const remains = ({ id, uuid }: Member): boolean => {
-    const answer = answers.get(id);
-    if (answer === undefined) return !isGone(id);
-    return answer.empty ? answer.uuid === uuid : isMember(answer); // an initial member is empty until its first entry
+    const response = responses.get(id);
+    if (response === undefined) return !isGone(id);
+    return response.empty ? response.uuid === uuid : isMember(response); // an initial member is empty until its first entry
   };
   const voters = [record.voters, record.pendingVoters ?? []].find((some) => hasMajority(some, remains));
   return voters && `its voters ${ordinalsOf(voters.filter(remains))} are running or do not respond`;

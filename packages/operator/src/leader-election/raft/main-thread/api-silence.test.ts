@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ApiSilence } from './api-silence.ts';
 
-/** Seconds at which the place is offered, with a request every five that is answered only at the given seconds. */
+/**
+ * The seconds at which leadership is transferred, with a request every 5 s that gets a response only at the given
+ * seconds.
+ */
 function offers(
   answeredAt: readonly number[],
   untilS: number,
@@ -16,10 +19,10 @@ function offers(
   return found;
 }
 
-describe('a leader whom the API server does not answer', () => {
+describe('a leader that gets no response from the API server', () => {
   it.each([
     {
-      why: 'offers its place after ten seconds, then half as often each time',
+      why: 'transfers leadership after ten seconds, then half as often each time',
       answeredAt: [],
       offered: [10, 30, 70, 150],
     },
@@ -28,7 +31,7 @@ describe('a leader whom the API server does not answer', () => {
       answeredAt: [10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120, 130, 140, 150],
       offered: [],
     },
-    { why: 'is as patient as at first once it was answered', answeredAt: [40], offered: [10, 30, 50, 70, 110] },
+    { why: 'resets its backoff after a response', answeredAt: [40], offered: [10, 30, 50, 70, 110] },
   ])('$why', ({ answeredAt, offered }) => {
     expect(offers(answeredAt, 150)).toEqual(offered);
   });

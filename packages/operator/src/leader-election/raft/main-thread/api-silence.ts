@@ -23,7 +23,7 @@ export class ApiSilence {
     this.#couldOthersWork = false;
   }
 
-  /** Asked after a request without a response. True: transfer now. */
+  /** Called after a request without a response. True: transfer now. */
   shouldTransfer(nowMs: number, { canOthersWork }: { readonly canOthersWork: boolean }): boolean {
     const isOnlyHere = canOthersWork && this.#couldOthersWork;
     this.#couldOthersWork = canOthersWork;

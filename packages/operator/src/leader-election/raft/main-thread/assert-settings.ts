@@ -15,7 +15,7 @@ export function assertSettings(settings: RaftSettings): void {
   const problem = timingProblem(settings) ?? portProblem(settings) ?? peersProblem(settings);
   if (problem !== undefined) throw new RaftError('RAFT_INVALID_OPTION', `raft: ${problem}`);
   if (peers !== undefined) staticDiscovery(peers);
-  if (peers === undefined || tls.mode !== 'disabled') assertHeadlessService(settings); // else no name is looked up or proven
+  if (peers === undefined || tls.mode !== 'disabled') assertHeadlessService(settings); // otherwise no name is resolved or verified
 }
 
 function timingProblem({ electionTimeoutMs, heartbeatMs }: RaftSettings): string | undefined {
@@ -34,7 +34,7 @@ function portProblem({ port }: RaftSettings): string | undefined {
   return valid ? undefined : `port ${port} is not valid: use 1 to 65535, or 0 for any free one`;
 }
 
-/** The others would never find a node that is not in its own list: it is the same on all of them. */
+/** Peers would never find a node that is missing from the list, which is the same on all nodes. */
 function peersProblem({ peers, id }: RaftSettings): string | undefined {
   const ordinal = ordinalOf(id);
   if (peers === undefined || ordinal in peers) return undefined;

@@ -17,7 +17,7 @@ import { ApiSilence } from './api-silence.ts';
 import { MembershipConfigMap } from '../bootstrap/membership-config-map.ts';
 import { type GrantedLease, LeaseGate } from '../../lease-gate.ts';
 import type { ElectionReport } from '../protocol/node-report.ts';
-import { Participation } from '../bootstrap/participation.ts';
+import { NodeLifecycle } from '../bootstrap/node-lifecycle.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { raftHealth, raftReadiness } from './raft-readiness.ts';
@@ -36,12 +36,12 @@ const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };
 const wantedLimitMs = 1_000;
 /** How long a leader waits to learn whether a peer reaches the API server. */
 const identifyLimitMs = 1_000;
-/** The successor's first writes come first: on one host, the work of ending this process would take the processor from them. */
+/** The successor's first writes have priority: on one host, this process's shutdown would take CPU from them. */
 const successorsTurnMs = 50;
 /** A consensus thread that hangs for this long needs a new process. */
 const threadLimitMs = 30_000;
 
-/** Opens the node; begins, joins and keeps going in the background. Rejects only for a storage that cannot be used. */
+/** Opens the node, which then bootstraps or joins in the background. Rejects only if the storage is unusable. */
 export async function openRaftElection(settings: RaftSettings, ports: ElectionPorts): Promise<OpenElection> {
   const election = new RaftElection(settings, ports);
   await election.open();
@@ -60,7 +60,7 @@ class RaftElection implements OpenElection {
   readonly #silence: ApiSilence;
   readonly #roleLog = new RoleLog();
   #thread: RaftThread | undefined;
-  #participation: Participation | undefined;
+  #lifecycle: NodeLifecycle | undefined;
   #view: NodeView | undefined;
   #problem = 'the node is starting';
   #failure: Error | undefined;
@@ -94,7 +94,7 @@ class RaftElection implements OpenElection {
       confirm: () => this.#started.confirm(),
       transfer: () => void this.#thread?.transfer({ work: 'ends' }).catch(() => {}), // a failed node reports that itself
       onStopped: ({ term }) => this.#thread?.stopped(term),
-      // Caches and connections are closed afterwards: that work would take the processor from the election.
+      // Caches and connections are closed afterwards: that work would take CPU from the election.
       onEnded: async ({ stopped }) => void (await this.#transferOnce(stopped ? 'over' : 'ends')),
     });
   }
@@ -139,7 +139,7 @@ class RaftElection implements OpenElection {
             signal: this.#stop.signal,
             confirm: () => this.#started.confirmVoters(change.voters),
             set: this.#set,
-            signOfLife: (record) => participation.signOfLife(record),
+            signOfLife: (record) => lifecycle.signOfLife(record),
           }),
         ),
     });
@@ -150,20 +150,20 @@ class RaftElection implements OpenElection {
       });
     }
     void thread.ended.then((error) => this.#ended(error));
-    const participation: Participation = this.#participate(thread, storage);
-    this.#participation = participation;
+    const lifecycle: NodeLifecycle = this.#createLifecycle(thread, storage);
+    this.#lifecycle = lifecycle;
     this.#watchReplicas(thread);
-    this.#background = participation.run().catch((error: unknown) => this.#ended(error as Error));
+    this.#background = lifecycle.run().catch((error: unknown) => this.#ended(error as Error));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const thread = this.#thread;
     if (this.#stop.signal.aborted || thread === undefined) return;
     if (this.#failure === undefined) {
-      // A second time: another one that stops, too, may have transferred leadership to this process meanwhile.
+      // A second time: another replica that is stopping may have transferred leadership to this process meanwhile.
       const transferred =
         (await this.#transferOnce('ends')) && (await thread.transfer({ work: 'over' }).catch(() => false));
-      this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // no longer asks to be let in
+      this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // stops the join requests
       const left = transferred && (await this.#leave(thread));
       this.#logger.info('raft: node stops', { transferred, left });
     }
@@ -172,7 +172,7 @@ class RaftElection implements OpenElection {
     await this.#background;
   }
 
-  /** Once; later calls get the same answer. */
+  /** Runs once; later calls get the same result. */
   #transferOnce(work: TransferRequest['work']): Promise<boolean> {
     this.#transferring ??= this.#thread === undefined ? Promise.resolve(false) : this.#transfer(this.#thread, work);
     return this.#transferring;
@@ -186,7 +186,7 @@ class RaftElection implements OpenElection {
     return transferred || (this.#scaledAway && (await thread.transfer({ work, forGood: true }).catch(() => false)));
   }
 
-  /** False when all replicas were: the first one to come back needs the others' disks. */
+  /** False when the StatefulSet was scaled to zero: the first replica to come back needs the others' disks. */
   async #isScaledAway(): Promise<boolean> {
     const { clock, client } = this.#ports;
     const reading = await withinLimit({ clock, limitMs: wantedLimitMs }, (signal) =>
@@ -195,7 +195,7 @@ class RaftElection implements OpenElection {
     return typeof reading === 'object' && reading.replicas > 0 && !wants(reading, ordinalOf(this.#settings.id));
   }
 
-  /** Removes this member where its log does not come back: one that was only in memory, or one that was scaled away. */
+  /** Removes this member if its log will not come back: the log was only in memory, or the pod was scaled away. */
   async #leave(thread: RaftThread): Promise<boolean> {
     const inMemory = this.#settings.dataDir === undefined;
     if (!(inMemory || this.#scaledAway) || this.#view === undefined || this.#view.member === 'none') return false;
@@ -224,10 +224,10 @@ class RaftElection implements OpenElection {
     });
   }
 
-  #participate(thread: RaftThread, storage: OpenedStorage): Participation {
+  #createLifecycle(thread: RaftThread, storage: OpenedStorage): NodeLifecycle {
     const { clock, client } = this.#ports;
     const { signal } = this.#stop;
-    return new Participation({
+    return new NodeLifecycle({
       node: thread,
       storage,
       configMap: this.#configMap,
@@ -242,7 +242,7 @@ class RaftElection implements OpenElection {
     });
   }
 
-  /** The API server was asked for the StatefulSet, as it is every few seconds. */
+  /** Handles each read of the StatefulSet, which happens every few seconds. */
   #apiRead(reading: ReplicaReading | Error): void {
     this.#thread?.setCannotWork(reading instanceof Error);
     if (reading instanceof Error) {
@@ -295,7 +295,7 @@ class RaftElection implements OpenElection {
       ordinal: ordinalOf(id),
       maxVoters,
       doing: this.#problem,
-      outlook: this.#participation?.outlook,
+      outlook: this.#lifecycle?.outlook,
       set: this.#set,
       wasReady: this.#wasReady,
     });
@@ -306,7 +306,7 @@ class RaftElection implements OpenElection {
   #ended(error: Error | undefined): void {
     if (error === undefined || this.#stop.signal.aborted || this.#failure !== undefined) return;
     this.#failure = error;
-    this.gate.fail(error); // the process ends with it, and Kubernetes starts it again
+    this.gate.fail(error); // the process exits, and the kubelet restarts it
     this.#logger.error('raft: node failed; this process cannot lead', {
       code: isRaftError(error) ? error.code : 'INTERNAL',
       error: error.message,

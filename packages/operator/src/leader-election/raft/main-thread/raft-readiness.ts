@@ -7,7 +7,7 @@
  * stays unready, so a rollout finishes only with all voters.
  */
 import type { CheckResult } from '@k8sop/runtime';
-import type { Outlook } from '../bootstrap/participation.ts';
+import type { Outlook } from '../bootstrap/node-lifecycle.ts';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
 import { voterTarget } from '../raft-thread/membership-plan.ts';
 import { type ReplicaSet, wants } from './wanted-replicas.ts';

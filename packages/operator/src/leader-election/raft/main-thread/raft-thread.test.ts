@@ -15,14 +15,14 @@ const listener: RaftThreadListener = {
 };
 
 describe('a consensus thread that has ended', () => {
-  it('refuses what it is asked, instead of leaving it without an answer', async () => {
+  it('rejects a request with RAFT_STOPPED instead of leaving it pending', async () => {
     const settings = new RaftConfig('gone').nodeId(0).peers({ 0: '127.0.0.1:1' }).settings();
     const { thread } = await RaftThread.open(settings, listener);
     await thread[Symbol.asyncDispose]();
     await expect(thread.transfer({ work: 'over' })).rejects.toMatchObject({ code: 'RAFT_STOPPED' });
   });
 
-  it('ends at once while a peer is dialled that does not answer, such as at the address of a pod that is gone', async () => {
+  it('exits immediately while it dials an unresponsive peer, such as the address of a deleted pod', async () => {
     await using silent = await silentPeer();
     const settings = new RaftConfig('silent')
       .nodeId(0)
@@ -39,7 +39,9 @@ describe('a consensus thread that has ended', () => {
   });
 });
 
-/** An address at which connections are neither taken nor refused: its backlog is full, and its process does not run on. */
+/**
+ * An address at which connections are neither accepted nor refused: its backlog is full, and its process is blocked.
+ */
 async function silentPeer(): Promise<AsyncDisposable & { readonly address: string }> {
   const worker = new Worker(
     `const server = require('node:net').createServer();

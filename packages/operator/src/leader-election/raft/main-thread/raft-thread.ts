@@ -1,4 +1,4 @@
-/** The main thread's side of the consensus thread: starts it, asks it, and passes on what it says. */
+/** The main thread's side of the consensus thread: starts it, sends it requests, and forwards its messages. */
 import { Worker } from 'node:worker_threads';
 import {
   type BootstrapOptions,
@@ -59,7 +59,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
   /** The newest grant of leadership. */
   #grant = 0;
   #closing = false;
-  /** Why the thread has stopped answering. */
+  /** Why the thread has stopped responding. */
   #over: RaftError | undefined;
 
   private constructor(settings: RaftSettings, listener: RaftThreadListener) {
@@ -96,7 +96,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     return { thread, storage };
   }
 
-  /** Resolves when the thread is over: undefined after a shutdown, else why. Never rejects. */
+  /** Resolves when the thread has exited: undefined after a shutdown, otherwise with the error. Never rejects. */
   get ended(): Promise<RaftError | undefined> {
     return this.#ended.promise;
   }
@@ -117,7 +117,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     return (await this.#ask({ type: 'standing' })) as Standing;
   }
 
-  /** Everything worth showing of the node. */
+  /** The node's state, for `k8sop-raft status`. */
   async report(): Promise<NodeReport> {
     return (await this.#ask({ type: 'report' })) as NodeReport;
   }
@@ -163,7 +163,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     this.#send({ type: 'replicas', replicas });
   }
 
-  /** Leaves the cluster for good; false when that was not possible within the limit. */
+  /** Leaves the cluster permanently; false when that was not possible within the limit. */
   async leave(limitMs: number): Promise<boolean> {
     return (await this.#ask({ type: 'leave', limitMs })) as boolean;
   }
@@ -172,7 +172,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     if (this.#closing) return;
     this.#closing = true;
     this.#send({ type: 'shutdown' });
-    // A thread that has failed may not get to its end, and would keep the process alive; its storage survives that.
+    // A thread that has failed may never exit, and would keep the process alive; its storage survives that.
     if ((await this.#ended.promise) !== undefined) await this.#worker.terminate();
   }
 

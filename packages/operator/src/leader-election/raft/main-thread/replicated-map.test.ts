@@ -7,7 +7,7 @@ const { signal } = new AbortController();
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text));
 const never = new Promise<never>(() => {});
 
-/** A map that is a log of its own: what is proposed is committed at once. */
+/** A map without a cluster: each proposal is committed immediately. */
 function openMap(maxBytes?: number): ReplicatedMap {
   const machine = new KvStateMachine(maxBytes);
   return new ReplicatedMap(() => ({
@@ -17,7 +17,7 @@ function openMap(maxBytes?: number): ReplicatedMap {
 }
 
 describe('the replicated state of an operator', () => {
-  it('gets what was put, and swaps only what is as expected', async () => {
+  it('returns the value that was put, and swaps only when the expected value matches', async () => {
     const map = openMap();
     expect(await map.get('a', { signal })).toBeUndefined();
     await map.put('a', bytes('one'), { signal });
@@ -29,7 +29,7 @@ describe('the replicated state of an operator', () => {
     expect([await map.get('a', { signal }), await map.get('b', { signal })]).toEqual([undefined, bytes('new')]);
   });
 
-  it('off the leader all three say who might answer, and keep the cause', async () => {
+  it('rejects get, put and cas on a follower, names the leader, and keeps the cause', async () => {
     const refused = async (): Promise<never> => {
       throw new RaftError('RAFT_NOT_LEADER', 'node 2 leads', { leaderId: 2 });
     };
@@ -47,7 +47,7 @@ describe('the replicated state of an operator', () => {
     expect(await Promise.allSettled(attempts)).toEqual(Array(3).fill({ status: 'rejected', reason: wanted }));
   });
 
-  it('refuses what no entry can hold before it is proposed, and names key and sizes', async () => {
+  it('rejects a value that is too large for a log entry before it is proposed, and names the key and sizes', async () => {
     const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never }));
     await expect(map.put('large', new Uint8Array(1024 * 1024), { signal })).rejects.toMatchObject({
       code: 'OPTION_INVALID',
@@ -55,7 +55,7 @@ describe('the replicated state of an operator', () => {
     });
   });
 
-  it('says that it is full, and takes writes again once there is room', async () => {
+  it('reports that it is full, and accepts writes again once there is room', async () => {
     const map = openMap(10);
     await map.put('a', bytes('12345'), { signal });
     await expect(map.put('b', bytes('12345'), { signal })).rejects.toMatchObject({
@@ -70,14 +70,14 @@ describe('the replicated state of an operator', () => {
     const proposed: Uint8Array[] = [];
     const propose = async (command: Uint8Array): Promise<never> => {
       proposed.push(command);
-      throw new RaftError('RAFT_NOT_LEADER', 'node 2 leads', { leaderId: 2 }); // unhandled, it would end the process
+      throw new RaftError('RAFT_NOT_LEADER', 'node 2 leads', { leaderId: 2 }); // unhandled, it would crash the process
     };
     const map = new ReplicatedMap(() => ({ propose, read: () => never }));
     await expect(map.put('a', bytes('x'), { signal: AbortSignal.abort(new Error('over')) })).rejects.toThrow('over');
     expect(proposed).toEqual([]);
   });
 
-  it('waits no longer than its signal', async () => {
+  it('stops waiting when its signal aborts', async () => {
     const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never }));
     const stop = new AbortController();
     const waiting = map.get('a', { signal: stop.signal });

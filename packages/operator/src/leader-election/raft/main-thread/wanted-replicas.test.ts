@@ -22,7 +22,7 @@ describe('the number of replicas to keep', () => {
       kept: [undefined, undefined, 3],
     },
     {
-      why: 'a raised number counts at once',
+      why: 'a raised number counts immediately',
       readings: [
         [0, 3],
         [10, 3],
@@ -42,7 +42,7 @@ describe('the number of replicas to keep', () => {
       kept: [undefined, 5, 5, 5, 3],
     },
     {
-      why: 'a slip that is corrected removes no member',
+      why: 'a mistake that is corrected removes no member',
       readings: [
         [0, 5],
         [10, 5],
@@ -83,13 +83,13 @@ describe('the number of replicas to keep', () => {
     expect(keptAfter(readings)).toEqual(kept);
   });
 
-  it('lets in at once each replica that the newest reading wants', () => {
+  it('admits each replica that the newest reading wants immediately', () => {
     const judge = new ReplicaJudge();
     const ranges = [3, 5, 3].map((end) => ({ start: 0, end }));
     expect(ranges.map((range, ms) => judge.read(range, ms).admitted)).toEqual(ranges);
   });
 
-  it('follows a raised ordinals.start after ten seconds, and a lowered one immediately', () => {
+  it('applies a raised ordinals.start after ten seconds, and a lowered one immediately', () => {
     const judge = new ReplicaJudge();
     const starts = [0, 0, 0, 1, 1, 1, 0];
     const kept = starts.map((start, i) => judge.read({ start, end: start + 3 }, i * 5_000).kept);
@@ -97,7 +97,7 @@ describe('the number of replicas to keep', () => {
   });
 });
 
-describe('a StatefulSet that may not be read', () => {
+describe('a StatefulSet that RBAC forbids reading', () => {
   const set = { metadata: { creationTimestamp: '2026-01-01T00:00:00Z' }, spec: { replicas: 3 } };
   const found = async (): Promise<unknown> => set;
   const denied = (): Promise<never> => Promise.reject(new StatusError('forbidden', { code: 403, reason: 'Forbidden' }));
@@ -105,25 +105,29 @@ describe('a StatefulSet that may not be read', () => {
   it.each([
     {
       why: 'an API server that has just started forbids reads for less than 10 s',
-      answers: [found, denied, denied, found, denied, found],
+      responses: [found, denied, denied, found, denied, found],
       times: 0,
     },
-    { why: 'a right is missing', answers: [denied, denied, denied, denied], times: 1 },
-    { why: 'a right was taken away again', answers: [denied, denied, denied, found, denied, denied, denied], times: 2 },
-  ])('is told $times times: $why', async ({ answers, times }) => {
+    { why: 'a permission is missing', responses: [denied, denied, denied, denied], times: 1 },
+    {
+      why: 'a permission was revoked again',
+      responses: [denied, denied, denied, found, denied, denied, denied],
+      times: 2,
+    },
+  ])('is reported $times times: $why', async ({ responses, times }) => {
     const clock = new ManualClock();
     const stop = new AbortController();
-    const left = [...answers];
+    const left = [...responses];
     const get = async (): Promise<unknown> => await left.shift()?.();
-    let told = 0;
+    let reported = 0;
     const watching = watchReplicas(
       { get } as unknown as KubeClient,
       { namespace: 'default', set: 'web' },
-      { clock, signal: stop.signal, found: () => {}, read: () => {}, denied: () => void (told += 1) },
+      { clock, signal: stop.signal, found: () => {}, read: () => {}, denied: () => void (reported += 1) },
     );
-    await clock.advanceAsync((answers.length - 1) * 5_000);
+    await clock.advanceAsync((responses.length - 1) * 5_000);
     stop.abort();
     await watching;
-    expect([left.length, told]).toEqual([0, times]);
+    expect([left.length, reported]).toEqual([0, times]);
   });
 });

@@ -35,7 +35,7 @@ export interface ReplicaSet {
   /** Ordinal of its first pod. */
   readonly start: number;
   readonly replicas: number;
-  /** No other pods exist: those that were scaled away have ended. */
+  /** No other pods exist: those that were scaled away have terminated. */
   readonly trimmed: boolean;
   /** Its status counts more pods than it wants. */
   readonly hasSurplus: boolean;
@@ -50,10 +50,10 @@ export function wants({ start, replicas }: ReplicaSet, ordinal: number): boolean
   return ordinal >= start && ordinal < start + replicas;
 }
 
-/** `none`: there is no such StatefulSet. `denied`: it may not be read. */
+/** `none`: there is no such StatefulSet. `denied`: RBAC forbids reading it. */
 export type ReplicaReading = ReplicaSet | 'none' | 'denied';
 
-/** @throws when the API server does not answer, or answers with something else. */
+/** @throws when the API server does not respond, or responds with an error other than 403. */
 export async function readReplicas(
   client: Pick<KubeClient, 'get'>,
   { namespace, set }: { readonly namespace: string; readonly set: string },
@@ -128,7 +128,7 @@ export interface ReplicaWatch {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly found: (replicas: WantedReplicas) => void;
-  /** Told of each reading, or why there was none. */
+  /** Called with each reading, or with the error that prevented it. */
   readonly read: (reading: ReplicaReading | Error) => void;
   /** Called when reads have been forbidden for 10 s: a restarting API server forbids all of them for a moment. */
   readonly denied: () => void;
@@ -141,15 +141,15 @@ export async function watchReplicas(
   { clock, signal, found, read, denied }: ReplicaWatch,
 ): Promise<void> {
   const judge = new ReplicaJudge();
-  let refusals = 0;
+  let denials = 0;
   while (!signal.aborted) {
     const reading = await withinLimit({ clock, limitMs }, (limit) =>
       readReplicas(client, target, AbortSignal.any([signal, limit])),
     ).catch((error: unknown) => error as Error);
     if (signal.aborted) return;
     read(reading);
-    refusals = reading === 'denied' ? refusals + 1 : 0;
-    if (refusals === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
+    denials = reading === 'denied' ? denials + 1 : 0;
+    if (denials === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
     if (typeof reading === 'object' && !(reading instanceof Error))
       found(judge.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
     await sleep(clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends

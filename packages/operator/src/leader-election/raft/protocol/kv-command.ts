@@ -79,6 +79,6 @@ export class PartReader {
   }
 }
 
-/** What applying a command answers, one byte. */
+/** The result of applying a command, one byte. */
 export const kvResult = { refused: 0, applied: 1, full: 2, malformed: 3 } as const;
 export type KvResult = (typeof kvResult)[keyof typeof kvResult];

@@ -9,7 +9,7 @@ import type {
   StoreIdentity,
 } from '@k8sop/raft-core';
 
-/** What the storage held when it was opened. */
+/** The storage's state when it was opened. */
 export interface OpenedStorage {
   readonly identity: StoreIdentity;
   readonly id: NodeId;
@@ -17,11 +17,11 @@ export interface OpenedStorage {
   readonly empty: boolean;
   /** 0 even where bootstrap or joining was interrupted. */
   readonly lastIndex: LogIndex;
-  /** Where a damaged directory's files were put; undefined when it was sound. */
+  /** Where a corrupt directory's files were quarantined; undefined when it was healthy. */
   readonly setAside: string | undefined;
 }
 
-/** What a node knows of its own place. */
+/** A node's own view of its membership and its leader. */
 export interface Standing {
   readonly clusterId: string;
   readonly generation: number;
@@ -32,14 +32,14 @@ export interface Standing {
   readonly leaderSeenMsAgo: number;
 }
 
-/** Calls fail with `RAFT_STOPPED` once the node has ended. */
+/** Calls fail with `RAFT_STOPPED` once the node has stopped. */
 export interface ParticipatingNode {
   start(bootstrap: BootstrapOptions | undefined): Promise<void>;
   restart(bootstrap: BootstrapOptions): Promise<void>;
   discard(): Promise<OpenedStorage>;
   standing(): Promise<Standing>;
-  /** Undefined: no answer within the limit. */
+  /** Undefined: no response within the limit. */
   identify(id: NodeId, limitMs: number): Promise<IdentifyAnswer | undefined>;
-  /** Asks one node to admit us to `cluster`. Undefined: no answer, or one of another cluster. */
+  /** Asks one node to admit us to `cluster`. Undefined: no response, or one of another cluster. */
   ask(contact: NodeId, cluster: ClusterName): Promise<JoinAnswer | undefined>;
 }

@@ -1,6 +1,6 @@
 /**
- * Messages between the consensus thread and the main thread. None says whether leadership is held: that is read from shared
- * memory. Requests carry a number that their answer repeats.
+ * Messages between the consensus thread and the main thread. None carries whether leadership is held: that is read from
+ * shared memory. Requests carry a number that their response echoes.
  */
 import type { BootstrapOptions, ClusterName, Member, NodeId, Role } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
@@ -16,7 +16,7 @@ export interface ThreadData {
   readonly lease: SharedArrayBuffer;
 }
 
-/** An error as it crosses: class instances do not. */
+/** An error as plain data: class instances cannot cross threads. */
 export interface PlainError {
   readonly code: string;
   readonly message: string;
@@ -54,7 +54,7 @@ export type ToMain =
       readonly clusterId: string;
       readonly generation: number;
       readonly term: number;
-      /** Counts up, even when the lapsed lease of a term comes back. */
+      /** Counts up, even when the expired lease of a term is renewed. */
       readonly grant: number;
     }
   | { readonly type: 'revoke'; readonly term: number }
@@ -69,7 +69,7 @@ export type ToMain =
 
 export type ToThread =
   | { readonly type: 'start'; readonly request: number; readonly bootstrap: BootstrapOptions | undefined }
-  /** Bootstrap a cluster after all, on the storage that is empty still. */
+  /** Bootstrap a cluster after all, on the storage, which is still empty. */
   | { readonly type: 'restart'; readonly request: number; readonly bootstrap: BootstrapOptions }
   /** Forget the cluster, and open an empty storage. */
   | { readonly type: 'discard'; readonly request: number }
@@ -79,14 +79,14 @@ export type ToThread =
   | { readonly type: 'ask'; readonly request: number; readonly contact: NodeId; readonly cluster: ClusterName }
   | { readonly type: 'propose'; readonly request: number; readonly command: Uint8Array }
   | { readonly type: 'read'; readonly request: number; readonly key: string }
-  /** Is this node the leader still, by a quorum asked now? */
+  /** Confirm with a quorum that this node is still the leader. */
   | { readonly type: 'confirm'; readonly request: number }
-  /** And are these the voters in force? */
+  /** Also confirm that these are the current voters. */
   | { readonly type: 'confirmVoters'; readonly request: number; readonly voters: readonly Member[] }
   | ({ readonly type: 'transfer'; readonly request: number } & TransferRequest)
   /** `grant`: the newest that the main thread knows of. Ignored when there is a newer one, on which work may begin at any moment. */
   | { readonly type: 'stopped'; readonly term: number; readonly grant: number }
-  /** Leave for good, within the limit; answers false when that was not possible. */
+  /** Leave permanently, within the limit; the response is false when that was not possible. */
   | { readonly type: 'leave'; readonly request: number; readonly limitMs: number }
   /** Whether the last request to the API server failed. Peers learn it through Identify. */
   | { readonly type: 'cannotWork'; readonly cannotWork: boolean }
@@ -99,7 +99,7 @@ export type ToThread =
     }
   | { readonly type: 'shutdown' };
 
-/** Requests that the thread answers. */
+/** Requests that the thread responds to. */
 export type ThreadRequest = Exclude<Extract<ToThread, { readonly request: number }>, { readonly type: 'recorded' }>;
 
 export function plainError(error: unknown): PlainError {

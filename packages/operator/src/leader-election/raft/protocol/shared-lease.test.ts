@@ -12,7 +12,7 @@ describe('the shared lease', () => {
     expect(manualLease().lease.read().remainingMs).toBeLessThanOrEqual(0);
   });
 
-  it('is held until the published moment, to the millisecond, and renewals move that moment', () => {
+  it('is held until validUntilMs, to the millisecond, and renewals extend it', () => {
     const { lease, at } = manualLease();
     lease.publish({ generation: 1, term: 7, validUntilMs: 1_120 });
     at(1_119);
@@ -24,7 +24,7 @@ describe('the shared lease', () => {
     expect(lease.remainingMsOf({ generation: 1, term: 7 })).toBe(0);
   });
 
-  it('is held when it was renewed while the reading thread was held up, and tells its writer what a reader may have seen', () => {
+  it('is held when it was renewed while the reader was paused, and publish returns whether a reader may have seen it expired', () => {
     const lease = { generation: 1, term: 7 };
     const clock = { ms: 1_000, look: (): void => {} };
     const reader = new SharedLease(undefined, () => {
@@ -43,7 +43,7 @@ describe('the shared lease', () => {
     expect(writer.publish({ ...lease, validUntilMs: 1_300 })).toBe(false);
   });
 
-  it('is nothing to another term, another generation, or after a revocation', () => {
+  it('is not held for another term or generation, or after a revocation', () => {
     const { lease } = manualLease();
     lease.publish({ generation: 1, term: 7, validUntilMs: 2_000 });
     expect(lease.remainingMsOf({ generation: 1, term: 6 })).toBe(0);
@@ -72,7 +72,7 @@ describe('the shared lease', () => {
     expect(lease.read().epoch).toBe(epoch + 4);
   });
 
-  it('tells either thread how long the other has been silent', () => {
+  it("reports the time since each thread's last heartbeat", () => {
     const { lease, at } = manualLease();
     expect(lease.sinceBeatMs('main')).toBe(-1);
     lease.beat('main');

@@ -1,12 +1,12 @@
 /**
- * The lease as two threads see it, and each other's sign of life: 64-bit numbers in shared memory. The consensus thread writes,
- * the main thread reads at the moment of each write to the API; a check needs no message and no event loop.
+ * The lease as two threads see it, and each other's heartbeat: 64-bit numbers in shared memory. The consensus thread
+ * writes, the main thread reads at the moment of each write to the API; a check needs no message and no event loop.
  *
  * Both threads use `process.hrtime`, whose origin is the process's. `performance.now()` has an origin per thread.
  *
- * A grant is a seqlock: the epoch is odd while generation and term change, and `validUntilNs` comes last. A revocation stores
- * `validUntilNs` = 0 first. A reader that meets a changed epoch reads again. An odd epoch means that no lease is held, and is not
- * waited for: a consensus thread that dies in the middle of a grant leaves it odd for ever.
+ * A grant is a seqlock: the epoch is odd while generation and term change, and `validUntilNs` comes last. A revocation
+ * stores `validUntilNs` = 0 first. A reader that meets a changed epoch reads again. An odd epoch means that no lease is
+ * held, and is not waited for: a consensus thread that dies in the middle of a grant leaves it odd forever.
  */
 const validUntilNs = 0;
 const generation = 1;
@@ -27,7 +27,7 @@ export interface LeaseReading {
 }
 
 export class SharedLease {
-  /** Handed to the other thread. */
+  /** Passed to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly #fields: BigInt64Array;
   readonly #nowNs: () => bigint;
@@ -43,7 +43,7 @@ export class SharedLease {
 
   /**
    * Grants or renews. Times are the writing thread's `process.hrtime` in ms.
-   * @returns true for a renewal in time: no reader can have found this lease over.
+   * @returns true for a renewal in time: no reader can have found this lease expired.
    */
   publish(lease: { readonly generation: number; readonly term: number; readonly validUntilMs: number }): boolean {
     const untilNs = BigInt(Math.floor(lease.validUntilMs * 1e6));
@@ -62,7 +62,7 @@ export class SharedLease {
       return false;
     }
     const formerlyNs = Atomics.exchange(fields, validUntilNs, untilNs);
-    return this.#nowNs() < formerlyNs; // looked at only now: this thread may have been held up until here
+    return this.#nowNs() < formerlyNs; // the clock is read only now: this thread may have been paused until here
   }
 
   /** Nothing may be written from here on, whatever was published. */
@@ -83,25 +83,25 @@ export class SharedLease {
         epoch: Number(before),
         remainingMs: Number(untilNs - this.#nowNs()) / 1e6,
       };
-      // A renewal may have come while this thread was held up between its looks at the lease and at the clock.
+      // A renewal may have come while this thread was paused between reading the lease and reading the clock.
       const isOver = found.remainingMs <= 0;
       if (isOver && Atomics.load(fields, validUntilNs) !== untilNs) continue;
       if (Atomics.load(fields, grantEpoch) === before) return found;
     }
   }
 
-  /** Milliseconds left of the lease of exactly this term; 0 or less when it is over or another's. */
+  /** Milliseconds left of the lease of exactly this term; 0 or less when it has expired or belongs to another term. */
   remainingMsOf(lease: { readonly generation: number; readonly term: number }): number {
     const found = this.read();
     return found.term === lease.term && found.generation === lease.generation ? found.remainingMs : 0;
   }
 
-  /** This thread is alive. */
+  /** Records a heartbeat of this thread. */
   beat(side: Side): void {
     Atomics.store(this.#fields, beatMs[side], this.#nowNs() / 1_000_000n);
   }
 
-  /** Milliseconds since that thread was last alive; -1 before its first sign. */
+  /** Milliseconds since that thread's last heartbeat; -1 before its first. */
   sinceBeatMs(side: Side): number {
     const beat = Atomics.load(this.#fields, beatMs[side]);
     return beat === 0n ? -1 : Number(this.#nowNs() / 1_000_000n - beat);

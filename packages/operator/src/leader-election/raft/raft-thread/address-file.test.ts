@@ -9,7 +9,7 @@ let directory = '';
 beforeAll(async () => void (directory = await mkdtemp(join(tmpdir(), 'k8sop-addresses-'))));
 afterAll(async () => await rm(directory, { recursive: true }));
 
-it('keeps the addresses that were told last', async () => {
+it('keeps the addresses that were written last', async () => {
   const file = new AddressFile(directory);
   expect(await file.read()).toEqual([]);
   for (const port of [1, 2, 3]) file.write([{ ...peer, port }]);
@@ -17,10 +17,7 @@ it('keeps the addresses that were told last', async () => {
   expect(await readdir(join(directory, 'scratch'))).toEqual(['addresses.json']);
 });
 
-it.each(['', 'garbage', '{}', 'null', '[null, 7, {"id":"2"}]'])(
-  'takes nothing from a damaged file: %s',
-  async (text) => {
-    await writeFile(join(directory, 'scratch', 'addresses.json'), text);
-    expect(await new AddressFile(directory).read()).toEqual([]);
-  },
-);
+it.each(['', 'garbage', '{}', 'null', '[null, 7, {"id":"2"}]'])('ignores a corrupt file: %s', async (text) => {
+  await writeFile(join(directory, 'scratch', 'addresses.json'), text);
+  expect(await new AddressFile(directory).read()).toEqual([]);
+});

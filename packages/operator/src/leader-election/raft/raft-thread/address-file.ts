@@ -1,7 +1,7 @@
 /**
- * Where peers were when this pod last ran, kept beside its log. After a rolling update DNS may name the former address of every other
- * pod for half a minute; the last pod to restart finds them by this file. Losing it costs that time and nothing else: it is
- * not synced, and what cannot be read is ignored.
+ * The peers' addresses when this pod last ran, kept beside its log. After a rolling update DNS may name the former
+ * address of every other pod for half a minute; the last pod to restart finds them by this file. Losing it costs that
+ * time and nothing else: it is not synced, and unreadable content is ignored.
  */
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ export class AddressFile {
     }
   }
 
-  /** Returns at once; of several calls during a write the last one counts. */
+  /** Returns immediately. Of several calls during a write, the last one wins. */
   write(addresses: readonly NodeAddress[]): void {
     this.#wanted = JSON.stringify(addresses);
     if (!this.#writing) void this.#writeWanted();
@@ -44,7 +44,7 @@ export class AddressFile {
         await rename(`${this.#path}.new`, this.#path);
       }
     } catch {
-      this.#wanted = undefined; // the log tells of a disk that fails
+      this.#wanted = undefined; // the Raft log reports a failing disk
     } finally {
       this.#writing = false;
     }

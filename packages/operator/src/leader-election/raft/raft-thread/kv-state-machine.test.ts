@@ -33,7 +33,7 @@ describe('commands of the replicated map', () => {
     );
   });
 
-  it('that no version writes are answered, not thrown at', async () => {
+  it('that are malformed get a result instead of an exception', async () => {
     const known = fc.tuple(fc.nat(2), fc.uint8Array({ maxLength: 60 })).map(([op, rest]) => Uint8Array.of(op, ...rest));
     const garbage = fc.array(known, { maxLength: 20 });
     await fc.assert(
@@ -46,10 +46,10 @@ describe('commands of the replicated map', () => {
   });
 });
 
-describe('what a later version wrote', () => {
+describe('data that a later version wrote', () => {
   const later = { code: 'STORAGE_FORMAT_NEWER' };
 
-  it('ends the replica instead of letting it differ from the others', async () => {
+  it('stops the replica instead of letting it diverge from the others', async () => {
     const data = encodeCommand({ op: 'put', key: 'a', value: bytes('1') });
     data[0] = 3;
     const machine = new KvStateMachine();
@@ -59,7 +59,7 @@ describe('what a later version wrote', () => {
     });
   });
 
-  it('is not taken for a damaged image', async () => {
+  it('is not mistaken for a corrupt snapshot', async () => {
     const image = (async function* () {
       yield Uint8Array.of(255, 0, 0, 2);
     })();
@@ -86,7 +86,7 @@ describe('the replicated map', () => {
     expect(machine.get('k')).toBeUndefined();
   });
 
-  it('is bounded: what does not fit changes nothing and says so', async () => {
+  it('is bounded: a command that does not fit changes nothing and returns full', async () => {
     const machine = new KvStateMachine(10);
     expect(
       await apply(
@@ -100,7 +100,7 @@ describe('the replicated map', () => {
     ).toEqual([kvResult.applied, kvResult.full, kvResult.full, kvResult.applied, kvResult.applied]);
   });
 
-  it('gives equal images for equal states, and restores from one', async () => {
+  it('writes equal snapshots for equal states, and restores from one', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(command, { maxLength: 30 }), async (commands) => {
         const [a, b, c] = [new KvStateMachine(), new KvStateMachine(), new KvStateMachine()];
@@ -114,7 +114,7 @@ describe('the replicated map', () => {
     );
   });
 
-  it('fixes an image when it is asked for, not when it is read', async () => {
+  it('captures a snapshot when it is requested, not when it is read', async () => {
     const machine = new KvStateMachine();
     await apply(machine, { op: 'put', key: 'k', value: bytes('old') });
     const image = machine.snapshot({ signal });

@@ -1,7 +1,8 @@
 /**
- * The replicated map behind `ctx.replicated`: string → bytes. Deterministic, held in memory, restorable from an image.
+ * The replicated map behind `ctx.replicated`: string → bytes. Deterministic, held in memory, restorable from a
+ * snapshot.
  *
- * Its size is bounded: a command that would exceed `maxBytes` changes nothing and answers so.
+ * Its size is bounded: a command that would exceed `maxBytes` changes nothing and returns `full`.
  */
 import { type Command, RaftError, type StateMachine, type WaitOptions } from '@k8sop/raft-core';
 import {
@@ -16,7 +17,10 @@ import {
 /** Keys and values together, on every replica: 256 MiB. */
 export const defaultMaxBytes: number = 256 * 1024 * 1024;
 const imageChunkBytes = 256 * 1024;
-/** An image begins with the length of a key. No key is that long: such a first byte marks the image of a later version. */
+/**
+ * A snapshot begins with the length of a key. No key is that long: such a first byte marks the snapshot of a later
+ * version.
+ */
 const laterMark = 0xff;
 
 export class KvStateMachine implements StateMachine {
@@ -97,7 +101,7 @@ function equalBytes(a: Uint8Array | undefined, b: Uint8Array | undefined): boole
   return Buffer.compare(a, b) === 0;
 }
 
-/** Keys in order, so that equal states have equal images. */
+/** Keys in order, so that equal states have equal snapshots. */
 async function* imageOf(map: ReadonlyMap<string, Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   let parts: Uint8Array[] = [];
   let sizeBytes = 0;

@@ -11,7 +11,7 @@ import {
   type RaftDriver,
   type RaftStatus,
 } from '@k8sop/raft-core';
-import type { Presence } from './presence.ts';
+import type { PeerReachability } from './peer-reachability.ts';
 
 export interface TransferRequest {
   /** `over`: nothing acts on the lease any more. `ends`: the transfer revokes it, and waits until nothing does. */
@@ -21,16 +21,16 @@ export interface TransferRequest {
 }
 
 export interface LeadershipTransferOptions {
-  /** The running one. @throws `RAFT_STOPPED` once the node has stopped: a successor no longer matters then. */
+  /** The running driver. @throws `RAFT_STOPPED` once the node has stopped: a successor no longer matters then. */
   readonly driver: () => RaftDriver;
-  readonly presence: Presence;
+  readonly reachability: PeerReachability;
   /** Makes one membership change as leader. */
   readonly changeMembership: (change: ConfigurationChange) => Promise<unknown>;
   /** Called with each problem that a person has to solve. */
   readonly problem: (message: string) => void;
 }
 
-/** How long a node that ends for good waits for its only possible successor to catch up and to be made a voter. */
+/** How long a node that stops permanently waits for its only possible successor to catch up and to be promoted. */
 const promotionLimitMs = 5_000;
 
 export class LeadershipTransfer {
@@ -41,8 +41,9 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership; resolves once another node leads, or with false when none takes it within four election timeouts,
-   * at once when no other voter is connected: replicas that all stop at the same time do not wait for each other.
+   * Transfers leadership, and resolves once another node leads. Resolves with false when no voter takes over within
+   * four election timeouts, and immediately when no other voter is connected: replicas that all stop together do not
+   * wait for each other.
    */
   async transferLeadership({ work, forGood = false }: TransferRequest): Promise<boolean> {
     const driver = this.#options.driver();
@@ -59,7 +60,7 @@ export class LeadershipTransfer {
       }
       const successor = now === 'leader' ? this.#successor() : undefined;
       if (successor === undefined && (now === 'leader' || this.#isAlone())) return false;
-      if (successor !== undefined && (target === 0 || this.#options.presence.isAway(target))) {
+      if (successor !== undefined && (target === 0 || this.#options.reachability.isUnreachable(target))) {
         if (!this.#transfer(successor)) return false;
         target = successor;
         if (work === 'over') driver.reconcilerStopped(term);
@@ -70,30 +71,30 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Until the successor has committed an entry each answer to it counts, and where both run on one host, closing this process
-   * would take the processor from it. No longer than an election timeout.
+   * Waits until the successor has committed an entry, for at most an election timeout. Until then it needs every
+   * response, and if both run on one host, this process's shutdown would take CPU from it.
    */
   async #successorCommits(): Promise<void> {
     const limitAtMs = monotonicClock.nowMs() + this.#options.driver().status().timing.electionTimeoutMs;
     for (let own = 0; monotonicClock.nowMs() < limitAtMs; await sleep(5)) {
       const { leaderId, term, lastTerm, lastIndex, commit } = this.#options.driver().status();
-      if (leaderId === 0 || this.#options.presence.isAway(leaderId)) return; // it stops, too
+      if (leaderId === 0 || this.#options.reachability.isUnreachable(leaderId)) return; // it stops, too
       if (own === 0 && lastTerm === term) own = lastIndex;
       if (own > 0 && commit >= own) return;
     }
   }
 
   /**
-   * Of the other voters that are connected and were heard from lately, the next after this one that holds all that is committed,
-   * else the one that holds most. Undefined: there is none. So leadership goes round until a replica has what others lack, such as a way to
-   * the API server.
+   * Among the other voters that are connected and responded recently: the next after this node that has all committed
+   * entries, otherwise the one with the longest log. Undefined: there is none. So leadership rotates until it reaches a
+   * replica that has what the others lack, such as a route to the API server.
    */
   #successor(): NodeId | undefined {
     const { id: self, configuration, peers, timing, commit } = this.#options.driver().status();
     const voters = new Set(configuration.voters.map((voter) => voter.id).filter((voter) => voter !== self));
     const isHere = ({ id, seenMsAgo }: RaftStatus['peers'][number]): boolean =>
       voters.has(id) &&
-      !this.#options.presence.isAway(id) &&
+      !this.#options.reachability.isUnreachable(id) &&
       seenMsAgo >= 0 &&
       seenMsAgo <= 2 * timing.electionTimeoutMs;
     const here = peers.filter(isHere).sort((a, b) => a.id - b.id);
@@ -102,8 +103,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Without another voter the state would end with this node, and the cluster would wait for it for ever. A learner that came
-   * only now has to catch up first.
+   * Without another voter the state would be lost with this node, and the cluster would wait for it forever. A learner
+   * that has only just joined has to catch up first.
    */
   async #promoteSuccessor(): Promise<void> {
     const limitAtMs = monotonicClock.nowMs() + promotionLimitMs;
@@ -122,13 +123,13 @@ export class LeadershipTransfer {
     await Promise.race([changed, sleep(promotionLimitMs, undefined, { ref: false })]);
   }
 
-  /** Of an only voter's learners that are connected, the one that holds most. */
+  /** The connected learner with the longest log, if this node is the only voter. */
   #bestLearner(): { readonly member: Member; readonly caughtUp: boolean } | undefined {
     const { id: self, configuration, peers } = this.#options.driver().status();
     if (configuration.voters.some(({ id }) => id !== self)) return undefined;
     const known = new Map(peers.map((peer) => [peer.id, peer]));
     const [best] = configuration.learners
-      .filter(({ id }) => !this.#options.presence.isAway(id))
+      .filter(({ id }) => !this.#options.reachability.isUnreachable(id))
       .map((member) => ({
         member,
         match: known.get(member.id)?.match ?? 0,
@@ -140,7 +141,7 @@ export class LeadershipTransfer {
 
   #isAlone(): boolean {
     const { configuration, id } = this.#options.driver().status();
-    return configuration.voters.every((voter) => voter.id === id || this.#options.presence.isAway(voter.id));
+    return configuration.voters.every((voter) => voter.id === id || this.#options.reachability.isUnreachable(voter.id));
   }
 
   #transfer(target: NodeId): boolean {
@@ -154,8 +155,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Waits until a change of voters under way is complete and enough of the others know that it is. A leader that goes before may
-   * take along the vote, or the knowledge, without which no member can be elected.
+   * Waits until a change of voters in progress is complete, and enough of the other voters know that. A leader that
+   * stops earlier may remove the vote, or the knowledge, without which no member can be elected.
    */
   async #changeMade(limitAtMs: number): Promise<void> {
     const until = async (done: (status: RaftStatus) => boolean): Promise<void> => {

@@ -1,7 +1,8 @@
 /**
- * The leader's membership loop. It looks every half second, makes one change at a time, and keeps the membership ConfigMap up to
- * date: it records the planned voters before a change and the current voters after it, and every 10 s it repairs what a person
- * deleted or edited. While the API server is unreachable the membership stands still; elections never need it.
+ * The leader's membership loop. It runs every half second, makes one change at a time, and keeps the membership
+ * ConfigMap up to date: it records the planned voters before a change and the current voters after it, and every 10 s
+ * it repairs what a person deleted or edited. While the API server is unreachable the membership does not change;
+ * elections never need it.
  */
 import { monotonicClock } from '@k8sop/discovery-dns';
 import {
@@ -25,8 +26,8 @@ import {
 } from './membership-plan.ts';
 
 /**
- * Where the voters are recorded. Resolves once the record says so (undefined: none is kept), and rejects when it cannot, or when
- * `confirmVoters` rejects, which it must ask before it writes.
+ * Records the voters. Resolves once the membership ConfigMap has them (undefined: no ConfigMap is kept). Rejects when
+ * the write fails, or when `confirmVoters` rejects, which it must call before it writes.
  */
 export type RecordVoters = (change: VotersChange) => Promise<RecordOutcome | undefined>;
 
@@ -41,7 +42,7 @@ export interface MembershipLoopOptions {
 }
 
 const intervalMs = 500;
-/** A number of members that lasts no longer is one on the way to another. */
+/** An even number of members that lasts no longer than this is a step of scaling. */
 const evenForMs = 5_000;
 /** How often the leader reads the ConfigMap, and how soon after a failure. */
 const recordIntervalMs = 10_000;
@@ -74,19 +75,19 @@ export class MembershipLoop {
   readonly #clock: Clock;
   #cancelTimer: (() => void) | undefined;
   #stopped = false;
-  /** Changes run one after the other, whichever caller asks for them. */
+  /** Changes run one after the other, whichever caller requests them. */
   #turn: Promise<unknown> = Promise.resolve();
   #looking = false;
   #settled = '';
   #checking = false;
   #checkAtMs = 0;
   /** Until when no other cluster can have been bootstrapped without a person's agreement. */
-  #unrivalledUntilMs = Number.NEGATIVE_INFINITY;
+  #exclusiveUntilMs = Number.NEGATIVE_INFINITY;
   /** Infinity while the ConfigMap names another cluster. */
   #displacedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The members seen last, and since when; infinity once told that they are even. */
+  /** The members seen last, and since when; infinity once an even number has been reported. */
   #members = { ordinals: '', sinceMs: 0 };
-  #told = { problem: '', atMs: 0 };
+  #reported = { problem: '', atMs: 0 };
 
   constructor(options: MembershipLoopOptions) {
     this.#options = options;
@@ -115,7 +116,7 @@ export class MembershipLoop {
    * voter, and replicas that cannot reach it may bootstrap another cluster, so its lease also needs a recent read of the ConfigMap.
    */
   permitsLease(validUntilMs: number): boolean {
-    if (!this.displaced && validUntilMs <= this.#unrivalledUntilMs) return true;
+    if (!this.displaced && validUntilMs <= this.#exclusiveUntilMs) return true;
     const { voters, outgoing } = this.#options.driver.status().configuration;
     if (!this.displaced && voters.length + outgoing.length > 1) return true;
     void this.#checkRecord();
@@ -124,7 +125,7 @@ export class MembershipLoop {
 
   /**
    * Makes one change, recorded before it is proposed and after it is in force.
-   * @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`; whatever keeps the record from being written.
+   * @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`; whatever keeps the ConfigMap from being written.
    */
   change(change: ConfigurationChange): Promise<void> {
     const next = this.#turn.then(() => this.#make(change));
@@ -136,22 +137,22 @@ export class MembershipLoop {
     const { driver } = this.#options;
     const status = driver.status();
     if (!leads(status)) {
-      this.#checkAtMs = 0; // a new leader looks at once
+      this.#checkAtMs = 0; // a new leader checks the ConfigMap immediately
       return;
     }
     void this.#checkRecord();
     if (this.#looking) return;
     this.#looking = true;
     try {
-      await this.#care(status);
+      await this.#reconcile(status);
     } catch (error) {
-      this.#tellUnlessExpected(error);
+      this.#reportUnlessExpected(error);
     } finally {
       this.#looking = false;
     }
   }
 
-  async #care(status: RaftStatus): Promise<void> {
+  async #reconcile(status: RaftStatus): Promise<void> {
     const { driver, maxVoters, replicas } = this.#options;
     await this.#settle(status.configuration);
     const { admitted, kept } = replicas();
@@ -180,25 +181,28 @@ export class MembershipLoop {
     if (role !== 'leader')
       throw new RaftError('RAFT_NOT_LEADER', 'only the leader changes the membership', { leaderId });
     const after = votersAfter(configuration, change.steps);
-    const isJoint = configuration.outgoing.length > 0; // the driver refuses
+    const isJoint = configuration.outgoing.length > 0; // the driver rejects the change
     if (!isJoint && JSON.stringify(after) !== JSON.stringify(configuration.voters))
       await this.#record(configuration.voters, after);
     await driver.changeConfiguration(change);
     await this.#settle(driver.status().configuration);
   }
 
-  /** Beside the looks, which must not wait for an API server that is away; in its turn, so that no change is under way. */
+  /**
+   * Runs beside the loop, which must not wait for an unreachable API server, and in the queue of changes, so that none
+   * is in progress.
+   */
   async #checkRecord(): Promise<void> {
     const nowMs = this.#clock.nowMs();
     if (this.#checking || nowMs < this.#checkAtMs) return;
     this.#checking = true;
     this.#checkAtMs = nowMs + recordRetryMs;
     const check = this.#turn.then(() => this.#repair());
-    this.#turn = check.catch(() => {}); // told below
+    this.#turn = check.catch(() => {}); // reported below
     try {
       await check;
     } catch (error) {
-      this.#tellUnlessExpected(error);
+      this.#reportUnlessExpected(error);
     } finally {
       this.#checking = false;
     }
@@ -217,15 +221,15 @@ export class MembershipLoop {
       );
   }
 
-  #tellUnlessExpected(error: unknown): void {
-    if (!isTransient(error) && !this.#stopped) this.#tell(`membership: ${(error as Error).message}`);
+  #reportUnlessExpected(error: unknown): void {
+    if (!isTransient(error) && !this.#stopped) this.#report(`membership: ${(error as Error).message}`);
   }
 
-  /** The same sentence once a minute: a record that cannot be written is tried twice a second. */
-  #tell(problem: string): void {
+  /** Reports the same problem at most once a minute: a failing write of the ConfigMap is retried twice a second. */
+  #report(problem: string): void {
     const nowMs = this.#clock.nowMs();
-    if (problem === this.#told.problem && nowMs - this.#told.atMs < repeatProblemMs) return;
-    this.#told = { problem, atMs: nowMs };
+    if (problem === this.#reported.problem && nowMs - this.#reported.atMs < repeatProblemMs) return;
+    this.#reported = { problem, atMs: nowMs };
     this.#options.problem(problem);
   }
 
@@ -265,13 +269,13 @@ export class MembershipLoop {
     const outcome = await record(change).catch((error: unknown) => {
       if (isRaftError(error, 'RAFT_WRONG_CLUSTER')) this.#displacedUntilMs = Number.POSITIVE_INFINITY;
       // A ConfigMap that is invalid or forbidden keeps every other replica from bootstrapping, too.
-      else if (!isTransient(error)) this.#unrivalledUntilMs = startedMs + onlyVoterLimitMs;
+      else if (!isTransient(error)) this.#exclusiveUntilMs = startedMs + onlyVoterLimitMs;
       throw error;
     });
     // Deleting the ConfigMap does not stop the other cluster: its leader needs time to find ours there.
     if (this.#displacedUntilMs === Number.POSITIVE_INFINITY)
       this.#displacedUntilMs = this.#clock.nowMs() + (outcome === 'created' ? recreateWaitMs : 0);
-    this.#unrivalledUntilMs = startedMs + onlyVoterLimitMs;
+    this.#exclusiveUntilMs = startedMs + onlyVoterLimitMs;
     this.#checkAtMs = startedMs + recordIntervalMs;
     if (outcome === 'created') problem('the membership ConfigMap was missing and has been recreated: who deleted it?');
     if (outcome === 'replaced')

@@ -60,7 +60,7 @@ describe('the next membership change', () => {
       steps: ['remove 1'],
     },
     {
-      why: 'a lone founder waits for the second learner: two voters are no better than one',
+      why: 'an only voter waits for the second learner: two voters are no better than one',
       given: view({ voters: [1], learners: [2] }),
       steps: undefined,
     },
@@ -124,7 +124,11 @@ describe('the next membership change', () => {
 
   it.each([
     { why: 'a wanted leader stays', given: view({ voters: [1, 2, 3], replicas: 1 }), successor: undefined },
-    { why: 'an unwanted one hands over', given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1 }), successor: 1 },
+    {
+      why: 'an unwanted leader transfers it',
+      given: view({ voters: [1, 2, 3], selfId: 3, replicas: 1 }),
+      successor: 1,
+    },
     {
       why: 'to a live voter that is wanted',
       given: view({ voters: [1, 2, 3], selfId: 3, replicas: 2, dead: [1] }),
@@ -149,7 +153,7 @@ describe('the next membership change', () => {
     expect(planMembership(view({ voters: [1, 3], selfId: 3, replicas: 1 }))).toBeUndefined();
   });
 
-  it('waits while another change is under way', () => {
+  it('waits while another change is in progress', () => {
     const given = view({ voters: [1, 2, 3], learners: [4, 5] });
     const joint = { ...given.configuration, outgoing: members(1), autoLeave: true };
     expect(planMembership({ ...given, configuration: joint })).toBeUndefined();

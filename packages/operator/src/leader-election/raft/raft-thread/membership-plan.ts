@@ -1,9 +1,9 @@
 /**
- * Which membership change a leader should make next, if any. Pure: it sees the configuration, what the leader knows of each
- * peer, and how many replicas are wanted; never a DNS answer.
+ * Which membership change a leader should make next, if any. Pure: it sees the configuration, what the leader knows of
+ * each peer, and how many replicas are wanted; never a DNS response.
  *
- * One change at a time. Members join as learners; the best learners become voters until the number of voters is the largest
- * odd one that replicas and `maxVoters` allow; members outside the StatefulSet's ordinals are removed.
+ * One change at a time. Members join as learners; the best learners become voters until the number of voters is the
+ * largest odd one that replicas and `maxVoters` allow; members outside the StatefulSet's ordinals are removed.
  */
 import { type Configuration, type ConfigurationChange, type NodeId, ordinalOf } from '@k8sop/raft-core';
 
@@ -50,7 +50,7 @@ export function voterTarget(members: number, maxVoters: number): number {
 /** The next change, with the reason to log; undefined when the membership is as it should be. */
 export function planMembership(view: MembershipView): { change: ConfigurationChange; reason: string } | undefined {
   const { configuration } = view;
-  if (configuration.outgoing.length > 0) return undefined; // a change is under way
+  if (configuration.outgoing.length > 0) return undefined; // a change is in progress
   return removal(view) ?? promotion(view) ?? demotion(view);
 }
 
@@ -90,7 +90,7 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
   const ready = configuration.learners.filter(
     ({ id }) => isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.caughtUp && peer.live),
   );
-  // From an odd number of voters to the next: both at once, so that an even number never has to agree.
+  // From an odd number of voters to the next: both in one change, so that an even number never has to agree.
   const count = missing >= 2 && configuration.voters.length % 2 === 1 ? 2 : 1;
   if (missing < 1 || ready.length < count) return undefined;
   const chosen = ready.slice(0, count);

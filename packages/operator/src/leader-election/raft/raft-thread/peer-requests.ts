@@ -1,4 +1,4 @@
-/** What a node asks of its peers for itself: who they are, to be let in, and to be removed. */
+/** A node's own requests to its peers: identify, join and leave. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicClock } from '@k8sop/discovery-dns';
 import {
@@ -12,7 +12,7 @@ import {
 } from '@k8sop/raft-core';
 import type { GrpcTransport } from '@k8sop/raft-grpc';
 
-/** Who a node says it is. Undefined: it does not answer within `limitMs`. */
+/** A node's response to Identify. Undefined: it does not respond within `limitMs`. */
 export async function identifyPeer(
   transport: GrpcTransport,
   to: NodeId,
@@ -23,25 +23,25 @@ export async function identifyPeer(
     return await transport.identify(to, { signal: AbortSignal.any([signal, limit]) });
   } catch (error) {
     signal.throwIfAborted();
-    return limit.aborted ? undefined : assertAway(error);
+    return limit.aborted ? undefined : assertUnreachable(error);
   }
 }
 
 export interface JoinOptions {
   readonly signal: AbortSignal;
-  /** The one to join, if it is known. */
+  /** The cluster to join, if it is known. */
   readonly cluster?: ClusterName | undefined;
-  /** Called with what a person has to solve before the peer answers. */
+  /** Called with each problem that a person has to solve before the peer responds. */
   readonly problem: (message: string) => void;
 }
 
-/** Asks one node to admit this one. Undefined: it does not answer, or is of another cluster. */
+/** Asks one node to admit this one. Undefined: it does not respond, or is of another cluster. */
 export async function askToJoin(
   driver: RaftDriver,
   contact: NodeId,
   { signal, cluster, problem }: JoinOptions,
 ): Promise<JoinAnswer | undefined> {
-  return await driver.join(contact, { signal, cluster }).catch((error: unknown) => assertAway(error, problem));
+  return await driver.join(contact, { signal, cluster }).catch((error: unknown) => assertUnreachable(error, problem));
 }
 
 /** Asks the contacts in turn, following the leader that they name, until one admits this node. @throws the reason of `signal`. */
@@ -57,17 +57,19 @@ export async function joinAny(
     const contact = next ?? contacts[attempt % contacts.length];
     next = undefined;
     if (contact === undefined) throw new RaftError('RAFT_INVALID_OPTION', 'there is no node to join');
-    const answer = await askToJoin(driver, contact, options);
-    if (answer?.type === 'joined') return;
-    if (answer?.type === 'notLeader' && answer.leaderId !== 0 && answer.leaderId !== own) next = answer.leaderId;
-    if (answer?.type === 'refused') problem(`${nameOf(contact)} rejected the join request: ${answer.reason}`);
+    const response = await askToJoin(driver, contact, options);
+    if (response?.type === 'joined') return;
+    if (response?.type === 'notLeader' && response.leaderId !== 0 && response.leaderId !== own)
+      next = response.leaderId;
+    if (response?.type === 'refused') problem(`${nameOf(contact)} rejected the join request: ${response.reason}`);
     if (next === undefined) await sleep(Math.min(2_000, 100 * (attempt + 1)), undefined, { signal }).catch(() => {}); // aborted: the loop ends
   }
   throw signal.reason;
 }
 
 /**
- * Leaves the cluster for good: leadership is given away, then the leader removes this node, which should be stopped then.
+ * Leaves the cluster permanently: leadership is transferred, then the leader removes this node, which should be stopped
+ * then.
  * @throws `RAFT_CHANGE_REFUSED` with the last reason when that was not possible within `limitMs`.
  */
 export async function leaveCluster(
@@ -83,20 +85,20 @@ export async function leaveCluster(
     // A node that has been removed already hears of no new leader, so the other members are asked for it.
     const known = [leaderId, ...configuration.voters.map(({ id }) => id)].filter((id) => id !== 0 && id !== own);
     const contact = named === 0 ? known[attempt % known.length] : named;
-    const answer =
+    const response =
       role === 'leader' || contact === undefined
         ? undefined
-        : await driver.leave(contact, { signal }).catch((error: unknown) => assertAway(error));
-    if (answer?.type === 'left') return;
-    named = answer?.type === 'notLeader' ? answer.leaderId : 0;
-    if (answer?.type === 'refused') reason = answer.reason;
+        : await driver.leave(contact, { signal }).catch((error: unknown) => assertUnreachable(error));
+    if (response?.type === 'left') return;
+    named = response?.type === 'notLeader' ? response.leaderId : 0;
+    if (response?.type === 'refused') reason = response.reason;
     if (role === 'leader') reason = beginTransfer(driver) ?? reason;
     await sleep(20, undefined, { signal });
   }
   throw new RaftError('RAFT_CHANGE_REFUSED', `the node could not leave within ${limitMs} ms: ${reason}`);
 }
 
-/** @returns why it cannot. */
+/** @returns why the transfer cannot start. */
 function beginTransfer(driver: RaftDriver): string | undefined {
   try {
     driver.transferLeadership();
@@ -107,9 +109,9 @@ function beginTransfer(driver: RaftDriver): string | undefined {
   }
 }
 
-/** Returns for a failure that means: not this peer, not now. @throws any other. */
-function assertAway(error: unknown, problem?: (message: string) => void): undefined {
+/** Returns if the error means only that this peer is unavailable for now. @throws any other error. */
+function assertUnreachable(error: unknown, problem?: (message: string) => void): undefined {
   if (isRaftError(error, 'RAFT_PEER_UNREACHABLE')) return;
   if (!isRaftError(error, 'RAFT_PEER_UNTRUSTED') && !isRaftError(error, 'RAFT_WRONG_CLUSTER')) throw error;
-  problem?.(error.message); // passes once a user has changed what it names
+  problem?.(error.message); // resolves once a user has changed what the message names
 }

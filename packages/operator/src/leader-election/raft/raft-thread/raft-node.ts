@@ -1,8 +1,8 @@
 /**
- * One consensus node, whole: storage, transport, discovery, driver, and the leader's care for the membership. Runs in the
+ * One complete consensus node: storage, transport, discovery, driver, and the leader's membership loop. Runs in the
  * consensus thread; `RaftNodeManager` runs it in the caller's.
  *
- * It opens its storage first and says what it found; only then the caller decides how the node begins.
+ * It opens its storage first and returns its state; only then does the caller decide how the node begins.
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
@@ -36,7 +36,7 @@ import { confirmVoters, MembershipLoop, type RecordVoters } from './membership-l
 import { isWanted, type WantedReplicas } from './membership-plan.ts';
 import type { OpenedStorage, Standing } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
-import { Presence } from './presence.ts';
+import { PeerReachability } from './peer-reachability.ts';
 import { withHandler } from './with-handler.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { staticDiscovery } from '../protocol/static-discovery.ts';
@@ -49,7 +49,7 @@ export interface RaftNodePorts {
   readonly problem: (message: string) => void;
   /** Called with the expiry of the certificates in use, at the start and after each change. */
   readonly certificates?: (expiry: CertificateExpiry) => void;
-  /** The node has stopped by itself and can no longer take part. Called once per start. */
+  /** The node has failed and can no longer participate. Called once per start. */
   readonly failed: (error: Error) => void;
   readonly trace?: (event: TraceEvent) => void;
   /** Keeps the membership ConfigMap up to date. */
@@ -59,14 +59,17 @@ export interface RaftNodePorts {
 export class RaftNode implements AsyncDisposable {
   readonly #settings: RaftSettings;
   readonly #ports: RaftNodePorts;
-  /** One for the life of the process, even when `start` runs again: peers would take another one for a copy of the directory. */
+  /**
+   * One for the life of the process, even when `start` runs again: peers would mistake another id for a copy of the
+   * directory.
+   */
   readonly #bootId: string = randomUUID();
   #store: LogStore;
   #storage: OpenedStorage;
   #cloned = false;
   #cannotWork = false;
-  /** When a full disk was last told of. */
-  #toldFullMs = Number.NEGATIVE_INFINITY;
+  /** When a full disk was last reported. */
+  #reportedFullMs = Number.NEGATIVE_INFINITY;
   #initialState: readonly Uint8Array[] | undefined;
   #transport: GrpcTransport | undefined;
   #driver: RaftDriver | undefined;
@@ -81,7 +84,7 @@ export class RaftNode implements AsyncDisposable {
     this.#storage = storage;
   }
 
-  /** @throws `STORAGE_*`: in use, not writable, newer format, or (with `onCorruptStorage: 'stop'`) damaged. */
+  /** @throws `STORAGE_*`: in use, not writable, newer format, or (with `onCorruptStorage: 'stop'`) corrupt. */
   static async open(settings: RaftSettings, ports: RaftNodePorts): Promise<RaftNode> {
     const { store, setAside } = await openStore(settings);
     return new RaftNode(settings, ports, store, await describeStorage(store, settings, setAside));
@@ -90,17 +93,17 @@ export class RaftNode implements AsyncDisposable {
   /** Once a minute while it lasts: nothing is acknowledged meanwhile. */
   #reportFullDisk({ message }: Error): void {
     const nowMs = monotonicClock.nowMs();
-    if (nowMs - this.#toldFullMs < 60_000) return;
-    this.#toldFullMs = nowMs;
+    if (nowMs - this.#reportedFullMs < 60_000) return;
+    this.#reportedFullMs = nowMs;
     this.#ports.problem(message);
   }
 
-  /** What the storage held when it was opened. */
+  /** The storage's state when it was opened. */
   get storage(): OpenedStorage {
     return this.#storage;
   }
 
-  /** Listens and takes part. With `bootstrap` an empty storage creates the cluster. */
+  /** Listens and participates. With `bootstrap` an empty storage bootstraps the cluster. */
   async start(bootstrap: BootstrapOptions | undefined): Promise<void> {
     const { id, dataDir, port, host, tls, electionTimeoutMs, heartbeatMs, maxVoters } = this.#settings;
     const { stateMachine, leadership, problem, certificates, trace, record } = this.#ports;
@@ -120,14 +123,14 @@ export class RaftNode implements AsyncDisposable {
       nodeName: (peer) => this.#podOf(peer),
       onProblem: problem,
       ...(certificates === undefined ? {} : { onCertificates: certificates }),
-      onCloned: (error) => this.#standDown(error),
+      onCloned: (error) => this.#stopAsClone(error),
     });
-    const presence = new Presence();
+    const reachability = new PeerReachability();
     const changeMembership = (change: ConfigurationChange): Promise<void> => this.changeMembership(change);
     const driver = await startRaftDriver({
       id,
       store: this.#store,
-      transport: withHandler(presence.watch(this.#transport), (handler) => ({
+      transport: withHandler(reachability.watch(this.#transport), (handler) => ({
         identify: () => ({ ...handler.identify(), cannotWork: this.#cannotWork }),
       })),
       stateMachine,
@@ -151,7 +154,7 @@ export class RaftNode implements AsyncDisposable {
     this.#driver = driver;
     this.#membership = new MembershipLoop({ driver, maxVoters, record, problem, replicas: () => this.#replicas });
     this.#membership.start();
-    this.#transfer = new LeadershipTransfer({ driver: () => this.driver, presence, problem, changeMembership });
+    this.#transfer = new LeadershipTransfer({ driver: () => this.driver, reachability, problem, changeMembership });
     void driver.closed.then(() => {
       const { failure } = driver;
       if (failure === undefined) return;
@@ -161,7 +164,7 @@ export class RaftNode implements AsyncDisposable {
   }
 
   /** Another process votes in this node's name, from a copy of its storage: this one must neither vote nor lead again. */
-  #standDown({ message }: RaftError): void {
+  #stopAsClone({ message }: RaftError): void {
     if (this.#cloned) return;
     this.#cloned = true;
     const { dataDir = 'memory' } = this.#settings;
@@ -208,7 +211,7 @@ export class RaftNode implements AsyncDisposable {
     this.#driver?.reconcilerStopped(term);
   }
 
-  /** Wanted replicas, as the StatefulSet says. */
+  /** Wanted replicas, from the StatefulSet. */
   setReplicas(replicas: WantedReplicas): void {
     this.#replicas = replicas;
   }
@@ -240,15 +243,15 @@ export class RaftNode implements AsyncDisposable {
     await leaveCluster(this.driver, { limitMs, signal });
   }
 
-  /** Ends what `start` began, and bootstraps a cluster on the storage, which must be empty still. @throws as `start`. */
+  /** Stops the running node, and bootstraps a cluster on the storage, which must still be empty. @throws as `start`. */
   async restart(bootstrap: BootstrapOptions): Promise<void> {
     await this.#stop();
     await this.start(bootstrap);
   }
 
   /**
-   * Forgets the cluster: the node ends, its state is as in the beginning, and an empty storage is opened under a new uuid. A
-   * data directory is set aside, not deleted. `start` may follow. @throws `STORAGE_*`.
+   * Forgets the cluster: the node stops, its state machine is reset, and an empty storage is opened under a new uuid. A
+   * data directory is quarantined, not deleted. `start` may follow. @throws `STORAGE_*`.
    */
   async discard(): Promise<OpenedStorage> {
     const { dataDir } = this.#settings;

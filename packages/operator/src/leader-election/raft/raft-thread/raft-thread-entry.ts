@@ -5,7 +5,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { type Member, RaftError, type RaftErrorCode, type RaftStatus } from '@k8sop/raft-core';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
-import { Grants } from './grants.ts';
+import { LeasePublisher } from './lease-publisher.ts';
 import { KvStateMachine } from './kv-state-machine.ts';
 import { voterTarget } from './membership-plan.ts';
 import { nodeReport } from '../protocol/node-report.ts';
@@ -24,9 +24,9 @@ import { SharedLease } from '../protocol/shared-lease.ts';
 /** The main thread must have been alive this recently for its process to lead. */
 const beatLimitMs = 15_000;
 const viewIntervalMs = 250;
-/** An election does not wait for its own log lines, which take the processor from it on each node. */
-const storyDelayMs = 50;
-/** A learner, which never stands for election, names a leader for this many vote promises after it last heard from it. */
+/** Role changes are logged after this delay: on each node, the log lines would take CPU from the election. */
+const roleLogDelayMs = 50;
+/** A learner, which never campaigns, names a leader for this many vote promises after it last heard from it. */
 const silentAfterPromises = 8;
 
 const { settings, lease: memory } = workerData as ThreadData;
@@ -39,20 +39,20 @@ const records = new Map<number, RecordWaiter>();
 let recordCount = 0;
 let lastView = '';
 let changes: RoleChange[] = [];
-let relieving = false;
+let transferring = false;
 
-const say = (message: ToMain): void => port.postMessage(message);
-const grants = new Grants({ lease, granted: say, stopped: (term) => node.reconcilerStopped(term) });
+const post = (message: ToMain): void => port.postMessage(message);
+const publisher = new LeasePublisher({ lease, granted: post, stopped: (term) => node.reconcilerStopped(term) });
 
-/** Nothing else may touch the lease: a thread with two nodes would have two truths. */
+/** Nothing else may touch the lease: a thread with two nodes would publish conflicting leases. */
 const node = await openNode();
-say({ type: 'opened', storage: node.storage });
+post({ type: 'opened', storage: node.storage });
 port.on('message', (message: ToThread) => void receive(message));
 const everySecond = (): void => {
   lease.beat('consensus');
   watchMain();
 };
-const timers = [setInterval(everySecond, 1_000), setInterval(tellView, viewIntervalMs)];
+const timers = [setInterval(everySecond, 1_000), setInterval(postView, viewIntervalMs)];
 
 async function openNode(): Promise<RaftNode> {
   try {
@@ -60,21 +60,21 @@ async function openNode(): Promise<RaftNode> {
       stateMachine: map,
       leadership: {
         lease: (granted) => {
-          if (!mainIsSilent()) grants.publish(node.driver.identity, granted); // an operator that hangs must not hold the lease
+          if (!mainIsSilent()) publisher.publish(node.driver.identity, granted); // an operator that hangs must not hold the lease
         },
         revoke: (term) => {
-          grants.end();
-          say({ type: 'revoke', term });
+          publisher.end();
+          post({ type: 'revoke', term });
         },
         changed: (change) => noteChange({ ...change, atMs: Date.now() }),
       },
-      problem: (message) => say({ type: 'problem', message }),
-      certificates: (expiry) => say({ type: 'certificates', expiry }),
-      failed: (error) => say({ type: 'fatal', error: plainError(error) }),
+      problem: (message) => post({ type: 'problem', message }),
+      certificates: (expiry) => post({ type: 'certificates', expiry }),
+      failed: (error) => post({ type: 'fatal', error: plainError(error) }),
       record: recordVoters,
     });
   } catch (error) {
-    say({ type: 'fatal', error: plainError(error) });
+    post({ type: 'fatal', error: plainError(error) });
     throw error;
   }
 }
@@ -82,7 +82,7 @@ async function openNode(): Promise<RaftNode> {
 async function receive(message: ToThread): Promise<void> {
   switch (message.type) {
     case 'stopped':
-      grants.acknowledge(message);
+      publisher.acknowledge(message);
       return;
     case 'cannotWork':
       node.setCannotWork(message.cannotWork);
@@ -110,14 +110,14 @@ async function receive(message: ToThread): Promise<void> {
     case 'confirmVoters':
     case 'transfer':
       try {
-        say({ type: 'answer', request: message.request, value: await answer(message) });
+        post({ type: 'answer', request: message.request, value: await respond(message) });
       } catch (error) {
-        say({ type: 'failure', request: message.request, error: plainError(error) });
+        post({ type: 'failure', request: message.request, error: plainError(error) });
       }
   }
 }
 
-async function answer(message: ThreadRequest): Promise<unknown> {
+async function respond(message: ThreadRequest): Promise<unknown> {
   switch (message.type) {
     case 'start':
       await node.start(message.bootstrap);
@@ -162,7 +162,7 @@ function recordVoters(change: VotersChange): Promise<RecordOutcome | undefined> 
   const request = recordCount;
   return new Promise((resolve, reject) => {
     records.set(request, { resolve, reject });
-    say({ type: 'record', request, change });
+    post({ type: 'record', request, change });
   });
 }
 
@@ -170,7 +170,7 @@ function settleRecord({ request, outcome, error }: Extract<ToThread, { readonly 
   const waiting = records.get(request);
   records.delete(request);
   if (error === undefined) return waiting?.resolve(outcome);
-  // An API server that does not answer passes by itself; what it refuses, such as a verb that is not granted, does not.
+  // An unreachable API server is a temporary failure. A rejected request, such as one that RBAC forbids, is not.
   const code = error.code === 'API_UNREACHABLE' ? 'RAFT_STOPPED' : error.code;
   waiting?.reject(
     code.startsWith('RAFT_') ? new RaftError(code as RaftErrorCode, error.message) : new Error(error.message),
@@ -182,40 +182,40 @@ function mainIsSilent(): boolean {
 }
 
 /**
- * A wedged main thread must not keep its followers waiting: what leadership it has, or wins meanwhile, is offered to others until
- * one takes it.
+ * A blocked main thread must not keep its followers waiting: any leadership that the node has, or wins meanwhile, is
+ * transferred until another voter accepts it.
  */
 function watchMain(): void {
-  if (relieving || !mainIsSilent() || node.status()?.role !== 'leader') return;
-  relieving = true;
-  if (grants.end()) {
-    say({
+  if (transferring || !mainIsSilent() || node.status()?.role !== 'leader') return;
+  transferring = true;
+  if (publisher.end()) {
+    post({
       type: 'problem',
       message: `the main thread has been blocked for over ${beatLimitMs / 1_000} s: transferring leadership`,
     });
   }
-  const refused = (): void => {}; // no replica could take it, and the lease is not renewed
+  const refused = (): void => {}; // no replica accepted it, and the lease is not renewed
   void node
     .transferLeadership({ work: 'ends' })
     .catch(refused)
     .finally(() => {
-      relieving = false;
+      transferring = false;
     });
 }
 
 function noteChange(change: RoleChange): void {
   changes.push(change);
-  if (changes.length === 1) setTimeout(tellView, storyDelayMs);
+  if (changes.length === 1) setTimeout(postView, roleLogDelayMs);
 }
 
-function tellView(): void {
+function postView(): void {
   const status = node.status();
   if (status === undefined) return; // not started yet
   const view = viewOf(status);
   const text = JSON.stringify(view);
   if (text === lastView && changes.length === 0) return;
   lastView = text;
-  say({ type: 'view', view, changes });
+  post({ type: 'view', view, changes });
   changes = [];
 }
 
@@ -237,8 +237,8 @@ function viewOf(status: RaftStatus): NodeView {
 async function shutDown(): Promise<void> {
   for (const timer of timers) clearInterval(timer);
   stop.abort(new RaftError('RAFT_STOPPED', 'the process stops'));
-  tellView();
+  postView();
   lease.revoke();
   await node[Symbol.asyncDispose]();
-  process.exit(); // ends this thread only, which grpc-js would keep for as long as a peer's former address stays silent
+  process.exit(); // exits only this thread, which grpc-js would keep alive for as long as a peer's former address stays silent
 }

@@ -1,4 +1,4 @@
-/** A transport some of whose events pass through another handler before they reach the node. */
+/** Wraps a transport, so that some of its events pass through another handler before they reach the node. */
 import type { Transport, TransportHandler } from '@k8sop/raft-core';
 
 /** The same transport; `replace` gets the node's handler and returns what is called in place of its functions. */

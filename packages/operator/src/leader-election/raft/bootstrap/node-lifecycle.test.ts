@@ -3,11 +3,11 @@ import { type KubeClient, type KubeObject, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { MembershipConfigMap } from './membership-config-map.ts';
-import { Participation } from './participation.ts';
+import { NodeLifecycle } from './node-lifecycle.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import { readReplicas } from '../main-thread/wanted-replicas.ts';
 
-/** An API server of one ConfigMap, the record, and one StatefulSet. */
+/** An API server with two objects: the membership ConfigMap and a StatefulSet. */
 class TwoObjects {
   record: KubeObject | undefined;
   set: object | undefined;
@@ -33,23 +33,23 @@ class TwoObjects {
   } as unknown as KubeClient;
 }
 
-/** The first of three empty replicas, whose peers answer as told. */
+/** The first of three empty replicas, whose peers respond as the test sets. */
 class Newcomer implements AsyncDisposable {
   readonly clock = new ManualClock();
   readonly api = new TwoObjects();
   readonly configMap = new MembershipConfigMap(this.api.client, { namespace: 'default', clusterName: 'c' });
   readonly warnings: string[] = [];
-  readonly refusals: unknown[] = [];
+  readonly rejections: unknown[] = [];
   readonly asked: number[] = [];
   readonly clusters = new Set<string>();
-  /** What a member says to a replica that wants to join. */
+  /** A member's response to a join request. */
   admission: JoinAnswer | undefined;
   bootstrapped: BootstrapOptions | undefined;
-  answers: ReadonlyMap<number, IdentifyAnswer> = new Map();
-  /** Called before a peer answers. */
+  responses: ReadonlyMap<number, IdentifyAnswer> = new Map();
+  /** Called before a peer responds. */
   whenAsked: () => Promise<unknown> = async () => {};
   doing = '';
-  participation: Participation | undefined;
+  lifecycle: NodeLifecycle | undefined;
   readonly #stop = new AbortController();
   #running: Promise<void> = Promise.resolve();
 
@@ -60,7 +60,7 @@ class Newcomer implements AsyncDisposable {
   start(dataDir: string | undefined): void {
     const identity = { uuid: 'u1', clusterId: '', generation: 0 } as OpenedStorage['identity'];
     const storage = { id: 1, identity, empty: true, lastIndex: 0, setAside: undefined };
-    const participation = new Participation({
+    const lifecycle = new NodeLifecycle({
       node: {
         start: async () => {},
         restart: async (bootstrap) => void (this.bootstrapped = bootstrap),
@@ -74,7 +74,7 @@ class Newcomer implements AsyncDisposable {
         }),
         identify: async (id) => {
           await this.whenAsked();
-          return this.answers.get(id);
+          return this.responses.get(id);
         },
         ask: async (contact, { clusterId }) => {
           this.clusters.add(clusterId);
@@ -101,11 +101,11 @@ class Newcomer implements AsyncDisposable {
       },
       log: (level, message, fields) => {
         if (level === 'warn') this.warnings.push(message);
-        if (message === 'raft: not admitted') this.refusals.push(fields?.['reason']);
+        if (message === 'raft: not admitted') this.rejections.push(fields?.['reason']);
       },
     });
-    this.participation = participation;
-    this.#running = participation.run();
+    this.lifecycle = lifecycle;
+    this.#running = lifecycle.run();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -115,13 +115,13 @@ class Newcomer implements AsyncDisposable {
   }
 }
 
-function answer(id: number, clusterId: string): IdentifyAnswer {
+function response(id: number, clusterId: string): IdentifyAnswer {
   const hello = { id, uuid: `u${id}`, clusterId, generation: 1, promiseMs: 150 } as IdentifyAnswer['hello'];
   return { hello, empty: clusterId === '', term: 0, leaderId: 0, leaderSeenMsAgo: -1, lastIndex: 0, commit: 0 };
 }
 
 describe('an empty replica that finds no membership ConfigMap', () => {
-  it('keeps its log in memory, and whose peers are silent, bootstraps after a leader would have written the record', async () => {
+  it('bootstraps with memory storage and silent peers once a leader would have recreated the ConfigMap', async () => {
     await using newcomer = new Newcomer();
     newcomer.start(undefined);
     await newcomer.clock.advanceAsync(39_000);
@@ -137,7 +137,7 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     });
   });
 
-  it('keeps its log on a disk, and whose peers are silent, bootstraps nothing until a person agrees', async () => {
+  it('does not bootstrap with disk storage and silent peers until an administrator confirms it', async () => {
     await using newcomer = new Newcomer();
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(600_000);
@@ -152,12 +152,12 @@ describe('an empty replica that finds no membership ConfigMap', () => {
 
   it('bootstraps as soon as every replica reports that it is empty', async () => {
     await using newcomer = new Newcomer();
-    newcomer.answers = new Map([[3, answer(3, '')]]);
+    newcomer.responses = new Map([[3, response(3, '')]]);
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(20_000);
     expect(newcomer.bootstrapped).toBeUndefined();
-    expect(newcomer.participation?.outlook).toBe('forming');
-    newcomer.answers = new Map([2, 3].map((id) => [id, answer(id, '')]));
+    expect(newcomer.lifecycle?.outlook).toBe('forming');
+    newcomer.responses = new Map([2, 3].map((id) => [id, response(id, '')]));
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.bootstrapped).toMatchObject({ generation: 1 });
   });
@@ -168,7 +168,7 @@ describe('an empty replica that finds no membership ConfigMap', () => {
   ])('$why', async ({ generation, bootstraps }) => {
     await using newcomer = new Newcomer();
     newcomer.api.set = { metadata: { creationTimestamp: '2026-01-01T00:00:00Z', generation }, spec: { replicas: 3 } };
-    newcomer.answers = new Map([[3, answer(3, '')]]);
+    newcomer.responses = new Map([[3, response(3, '')]]);
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(39_000);
     expect(newcomer.bootstrapped).toBeUndefined();
@@ -181,9 +181,9 @@ describe('an empty replica that finds no membership ConfigMap', () => {
 
   it('joins no other cluster than the one that is recorded meanwhile', async () => {
     await using newcomer = new Newcomer();
-    newcomer.answers = new Map([
-      [2, answer(2, 'earlier')],
-      [3, answer(3, '')],
+    newcomer.responses = new Map([
+      [2, response(2, 'earlier')],
+      [3, response(3, '')],
     ]);
     const founder = { id: 3, uuid: 'u3' };
     const record = { clusterId: 'recorded', generation: 1, founder, voters: [founder], pendingVoters: null };
@@ -191,19 +191,19 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.clusters).toEqual(new Set());
-    newcomer.answers = new Map([
-      [2, answer(2, 'earlier')],
-      [3, answer(3, 'recorded')],
+    newcomer.responses = new Map([
+      [2, response(2, 'earlier')],
+      [3, response(3, 'recorded')],
     ]);
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.clusters).toEqual(new Set(['recorded']));
   });
 
-  it('asks a cluster that it hears of to let it in, for ever, and bootstraps nothing', async () => {
+  it('keeps sending join requests to a cluster that a peer belongs to, and does not bootstrap', async () => {
     await using newcomer = new Newcomer();
-    newcomer.answers = new Map([
-      [2, answer(2, '')],
-      [3, answer(3, 'living')],
+    newcomer.responses = new Map([
+      [2, response(2, '')],
+      [3, response(3, 'living')],
     ]);
     newcomer.start(undefined);
     await newcomer.clock.advanceAsync(120_000);
@@ -214,9 +214,9 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     expect(newcomer.warnings).toContain('raft: the membership ConfigMap is missing');
   });
 
-  it('warns once a minute that it is refused, and at once when the reason is another one', async () => {
+  it('warns once a minute that its join request is rejected, and immediately when the reason changes', async () => {
     await using newcomer = new Newcomer();
-    newcomer.answers = new Map([[3, answer(3, 'living')]]);
+    newcomer.responses = new Map([[3, response(3, 'living')]]);
     newcomer.start('/data');
     newcomer.admission = { type: 'refused', reason: 'a change is pending: applied 1, wait for 2' };
     await newcomer.clock.advanceAsync(5_000);
@@ -224,14 +224,14 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     await newcomer.clock.advanceAsync(5_000);
     newcomer.admission = { type: 'refused', reason: 'ordinal 0 is not wanted' };
     await newcomer.clock.advanceAsync(5_000);
-    expect(newcomer.refusals).toEqual(['a change is pending: applied 1, wait for 2', 'ordinal 0 is not wanted']);
+    expect(newcomer.rejections).toEqual(['a change is pending: applied 1, wait for 2', 'ordinal 0 is not wanted']);
     await newcomer.clock.advanceAsync(60_000);
-    expect(newcomer.refusals).toHaveLength(3);
+    expect(newcomer.rejections).toHaveLength(3);
   });
 
   it('joins a cluster that another replica bootstraps meanwhile, and warns of nothing', async () => {
     await using newcomer = new Newcomer();
-    newcomer.answers = new Map([[3, answer(3, 'founded')]]);
+    newcomer.responses = new Map([[3, response(3, 'founded')]]);
     const founder = { id: 3, uuid: 'u3' };
     const record = { clusterId: 'founded', generation: 1, founder, voters: [founder], pendingVoters: null };
     newcomer.whenAsked = () => newcomer.configMap.create(record, new AbortController().signal);
@@ -241,7 +241,7 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     expect(newcomer.warnings).toEqual([]);
   });
 
-  it('counts no time in which the API server was away: no replica could write the record', async () => {
+  it('does not count an API server outage toward the wait, because no replica could write the ConfigMap', async () => {
     await using newcomer = new Newcomer();
     newcomer.start(undefined);
     await newcomer.clock.advanceAsync(30_000);
@@ -260,7 +260,7 @@ it('an empty replica that a stale ConfigMap names as only voter finds the curren
   const founder = { id: 1, uuid: 'before' };
   const stale = { clusterId: 'living', generation: 1, founder, voters: [founder], pendingVoters: null };
   await newcomer.configMap.create(stale, new AbortController().signal);
-  newcomer.answers = new Map([[2, { ...answer(2, 'living'), leaderId: 2, leaderSeenMsAgo: 0 }]]);
+  newcomer.responses = new Map([[2, { ...response(2, 'living'), leaderId: 2, leaderSeenMsAgo: 0 }]]);
   newcomer.start(undefined);
   await newcomer.clock.advanceAsync(60_000);
   expect(newcomer.bootstrapped).toBeUndefined();
@@ -279,7 +279,7 @@ describe('a replica with an empty disk, whose ConfigMap names three voters', () 
   async function started(peers: readonly string[], prepare?: (newcomer: Newcomer) => unknown): Promise<Newcomer> {
     const newcomer = new Newcomer();
     await newcomer.configMap.create(record, signal);
-    newcomer.answers = new Map(peers.map((clusterId, index) => [index + 2, answer(index + 2, clusterId)]));
+    newcomer.responses = new Map(peers.map((clusterId, index) => [index + 2, response(index + 2, clusterId)]));
     await prepare?.(newcomer);
     newcomer.start('/data');
     await newcomer.clock.advanceAsync(120_000);
@@ -299,15 +299,15 @@ describe('a replica with an empty disk, whose ConfigMap names three voters', () 
     'has the outlook $outlook when its peers respond with $peers, and bootstraps nothing',
     async ({ peers, outlook }) => {
       await using newcomer = await started(peers);
-      expect([newcomer.participation?.outlook, newcomer.bootstrapped]).toEqual([outlook, undefined]);
+      expect([newcomer.lifecycle?.outlook, newcomer.bootstrapped]).toEqual([outlook, undefined]);
     },
   );
 
   it('no longer counts the majority as lost when it is partitioned', async () => {
     await using newcomer = await started(['', 'old']);
-    newcomer.answers = new Map();
+    newcomer.responses = new Map();
     await newcomer.clock.advanceAsync(1_000);
-    expect(newcomer.participation?.outlook).toBeUndefined();
+    expect(newcomer.lifecycle?.outlook).toBeUndefined();
   });
 
   it('bootstraps the next generation after a reinstall without the volumes', async () => {

@@ -1,6 +1,6 @@
 /**
  * Whether the installed CRDs have the fields that the operator's schemas have. An operator that is newer than its CRDs
- * would otherwise see its new fields vanish silently: the API server drops what it does not know.
+ * would otherwise see its new fields vanish silently: the API server prunes unknown fields.
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import {
@@ -15,7 +15,7 @@ import {
 } from '@k8sop/runtime';
 
 /** An outdated CRD is checked again this often, until it has been updated. */
-const REPEAT_MS = 30_000;
+const repeatMs = 30_000;
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -24,32 +24,32 @@ interface Schema {
   readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
 }
 
-interface Definition extends KubeObject {
+interface Crd extends KubeObject {
   readonly spec: {
     readonly versions: readonly { readonly name: string; readonly schema?: { openAPIV3Schema?: StructuralSchema } }[];
   };
 }
 
-/** A kind with a model, as `customResource()` makes it. */
-type ModelledKind = AnyKind & { crd(): { toJSON(): unknown } };
+/** A kind with its own CRD, as `customResource()` creates it. */
+type KindWithCrd = AnyKind & { crd(): { toJSON(): unknown } };
 
-interface ModelCheckPorts {
+interface CrdSchemaCheckPorts {
   readonly client: KubeClient;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly informers: InformerRegistry;
 }
 
-export class ModelCheck {
-  readonly #ports: ModelCheckPorts;
-  readonly #kinds: readonly ModelledKind[];
+export class CrdSchemaCheck {
+  readonly #ports: CrdSchemaCheckPorts;
+  readonly #kinds: readonly KindWithCrd[];
   /** Missing fields by resource. */
   readonly #missing = new Map<string, readonly string[]>();
 
-  constructor(specs: readonly ControllerSpec[], ports: ModelCheckPorts) {
+  constructor(specs: readonly ControllerSpec[], ports: CrdSchemaCheckPorts) {
     this.#ports = ports;
     const kinds = specs.flatMap((spec) => [spec, ...spec.owns, ...spec.watches].map(({ kind }) => kind));
-    this.#kinds = [...new Set(kinds)].filter(hasModel);
+    this.#kinds = [...new Set(kinds)].filter(hasCrd);
   }
 
   /** For readiness: one check that names every missing field. */
@@ -68,15 +68,15 @@ export class ModelCheck {
     for (const kind of this.#kinds) void this.#look(kind, signal);
   }
 
-  async #look(kind: ModelledKind, signal: AbortSignal): Promise<void> {
+  async #look(kind: KindWithCrd, signal: AbortSignal): Promise<void> {
     const { client, clock, logger, informers } = this.#ports;
-    const definition = kind.crd().toJSON() as Definition;
+    const definition = kind.crd().toJSON() as Crd;
     const { name = '' } = definition.metadata;
     try {
       const installed = (await client.schemaOf?.(kind, { signal })) as Schema | undefined;
-      const missing = missingFields(modelOf(kind), installed);
+      const missing = missingFields(declaredSchemaOf(kind), installed);
       if (missing.length === 0) {
-        // What was read before lacks the defaults of the new fields.
+        // Objects that were cached earlier lack the defaults of the new fields.
         if (this.#missing.has(name)) for (const informer of informers.all(kind)) await informer.reread?.({ signal });
         this.#missing.delete(name);
         return;
@@ -95,7 +95,7 @@ export class ModelCheck {
       if (signal.aborted || !this.#missing.has(name)) return;
     }
     const stop = (): void => timer.cancel();
-    const timer = clock.setTimer(REPEAT_MS, () => {
+    const timer = clock.setTimer(repeatMs, () => {
       signal.removeEventListener('abort', stop);
       void this.#look(kind, signal);
     });
@@ -103,23 +103,27 @@ export class ModelCheck {
   }
 }
 
-function hasModel(kind: AnyKind): kind is ModelledKind {
-  return typeof (kind as Partial<ModelledKind>).crd === 'function';
+function hasCrd(kind: AnyKind): kind is KindWithCrd {
+  return typeof (kind as Partial<KindWithCrd>).crd === 'function';
 }
 
 /** The schema of a kind that `customResource()` made; undefined for any other. */
-export function modelOf(kind: AnyKind): StructuralSchema | undefined {
-  if (!hasModel(kind)) return undefined;
-  const { spec } = kind.crd().toJSON() as Definition;
+export function declaredSchemaOf(kind: AnyKind): StructuralSchema | undefined {
+  if (!hasCrd(kind)) return undefined;
+  const { spec } = kind.crd().toJSON() as Crd;
   return spec.versions.find(({ name }) => kind.apiVersion.endsWith(`/${name}`))?.schema?.openAPIV3Schema;
 }
 
-/** Paths of fields that `model` has and `installed` would drop. Nothing where no schema is known. */
-export function missingFields(model: Schema | undefined, installed: Schema | undefined, path = ''): readonly string[] {
-  if (model === undefined || installed === undefined || installed['x-kubernetes-preserve-unknown-fields'] === true)
+/** Paths of fields that `declared` has and `installed` would prune. Empty where no schema is known. */
+export function missingFields(
+  declared: Schema | undefined,
+  installed: Schema | undefined,
+  path = '',
+): readonly string[] {
+  if (declared === undefined || installed === undefined || installed['x-kubernetes-preserve-unknown-fields'] === true)
     return [];
-  const items = missingFields(model.items, installed.items, `${path}[]`);
-  const below = Object.entries(model.properties ?? {}).flatMap(([name, schema]) => {
+  const items = missingFields(declared.items, installed.items, `${path}[]`);
+  const below = Object.entries(declared.properties ?? {}).flatMap(([name, schema]) => {
     const field = path === '' ? name : `${path}.${name}`;
     const known = installed.properties?.[name];
     if (known !== undefined) return missingFields(schema, known, field);

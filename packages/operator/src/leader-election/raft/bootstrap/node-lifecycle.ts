@@ -1,9 +1,9 @@
 /**
- * A node's place in its cluster, from start to stop. The node begins as the membership ConfigMap says, joins, bootstraps the next
- * generation when the majority is lost, and leaves a generation that others have abandoned.
+ * A node's lifecycle in its cluster, from start to stop. The node begins as the membership ConfigMap says, joins,
+ * bootstraps the next generation when the majority is lost, and leaves a generation that others have abandoned.
  *
- * While a leader is known, this asks neither the API server nor peers. All waits are bounded, and an unreachable API server only
- * postpones: nothing is ever bootstrapped or abandoned on a guess.
+ * While a leader is known, this asks neither the API server nor peers. All waits are bounded, and an unreachable API
+ * server only postpones: nothing is ever bootstrapped or abandoned on a guess.
  */
 import {
   type BootstrapOptions,
@@ -30,7 +30,7 @@ import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/par
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 
-export interface ParticipationOptions {
+export interface NodeLifecycleOptions {
   readonly node: ParticipatingNode;
   readonly storage: OpenedStorage;
   readonly configMap: MembershipConfigMap;
@@ -42,7 +42,7 @@ export interface ParticipationOptions {
   readonly replicas: (signal: AbortSignal) => Promise<ReplicaReading>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** What is being waited for, in words; the latest holds. */
+  /** Receives what the node waits for, as a sentence. Each call replaces the last. */
   readonly doing: (text: string) => void;
   readonly log: (
     level: 'info' | 'warn' | 'error',
@@ -66,27 +66,27 @@ const firstWaitMs = 250;
 const lastWaitMs = 2_000;
 const identifyLimitMs = 1_000;
 const repeatWarningMs = 60_000;
-/** Taken for granted where neither a StatefulSet nor a list says how many replicas there are. */
+/** Assumed when neither a StatefulSet nor a list gives the number of replicas. */
 const fewestReplicas = 3;
-/** Asked whether there is a cluster, however few replicas are wanted now. */
+/** This many ordinals are asked whether there is a cluster, however few replicas are wanted now. */
 const mostVoters = 7;
-/** Replicas that start together answer within this; a replica that waits longer asks less often. */
+/** Replicas that start together respond within this time; a replica that waits longer asks less often. */
 const promptMs = 10_000;
 
-export class Participation {
-  readonly #options: ParticipationOptions;
+export class NodeLifecycle {
+  readonly #options: NodeLifecycleOptions;
   readonly #reportedAtMs = new Map<string, number>();
   readonly #joined = Promise.withResolvers<void>();
   #storage: OpenedStorage;
-  /** Since when each round of answers has said that the majority is lost. */
+  /** Since when each round of responses has shown that the majority is lost. */
   #suspectedAtMs: number | undefined;
-  /** Since when each round of answers has shown no cluster, nor a record of one. */
+  /** Since when each round of responses has shown no cluster, and there was no ConfigMap. */
   #unrecordedAtMs: number | undefined;
   /** Since when no leader is known. */
   #leaderlessAtMs: number | undefined;
   #outlook: Outlook;
 
-  constructor(options: ParticipationOptions) {
+  constructor(options: NodeLifecycleOptions) {
     this.#options = options;
     this.#storage = options.storage;
     this.#joined.promise.catch(() => {}); // `run` reports it too
@@ -101,7 +101,7 @@ export class Participation {
     return this.#outlook;
   }
 
-  /** Until the signal aborts. @throws what makes the node useless: its storage, a broken invariant. */
+  /** Runs until the signal aborts. @throws fatal errors of the node: a storage failure or a broken invariant. */
   async run(): Promise<void> {
     const { signal } = this.#options;
     try {
@@ -120,9 +120,9 @@ export class Participation {
   async signOfLife(record: MembershipRecord): Promise<string | undefined> {
     const { node, settings, replicas, signal } = this.#options;
     const reading = await replicas(signal).catch(() => 'denied' as const); // then no pod is known to be gone
-    const answers = await this.#askAll(idsToAsk(record, settings, reading), await node.standing());
+    const responses = await this.#askAll(idsToAsk(record, settings, reading), await node.standing());
     const isUnlisted = (id: NodeId): boolean => reading === 'none' && listedIds(settings)?.includes(id) === false;
-    return signOfLife(record, { answers, isGone: (id) => isUnlisted(id) || isScaledAway(reading, id) });
+    return signOfLife(record, { responses, isGone: (id) => isUnlisted(id) || isScaledAway(reading, id) });
   }
 
   async #begin(): Promise<void> {
@@ -220,10 +220,10 @@ export class Participation {
     const reading = await replicas(signal);
     const set = typeof reading === 'object' ? reading : undefined;
     const wanted = wantedIds(settings, reading);
-    const answers = await this.#askAll([...wanted, ...(listedIds(settings) ?? firstIds(mostVoters))], standing);
+    const responses = await this.#askAll([...wanted, ...(listedIds(settings) ?? firstIds(mostVoters))], standing);
     const verdict = bootstrapVerdict({
       selfId: id,
-      answers,
+      responses,
       replicas: wanted,
       maxVoters,
       heldMs: nowMs - (this.#unrecordedAtMs ?? nowMs),
@@ -241,7 +241,7 @@ export class Participation {
       this.#outlook = undefined;
       doing(`asking ${why} to admit this node`);
       this.#report('warn', 'raft: the membership ConfigMap is missing', { configMap: configMap.name, members: why });
-      return (await this.#join(verdict, answers)) ? 'settled' : 'waits';
+      return (await this.#join(verdict, responses)) ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
     this.#outlook = verdict.type === 'ask' ? undefined : 'forming';
@@ -283,13 +283,13 @@ export class Participation {
     }
     const startedMs = clock.nowMs();
     const reading = clusterId === '' ? await replicas(signal) : 'none';
-    const answers = await this.#askAll(idsToAsk(record, settings, reading), standing);
-    if (await this.#join(record, answers)) return 'settled';
+    const responses = await this.#askAll(idsToAsk(record, settings, reading), standing);
+    if (await this.#join(record, responses)) return 'settled';
     const isReinstall =
-      typeof reading === 'object' && isLeftover(stored, reading) && [...answers.values()].every(({ empty }) => empty);
+      typeof reading === 'object' && isLeftover(stored, reading) && [...responses.values()].every(({ empty }) => empty);
     this.#outlook = isReinstall || record.voters.length === 1 ? 'forming' : undefined;
     if (clusterId !== '') {
-      const silent = record.voters.filter(({ id }) => !answers.has(id));
+      const silent = record.voters.filter(({ id }) => !responses.has(id));
       const why =
         silent.length === 0
           ? `no leader of generation ${generation} responds`
@@ -300,7 +300,7 @@ export class Participation {
     }
     const heldMs = this.#suspectedAtMs === undefined ? 0 : startedMs - this.#suspectedAtMs;
     const isGone = (id: NodeId): boolean => settings.dataDir === undefined && isScaledAway(reading, id); // a disk comes back
-    const verdict = lostMajority(record, { answers, isGone, heldMs, promiseMs: settings.electionTimeoutMs });
+    const verdict = lostMajority(record, { responses, isGone, heldMs, promiseMs: settings.electionTimeoutMs });
     doing(`asking to join; ${verdict.why}`);
     if (verdict.type === 'alive') this.#suspectedAtMs = undefined;
     else this.#suspectedAtMs ??= clock.nowMs();
@@ -310,7 +310,7 @@ export class Participation {
     if (settings.dataDir === undefined || record.abandon === record.generation)
       return await this.#bootstrapNext(stored, why);
     if (isReinstall) {
-      const silent = wantedIds(settings, reading).filter((id) => !answers.has(id)); // may have kept its volume
+      const silent = wantedIds(settings, reading).filter((id) => !responses.has(id)); // may have kept its volume
       if (silent.length === 0) return await this.#bootstrapNext(stored, `reinstalled with empty volumes; ${why}`);
       doing(`reinstalled with empty volumes; no response from ${ordinalsOf(silent.map((id) => ({ id })))} yet`);
       return 'suspects';
@@ -352,7 +352,7 @@ export class Participation {
     return storage;
   }
 
-  /** What these nodes report about themselves, and what this one would. */
+  /** The Identify responses of these nodes, and this node's own. */
   async #askAll(
     ids: readonly NodeId[],
     { clusterId, generation }: Standing,
@@ -361,34 +361,37 @@ export class Participation {
     const { id, electionTimeoutMs } = settings;
     const others = [...new Set(ids)].filter((other) => other !== id);
     const asked = others.map(async (other) => [other, await node.identify(other, identifyLimitMs)] as const);
-    const answers = new Map<NodeId, SelfDescription>();
-    for (const [other, answer] of await Promise.all(asked)) {
-      if (answer !== undefined) answers.set(other, describe(answer));
+    const responses = new Map<NodeId, SelfDescription>();
+    for (const [other, response] of await Promise.all(asked)) {
+      if (response !== undefined) responses.set(other, describe(response));
     }
     const { identity, empty } = this.#storage;
     const ours = { id, uuid: identity.uuid, clusterId, generation, empty: empty && clusterId === '' };
-    return answers.set(id, { ...ours, leaderId: 0, leaderSeenMsAgo: -1, promiseMs: electionTimeoutMs });
+    return responses.set(id, { ...ours, leaderId: 0, leaderSeenMsAgo: -1, promiseMs: electionTimeoutMs });
   }
 
-  /** Asks the replicas that may lead, as the answers say; then those that follow a leader. */
-  async #join({ clusterId, generation }: ClusterName, answers: ReadonlyMap<NodeId, SelfDescription>): Promise<boolean> {
+  /** Sends a join request to the leaders that the responses name, then to the other members. */
+  async #join(
+    { clusterId, generation }: ClusterName,
+    responses: ReadonlyMap<NodeId, SelfDescription>,
+  ): Promise<boolean> {
     const { node, settings } = this.#options;
-    const members = [...answers.values()].filter(
-      (answer) => answer.clusterId === clusterId && answer.generation === generation,
+    const members = [...responses.values()].filter(
+      (response) => response.clusterId === clusterId && response.generation === generation,
     );
     const named = members.map(({ leaderId }) => leaderId).filter((leader) => leader !== 0);
     const candidates = new Set([...named, ...members.map(({ id }) => id)]);
     for (const contact of candidates) {
       if (contact === settings.id) continue;
-      const answer = await node.ask(contact, { clusterId, generation });
-      if (answer?.type === 'joined') {
+      const response = await node.ask(contact, { clusterId, generation });
+      if (response?.type === 'joined') {
         this.#joined.resolve();
         return true;
       }
-      if (answer?.type === 'notLeader' && answer.leaderId !== 0) candidates.add(answer.leaderId); // still to be visited
-      if (answer?.type === 'refused') {
-        this.#options.doing(`${contact - 1} rejected the join request: ${answer.reason}`);
-        this.#report('warn', 'raft: not admitted', { by: contact - 1, reason: answer.reason });
+      if (response?.type === 'notLeader' && response.leaderId !== 0) candidates.add(response.leaderId); // still to be visited
+      if (response?.type === 'refused') {
+        this.#options.doing(`${contact - 1} rejected the join request: ${response.reason}`);
+        this.#report('warn', 'raft: not admitted', { by: contact - 1, reason: response.reason });
         return false;
       }
     }
@@ -444,7 +447,7 @@ function describe({ hello, empty, leaderId, leaderSeenMsAgo, electorate }: Ident
   return { id, uuid, clusterId, generation, empty, leaderId, leaderSeenMsAgo, promiseMs, electorate };
 }
 
-/** The node's own end, as opposed to an API server or a peer that is away. */
+/** Whether the node itself has failed, as opposed to an unreachable API server or peer. */
 function isFatal(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return typeof code === 'string' && (code.startsWith('STORAGE_') || code === 'RAFT_STOPPED');

@@ -1,28 +1,28 @@
 /**
- * Puts the lease into shared memory and tells the main thread of each grant, once and with a number. Work on a grant may end after
- * the next one has begun: its acknowledgement then says nothing about the present lease.
+ * Publishes the lease in shared memory and notifies the main thread of each grant, once and with a number. Work on a
+ * grant may end after the next one has begun: its acknowledgement then does not apply to the current lease.
  */
 import type { ToMain, ToThread } from '../protocol/raft-thread-protocol.ts';
 import type { SharedLease } from '../protocol/shared-lease.ts';
 
-export interface GrantsPorts {
+export interface LeasePublisherPorts {
   readonly lease: SharedLease;
   readonly granted: (grant: Extract<ToMain, { readonly type: 'leadership' }>) => void;
   /** Nothing acts any longer on the lease of that term. */
   readonly stopped: (term: number) => void;
 }
 
-export class Grants {
-  readonly #ports: GrantsPorts;
+export class LeasePublisher {
+  readonly #ports: LeasePublisherPorts;
   /** Term of the grant that the main thread knows of; 0: none. */
   #term = 0;
   #count = 0;
 
-  constructor(ports: GrantsPorts) {
+  constructor(ports: LeasePublisherPorts) {
     this.#ports = ports;
   }
 
-  /** Begins a lease or makes it last longer. */
+  /** Grants or renews a lease. */
   publish(
     { clusterId, generation }: { readonly clusterId: string; readonly generation: number },
     { term, validUntilMs }: { readonly term: number; readonly validUntilMs: number },
@@ -34,7 +34,7 @@ export class Grants {
     granted({ type: 'leadership', clusterId, generation, term, grant: this.#count });
   }
 
-  /** Ends the lease. True when the main thread knew of one. */
+  /** Revokes the lease. True when the main thread knew of one. */
   end(): boolean {
     this.#ports.lease.revoke();
     const known = this.#term !== 0;
@@ -42,7 +42,7 @@ export class Grants {
     return known;
   }
 
-  /** The main thread has ended its work on a grant. */
+  /** The main thread has stopped its work on a grant. */
   acknowledge({ term, grant }: Extract<ToThread, { readonly type: 'stopped' }>): void {
     if (grant === this.#count) this.#ports.stopped(term);
   }
