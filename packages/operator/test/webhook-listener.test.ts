@@ -4,7 +4,7 @@ import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 import { partsOf } from '../src/operator-settings.ts';
 import { issueCa, issueLeaf } from '../src/webhooks/certificates/issue-certificate.ts';
-import { parsedSizeOf } from '../src/webhooks/parsed-size.ts';
+import { parsedSizeOf, roughSizeOf } from '../src/webhooks/parsed-size.ts';
 import { reviewHandler } from '../src/webhooks/reviews.ts';
 import { WebhookListener } from '../src/webhooks/webhook-listener.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from './fixtures/databases.ts';
@@ -65,6 +65,7 @@ it.each([
   ],
 ])('counts the heap that V8 allocates for %s', (_, body, atLeastMegabytes) => {
   expect(parsedSizeOf(Buffer.from(body), Infinity)).toBeGreaterThan(atLeastMegabytes * 1e6);
+  expect(roughSizeOf(body)).toBeGreaterThan(parsedSizeOf(Buffer.from(body), Infinity));
 });
 
 it.each([

@@ -11,18 +11,12 @@ export async function withDefaulters(
 ): Promise<KubeObject> {
   let { object } = request;
   for (const defaulter of defaulters) {
-    const { spec, metadata: { labels, annotations } = {} } = (await defaulter(withObject(request, object))) ?? {};
+    const defaults = await defaulter(object === request.object ? request : { ...request, object });
+    if (!defaults) continue;
+    const { spec, metadata: { labels, annotations } = {} } = defaults;
     object = filled(object, copyOf({ spec, metadata: { labels, annotations } })) as KubeObject;
   }
   return object;
-}
-
-/** Does not read `signal`, which is made on first use. */
-export function withObject<R extends AdmissionRequest<ResourceKind>>(request: R, object: KubeObject): R {
-  return Object.defineProperties(
-    {},
-    { ...Object.getOwnPropertyDescriptors(request), object: { value: object, enumerable: true } },
-  ) as R;
 }
 
 /** A list keeps its items. An item gets the fields of the default at its index, if that default repeats the item. */

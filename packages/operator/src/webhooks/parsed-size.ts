@@ -20,6 +20,11 @@ const [quote, backslash, colon, comma, openObject, closeObject, openList] = Buff
 /** Clients must not be able to make shapes collide. */
 const seed = randomInt(2 ** 30);
 
+/** An upper bound of `parsedSizeOf` that needs no scan. Infinite if a key may be an array index. */
+export function roughSizeOf(json: string): number {
+  return /"\d+(\\|"\s*:)|\\u00/.test(json) ? Infinity : json.length * (containerBytes + 2 * valueBytes);
+}
+
 /** In bytes. Stops counting above `limit`. */
 export function parsedSizeOf(body: Buffer, limit: number): number {
   const shapes = new Set<number>();

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { getHeapStatistics } from 'node:v8';
 import { RuntimeError } from '@k8sop/runtime';
-import { parsedSizeOf } from './parsed-size.ts';
+import { parsedSizeOf, roughSizeOf } from './parsed-size.ts';
 import type { ReviewHandler } from './reviews.ts';
 import type { Reply } from './webhook-route.ts';
 
@@ -96,7 +96,10 @@ export class WebhookListener implements AsyncDisposable {
   }
 
   async #respond(url: string, body: Buffer, response: ServerResponse): Promise<void> {
-    const size = parsedSizeOf(body, this.#maxParsedBytes);
+    const json = body.toString();
+    const rough = roughSizeOf(json);
+    const size =
+      this.#parsedBytes + rough < this.#maxParsedBytes / 2 ? rough : parsedSizeOf(body, this.#maxParsedBytes);
     if (size > this.#maxParsedBytes) {
       const problem = `parsing the body would need more than ${this.#maxParsedBytes} bytes; raise the memory limit of the operator`;
       return this.#send(response, { code: 413, body: problem });
@@ -104,7 +107,7 @@ export class WebhookListener implements AsyncDisposable {
     if (this.#parsedBytes + size > this.#maxParsedBytes) return this.#send(response, busy);
     // A handler holds its review even after the client has disconnected.
     this.#parsedBytes += size;
-    const reply = await this.#handle(url.split('?', 1)[0] ?? '', body.toString());
+    const reply = await this.#handle(url.split('?', 1)[0] ?? '', json);
     this.#parsedBytes -= size;
     this.#send(response, reply);
   }
