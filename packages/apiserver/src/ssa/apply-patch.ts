@@ -322,7 +322,10 @@ function prune(merged: JsonObject, last: Manager, managers: Managers, options: A
   const lastNamed = withNamedFields(last.fields, lastView.schema);
   let pruned = without(lastMerged, lastNamed, lastView);
   let whole = lastMerged;
-  for (const [version, fields] of owned) {
+  // After the last version, Go visits the others in the random order of a map.
+  const [first, others] = [[...owned].slice(0, 1), [...owned].slice(1)];
+  const isReversed = Number(asMap(merged['metadata'])?.['generation']) % 2 === 1;
+  for (const [version, fields] of [...first, ...(isReversed ? others.toReversed() : others)]) {
     const view = viewOf(version);
     whole = view.convert(whole);
     const kept = unionSets(pathsOf(view.convert(pruned), view), withNamedFields(fields, view.schema));

@@ -90,6 +90,8 @@ export class History {
       throw new Violation(`.validate() sees ${JSON.stringify(validated)}, the reconcile ${JSON.stringify(reconciled)}`);
     }
     if (verb !== 'apply') return;
+    // Kubernetes stores null for the labels or annotations that an apply has emptied, and the next write removes that null.
+    const dropsMetadata = ![undefined, write.metadata].includes(before.lastApply(write)?.metadata);
     const again = await this.#send(write, fields, '');
     if (again.status === 200 && this.#deployment.pods.length > 1) {
       // Pods of two releases store the same data in different remainders, and only the new ones add new defaults.
@@ -99,7 +101,7 @@ export class History {
     const [first, second] = [body, again.body].map(({ spec, status: state, metadata }) => [
       spec,
       state,
-      metadata?.resourceVersion,
+      dropsMetadata ? metadata?.generation : metadata?.resourceVersion,
     ]);
     if (!isDeepStrictEqual(first, second)) {
       const show = ({ spec, status: state, metadata, message }: Answer['body']): string =>

@@ -22,6 +22,8 @@ export interface Writer {
   readonly manager: string;
   readonly version: VersionNumber;
   readonly part: 'spec' | 'status';
+  /** An apply that had labels or annotations makes the API server convert objects without metadata. */
+  readonly metadata?: 'labels' | 'annotations';
 }
 
 interface Entry extends Writer {

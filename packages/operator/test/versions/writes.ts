@@ -19,8 +19,6 @@ export interface Write extends Writer {
   readonly verb: 'apply' | 'patch' | 'update';
   /** For an apply, the manifest. Otherwise edits: null removes a field, and `first` moves an item to the front. */
   readonly fields: Readonly<Record<string, Value | null>>;
-  /** An apply that had labels or annotations makes the API server convert objects without metadata. */
-  readonly metadata?: 'labels' | 'annotations';
 }
 
 const [texts, flags, numbers] = [

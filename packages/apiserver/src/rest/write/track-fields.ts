@@ -46,10 +46,15 @@ export function trackFields(
 
 /**
  * How managers of each version, served or not, see an object; `undefined` where all versions have one shape. In an apply, the webhook
- * sees the `managedFields` of `live`, unless they were pruned together with the `uid`.
+ * sees the `managedFields` of `live`, unless they were pruned together with the `uid`. Each conversion goes through the request's version.
  */
-export function versionViews({ custom, conversion }: ServedResource, live?: KubeObject): ViewOfVersion | undefined {
+export function versionViews(
+  { custom, conversion, groupVersion }: ServedResource,
+  live?: KubeObject,
+): ViewOfVersion | undefined {
   if (conversion === undefined) return undefined;
+  const step = (object: KubeObject, apiVersion: string): KubeObject =>
+    object.apiVersion === apiVersion ? object : conversion.convert(object, apiVersion, 'field manager');
   return (apiVersion) => {
     const schema = custom?.schemas.get(apiVersion);
     if (schema === undefined) return undefined;
@@ -57,10 +62,7 @@ export function versionViews({ custom, conversion }: ServedResource, live?: Kube
       if (object['apiVersion'] === apiVersion) return object;
       const hasEntries = live !== undefined && objectAt(object, 'metadata')['uid'] !== undefined;
       const sent = hasEntries ? withManagedFields(object, live.metadata.managedFields) : object;
-      const converted = withManagedFields(
-        conversion.convert(sent as KubeObject, apiVersion, 'field manager'),
-        undefined,
-      );
+      const converted = withManagedFields([groupVersion, apiVersion].reduce(step, sent as KubeObject), undefined);
       const problem = describeTypeErrors(converted, schema.node); // nothing prunes the result here
       if (problem !== undefined) throw new StatusError(500, undefined, problem);
       return converted;

@@ -106,9 +106,9 @@ export function convertForFieldManager(
   if (!isMarked) return result;
   const state: State = { resourceVersion, origin, marksOrigin };
   const foreign = converter.versions.filter((version) => version !== to);
-  const hasEntry = (version: Version): boolean =>
-    managedFields.some((entry) => entry.apiVersion === version.apiVersion);
-  const others = isPrunedCopy ? foreign : foreign.some(isApplied) ? foreign.filter(hasEntry) : [];
+  const isVisited = (version: Version): boolean =>
+    version.name === origin || managedFields.some((entry) => entry.apiVersion === version.apiVersion);
+  const others = isPrunedCopy ? foreign : foreign.some(isApplied) ? foreign.filter(isVisited) : [];
   const marks = others.flatMap((version) =>
     (attempt(() => pathsOf(viewIn(version), version)) ?? []).map((path) => markOf(to, path)),
   );
@@ -121,12 +121,14 @@ export function convertForFieldManager(
   const owned = to.name === origin ? undefined : marksOf(to);
   const updated = others.flatMap((version) => marksOf(version, 'updated leaves'));
   const content = { spec: result.spec, status: result.status };
+  // The API server converts through `origin` without pruning there, so a pruned object has to stay recognizable.
+  const count = new Set(marks).size + Number(isPruned);
   const withMarks = {
     ...result.metadata.annotations,
     ...objectFrom(marks, () => ''),
     [stateAnnotation]: JSON.stringify({
       ...state,
-      marked: { apiVersion, count: new Set(marks).size, content, owned, updated },
+      marked: { apiVersion, count, content, owned, updated },
     }),
   } as Record<string, string>;
   const withState = { ...result.metadata.annotations, [stateAnnotation]: JSON.stringify(state) };

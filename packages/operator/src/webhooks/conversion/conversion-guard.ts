@@ -15,10 +15,13 @@ import { withoutNulls } from './partial-object.ts';
 import { fieldSchema } from './remainder.ts';
 import { withoutRemainders } from './whole-object.ts';
 
+/** An apply leaves null where it removes the last member. */
+const exists = (path: string): string => `has(${path}) && ${path} != null`;
+const has = (key: string, object = 'object'): string =>
+  `${exists(`${object}.metadata.annotations`)} && '${key}' in ${object}.metadata.annotations`;
 const annotation = (object: string, key: string): string =>
-  `(has(${object}.metadata.annotations) && '${key}' in ${object}.metadata.annotations ? ${object}.metadata.annotations['${key}'] : '')`;
+  `(${has(key, object)} ? ${object}.metadata.annotations['${key}'] : '')`;
 const changed = (key: string): string => `${annotation('object', key)} != ${annotation('oldObject', key)}`;
-const has = (key: string): string => `has(object.metadata.annotations) && '${key}' in object.metadata.annotations`;
 
 /** CEL. The annotations hold the part of the spec that the written version cannot express. */
 export const specChanged: string = [
@@ -33,7 +36,7 @@ export const specChanged: string = [
 export const losesData: string = `${has(incompleteAnnotation)} || ${has(failedAnnotation)} && (oldObject == null || ${changed(failedAnnotation)})`;
 
 const statusRemainder = (object: string): string =>
-  `(has(${object}.status) && has(${object}.status.${statusRemainderField}) ? ${object}.status.${statusRemainderField} : '')`;
+  `(${exists(`${object}.status`)} && has(${object}.status.${statusRemainderField}) ? ${object}.status.${statusRemainderField} : '')`;
 const isStatusWrite = "has(request.subResource) && request.subResource == 'status'";
 
 /** CEL. Clients normally leave the remainders as they are. */
