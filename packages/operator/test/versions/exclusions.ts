@@ -1,12 +1,14 @@
 /** The writes for which no conversion webhook can keep the invariants. The guide, "Changing a kind", states each of them. */
 import type { Reference } from './reference.ts';
-import { childrenOf, isBelow } from './site-fields.ts';
+import type { Release } from './releases.ts';
+import { canExpress, childrenOf, isBelow } from './site-fields.ts';
 import type { Write } from './writes.ts';
 
 interface Step {
   readonly write: Write;
   readonly before: Reference;
   readonly after: Reference;
+  readonly pods: readonly Release[];
 }
 
 const exclusions: Readonly<Record<string, (step: Step) => boolean>> = {
@@ -25,6 +27,15 @@ const exclusions: Readonly<Record<string, (step: Step) => boolean>> = {
       [...(entry?.paths ?? [])].some((path) => isBelow(path, 'spec/zones'));
     const drops = last?.paths.has('spec/zones') === true || (write.version === 1 && ownsEntry(last));
     return drops && next?.paths.has('spec/zones') !== true && after.entries.some(ownsEntry);
+  },
+  'an applier changes its version while a pod lacks one of its fields': ({ write, before, pods }) => {
+    const last = write.verb === 'apply' ? before.lastApply(write) : undefined;
+    if (last === undefined || last.version === write.version) return false;
+    return [...last.paths].some((path) =>
+      pods.some(
+        (release) => canExpress(last.version, before.release, path) && !canExpress(last.version, release, path),
+      ),
+    );
   },
 };
 
