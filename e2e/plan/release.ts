@@ -137,7 +137,8 @@ export function siteOperator(namespace: string, release: Release, onReconcile?: 
     let writing = '';
     try {
       const createdMs = Date.parse(String(ctx.resource.metadata.creationTimestamp));
-      const period = Math.floor((ctx.now().getTime() - createdMs) / SCHEDULE_MS);
+      // On a busy machine a pair can outlast a period, and routine pruning would look like damage.
+      const period = ctx.planning ? Math.floor((ctx.now().getTime() - createdMs) / SCHEDULE_MS) : 0;
       for (const child of childrenOf(release, period)) {
         writing = `${child.kind} ${child.metadata.name}`;
         await ctx.apply(child, child.kind === 'Job' ? { onImmutable: 'replace' } : {});
@@ -148,7 +149,7 @@ export function siteOperator(namespace: string, release: Release, onReconcile?: 
       if (release.throws) throw new Error('this release has a bug');
       await ctx.setStatus({ phase: release.status ?? 'Ready' } as never);
       onReconcile?.(undefined);
-      return ctx.requeueAt(new Date(createdMs + (period + 1) * SCHEDULE_MS));
+      return ctx.planning ? ctx.requeueAt(new Date(createdMs + (period + 1) * SCHEDULE_MS)) : ctx.done();
     } catch (error) {
       onReconcile?.({ error, writing });
       throw error;
