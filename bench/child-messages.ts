@@ -1,8 +1,8 @@
-/** Part of the benches: what a forked process tells its parent. */
+/** Part of the benches: receives the messages of a forked process. */
 import type { ChildProcess } from 'node:child_process';
 
-/** The child's next message that is wanted. @throws Error when the child ends first. */
-export function heard<M>(child: ChildProcess, wanted: (message: M) => boolean): Promise<M> {
+/** The child's next message that matches. @throws Error when the child exits first. */
+export function nextMessage<M>(child: ChildProcess, wanted: (message: M) => boolean): Promise<M> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number | null): void => reject(new Error(`a node ended with ${code}`));
     const onMessage = (message: unknown): void => {

@@ -71,7 +71,7 @@ export class EtcdCluster implements AsyncDisposable {
     return tookMs;
   }
 
-  /** Leaves the processor to others. */
+  /** Pauses the members, to free the CPU. */
   pause(): void {
     for (const child of this.#processes) child.kill('SIGSTOP');
   }
@@ -87,13 +87,13 @@ export class EtcdCluster implements AsyncDisposable {
     for (const child of this.#processes) {
       if (child.exitCode !== null || child.signalCode !== null) continue;
       const exited = once(child, 'exit');
-      child.kill('SIGKILL'); // one that has just started may never answer a SIGTERM
+      child.kill('SIGKILL'); // one that has just started may never react to a SIGTERM
       await exited;
     }
     await rm(this.#directory, { recursive: true, force: true });
   }
 
-  /** The member that says it leads, and is not `former`. */
+  /** The member that reports itself as the leader, and is not `former`. */
   async #leader(among: readonly number[], former?: string): Promise<{ member: number; status: Status }> {
     for (;;) {
       for (const member of among) {

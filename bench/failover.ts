@@ -1,19 +1,20 @@
 /**
- * How long the work stands still when the leader is killed, asked to leave, frozen or cut off.
+ * How long writes pause when the leader is killed, terminated, paused or partitioned.
  *
  *     npm run bench -- failover [--rounds 20] [--variant crash,sigterm,sigstop,partition] [--json]
  *                               [--election-timeout 150] [--storage level|memory] [--saturate] [--dns-lag 30]
  *
- * Three replicas with storage on disk (or none) and an API server, each a process; one of 50 WebApps changes every 5 ms. Failover is
- * from the signal to the first write of the successor that the server carried out; for SIGTERM from the last write of the old
- * leader. `leader` is the part until the successor was elected. Where etcd is installed, its leader is killed in turn with ours:
- * `etcd` is from the signal to its next leader, with timeouts of 20/200 ms, or the election timeout that was asked for and a tenth
- * of it; its storage is always on disk. The API server collects its garbage before each round, as real ones do not stand still for
- * it. `--saturate` keeps one core busy. With
- * `--dns-lag` each restarted replica has another address, which DNS tells so many seconds late, as a cluster's caches do. `flagged` counts the overlaps of which their writer told that it was frozen on the way; `late`
- * are all writes told of, carried out or refused. A figure over its gate, or any overlap, ends with code 1; the gates are for the
- * default timeout and a host with nothing else to do. An interrupted run reports the rounds it has, and ends with code 1 too. A slow
- * round tells on stderr what each replica logged meanwhile, and what the API server refused.
+ * Three replicas with storage on disk (or none) and an API server, each a process; one of 50 WebApps changes every 5
+ * ms. Failover is from the signal to the first write of the successor that the server carried out; for SIGTERM from the
+ * last write of the old leader. `leader` is the part until the successor was elected. Where etcd is installed, its
+ * leader is killed in turn with ours: `etcd` is from the signal to its next leader, with timeouts of 20/200 ms, or the
+ * election timeout that was asked for and a tenth of it; its storage is always on disk. The API server collects its
+ * garbage before each round, as real ones do not pause for it. `--saturate` keeps one core busy. With
+ * `--dns-lag` each restarted replica has another address, which DNS serves so many seconds late, as a cluster's caches
+ * do. `flagged` counts the overlaps whose writer logged that it was paused during the write; `late` are all writes so
+ * logged, carried out or rejected. A figure over its gate, or any overlap, exits with code 1; the gates are for the
+ * default timeout and a host with nothing else to do. An interrupted run reports the rounds it has, and exits with code
+ * 1 too. A slow round prints on stderr what each replica logged meanwhile, and what the API server rejected.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -38,8 +39,8 @@ const everyMs = 5;
 /** Between two rounds. Longer than the longest wait before a redial, so that no round begins with a link still down. */
 const settledMs = [1_000, 2_000] as const;
 
-/** Replicas tell of an election once it is over, 50 ms later. */
-const toldMs = 100;
+/** Replicas log an election once it is over, 50 ms later. */
+const loggedMs = 100;
 
 /** What an idle host must reach, in ms. */
 const gates: Readonly<Record<Variant, Partial<Quantiles>>> = {
@@ -49,7 +50,7 @@ const gates: Readonly<Record<Variant, Partial<Quantiles>>> = {
   partition: { p99: 450 },
 };
 
-/** Slower rounds tell their story on stderr. */
+/** Slower rounds print their timeline on stderr. */
 const slowMs: Readonly<Record<Variant, number>> = { crash: 200, sigterm: 120, sigstop: 350, partition: 350 };
 
 interface Options {
@@ -72,7 +73,7 @@ const { rounds, json, electionTimeoutMs, etcdTimeouts, storage, saturate, dnsLag
 const gated = electionTimeoutMs === defaultTimeoutMs && !saturate;
 const needsNetwork = options.variants.includes('partition') || dnsLagMs !== undefined;
 const network = needsNetwork ? await enterNetwork(console.error) : undefined;
-if (dnsLagMs !== undefined && network === undefined) process.exit(1); // it has said why
+if (dnsLagMs !== undefined && network === undefined) process.exit(1); // it has printed why
 const variants = options.variants.filter((variant) => variant !== 'partition' || network !== undefined);
 const over = endOfExperiment();
 const results = new Map<Variant, { failoverMs: number[]; steps: FailoverSteps[] }>(
@@ -125,7 +126,7 @@ async function measure(): Promise<void> {
   }
 }
 
-/** Either cluster is measured while the other one rests. */
+/** Either cluster is measured while the other one is idle. */
 async function underLoad(work: () => Promise<void>): Promise<void> {
   const load = startLoad(stage.api, { objects, everyMs });
   try {
@@ -142,7 +143,7 @@ async function once(variant: Variant): Promise<void> {
   const act = { crash: kill, sigterm: end, sigstop: freeze, partition: isolate }[variant];
   const seen = await takeOver(stage, act);
   const ms = variant === 'sigterm' ? seen.gapMs : seen.failoverMs;
-  await sleepMs(toldMs);
+  await sleepMs(loggedMs);
   const steps = stepsOf(stage, seen);
   const result = results.get(variant);
   result?.failoverMs.push(ms);

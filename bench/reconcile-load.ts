@@ -33,18 +33,18 @@ export class Load {
   }
 
   async call({ method, path, type = 'application/json', body }: Call): Promise<unknown> {
-    const answer = await request(this.#access.url + path, {
+    const response = await request(this.#access.url + path, {
       method,
       dispatcher: this.#agent,
       headers: { authorization: `Bearer ${this.#access.token}`, 'content-type': type },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    const text = await answer.body.text();
-    if (answer.statusCode >= 400) throw new Error(`${method} ${path}: ${answer.statusCode} ${text}`);
+    const text = await response.body.text();
+    if (response.statusCode >= 400) throw new Error(`${method} ${path}: ${response.statusCode} ${text}`);
     return JSON.parse(text);
   }
 
-  /** Runs the jobs, 32 at once. */
+  /** Runs the jobs, 32 concurrently. */
   async all(jobs: readonly (() => Promise<unknown>)[]): Promise<void> {
     let next = 0;
     const worker = async (): Promise<void> => {

@@ -1,20 +1,20 @@
 /**
- * How fast an operator brings a full cluster into shape, and how soon it answers an edit.
+ * How fast an operator reconciles a full cluster, and how soon it reacts to an edit.
  *
  *     npm run bench -- reconcile [--objects 1000,10000] [--concurrency 32] [--rounds 1] [--against ../other-clone]
  *                                [--control-plane] [--restart] [--json]
  *
  * Server, operator and load are processes of their own and speak HTTPS. `ratio` compares with a bare client that sends
- * the same mutations, 32 in flight; so the operator reconciles 32 objects at once, each of which has one request in
- * flight (the default of `.queue()` is 10). The operator runs with the options of Node that the start command of
- * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower;
- * a higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone in the same
- * rounds, as `before`; it must be built (`node packages/k8sop/build.ts`), and `toBefore` holds the ratios.
+ * the same mutations, 32 in flight; so the operator reconciles 32 objects concurrently, each of which has one request
+ * in flight (the default of `.queue()` is 10). The operator runs with the options of Node that the start command of
+ * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower; a
+ * higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone
+ * in the same rounds, as `before`; it must be built (`node packages/k8sop/build.ts`), and `toBefore` holds the ratios.
  *
- * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects by default and
- * without the bare client. `--restart` then restarts the operator five times, and measures until it has reconciled each object once.
- * One object is edited before each restart; `editedCpuSeconds` is the operator's CPU time until it has reconciled that object.
- * `serverCpuSeconds` includes etcd, and needs Linux.
+ * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects
+ * by default and without the bare client. `--restart` then restarts the operator five times, and measures until it has
+ * reconciled each object once. One object is edited before each restart; `editedCpuSeconds` is the operator's CPU time
+ * until it has reconciled that object. `serverCpuSeconds` includes etcd, and needs Linux.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,14 +27,14 @@ import { parseArgs } from 'node:util';
 import { customResource } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { buildPackage, here, median, startOptions } from './as-installed.ts';
-import { heard } from './child-messages.ts';
+import { nextMessage } from './child-messages.ts';
 import { type Access, Load, webappPath } from './reconcile-load.ts';
 
 const RESTARTS = 5;
 /** The unit of CPU times in /proc. */
-const TICKS_PER_SECOND = 100;
-const EDITS_PER_SECOND = 100;
-const EDIT_SECONDS = 5;
+const ticksPerSecond = 100;
+const editsPerSecond = 100;
+const editSeconds = 5;
 
 /** Numbers by name, in groups. */
 interface Figures {
@@ -139,7 +139,7 @@ async function withServer<T>(objects: number, body: (load: Load, access: Server)
     args: isReal ? ['control-plane'] : [],
     node: ['--conditions=@k8sop/source'],
   });
-  const access = await heard<Server>(server, () => true);
+  const access = await nextMessage<Server>(server, () => true);
   const load = new Load(access);
   try {
     await load.install(crd.toJSON());
@@ -165,7 +165,10 @@ async function measure(objects: number, clone: string, load: Load, access: Serve
     const operator = launch('./reconcile-operator.mjs', { args: [clone, edited], env, node });
     const exited = once(operator, 'exit');
     try {
-      const { cpuUs, editedCpuUs, peakRssMb, requests } = await heard<Done>(operator, ({ type }) => type === 'done');
+      const { cpuUs, editedCpuUs, peakRssMb, requests } = await nextMessage<Done>(
+        operator,
+        ({ type }) => type === 'done',
+      );
       const seconds = (performance.now() - startedMs) / 1000;
       return {
         seconds: round(seconds),
@@ -210,10 +213,10 @@ async function cpuSeconds(pids: readonly number[]): Promise<number> {
     const [user, system] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12);
     ticks += Number(user) + Number(system);
   }
-  return ticks / TICKS_PER_SECOND;
+  return ticks / ticksPerSecond;
 }
 
-/** Milliseconds from sending an edit to the start of the run it causes. */
+/** Milliseconds from sending an edit to the start of the reconcile that it triggers. */
 async function editLatencies(objects: number, load: Load, operator: ChildProcess): Promise<number[]> {
   const sentMs = new Map<string, number>();
   const latencies: number[] = [];
@@ -223,15 +226,15 @@ async function editLatencies(objects: number, load: Load, operator: ChildProcess
     sentMs.delete(message.name);
     latencies.push(message.atMs - at);
   });
-  // Waits for the answer: a busy operator may read an edit's event before a message that was sent earlier.
-  const reporting = heard<{ type: string }>(operator, ({ type }) => type === 'reporting');
+  // Waits for the reply: a busy operator may read an edit's event before a message that was sent earlier.
+  const reporting = nextMessage<{ type: string }>(operator, ({ type }) => type === 'reporting');
   operator.send('report starts');
   await reporting;
-  const edits = Math.min(objects, EDITS_PER_SECOND * EDIT_SECONDS);
+  const edits = Math.min(objects, editsPerSecond * editSeconds);
   const beganMs = performance.now();
   const pending: Promise<unknown>[] = [];
   for (let i = 0; i < edits; i++) {
-    await delay(Math.max(0, beganMs + (i * 1000) / EDITS_PER_SECOND - performance.now()));
+    await delay(Math.max(0, beganMs + (i * 1000) / editsPerSecond - performance.now()));
     const name = `app-${i}`;
     sentMs.set(name, performance.timeOrigin + performance.now());
     const body = { spec: { replicas: 3 } };

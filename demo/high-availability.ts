@@ -1,10 +1,10 @@
 /**
  * Three replicas of an operator, and what happens when one of them dies, stops or freezes.
  *
- *     npm run demo:ha                            tells the story, then stays up for your own kubectl
- *     npm run demo:ha -- --once                  ends after the story: 0, or 1 if a step failed
+ *     npm run demo:ha                            runs the scenario, then stays up for your own kubectl
+ *     npm run demo:ha -- --once                  exits after the scenario: 0, or 1 if a step failed
  *     npm run demo:ha -- --once --json           the same, and stdout ends in one JSON line
- *     npm run demo:ha -- --once --rounds 5       kills, hands over and freezes five times each
+ *     npm run demo:ha -- --once --rounds 5       kills, terminates and pauses five times each
  */
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
@@ -26,24 +26,24 @@ let opening: Promise<Stage> | undefined;
 let stage: Stage | undefined;
 let load: SteadyLoad | undefined;
 let failure: StepError | undefined;
-/** The replica that was killed, ended or frozen last. */
+/** The replica that was killed, terminated or paused last. */
 let absent = -1;
 
 try {
-  await tell();
+  await runScenario();
   if (!options.once) await stayUp();
 } catch (error) {
   if (!(error instanceof StepError)) throw error;
   if (!over.aborted) failure = error;
 } finally {
   await load?.stop();
-  const opened = await opening?.catch(() => undefined); // it failed or was interrupted, and has cleared up after itself
+  const opened = await opening?.catch(() => undefined); // it failed or was interrupted, and has cleaned up after itself
   await opened?.[Symbol.asyncDispose]();
 }
 report();
-process.exit(); // whatever an interrupted step still waits for
+process.exit(); // abandons whatever an interrupted step still waits for
 
-async function tell(): Promise<void> {
+async function runScenario(): Promise<void> {
   storyteller.say('\nk8sop: one operator, three replicas, and never two writers\n');
   await storyteller.step('server', openStage);
   await storyteller.step('replicas', startReplicas);
@@ -57,7 +57,7 @@ async function tell(): Promise<void> {
     await storyteller.step('SIGSTOP', freeze);
     await storyteller.step('SIGCONT', thaw);
   }
-  await storyteller.step('fence', judge);
+  await storyteller.step('fence', checkOracle);
 }
 
 async function openStage(): Promise<Told> {
@@ -133,7 +133,7 @@ async function restart(): Promise<Told> {
   return { tells: `replica ${absent} restarted, caught up and is ready after`, ms: performance.now() - fromMs };
 }
 
-async function judge(): Promise<Told> {
+async function checkOracle(): Promise<Told> {
   await load?.stop();
   const { count, overlaps, clusterIds } = onStage().server.oracle;
   if (overlaps.length > 0)

@@ -1,8 +1,8 @@
 /**
- * The story around the operator: an API server, a custom resource, and what the operator makes of it.
+ * The quick start demo: an API server, a custom resource, and the operator that reconciles it.
  *
- *     npm run demo                    tells the story, then stays up for your own kubectl
- *     npm run demo -- --once          ends after the story: 0, or 1 if a step failed or took over 10 s
+ *     npm run demo                    runs the scenario, then stays up for your own kubectl
+ *     npm run demo -- --once          exits after the scenario: 0, or 1 if a step failed or took over 10 s
  *     npm run demo -- --once --json   the same, and stdout ends in one JSON line
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -38,7 +38,7 @@ const steps: { readonly name: string; readonly ms: number }[] = [];
 const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), stepLimitMs, over);
 
 try {
-  await tell();
+  await runScenario();
   if (!options.once) await stayUp();
 } catch (error) {
   if (!(error instanceof StepError)) throw error;
@@ -46,21 +46,21 @@ try {
 } finally {
   if (failure) operator?.signal('SIGKILL');
   else await operator?.stop();
-  const api = await starting?.catch(() => undefined); // an interrupted start would go on and keep the process alive
+  const api = await starting?.catch(() => undefined); // an interrupted start would continue and keep the process alive
   await cluster?.[Symbol.asyncDispose]();
   await api?.stop();
   await rm(scratch, { recursive: true, force: true, maxRetries: 3 });
 }
 report();
 
-async function tell(): Promise<void> {
+async function runScenario(): Promise<void> {
   storyteller.say('\nk8sop: a Kubernetes API server, an operator, and a story\n');
   await step('server', startServer);
   await step('crd', installCrd);
   await step('operator', launchOperator);
   await step('create', createTwoWebApps);
   await step('edit', editOne);
-  await step('self-heal', deleteBehindItsBack);
+  await step('self-heal', deleteChild);
   await step('delete', deleteOne);
   let plan = '';
   await step('plan', async () => {
@@ -71,7 +71,7 @@ async function tell(): Promise<void> {
   if (options.once) await step('stop', stopOperator);
 }
 
-/** Tells a step with the time that it took, and records it for `--json`. */
+/** Prints a step with the time that it took, and records it for `--json`. */
 async function step(name: string, happens: () => Promise<string>): Promise<void> {
   await storyteller.step(name, async () => {
     const fromMs = performance.now();
@@ -124,7 +124,7 @@ async function editOne(): Promise<string> {
   return 'shop was edited from 2 to 5 replicas; the operator scaled its Deployment';
 }
 
-async function deleteBehindItsBack(): Promise<string> {
+async function deleteChild(): Promise<string> {
   const before = await inCluster().until(deployments, (byName) => byName.has('hello'));
   const uid = before.get('hello')?.metadata.uid;
   await inCluster().delete(`${deployments}/hello`);
@@ -207,7 +207,7 @@ function readOptions(): { once: boolean; json: boolean } {
   }
 }
 
-/** Ends at once. */
+/** Exits immediately. */
 function leave(): never {
   operator?.signal('SIGKILL');
   rmSync(scratch, { recursive: true, force: true });

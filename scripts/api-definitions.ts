@@ -154,7 +154,7 @@ function readOverlay(types: Types): Facts {
   };
 }
 
-/** `[argument] package.Type: field field` by `package.Type.field`; refuses what the models don't have. */
+/** `[argument] package.Type: field field` by `package.Type.field`; rejects what the models don't have. */
 function rows(table: string, types: Types): Map<string, string> {
   const found = new Map<string, string>();
   for (const line of table.trim().split('\n')) {

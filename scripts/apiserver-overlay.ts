@@ -3,7 +3,7 @@
  * Go writes absent values. Facts of the public API of Kubernetes 1.36.
  *
  * Every table is text: a line names a type as `package.Type` (`package/v2.Type` where the version isn't v1), a colon,
- * and its fields. A type may take several lines. The generator refuses lines that name nothing.
+ * and its fields. A type may take several lines. The generator rejects lines that name nothing.
  *
  * Not here: the resources themselves; see `packages/apiserver/src/schema/builtin-resource-table.ts`.
  */
@@ -176,7 +176,7 @@ export const rawExtensions = `
 
 /**
  * Optional scalars that Go keeps behind a pointer: a zero (`0`, `false`, `""`) that a client sends is stored and
- * written back. Every other optional scalar vanishes when it is zero.
+ * written back. Every other optional scalar is omitted when it is zero.
  */
 export const keptZeros = `
   admissionregistration.MatchResources: matchPolicy

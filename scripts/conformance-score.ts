@@ -1,4 +1,4 @@
-/** Reads the totals that the players of recorded answers print. */
+/** Reads the totals that the players of recorded responses print. */
 export interface ConformanceScore {
   readonly groups: Readonly<Record<string, readonly [same: number, total: number]>>;
   readonly same: number;

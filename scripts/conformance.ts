@@ -3,11 +3,11 @@
  *
  *     npm run conformance -- DIR [--group g] [--verbose] [--json]
  *
- * DIR holds transcripts or rules. Beside transcripts lies `recorder/` with record.mjs (plays the same steps against any
+ * DIR holds transcripts or rules. Next to transcripts is `recorder/` with record.mjs (plays the same steps against any
  * server) and compare.mjs (normalises what is volatile and prints each difference). Rules (`rules.jsonl`) bring their
  * play.mjs, and their areas are the groups. The scripts run unchanged. The last line under
- * `--json` is `{"groups":{g:[same,total]},"same":n,"total":n}`; a step that was not played counts in `total`.
- * Exit 0 whenever there is a score, 2 with a sentence when there is no data or the arguments are wrong.
+ * `--json` is `{"groups":{g:[same,total]},"same":n,"total":n}`; a step that was not played counts in `total`. Exit 0
+ * whenever there is a score, 2 with a sentence when there is no data or the arguments are wrong.
  */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { type ConformanceScore, parseRulesScore, parseScore } from './conformanc
 
 const recordingLimitMs = 8 * 60_000;
 
-function refuse(sentence: string): never {
+function fail(sentence: string): never {
   console.error(`conformance: ${sentence}`);
   process.exit(2);
 }
@@ -35,20 +35,20 @@ function readArguments(): { dir: string; group: string | undefined; verbose: boo
     if (dir === undefined || positionals.length > 1) throw new Error('name exactly one directory of transcripts');
     return { dir: resolve(dir), group: values.group, verbose: values.verbose === true, json: values.json === true };
   } catch (error) {
-    return refuse(`${(error as Error).message}; usage: npm run conformance -- DIR [--group NAME] [--verbose] [--json]`);
+    return fail(`${(error as Error).message}; usage: npm run conformance -- DIR [--group NAME] [--verbose] [--json]`);
   }
 }
 
 /** Runs one of the data's own scripts and returns its standard output, whatever its exit code. */
 function play(script: string, args: string[], env: NodeJS.ProcessEnv, cwd: string): Promise<string> {
-  return new Promise((done, fail) => {
+  return new Promise((done, reject) => {
     const child = spawn(process.execPath, [script, ...args], { env, cwd, stdio: ['ignore', 'pipe', 'inherit'] });
     const timer = setTimeout(() => child.kill('SIGKILL'), recordingLimitMs);
     let output = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       output += text;
     });
-    child.once('error', fail);
+    child.once('error', reject);
     child.once('close', () => {
       clearTimeout(timer);
       done(output);
@@ -61,7 +61,7 @@ interface Played {
   readonly score: ConformanceScore;
 }
 
-/** Plays one request for each rule; `play.mjs` compares the answers by itself. */
+/** Plays one request for each rule; `play.mjs` compares the responses itself. */
 async function playRules(env: NodeJS.ProcessEnv, scratch: string): Promise<Played> {
   const area = group === undefined ? [] : [`--area=${group}`];
   const text = await play(join(dir, 'play.mjs'), ['--json', ...area, ...(verbose ? ['--verbose'] : [])], env, scratch);
@@ -82,14 +82,14 @@ const { dir, group, verbose, json } = readArguments();
 const recorder = join(dirname(dir), 'recorder');
 const hasRules = existsSync(join(dir, 'rules.jsonl'));
 if (!hasRules && !existsSync(join(dir, 'index.json'))) {
-  refuse(
+  fail(
     `no transcripts or rules in ${dir} (index.json and rules.jsonl are missing); name a directory of recorded responses`,
   );
 }
 for (const script of hasRules
   ? [join(dir, 'play.mjs')]
   : ['record.mjs', 'compare.mjs'].map((name) => join(recorder, name))) {
-  if (!existsSync(script)) refuse(`${script} is missing; it plays or compares the steps`);
+  if (!existsSync(script)) fail(`${script} is missing; it plays or compares the steps`);
 }
 
 const scratch = await mkdtemp(join(tmpdir(), 'k8sop-conformance-'));
@@ -107,11 +107,11 @@ try {
   const ca = join(scratch, 'ca.crt');
   await writeFile(ca, api.ca);
   const users = { ADMIN_TOKEN: 'admin-token', ALICE_TOKEN: 'alice-token', OPERATOR_TOKEN: 'operator-token' };
-  // the recorder asks this process to forget old revisions, as it would ask etcd
+  // the recorder asks this process to compact old revisions, as it would ask etcd
   process.on('SIGUSR2', () => api.compact());
   const env = { ...process.env, BASE: api.url, CA: ca, COMPACT_PID: `${process.pid}`, ...users };
   const { text, score } = await (hasRules ? playRules : playTranscripts)(env, scratch);
-  if (score.total === 0) refuse(`nothing to compare: ${group === undefined ? dir : `no group "${group}" in ${dir}`}`);
+  if (score.total === 0) fail(`nothing to compare: ${group === undefined ? dir : `no group "${group}" in ${dir}`}`);
   if (json) {
     console.error(text);
     console.log(JSON.stringify(score));

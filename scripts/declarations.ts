@@ -51,7 +51,7 @@ export function writeDeclarations(options: DeclarationOptions): void {
   }
 }
 
-/** Sources are written so that each file's types can be told from that file alone (`isolatedDeclarations`). */
+/** Sources are written so that each file's types can be derived from that file alone (`isolatedDeclarations`). */
 function declarationOf(source: string): string {
   const generated = source.replace(/\.js$/, '.d.ts');
   if (source !== generated || !existsSync(source)) return readFileSync(generated, 'utf8');
@@ -65,7 +65,7 @@ function declarationOf(source: string): string {
     throw new Error(`${source}: ${ts.flattenDiagnosticMessageText(problem.messageText, '\n')}`);
   return (
     outputText
-      .replaceAll(/^import ['"].*\n/gm, '') // effects are none of a declaration's business
+      .replaceAll(/^import ['"].*\n/gm, '') // declarations need no side-effect imports
       // From one file alone, TypeScript declares a method named by a symbol as a property too.
       .replaceAll(/^ *\[(Symbol\.\w+)\]: .*\n/gm, (line, name: string) =>
         outputText.includes(`[${name}](`) ? '' : line,

@@ -1,5 +1,5 @@
 /**
- * Holds the documentation to the code. For each Markdown file of the repository:
+ * Checks the documentation against the code. For each Markdown file of the repository:
  *
  * - a block after `<!-- file: PATH -->` equals that file, byte for byte;
  * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { codesOf, errorReference, referencePath } from './error-reference.ts';
 
 describe('the error reference', () => {
-  it('is what the sources say (npm run fix writes it)', () => {
+  it('matches the sources (npm run fix writes it)', () => {
     expect(readFileSync(referencePath, 'utf8')).toBe(errorReference());
   });
 

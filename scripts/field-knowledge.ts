@@ -1,8 +1,8 @@
 /**
- * What the Kubernetes API documents in prose only: the known values of fields, hand-kept.
+ * What the Kubernetes API documents in prose only: the known values of fields, maintained by hand.
  *
- * Keys are `Type.field` without the version prefix and hold for every version that has the field. The generator
- * refuses a key that matches no field, so that a renamed or dropped field cannot leave a dead row behind.
+ * Keys are `Type.field` without the version prefix and hold for every version that has the field. The generator rejects
+ * a key that matches no field, so that a renamed or dropped field cannot leave a dead row behind.
  */
 
 const triState = ['True', 'False', 'Unknown'];

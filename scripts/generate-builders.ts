@@ -49,7 +49,7 @@ export async function generateBuilders(): Promise<ReadonlyMap<string, string>> {
   return files;
 }
 
-/** Replaces `packages/builders/src/gen/`; says what it wrote. */
+/** Replaces `packages/builders/src/gen/`; returns a summary. */
 export async function writeBuilders(): Promise<string> {
   const directory = fileURLToPath(new URL('../packages/builders/src/gen/', import.meta.url));
   const files = await generateBuilders();
@@ -180,9 +180,9 @@ export function tokenNames(kinds: readonly ModelKind[]): ReadonlyMap<ModelKind, 
   };
   const names = new Map<ModelKind, string>();
   for (const kind of kinds) {
-    const rivals = kinds.filter((other) => other.kind === kind.kind);
-    const firstGroup = rivals[0]?.group;
-    const newest = rivals
+    const sameKind = kinds.filter((other) => other.kind === kind.kind);
+    const firstGroup = sameKind[0]?.group;
+    const newest = sameKind
       .filter((other) => other.group === kind.group)
       .reduce((best, other) => (rank(other.version) > rank(best.version) ? other : best));
     const group =

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { optionReference, optionReferencePath, optionsOf } from './option-reference.ts';
 
 describe('the option reference', () => {
-  it('is what the sources say (npm run fix writes it)', () => {
+  it('matches the sources (npm run fix writes it)', () => {
     expect(readFileSync(optionReferencePath, 'utf8')).toBe(optionReference());
   });
 
-  it('says of each option what it does', () => {
+  it('describes each option', () => {
     expect(optionReference().match(/^.*\| *\|$/gm)).toBe(null);
   });
 

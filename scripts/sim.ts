@@ -133,7 +133,7 @@ function emptyTotals(): Totals {
   };
 }
 
-/** Runs every `jobs`-th seed in a thread of its own and adds up what it reports. */
+/** Runs every `jobs`-th seed in its own thread and adds up what it reports. */
 async function runJob(settings: Settings, job: number, totals: Totals): Promise<void> {
   const worker = new Worker(new URL(import.meta.url), { workerData: { settings, job } });
   await new Promise<void>((resolve, reject) => {
@@ -213,7 +213,7 @@ async function report(settings: Settings, totals: Totals, seconds: number): Prom
   if (failures.length > 0 || gap || unknownShare > maxUnknownShare) process.exitCode = 1;
 }
 
-/** Runs the seed again, keeps the end of its trace and says how to repeat it. */
+/** Runs the seed again, keeps the end of its trace and prints how to repeat it. */
 async function explain(settings: Settings, { seed, rule, message, atMs }: Failure): Promise<void> {
   const tail: string[] = [];
   const onLine = (line: string): void => {

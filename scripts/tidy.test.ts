@@ -32,7 +32,7 @@ const isLarge = (file: string): boolean =>
 
 /** Users copy it: what it installs follows their clock, and the lockfile pins it here. */
 const template = 'apps/webapp-operator/package.json';
-/** What users' programs import as well: with a range, they and k8sop get one copy. */
+/** Dependencies that users' programs import as well: with a range, they and k8sop get one copy. */
 const met = ['@types/node', 'prom-client', 'typebox'];
 const isManifest = (file: string): boolean => basename(file) === 'package.json' && file !== template;
 const exact = /^(\d+\.\d+\.\d+|workspace:\*|npm:.*@\d+\.\d+\.\d+)$/;

@@ -1,6 +1,7 @@
 /**
- * Rounds of harm and recovery under load. After each round every replica runs and is ready, and the leader has written; after
- * the last the objects agree with what was asked for. The oracles judge throughout: no overlap, no lost write, one cluster.
+ * Rounds of fault injection and recovery under load. After each round every replica runs and is ready, and the leader
+ * has written; after the last the objects match their specs. The oracles check throughout: no overlap, no lost write,
+ * one cluster.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -29,14 +30,14 @@ export interface ChaosReport {
   readonly ok: boolean;
   readonly rounds: number;
   readonly overlaps: number;
-  /** Those of which their writer told that it was frozen on the way. */
+  /** The overlaps whose writer logged that it was paused during the write. */
   readonly flagged: number;
   readonly lostWrites: number;
   /** Clusters that wrote, or that the membership ConfigMap named after a round. Must be 1. */
   readonly clusters: number;
   readonly writes: number;
   readonly changes: number;
-  /** Rounds per kind of harm. */
+  /** Rounds per kind of fault. */
   readonly harm: Readonly<Record<string, number>>;
   readonly slowestRecoveryMs: number;
   /** Why it ended early. */
@@ -46,7 +47,7 @@ export interface ChaosReport {
 const objects = 20;
 /** Scaling takes the longest: removal waits for over ten seconds. */
 const harmLimitMs = 90_000;
-/** These run at all times; others come and go with scaling. */
+/** These run at all times; others are added and removed by scaling. */
 const wanted = [0, 1, 2];
 
 /** Never rejects: what went wrong is in the report. */
@@ -109,10 +110,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   return { ...found, slowestRecoveryMs: Math.round(slowestRecoveryMs), ...(failure === undefined ? {} : { failure }) };
 }
 
-/** Each kind of harm once, then any. */
+/** Each kind of fault once, then at random. */
 function plan({ rounds, network, harm }: ChaosOptions): readonly string[] {
   const names = harm ?? Object.keys({ ...scaling, ...nemeses, ...(network === undefined ? {} : partitions) });
-  if (names.length === 0) return []; // all that was asked for needs namespaces
+  if (names.length === 0) return []; // all requested faults need network namespaces
   return Array.from(
     { length: rounds },
     (_, round) => names[round < names.length ? round : randomInt(names.length)] ?? '',
@@ -142,8 +143,8 @@ async function recover(
 }
 
 /**
- * Starts it once more if it ends by itself, as kubelet would: peers that met a clone refuse the first start that counts as high as
- * the clone's.
+ * Restarts it if it exits by itself, as the kubelet would: peers that have seen a clone reject the first start whose
+ * start count equals the clone's.
  */
 async function becomeReady(replica: Replica, signal: AbortSignal): Promise<void> {
   try {

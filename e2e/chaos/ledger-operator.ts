@@ -1,7 +1,7 @@
 /**
- * The operator under test: for each WebApp it keeps the newest generation that it saw in the replicated state, and writes it to
- * the Deployment only after the replicated write was acknowledged. So the API server remembers what was acknowledged, and a
- * replicated value below it is a lost write, which is logged and never repaired.
+ * The operator under test: for each WebApp it keeps the newest generation that it saw in the replicated state, and
+ * writes it to the Deployment only after the replicated write was acknowledged. So the API server records what was
+ * acknowledged, and a replicated value below it is a lost write, which is logged and never repaired.
  */
 import { Container, Deployment } from '@k8sop/builders';
 import { Action, type Context, Operator, RaftConfig } from '@k8sop/operator';

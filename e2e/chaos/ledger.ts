@@ -5,7 +5,7 @@ import { webappsPath } from '../harness/steady-load.ts';
 export const acknowledgedAnnotation = 'example.com/acknowledged-generation';
 export const deploymentsPath = '/apis/apps/v1/namespaces/default/deployments';
 
-/** Resolves once every Deployment says what its WebApp asks for. */
+/** Resolves once every Deployment matches the spec of its WebApp. */
 export async function converged(api: ApiClient): Promise<void> {
   const wanted = await api.list(webappsPath);
   await api.until(deploymentsPath, (found) =>

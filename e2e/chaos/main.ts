@@ -4,8 +4,8 @@
  *     npm run chaos -- --rounds 200 --json
  *     npm run chaos -- --harm "freeze leader,wipe follower" --rounds 20
  *
- * Ends with 0 when there was no second writer, no acknowledged replicated write was lost, there is one cluster, and each round
- * recovered; else with 1.
+ * Exits with 0 when there was no second writer, no acknowledged replicated write was lost, there is one cluster, and
+ * each round recovered; else with 1.
  */
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';

@@ -1,6 +1,6 @@
 /**
- * The faults, each as one function: it does harm, may wait for the cluster to notice, and leaves every replica either
- * running or stopped. `runChaos` starts what is stopped and waits for the recovery.
+ * The faults, each as one function: it injects the fault, may wait for the cluster to notice, and leaves every replica
+ * either running or stopped. `runChaos` starts what is stopped and waits for the recovery.
  */
 import { randomInt } from 'node:crypto';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
@@ -71,7 +71,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   },
 };
 
-/** Harm that needs namespaces: a network that can be cut, DNS and disks of one's own. */
+/** Faults that need network namespaces: partitions, DNS failures and full disks. */
 export const partitions: Readonly<Record<string, Nemesis>> = {
   'DNS outage': async (stage) => dnsTrouble(stage, ['fails', 'is silent', 'knows no name']),
   'DNS names others': async (stage) => dnsTrouble(stage, ['swaps']),
@@ -91,8 +91,8 @@ export const partitions: Readonly<Record<string, Nemesis>> = {
 };
 
 /**
- * Scaling as an autoscaler does it: the StatefulSet changes first, then pods come and go. A member that could not leave is removed
- * once the lower number was read twice, ten seconds apart.
+ * Scaling as an autoscaler does it: the StatefulSet changes first, then pods are started or stopped. A member that
+ * could not leave is removed once the lower number was read twice, ten seconds apart.
  */
 export const scaling: Readonly<Record<string, Nemesis>> = {
   'scale 3 to 5 to 3': async (stage) => {
@@ -135,7 +135,7 @@ async function scaleDown(stage: Stage, replicas: number, afterStop = (): void =>
   for (const { ordinal } of surplus) await stage.wipe(ordinal);
 }
 
-/** Those that should run: replicas that a scale-up added come and go by themselves. */
+/** The replicas that are running, including those that a scale-up added. */
 export function members(stage: Stage): readonly Replica[] {
   return stage.replicas.filter(({ running }) => running);
 }
@@ -166,7 +166,7 @@ async function freeze(replica: Replica, ms: number): Promise<void> {
   replica.signal('SIGCONT');
 }
 
-/** Silence, long enough for a new leader most of the time; what was underway before arrives late or never. */
+/** A partition, usually long enough for a new leader; packets in flight arrive late or never. */
 async function cut(stage: Stage, { ordinal }: Replica, links: readonly Link[]): Promise<void> {
   for (const link of links) stage.network.cut(ordinal, link);
   await sleepMs(randomInt(100, 2_500));
@@ -174,24 +174,24 @@ async function cut(stage: Stage, { ordinal }: Replica, links: readonly Link[]): 
 }
 
 /**
- * What the leader sends to the API gets lost, so writes begun then wait in the kernel. It loses its lease with them, a successor
- * writes, and only then the network heals: none of them may arrive.
+ * Packets from the leader to the API server are dropped, so writes begun then wait in the kernel. It loses its lease
+ * with them, a successor writes, and only then the network heals: none of them may arrive.
  */
 async function cutInMidWrite(stage: Stage, { ordinal, lines }: Replica): Promise<void> {
   const { server, network } = stage;
   const leads = lines.findLast(({ msg }) => msg === 'controller leads');
-  const before = (leads?.['token'] as string | undefined) ?? server.oracle.token; // its own: by now another may lead
+  const before = (leads?.['token'] as string | undefined) ?? server.oracle.token; // its own token: by now another replica may be the leader
   network.mute(ordinal);
   await sleepMs(randomInt(40, 200));
   const succeeded = server.nextWrite(({ fence }) => parseStamp(fence).token > before);
   network.cut(ordinal, 'peers');
   await succeeded;
   network.unmute(ordinal);
-  await sleepMs(randomInt(500, 1_500)); // the kernel tries again after 200, 600 and 1,400 ms
+  await sleepMs(randomInt(500, 1_500)); // the kernel retransmits after 200, 600 and 1,400 ms
   network.heal(ordinal, 'peers');
 }
 
-/** One starts anew and the leader dies meanwhile: what the names said before is all that the others have. */
+/** One replica restarts and the leader is killed during the DNS failure: the others have only cached addresses. */
 async function dnsTrouble(stage: Stage, moods: readonly DnsMood[]): Promise<void> {
   const { dns } = stage;
   const again = await follower(stage);
@@ -219,7 +219,7 @@ async function fillDisk(stage: Stage, replica: Replica): Promise<void> {
   await kill(replica);
 }
 
-/** As far off as a clock may be. */
+/** A clock at the limits of the allowed skew. */
 function skewedClock(): Record<string, string> {
   return {
     NODE_OPTIONS: `--import=${new URL('../harness/skewed-clock.ts', import.meta.url).href}`,
@@ -246,8 +246,8 @@ async function corrupt(stage: Stage, replica: Replica): Promise<void> {
 }
 
 /**
- * A second process with the same identity, on a copy of the data. Peers that met the copy first refuse the original until it
- * starts again: of two processes with equal start counts none can prove that it alone votes for the member.
+ * A second process with the same identity, on a copy of the data. Peers that saw the copy first reject the original
+ * until it starts again: of two processes with equal start counts none can prove that it alone votes for the member.
  */
 async function runClone(stage: Stage, replica: Replica): Promise<void> {
   await kill(replica);

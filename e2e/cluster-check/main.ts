@@ -8,10 +8,10 @@ import { parseArgs } from 'node:util';
 import { isRuntimeError, isStatusError } from '@k8sop/runtime';
 import { Storyteller } from '../harness/storyteller.ts';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
-import { promises } from './promises.ts';
-import { CannotBegin, label, Site } from './site.ts';
+import { promises } from './guarantees.ts';
+import { CannotStart, label, Site } from './site.ts';
 
-const promiseLimitMs = 120_000;
+const checkLimitMs = 120_000;
 
 interface Result {
   readonly name: string;
@@ -23,7 +23,7 @@ interface Result {
 const usage = 'usage: npm run cluster-check -- --kubeconfig FILE [--json]';
 const options = readOptions();
 const over = endOfExperiment(() => process.exit(1));
-const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), promiseLimitMs, over);
+const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), checkLimitMs, over);
 const results: Result[] = [];
 let site: Site | undefined;
 
@@ -33,16 +33,17 @@ try {
   console.error(`cluster-check: ${obstacle(error)}`);
   process.exit(2);
 }
-for (const [name, keeps] of Object.entries(promises)) if (!over.aborted) results.push(await play(site, name, keeps));
-const ok = (await leave(site)) && !over.aborted && results.every((result) => result.ok);
+for (const [name, check] of Object.entries(promises))
+  if (!over.aborted) results.push(await runCheck(site, name, check));
+const ok = (await cleanUp(site)) && !over.aborted && results.every((result) => result.ok);
 if (options.json) console.log(JSON.stringify({ ok, promises: results }));
-process.exit(ok ? 0 : 1); // whatever an interrupted promise still waits for
+process.exit(ok ? 0 : 1); // abandons whatever an interrupted check still waits for
 
-async function play(on: Site, name: string, keeps: (site: Site) => Promise<string>): Promise<Result> {
+async function runCheck(on: Site, name: string, check: (site: Site) => Promise<string>): Promise<Result> {
   const fromMs = performance.now();
   const tookMs = (): number => Math.round(performance.now() - fromMs);
   try {
-    await storyteller.step(name, async () => ({ tells: await keeps(on), ms: tookMs() }));
+    await storyteller.step(name, async () => ({ tells: await check(on), ms: tookMs() }));
     return { name, ok: true, ms: tookMs() };
   } catch (error) {
     const { message } = error as Error;
@@ -52,7 +53,7 @@ async function play(on: Site, name: string, keeps: (site: Site) => Promise<strin
 }
 
 /** Whether nothing of the check is left in the cluster. */
-async function leave(from: Site): Promise<boolean> {
+async function cleanUp(from: Site): Promise<boolean> {
   try {
     await from[Symbol.asyncDispose]();
     return true;
@@ -63,7 +64,7 @@ async function leave(from: Site): Promise<boolean> {
   }
 }
 
-/** One sentence on what keeps the check from beginning. */
+/** One sentence on why the check cannot start. */
 function obstacle(error: unknown): string {
   const cause = error instanceof SuppressedError ? (error.suppressed as unknown) : error;
   if (isStatusError(cause, 403)) {
@@ -72,7 +73,7 @@ function obstacle(error: unknown): string {
   if (cause instanceof DOMException && cause.name === 'TimeoutError') {
     return 'the cluster does not respond in time; check kubectl get --raw /readyz?verbose';
   }
-  if (cause instanceof CannotBegin || isRuntimeError(cause) || isStatusError(cause)) return cause.message;
+  if (cause instanceof CannotStart || isRuntimeError(cause) || isStatusError(cause)) return cause.message;
   throw cause;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What the check makes in a cluster, and how it goes again. Its namespaces and its definition carry a label, by which a later run finds
- * what an earlier one had to leave; everything else is in these namespaces.
+ * The objects that the check creates in a cluster, and their cleanup. Its namespaces and its CRD carry a label, by
+ * which a later run finds the leftovers of an earlier one; everything else is in these namespaces.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -21,18 +21,18 @@ export const label = 'k8sop.dev/cluster-check';
 
 const callLimitMs = 30_000;
 const removalLimitMs = 60_000;
-/** What of the operator's manifests counts here; its pods are processes of this machine. */
+/** The kinds of the operator's manifests that are needed here; its pods are local processes. */
 const needed = /^(CustomResourceDefinition|ServiceAccount|Role|RoleBinding)$/;
 
-/** What a role grants: one verb on one resource, such as `checks/status`. */
-export interface Right {
+/** An RBAC permission: one verb on one resource, such as `checks/status`. */
+export interface Permission {
   readonly group: string;
   readonly resource: string;
   readonly verb: string;
 }
 
-/** Why the check cannot begin, and what to do about it. */
-export class CannotBegin extends Error {}
+/** Why the check cannot start, and what to do about it. */
+export class CannotStart extends Error {}
 
 interface Review extends KubeObject {
   readonly status?: { readonly allowed: boolean };
@@ -53,7 +53,7 @@ export class Site implements AsyncDisposable {
   readonly relay: Relay;
   /** What `k8sop manifests` generates for the operator. */
   readonly manifests: readonly KubeObject[];
-  /** That of the operator's account, by way of the relay. */
+  /** The kubeconfig of the operator's ServiceAccount, through the relay. */
   readonly kubeconfig: string;
   readonly #account: HttpKubeClient;
   readonly #resources: AsyncDisposableStack;
@@ -73,7 +73,7 @@ export class Site implements AsyncDisposable {
     this.#resources = resources;
   }
 
-  /** Removes what an earlier run has left, and makes everything but an operator that runs. */
+  /** Removes what an earlier run has left, and creates everything but a running operator. */
   static async open(kubeconfig: string): Promise<Site> {
     await using opened = new AsyncDisposableStack();
     const { HTTPS_PROXY, https_proxy, NO_PROXY, no_proxy } = process.env;
@@ -86,7 +86,7 @@ export class Site implements AsyncDisposable {
     const objects = new TestObjects(client, [Check], new Complaints());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
     if ((await objects.get(CustomResourceDefinition, definition)) !== undefined) {
-      throw new CannotBegin(`the CRD ${definition} exists and lacks the label ${label}; delete it first`);
+      throw new CannotStart(`the CRD ${definition} exists and lacks the label ${label}; delete it first`);
     }
 
     opened.defer(() => removeAll(client));
@@ -112,18 +112,18 @@ export class Site implements AsyncDisposable {
     return new Site({ places, objects, client, relay, manifests, kubeconfig: file }, account, opened.move());
   }
 
-  /** Starts the operator in this process. It ends with the site at the latest. */
+  /** Starts the operator in this process. It is stopped with the site at the latest. */
   run(operator: Manager): RunningOperator {
     return this.#resources.use(new RunningOperator(operator, this.kubeconfig));
   }
 
-  /** Ends `resource` with the site at the latest. */
+  /** Disposes of `resource` with the site at the latest. */
   use<T extends AsyncDisposable>(resource: T): T {
     return this.#resources.use(resource);
   }
 
-  /** Changes a role, and waits until the server goes by it. @throws Error when it does not, as without RBAC. */
-  async grant(role: KubeObject, { group, resource, verb }: Right, allowed: boolean): Promise<void> {
+  /** Changes a role, and waits until the server enforces it. @throws Error when it does not, as without RBAC. */
+  async grant(role: KubeObject, { group, resource, verb }: Permission, allowed: boolean): Promise<void> {
     await this.objects.apply(labelled(role));
     const { namespace } = role.metadata;
     const [plural, subresource] = resource.split('/');
@@ -141,7 +141,7 @@ export class Site implements AsyncDisposable {
     );
   }
 
-  /** Ends what runs, then removes what was made. */
+  /** Stops what is running, then removes what was created. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#resources.disposeAsync();
   }
@@ -157,7 +157,7 @@ function labelled<T extends KubeObject>(object: T): T {
 function proxyOf({ server, tls: { proxyUrl } }: Credentials): URL | undefined {
   const proxy = proxyUrl === undefined ? undefined : new URL(proxyUrl);
   if (server.startsWith('https:') && (proxy === undefined || proxy.protocol === 'http:')) return proxy;
-  throw new CannotBegin(
+  throw new CannotStart(
     `the outage check needs an https: server, reached directly or through an http: proxy, and cannot use ${server}${proxy === undefined ? '' : ` through ${proxy.origin}`}`,
   );
 }
@@ -184,7 +184,10 @@ function kubeconfigOf({ server, tls }: Credentials, relay: Relay, token: string)
   return kubeconfigText(cluster, token);
 }
 
-/** Deletes everything with the label, and waits until it is gone. The operators have ended, so nothing else removes their finalizers. */
+/**
+ * Deletes everything with the label, and waits until it is gone. The operators have stopped, so nothing else removes
+ * their finalizers.
+ */
 async function removeAll(client: HttpKubeClient): Promise<void> {
   const signal = AbortSignal.timeout(removalLimitMs);
   const { items: definitions } = await client.listPage(CustomResourceDefinition, { labelSelector: label, signal });

@@ -1,4 +1,4 @@
-/** The operator that the check runs. It does in little what most operators do. */
+/** The operator that the check runs: a minimal version of what most operators do. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, LeaseElection, Manager, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
@@ -13,24 +13,27 @@ export const Check = customResource({
 
 /** The namespaces of a run. */
 export interface Places {
-  /** Where things go wrong. */
+  /** Where faults are injected. */
   readonly tried: string;
-  /** Where they go on meanwhile; the operator's account and Lease are here, too. */
+  /** Where work must continue meanwhile; the operator's ServiceAccount and Lease are here, too. */
   readonly calm: string;
 }
 
-/** How soon a run follows the one before it, though nothing has changed. */
-export const restlessMs = 500;
+/** The requeue delay of every reconcile. */
+export const requeueMs = 500;
 export const leaseSeconds = 3;
 export const name = 'cluster-check';
 
 export const farewellOf = (check: string): string => `${check}-farewell`;
 
-/** Two controllers, so that one can go on while the other lacks something. `onRun` hears of each run. */
-export function subject({ tried, calm }: Places, onRun: () => void = () => {}): Manager {
+/**
+ * Two controllers, so that one can continue while the other lacks a permission. `onReconcile` is called for each
+ * reconcile.
+ */
+export function subject({ tried, calm }: Places, onReconcile: () => void = () => {}): Manager {
   const operator = new Operator(Check)
     .reconcile(async (ctx) => {
-      onRun();
+      onReconcile();
       return reconcile(ctx);
     })
     .onDelete(async (ctx) => {
@@ -52,5 +55,5 @@ async function reconcile(ctx: Context<typeof Check>): Promise<Action> {
   await ctx.apply(ConfigMap.manifest(ctx.name, { data: { text } }));
   if (ctx.resource.status?.text !== text) await ctx.event('Followed', text);
   await ctx.setStatus({ text });
-  return Action.requeue(`${restlessMs}ms`);
+  return Action.requeue(`${requeueMs}ms`);
 }

@@ -1,6 +1,6 @@
 /**
- * The API server as a process of its own, so that its time is not ours. Reports each fenced write in the order in which it was
- * carried out; ends with the process that started it.
+ * The API server as a process of its own, so that it does not share our event loop. Reports each fenced write in the
+ * order in which it was carried out; exits with the process that started it.
  */
 import { startApiServer } from '@k8sop/apiserver';
 import type { ApiCommand, ApiReport } from './api-process.ts';
@@ -8,14 +8,14 @@ import type { FencedWrite } from './fence-oracle.ts';
 import { hostMs } from './host-clock.ts';
 
 const drainEveryMs = 10;
-/** A turn of this process that takes longer is reported: no request was answered meanwhile. */
+/** A turn of this process that takes longer is reported: no request was served meanwhile. */
 const pauseMs = 50;
 const writing = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 const token = 'experiment';
 
 for (const name of ['SIGINT', 'SIGHUP'] as const) process.on(name, () => {}); // our parent decides
 process.once('disconnect', () => process.exit(0));
-if (!process.connected) process.exit(0); // gone before we listened
+if (!process.connected) process.exit(0); // the parent exited before we listened
 
 // Large enough for what comes within `drainEveryMs` even when this process was stopped for a while.
 const api = await startApiServer({
@@ -29,7 +29,7 @@ function drain(): void {
   const writes: FencedWrite[] = [];
   const refused: FencedWrite[] = [];
   for (const { fence, verb, code, doneAtMs, resource, name = '' } of api.trace.requests()) {
-    // 0: the connection broke before the answer; the write was carried out all the same
+    // 0: the connection broke before the response; the write was still carried out
     const applied = code === 0 || (code >= 200 && code < 300);
     if (fence === undefined || !writing.has(verb)) continue;
     (applied ? writes : refused).push({ atMs: doneAtMs, fence, verb, resource, name, code });

@@ -14,7 +14,7 @@ export type ApiReport =
   | ({ readonly type: 'paused' } & Pause)
   | { readonly type: 'done' };
 
-/** A time in which the server did nothing, in `hostMs`. */
+/** An interval in which the server's event loop was blocked, in `hostMs`. */
 export interface Pause {
   readonly fromMs: number;
   readonly toMs: number;
@@ -30,25 +30,30 @@ export interface ApiProcess {
   readonly access: ApiAccess;
   readonly kubeconfig: string;
   readonly oracle: FenceOracle;
-  /** The newest fenced writes that were answered with an error, for the story of a slow round; at most the last hundred. */
+  /**
+   * The newest fenced writes that got an error response, for the timeline of a slow round; at most the last hundred.
+   */
   readonly refused: readonly FencedWrite[];
   /** The newest pauses, for the same; at most the last hundred. */
   readonly pauses: readonly Pause[];
   /** Resolves with the next write that the server reports and the condition holds for; rejects when the signal aborts. */
   nextWrite(when: (write: FencedWrite) => boolean): Promise<FencedWrite>;
-  /** Told of each write from now on. @returns stops telling. */
+  /** Calls `listener` for each write from now on. @returns the unsubscribe function. */
   onWrite(listener: (write: FencedWrite) => void): () => void;
   /** Breaks every connection and refuses new ones for so many milliseconds, or while a function runs. The objects are kept. */
   outage(during: number | (() => Promise<void>)): Promise<void>;
   inject(...fault: Parameters<ApiServer['inject']>): Promise<void>;
-  /** For up to some tenths of a second the server answers no request: better before a measurement than within it. */
+  /** For up to some tenths of a second the server serves no request: better before a measurement than within it. */
   collectGarbage(): Promise<void>;
   stop(): Promise<void>;
 }
 
 const program = fileURLToPath(new URL('./api-process-entry.ts', import.meta.url));
 
-/** Room for what three seconds of load leave, so that a measurement right after `collectGarbage` meets no other collection. */
+/**
+ * Room for the garbage of three seconds of load, so that a measurement right after `collectGarbage` meets no other
+ * collection.
+ */
 const collectOnDemand = ['--expose-gc', '--min-semi-space-size=128', '--max-semi-space-size=128'];
 
 export interface ApiProcessOptions {

@@ -1,5 +1,6 @@
 /**
- * The cluster's DNS, as far as replicas ask it: an address for each pod's name, over UDP. It can fail in the ways that DNS does.
+ * The cluster's DNS, as far as replicas use it: an address for each pod's name, over UDP. It can fail in the ways that
+ * DNS does.
  */
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
@@ -9,7 +10,7 @@ export type DnsMood = 'answers' | 'fails' | 'is silent' | 'knows no name' | 'swa
 
 export interface DnsServer extends AsyncDisposable {
   mood: DnsMood;
-  /** Gives a name another address, which is told from `lagMs` on: until then caches hold the former one. */
+  /** Gives a name another address, which is served from `lagMs` on: until then caches hold the former one. */
   move(label: string, address: string, lagMs: number): void;
 }
 

@@ -1,12 +1,12 @@
 /**
- * Aborts on Ctrl-C, SIGTERM, a closed terminal, and when npm is gone: a SIGTERM to npm alone ends npm without telling its
- * children, so the process that called us is polled.
+ * Aborts on Ctrl-C, SIGTERM, a closed terminal, and when npm is gone: a SIGTERM to npm alone terminates npm without
+ * signalling its children, so the process that called us is polled.
  */
 
-/** Between the first Ctrl-C and one that means it: a single one can arrive twice within milliseconds. */
+/** The minimum interval before a second Ctrl-C counts: a single one can arrive twice within milliseconds. */
 const secondSignalAfterMs = 500;
 
-/** @param leave ends the process at once: called for a second signal. */
+/** @param leave exits the process immediately: called for a second signal. */
 export function endOfExperiment(leave: () => void = () => {}): AbortSignal {
   const controller = new AbortController();
   const end = (): void => controller.abort(new Error('interrupted'));

@@ -1,6 +1,6 @@
 /**
- * Where the time of a failover went, from the successor's log lines: how long until it stood for election, until it was
- * elected, until its controllers led, and until its first write had been carried out.
+ * The phases of a failover, from the successor's log lines: how long until it became a candidate, until it was elected,
+ * until its controllers started, and until its first write had been carried out.
  */
 import { hostMs } from './host-clock.ts';
 import type { Stage } from './stage.ts';
@@ -32,8 +32,8 @@ export function stepsOf(stage: Stage, { to, atMs, firstWrite }: TakeOver): Failo
 }
 
 /**
- * What happened from the signal to the first write, in order: milliseconds after the signal, ordinal or `api`, and what that replica
- * logged, or when the API server refused a write or stood still.
+ * What happened from the signal to the first write, in order: milliseconds after the signal, ordinal or `api`, and what
+ * that replica logged, or when the API server rejected a write or was blocked.
  */
 export function storyOf(stage: Stage, { atMs, firstWrite }: TakeOver): string {
   const toHostMs = hostMs() - Date.now();

@@ -17,7 +17,7 @@ function judged(...writes: readonly FencedWrite[]): FenceOracle {
 }
 
 describe('the fence oracle', () => {
-  it('lets terms follow one another', () => {
+  it('accepts increasing terms', () => {
     expect(judged(write('c', 1), write('c', 1), write('c', 3)).overlaps).toEqual([]);
   });
 
@@ -37,7 +37,7 @@ describe('the fence oracle', () => {
     expect(oracle.clusterIds).toEqual(['c', 'd']);
   });
 
-  it('refuses a text that is not a stamp', () => {
+  it('rejects a string that is not a stamp', () => {
     expect(() => judged({ ...write('c', 1), fence: 'c.1.1' })).toThrow('"c.1.1" is not a stamp');
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The judge of every experiment: it sees the writes in the order in which the API server carried them out, and counts those
- * that follow a write with a higher token of the same cluster. Each of them would be a second writer.
+ * The oracle of every experiment: it sees the writes in the order in which the API server carried them out, and counts
+ * those that follow a write with a higher token of the same cluster. Each of them would be a second writer.
  */
 export interface FencedWrite {
   /** When it was carried out, in `hostMs`. */
@@ -10,17 +10,17 @@ export interface FencedWrite {
   readonly verb: string;
   readonly resource: string;
   readonly name: string;
-  /** HTTP status; 0 when the connection was gone before the answer. */
+  /** HTTP status; 0 when the connection was gone before the response. */
   readonly code: number;
 }
 
 export interface Stamp {
   readonly clusterId: string;
-  /** `00000001.000000000042`: sorts as text. */
+  /** `00000001.000000000042`: sorts as a string. */
   readonly token: string;
 }
 
-/** @throws Error for a text that is not a stamp. */
+/** @throws Error for a string that is not a stamp. */
 export function parseStamp(fence: string): Stamp {
   const [, clusterId, token] = /^(.+)\.(\d{8}\.\d{12})$/.exec(fence) ?? [];
   if (clusterId === undefined || token === undefined) throw new Error(`"${fence}" is not a stamp`);
@@ -48,7 +48,7 @@ export class FenceOracle {
     return this.#count;
   }
 
-  /** More than one means that a second cluster was founded. */
+  /** More than one means that a second cluster was bootstrapped. */
   get clusterIds(): readonly string[] {
     return [...this.#highest.keys()];
   }

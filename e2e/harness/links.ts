@@ -64,7 +64,7 @@ export class Links implements AsyncDisposable {
     const entry = { from, to, socket };
     this.#sockets.add(entry);
     socket.pipe(other);
-    socket.on('error', () => {}); // its end follows
+    socket.on('error', () => {}); // a close event follows
     socket.on('close', () => {
       this.#sockets.delete(entry);
       other.destroy();

@@ -42,7 +42,10 @@ export class Network {
     return `10.99.0.${10 + 10 * ((this.#moves.get(ordinal) ?? 0) % addressesEach) + ordinal}`;
   }
 
-  /** Another address for a replica that does not run, as a new pod has one; nothing answers at the former. @returns the address. */
+  /**
+   * Another address for a replica that does not run, as a new pod has one; nothing responds at the former. @returns the
+   * address.
+   */
   move(ordinal: number): string {
     const former = this.peerHost(ordinal);
     this.#moves.set(ordinal, (this.#moves.get(ordinal) ?? 0) + 1);
@@ -56,7 +59,7 @@ export class Network {
     return `10.99.1.${10 + ordinal}`;
   }
 
-  /** Nothing passes any more, and neither end is told. @returns `hostMs` afterwards. */
+  /** Drops all packets without notifying either end. @returns `hostMs` afterwards. */
   cut(ordinal: number, link: Link): number {
     return this.#set(ordinal, link, 'down');
   }
@@ -65,7 +68,10 @@ export class Network {
     return this.#set(ordinal, link, 'up');
   }
 
-  /** What this replica sends to the API server gets lost, what it is sent still arrives: changes come, answers never do. */
+  /**
+   * Drops what this replica sends to the API server, but not what it receives: watch events arrive, requests get no
+   * response.
+   */
   mute(ordinal: number): void {
     this.#neighbour(ordinal, `replace ${this.apiHost} lladdr ${unusedAddress} dev a nud permanent`);
   }
@@ -92,8 +98,8 @@ export class Network {
 }
 
 /**
- * The network, when this process runs in a hub already. Otherwise makes one, runs the program again inside it, and ends with its
- * exit code, leaving nothing behind. Undefined, after saying why, where namespaces are not allowed.
+ * The network, when this process runs in a hub already. Otherwise makes one, runs the program again inside it, and
+ * exits with its exit code, leaving nothing behind. Undefined, after printing why, where namespaces are not allowed.
  */
 export async function enterNetwork(say: (line: string) => void): Promise<Network | undefined> {
   const inside = process.env[variable];
@@ -164,7 +170,7 @@ function build(hub: string): void {
   }
 }
 
-/** Their links and mounts go with the namespaces. */
+/** Their links and mounts are removed with the namespaces. */
 function remove(hub: string): void {
   for (let ordinal = 0; ordinal < networkSize; ordinal++)
     rmSync(`${resolvers}/${hub}-${ordinal}`, { recursive: true, force: true });
@@ -175,11 +181,11 @@ function remove(hub: string): void {
       names.map((name) => `netns del ${name}`),
     );
   } catch {
-    // some were never made
+    // some were never created
   }
 }
 
-/** In a session of its own: a Ctrl-C in the terminal, the second one too, is for us to answer. */
+/** In a session of its own: a Ctrl-C in the terminal, the second one too, is handled by us. */
 function ip(options: readonly string[], lines: readonly string[]): void {
   execFileSync('setsid', ['ip', ...options, '-batch', '-'], {
     input: lines.join('\n'),

@@ -42,7 +42,7 @@ export class Relay implements AsyncDisposable {
     return this.#requests;
   }
 
-  /** Breaks all connections, and each new one until `mend`. */
+  /** Closes all connections, and each new one until `mend`. */
   cut(): void {
     this.#isCut = true;
     for (const socket of this.#sockets) socket.destroy();
@@ -88,7 +88,7 @@ export class Relay implements AsyncDisposable {
     }
   }
 
-  /** Answers the client's CONNECT for the server; a further proxy answers it itself. */
+  /** Responds to the client's CONNECT on behalf of the server; an upstream proxy responds itself. */
   #reach(target: string, client: Duplex): Socket {
     const { hostname, port, username, password } = this.#proxy ?? new URL(`https://${target}`);
     const socket = connect(Number(port || (this.#proxy ? 80 : 443)), hostname.replace(/^\[|\]$/g, ''));

@@ -14,7 +14,7 @@ export interface LogLine {
   readonly ordinal: number;
   /** When the line was read, in `hostMs`. */
   readonly atMs: number;
-  /** Milliseconds since the epoch, from the line: when it happened, where that is not when it was told. */
+  /** Milliseconds since the epoch, from the line: when it happened, if that is not when it was logged. */
   readonly wallMs: number;
   readonly msg: string;
   readonly level: string;
@@ -28,7 +28,7 @@ export interface ReplicaOptions {
   readonly env: Readonly<Record<string, string>>;
   /** Put before node's path, as in `ip netns exec NAME`. */
   readonly prefix?: readonly string[];
-  /** Where its probes answer. @default 127.0.0.1 */
+  /** Where its probes are served. @default 127.0.0.1 */
   readonly probeHost?: string;
   readonly onLine?: (line: LogLine) => void;
 }
@@ -71,7 +71,7 @@ export class Replica implements AsyncDisposable {
     return this.#child?.pid ?? 0;
   }
 
-  /** The newest log lines, and what it last said of its readiness, for the report of a failure. */
+  /** The newest log lines, and its last readiness response, for the report of a failure. */
   get tail(): string {
     return [...this.#tail, this.#readiness].join('\n');
   }
@@ -156,7 +156,7 @@ export class Replica implements AsyncDisposable {
     }
   }
 
-  /** Resolves when it leads, so that its caches have synced. */
+  /** Resolves when it is the leader, so that its caches have synced. */
   async leads(): Promise<void> {
     await this.logged(({ msg }) => msg === 'controller leads');
   }
@@ -166,7 +166,7 @@ export class Replica implements AsyncDisposable {
     return `http://${this.#options.probeHost ?? '127.0.0.1'}:${this.#probePort}`;
   }
 
-  /** Resolves once the readiness probe says yes: a leader is known and this replica has caught up. */
+  /** Resolves once the readiness probe succeeds: a leader is known and this replica has caught up. */
   async ready(signal: AbortSignal): Promise<void> {
     for (;;) {
       if (signal.aborted)
@@ -179,7 +179,7 @@ export class Replica implements AsyncDisposable {
     }
   }
 
-  /** What the readiness probe says now. */
+  /** Whether the readiness probe succeeds now. */
   async probe(): Promise<boolean> {
     if (this.#probePort === 0) return false;
     try {

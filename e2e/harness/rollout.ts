@@ -1,6 +1,7 @@
 /**
- * What a StatefulSet does to replicas: a rolling update, and scaling from three to five and back. The leader hands over when it is
- * asked to end. Each function resolves with what the writes showed meanwhile, so a write must always be due.
+ * What a StatefulSet does to replicas: a rolling update, and scaling from three to five and back. The leader transfers
+ * leadership when it is terminated. Each function resolves with what the writes showed meanwhile, so a write must
+ * always be due.
  */
 import type { ApiProcess } from './api-process.ts';
 import { parseStamp } from './fence-oracle.ts';
@@ -13,7 +14,7 @@ export interface Continuity {
   readonly longestPauseMs: number;
 }
 
-/** From the last ordinal to the first; each is ready again, and votes, before the next one ends. */
+/** From the last ordinal to the first; each is ready again, and votes, before the next one is terminated. */
 export async function rollingRestart(stage: Stage): Promise<Continuity> {
   const running = stage.replicas.filter((replica) => replica.running);
   return await watched(stage.server, async () => {
@@ -25,7 +26,7 @@ export async function rollingRestart(stage: Stage): Promise<Continuity> {
   });
 }
 
-/** The two that come have voted before they leave. With storage on disk their removal waits for over ten seconds. */
+/** The two new replicas are voters before they leave. With storage on disk their removal waits for over ten seconds. */
 export async function scaleUpAndDown(stage: Stage): Promise<Continuity> {
   return await watched(stage.server, async () => {
     await stage.scale(5);

@@ -1,6 +1,6 @@
 /**
- * A whole cluster: API server, replicas, and the oracle that watches them. Everything it starts ends with it, even when it is
- * interrupted or fails halfway through `open`.
+ * A whole cluster: API server, replicas, and the oracle that watches them. Everything it starts stops with it, even
+ * when it is interrupted or fails halfway through `open`.
  */
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,10 @@ export interface StageOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Each replica in a namespace of its own, with a disk that can be full, and with DNS. @default all on loopback */
   readonly network?: Network | undefined;
-  /** Each restart gives a replica another address, which DNS tells so much later, in ms. Needs a network. @default addresses stay */
+  /**
+   * Each restart gives a replica another address, which DNS serves this much later, in ms. Needs a network. @default
+   * addresses stay
+   */
   readonly dnsLagMs?: number | undefined;
   readonly signal: AbortSignal;
   readonly onLine?: (line: LogLine) => void;
@@ -123,7 +126,7 @@ export class Stage implements AsyncDisposable {
     return disk;
   }
 
-  /** The replica that says it leads, under the highest term that any of them knows. */
+  /** The replica that logged that it is the leader, under the highest term that any of them knows. */
   get leader(): Replica | undefined {
     let newest: { replica: Replica; term: number } | undefined;
     for (const replica of this.replicas) {
@@ -164,7 +167,7 @@ export class Stage implements AsyncDisposable {
     await Promise.all(ordinals.map((ordinal) => this.replica(ordinal).ready(this.signal)));
   }
 
-  /** After the end of a replica: starts it and waits until it is ready. Without a disk it is a new member. */
+  /** After a replica has exited: starts it and waits until it is ready. Without a disk it is a new member. */
   async restart(ordinal: number): Promise<void> {
     const replica = this.replica(ordinal);
     const { dnsLagMs } = this.#options;
@@ -176,8 +179,8 @@ export class Stage implements AsyncDisposable {
   }
 
   /**
-   * Resolves when that many vote and none of them is a replica that was wiped since: until then the loss of one more may be
-   * the loss of the majority.
+   * Resolves when that many vote and none of them is a replica that was wiped since: until then the loss of one more
+   * may be the loss of the quorum.
    */
   awaitVoters(count: number, generation?: number): Promise<MembershipRecord> {
     return this.record(
@@ -217,7 +220,7 @@ export class Stage implements AsyncDisposable {
     return dataDirectory(this.directory, ordinal);
   }
 
-  /** Forgets what a stopped replica has stored. */
+  /** Deletes the data of a stopped replica. */
   async wipe(ordinal: number): Promise<void> {
     const voters = votersOf(await this.api.get(`${configMaps}/${recordName}`));
     const wiped = voters.find(({ id }) => id === ordinal + 1);
@@ -230,7 +233,7 @@ export class Stage implements AsyncDisposable {
     await cp(this.dataDirectory(from), to, { recursive: true });
   }
 
-  /** Another process with the name and the peers of a replica, on its own data and port; ends with the stage. */
+  /** Another process with the name and the peers of a replica, on its own data and port; stops with the stage. */
   async cloneOf(ordinal: number, dataDir: string): Promise<Replica> {
     const [port = 0] = await freePorts(1);
     const options = replicaOptions(ordinal, this.#peers, this.directory, this.#options);

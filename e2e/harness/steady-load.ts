@@ -5,9 +5,9 @@ import type { ApiClient } from '../../packages/operator/test/api-client.ts';
 export const webappsPath = '/apis/example.com/v1/namespaces/default/webapps';
 
 export interface SteadyLoad {
-  /** Changes that the server took. */
+  /** Changes that the server accepted. */
   readonly changes: number;
-  /** Changes that failed, as while the server is away. */
+  /** Changes that failed, as while the server is unavailable. */
   readonly failures: number;
   stop(): Promise<void>;
 }
@@ -17,7 +17,7 @@ export interface LoadOptions {
   readonly everyMs: number;
 }
 
-const maxUnderWay = 8;
+const maxInFlight = 8;
 
 export const webappName = (index: number): string => `app-${String(index).padStart(2, '0')}`;
 
@@ -28,13 +28,13 @@ export async function createWebApps(api: ApiClient, count: number, { from = 0 } 
   }
 }
 
-/** A change that finds too many under way is left out: the load never builds a backlog of its own. */
+/** A change is skipped while too many are in flight, so that the load never builds its own backlog. */
 export function startLoad(api: ApiClient, { objects, everyMs }: LoadOptions): SteadyLoad {
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
   const counts = { changes: 0, failures: 0 };
   let turn = 0;
   const timer = setInterval(() => {
-    if (underWay.size >= maxUnderWay) return;
+    if (inFlight.size >= maxInFlight) return;
     turn += 1;
     const replicas = 2 + (Math.floor(turn / objects) % 9); // never what it is already, not in the first turn either
     const change = api
@@ -43,8 +43,8 @@ export function startLoad(api: ApiClient, { objects, everyMs }: LoadOptions): St
         () => (counts.changes += 1),
         () => (counts.failures += 1),
       )
-      .finally(() => underWay.delete(change));
-    underWay.add(change);
+      .finally(() => inFlight.delete(change));
+    inFlight.add(change);
   }, everyMs);
   return {
     get changes() {
@@ -55,7 +55,7 @@ export function startLoad(api: ApiClient, { objects, everyMs }: LoadOptions): St
     },
     async stop() {
       clearInterval(timer);
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the steps of a story one after the other and tells each in one line. A step that fails, or takes longer than the limit, ends
- * the story.
+ * Runs the steps of a scenario in order and prints one line for each. A step that fails, or exceeds the limit, ends the
+ * scenario.
  */
 export class StepError extends Error {
   readonly step: string;
@@ -10,7 +10,7 @@ export class StepError extends Error {
   }
 }
 
-/** What a step tells, and the milliseconds that it measured. */
+/** The line that a step prints, and the milliseconds that it measured. */
 export interface Told {
   readonly tells: string;
   readonly ms?: number;

@@ -1,6 +1,6 @@
 /**
- * One change of leader: who led, what was done to it, and the first write of who leads then. All times are of one clock, the
- * host's monotonic one.
+ * One leader change: the old leader, what was done to it, and the first write of the new leader. All times are from the
+ * host's monotonic clock.
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleepMs } from 'node:timers/promises';
@@ -58,8 +58,8 @@ export async function takeOver(stage: Stage, act: (leader: Replica) => number): 
 }
 
 /**
- * What is waited for until here ends with a write of the leader, and what is done right after a write would always meet the same
- * few instructions of it. Timers are exact to a millisecond; within it, this spins.
+ * The waits before this end with a write of the leader, so acting right away would always hit the same few
+ * instructions. Timers are exact to a millisecond; within it, this spins.
  */
 async function anyMoment(): Promise<void> {
   const atMs = performance.now() + randomInt(anyMomentMs * 1_000) / 1_000;
@@ -67,7 +67,7 @@ async function anyMoment(): Promise<void> {
   while (performance.now() < atMs);
 }
 
-/** The one among them that logged that it leads under a token. */
+/** The one among them that logged that it is the leader under a token. */
 async function whoLeads(replicas: readonly Replica[], token: string): Promise<Replica> {
   const leads = replicas
     .filter(({ running }) => running)

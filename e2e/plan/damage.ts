@@ -17,7 +17,7 @@ export interface State {
   readonly sites: readonly KubeObject[];
 }
 
-export const SITE = 'Site shop';
+export const siteId = 'Site shop';
 
 export function siteIn(apiVersion: string): AnyKind {
   return { apiVersion, kind: 'Site', plural: 'sites', namespaced: true };
@@ -72,7 +72,7 @@ export function damageBetween(before: State, after: State): readonly Damage[] {
       const what = ofChild(old, after.children.get(id));
       return what === undefined ? [] : [{ objects: [id], what }];
     }),
-    ...[...lostValues].map((value) => ({ objects: [SITE], what: `lost the value ${String(value)}` })),
+    ...[...lostValues].map((value) => ({ objects: [siteId], what: `lost the value ${String(value)}` })),
   ];
 }
 
@@ -97,7 +97,7 @@ export async function failingWrites(
   const isServed = after.sites.some(({ apiVersion }) => apiVersion === manifest.apiVersion);
   const { apiVersion, spec } = Object(isServed ? manifest : (after.sites[0] ?? manifest));
   const edited = { ...manifest, apiVersion, spec: { ...spec, note: 'edited' } };
-  await attempt(SITE, () => apply(cluster, edited, { kind: siteIn(apiVersion), dryRun: true }));
+  await attempt(siteId, () => apply(cluster, edited, { kind: siteIn(apiVersion), dryRun: true }));
   for (const [id, child] of after.children) {
     const [old, template] = [before.children.get(id), templateOf(child)];
     const hasGrown = old === undefined || Object(child).spec?.replicas > Object(old).spec?.replicas;

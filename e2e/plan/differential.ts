@@ -15,7 +15,7 @@ import {
 } from '@k8sop/operator/plan';
 import { HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
 import type { Pair } from './changes.ts';
-import { type Damage, damageBetween, failingWrites, readState, SITE, siteIn, type State } from './damage.ts';
+import { type Damage, damageBetween, failingWrites, readState, siteId, siteIn, type State } from './damage.ts';
 import { apply, type Cluster, denialOf, Installation } from './real-cluster.ts';
 import { siteOperator } from './release.ts';
 
@@ -118,11 +118,11 @@ async function rollOut(
   const after = await readState(cluster, name);
   const damage = [...damageBetween(before, after), ...(await failingWrites(cluster, site, before, after))];
   if (failure !== undefined) {
-    const objects = [failure.writing, SITE].filter(Boolean);
+    const objects = [failure.writing, siteId].filter(Boolean);
     return [...damage, { objects, what: `fails in the reconcile: ${String(failure.error)}` }];
   }
   const isStuck = (await finalizersLeft(cluster, after.sites[0] ?? site)) !== undefined;
-  return isStuck ? [...damage, { objects: [SITE], what: 'cannot be deleted' }] : damage;
+  return isStuck ? [...damage, { objects: [siteId], what: 'cannot be deleted' }] : damage;
 }
 
 /** Deletes the Site, and returns the finalizers that it still has after some seconds. */

@@ -24,8 +24,8 @@ export interface RunningRelease extends AsyncDisposable {
 }
 
 /** CRDs, RBAC and admission configurations reach the API server's handlers through caches, whose state no request reveals. */
-const PROPAGATION_MS = 1_000;
-const FAILURES = 5;
+const propagationMs = 1_000;
+const maxFailures = 5;
 
 export async function apply(
   { client, signal }: Cluster,
@@ -44,7 +44,7 @@ export async function denialOf(request: () => Promise<unknown>, attempts = 3): P
   } catch (error) {
     if (!isStatusError(error)) throw error;
     if (attempts === 1) return error.message;
-    await delay(PROPAGATION_MS / 2);
+    await delay(propagationMs / 2);
     return denialOf(request, attempts - 1);
   }
 }
@@ -66,7 +66,7 @@ export class Installation implements AsyncDisposable {
       if ('status' in object) await apply(this.#cluster, object, { subresource: 'status' });
       if (object.metadata.namespace === undefined) this.#applied.set(`${object.kind} ${object.metadata.name}`, object);
     }
-    if (objects.length > 0) await delay(PROPAGATION_MS);
+    if (objects.length > 0) await delay(propagationMs);
   }
 
   /** Applies the manifests, and serves the webhooks. @throws StatusError if the API server rejects a manifest */
@@ -75,7 +75,7 @@ export class Installation implements AsyncDisposable {
     const settled = Promise.withResolvers<ReconcileFailure>();
     const failures: ReconcileFailure[] = [];
     const operator = siteOperator(name, release, (failure) => {
-      if (failure === undefined || failures.push(failure) === FAILURES) settled.resolve(failure);
+      if (failure === undefined || failures.push(failure) === maxFailures) settled.resolve(failure);
     });
     const { controllers, settings } = partsOf(operator);
     const specs = controllers.map(({ spec }) => spec);
@@ -105,8 +105,8 @@ export class Installation implements AsyncDisposable {
         const connection = { auth: this.#serviceAccount(), Client: HttpKubeClient };
         running = runControllers(controllers, all, { signal }, undefined, connection);
         // The runtime retries an invalid manifest only after minutes, and calls no handler if its own write fails.
-        const patience = delay(15 * PROPAGATION_MS, undefined, { signal }).then(async () => {
-          if (failures.length === 0) await delay(60 * PROPAGATION_MS, undefined, { signal });
+        const patience = delay(15 * propagationMs, undefined, { signal }).then(async () => {
+          if (failures.length === 0) await delay(60 * propagationMs, undefined, { signal });
           return failures.at(-1) ?? { error: new Error('no handler was called'), writing: '' };
         });
         const collector = setInterval(() => void this.#finishJobDeletion().catch(() => undefined), 300);

@@ -56,7 +56,7 @@ export const childKinds: readonly AnyKind[] = [
   kinds.NetworkPolicy,
 ];
 
-const SCHEDULE_MS = 300_000;
+const scheduleMs = 300_000;
 
 export function siteKind(namespace: string, release: Release): AnyKind {
   const { versions = 'v1', maxKeepDays = 365, maxDomainLength = 100, rule, withoutField, newField } = release;
@@ -138,7 +138,7 @@ export function siteOperator(namespace: string, release: Release, onReconcile?: 
     try {
       const createdMs = Date.parse(String(ctx.resource.metadata.creationTimestamp));
       // On a busy machine a pair can outlast a period, and routine pruning would look like damage.
-      const period = ctx.planning ? Math.floor((ctx.now().getTime() - createdMs) / SCHEDULE_MS) : 0;
+      const period = ctx.planning ? Math.floor((ctx.now().getTime() - createdMs) / scheduleMs) : 0;
       for (const child of childrenOf(release, period)) {
         writing = `${child.kind} ${child.metadata.name}`;
         await ctx.apply(child, child.kind === 'Job' ? { onImmutable: 'replace' } : {});
@@ -149,7 +149,7 @@ export function siteOperator(namespace: string, release: Release, onReconcile?: 
       if (release.throws) throw new Error('this release has a bug');
       await ctx.setStatus({ phase: release.status ?? 'Ready' } as never);
       onReconcile?.(undefined);
-      return ctx.planning ? ctx.requeueAt(new Date(createdMs + (period + 1) * SCHEDULE_MS)) : ctx.done();
+      return ctx.planning ? ctx.requeueAt(new Date(createdMs + (period + 1) * scheduleMs)) : ctx.done();
     } catch (error) {
       onReconcile?.({ error, writing });
       throw error;

@@ -1,4 +1,7 @@
-/** The rights that the manifests grant, beside the requests of a real run: none is missing, and none is left over. */
+/**
+ * The RBAC permissions that the manifests grant, compared with the requests of a real run: none is missing, and none is
+ * unused.
+ */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -95,7 +98,7 @@ async function meetStranger(server: ApiServer, api: ApiClient, path: string, str
   await api.create(path, stranger);
   await api.create(webappsPath, WebApp.manifest(name, { spec: { image: 'nginx:1', replicas: 1 } }));
   const lookups = (): number => server.trace.requests({ verb: 'get', resource, name }).length;
-  await expect.poll(lookups, { timeout: 30_000 }).toBeGreaterThan(1); // what happens again changes its event
+  await expect.poll(lookups, { timeout: 30_000 }).toBeGreaterThan(1); // a repeated event patches its series
   blind.remove();
 }
 
@@ -118,9 +121,10 @@ it('the manifests grant exactly what the operator uses', async () => {
     await meetStranger(server, api, services, new Service('served').port(80, 81));
     // Event counts are written every 10 s. The write at shutdown has only a second, which a busy machine can miss.
     await expect.poll(() => used(server), { timeout: 30_000 }).toContain('ClusterRole: patch events.events.k8s.io');
-  } // the last requests are those of the end
+  } // the last requests are those of the shutdown
 
-  // Children keep their owner until they are gone, which some clusters allow only to who may finalize it.
+  // Children set `blockOwnerDeletion`, which some clusters allow only with the permission to update the owner's
+  // finalizers.
   const service = await api.get(`${services}/shop`);
   expect(service?.metadata.ownerReferences).toMatchObject([{ kind: 'WebApp', blockOwnerDeletion: true }]);
   // WebApps have a status, which this operator could write.

@@ -26,7 +26,7 @@ const harm = [
   'cut leader in mid-write',
 ];
 
-it('never write twice nor lose a write when one or all replicas end, or the disk, network, DNS or API server fails', async () => {
+it('never has two writers nor loses a write when one or all replicas exit, or the disk, network, DNS or API server fails', async () => {
   const args = [...nodeArguments, program, '--json', '--rounds', String(harm.length), '--harm', harm.join(',')];
   const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 350_000 }); // exit code 1 rejects, with the report
   const report = JSON.parse(lastLine(stdout)) as ChaosReport;

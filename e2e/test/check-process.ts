@@ -23,7 +23,7 @@ export function startCheck(kubeconfig: string, directory: string): CheckProcess 
   return { child, ended: ended.then(([[code], stdout, stderr]) => ({ code: code as number | null, stdout, stderr })) };
 }
 
-/** What it prints when all went well; to be compared as a whole, so that a broken promise shows its error. */
+/** What it prints when all checks pass; compared as a whole, so that a failed check shows its error. */
 export const allKept: object = {
   ok: true,
   promises: [

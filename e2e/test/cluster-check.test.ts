@@ -34,20 +34,20 @@ async function start(user: string): Promise<CheckProcess> {
   return startCheck(kubeconfig, directory);
 }
 
-/** Names of what the check may make outside of its namespaces. */
+/** Names of what the check may create outside of its namespaces. */
 async function present(): Promise<readonly string[]> {
   const things = [...(await api.list(namespaces)), ...(await api.list(definitions))];
   return things.map(({ metadata }) => metadata.name);
 }
 
-/** Requests that changed something which the check had not made. */
+/** Requests that changed something which the check had not created. */
 function meddling(): readonly string[] {
   const writes = cluster.trace.requests().filter(({ method, user }) => method !== 'GET' && user !== 'judge');
   const others = writes.filter(({ path }) => !/cluster-check|\/selfsubjectaccessreviews/.test(path));
   return others.map(({ method, path }) => `${method} ${path}`);
 }
 
-it('every promise is kept, and nothing of the check is left', async () => {
+it('every guarantee holds, and nothing of the check is left', async () => {
   const before = await present();
   await api.create(namespaces, { metadata: { name: 'cluster-check-of-yesterday', labels } });
   const { code, stdout } = await (await start('user')).ended;
@@ -66,7 +66,7 @@ it('an interrupted check leaves nothing either', async () => {
   expect(await present()).toEqual(before);
 }, 120_000);
 
-it('a user without the rights gets one sentence', async () => {
+it('a user without the permissions gets a one-line error', async () => {
   const { code, stderr } = await (await start('guest')).ended;
   expect(code).toBe(2);
   expect(stderr).toMatch(/^cluster-check: .*User "guest" cannot list.*; name a kubeconfig whose user may create .*\n$/);

@@ -1,4 +1,4 @@
-/** An experiment that is interrupted ends, and leaves no process, no namespace and no file, however far it had come. */
+/** An experiment that is interrupted exits, and leaves no process, no namespace and no file, at whatever stage. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
@@ -27,7 +27,7 @@ afterEach(async () => {
   await rm(scratch, { recursive: true, force: true });
 });
 
-/** How far it has come: the count of what tells so, 0 at first. */
+/** The stages: each counts the evidence that it was reached, 0 at first. */
 const moments = {
   'its first namespace, or what comes next': async ({ pid, scratch: within }: Experiment) =>
     [...(await namespacesOf(pid)), ...(await readdir(within))].length,
@@ -76,7 +76,7 @@ async function processesOf(mark: string): Promise<readonly number[]> {
 }
 
 async function told(pid: number): Promise<string> {
-  const files = ['environ', 'cmdline'].map((file) => readFile(`/proc/${pid}/${file}`, 'latin1').catch(() => '')); // it ended
+  const files = ['environ', 'cmdline'].map((file) => readFile(`/proc/${pid}/${file}`, 'latin1').catch(() => '')); // it exited
   return (await Promise.all(files)).join('\0');
 }
 

@@ -47,7 +47,7 @@ const follows =
   ({ msg, role, atMs }: LogLine): boolean =>
     msg === 'raft: role changed' && role === 'follower' && atMs > sinceMs;
 
-/** What each replica said last of who leads, and under which term. */
+/** The leader and term that each replica logged last. */
 function views(): readonly string[] {
   return stage.replicas.map(({ lines }) => {
     const role = lines.findLast(({ msg }) => msg === 'raft: role changed');
@@ -55,7 +55,7 @@ function views(): readonly string[] {
   });
 }
 
-it('SIGTERM: the leader hands over, ends with 0 and stays a member; all agree on its successor', async () => {
+it('SIGTERM: the leader transfers leadership, exits with 0 and stays a member; all agree on its successor', async () => {
   const before = await stage.record();
   const { from, to } = await takeOver(stage, (leader) => leader.signal('SIGTERM'));
   expect(to).not.toBe(from);
@@ -80,7 +80,7 @@ it('SIGKILL: another replica writes; after each was killed the cluster is the sa
   expect(stage.server.oracle.clusterIds).toEqual([before.clusterId]);
 }, 120_000);
 
-it('SIGSTOP: a leader that was frozen for longer than its lease follows when it goes on', async () => {
+it('SIGSTOP: a leader that was paused for longer than its lease becomes a follower when it resumes', async () => {
   const { from, to } = await takeOver(stage, (leader) => leader.signal('SIGSTOP'));
   const frozen = stage.replica(from);
   const contMs = frozen.signal('SIGCONT');
@@ -102,7 +102,7 @@ async function stopped(): Promise<Replica> {
   }
 }
 
-it('SIGSTOP between the last look at the lease and the system call: the server refuses the write, and the writer reports it', async () => {
+it('SIGSTOP between the last lease check and the system call: the server rejects the write, and the writer reports it', async () => {
   const { server } = stage;
   const newest = new Map<string, string>(); // object → token of its last write
   const forget = server.onWrite(({ fence, resource, name }) => {

@@ -50,7 +50,7 @@ function at(thing: unknown, ...path: (string | number)[]): unknown {
   return path.reduce<unknown>((value, field) => (value as Record<string, unknown> | undefined)?.[field], thing);
 }
 
-/** Whether another object lives under the name of `before`. */
+/** Whether another object exists under the name of `before`. */
 function replaced(before: Thing | undefined): (all: ReadonlyMap<string, Thing>) => boolean {
   return (all) => all.has('shop') && all.get('shop')?.metadata.uid !== before?.metadata.uid;
 }
@@ -69,13 +69,13 @@ it('turns a WebApp into a Deployment and a Service, with status and event', asyn
   await cluster.until(events, (all) => reasons(all).includes('Deployed'));
 });
 
-it('follows an edit', async () => {
+it('reconciles an edit', async () => {
   await cluster.patch(`${webapps}/shop`, { spec: { replicas: 5 } });
   const after = await cluster.until(deployments, (all) => at(all.get('shop'), 'spec', 'replicas') === 5);
   expect(after.size).toBe(1);
 });
 
-it('brings back a deleted Deployment', async () => {
+it('recreates a deleted Deployment', async () => {
   const before = (await cluster.until(deployments, (all) => all.has('shop'))).get('shop');
   await cluster.delete(`${deployments}/shop`);
   const after = await cluster.until(deployments, replaced(before));
@@ -89,6 +89,6 @@ it('runs its finalizer when a WebApp is deleted', async () => {
   expect(reasons(told)).toContain('Deployed');
 });
 
-it('ends with 0 on SIGTERM', async () => {
+it('exits with 0 on SIGTERM', async () => {
   expect(await stop()).toBe(0);
 });

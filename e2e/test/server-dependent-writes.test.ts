@@ -216,7 +216,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       expect(await failing.log.logged(({ msg }) => msg === 'reconcile failed')).toMatchObject({ remedy: advice });
     });
 
-    it("does not take a webhook's 409 for a deleted object", async () => {
+    it("does not mistake a webhook's 409 for a deleted object", async () => {
       const { certificate: cert = '', key = '' } = { ...(await embedded.authority?.issueServing('127.0.0.1')) };
       const webhook = createServer({ cert, key }, (request, response) => {
         void json(request).then((review) => {

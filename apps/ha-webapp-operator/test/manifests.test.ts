@@ -22,7 +22,7 @@ describe('the manifests', () => {
     expect(stack.lint({ external })).toEqual([]);
   });
 
-  it('are accepted whole by an API server, and a second time change nothing', async () => {
+  it('are accepted by an API server with all fields, and a second apply is a no-op', async () => {
     const api = await startApiServer({ controllers: 'none' });
     const dispatcher = new Agent({ connect: { ca: api.ca }, allowH2: false });
     const apply = async (object: KubeObject): Promise<readonly [string, number, string]> => {
@@ -41,7 +41,7 @@ describe('the manifests', () => {
     await api.stop();
   });
 
-  it('let peers meet before they are ready, and one pod leave at a time, or any that is not ready', () => {
+  it('let peers discover each other before they are ready, and allow one eviction at a time, or any of an unready pod', () => {
     expect(specOf('Service')).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
     expect(specOf('StatefulSet')).toMatchObject({ minReadySeconds: 10, replicas: 3 });
     expect(specOf('StatefulSet')).not.toHaveProperty('podManagementPolicy'); // in order
@@ -51,7 +51,7 @@ describe('the manifests', () => {
     });
   });
 
-  it('give the operator memory of its own, no limit on CPU, and certificates', () => {
+  it('give the operator a memory request, no CPU limit, and certificates', () => {
     const { template } = specOf('StatefulSet') as { template: { spec: { containers: unknown[]; volumes: unknown[] } } };
     expect(template.spec.containers[0]).toMatchObject({
       resources: { limits: { memory: '512Mi' }, requests: { cpu: '250m' } },

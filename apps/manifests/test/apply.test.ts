@@ -1,4 +1,6 @@
-/** The stack against a real API server: every object is taken with server-side apply, and a second apply changes nothing. */
+/**
+ * The stack against a real API server: every object is accepted with server-side apply, and a second apply is a no-op.
+ */
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
 import { kindOf } from '@k8sop/builders/kinds';
@@ -27,7 +29,7 @@ async function apply(
   return { status: answer.statusCode, result: body.message ?? body.metadata.resourceVersion };
 }
 
-it('is applied whole, in the order of the bundle, and only once', async () => {
+it('is applied in the order of the bundle, and a second apply is a no-op', async () => {
   const api = await startApiServer({ controllers: 'none' });
   const dispatcher = new Agent({ connect: { ca: api.ca }, allowH2: false });
   const first = new Map<string, unknown>();
@@ -36,7 +38,7 @@ it('is applied whole, in the order of the bundle, and only once', async () => {
     expect([pathOf(object), status, result]).toEqual([pathOf(object), 201, expect.stringMatching(/^\d+$/)]);
     first.set(pathOf(object), result);
   }
-  // A cluster writes a network policy with an empty list again each time that it is applied.
+  // A cluster rewrites a NetworkPolicy with an empty list each time that it is applied.
   for (const object of stack.objects.filter(({ kind }) => kind !== 'NetworkPolicy')) {
     expect(await apply(object, api, dispatcher)).toEqual({ status: 200, result: first.get(pathOf(object)) });
   }

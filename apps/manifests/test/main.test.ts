@@ -43,7 +43,7 @@ describe('the stack', () => {
     expect(stack.lint({ external, rules })).toEqual([]);
   });
 
-  it('would be found broken without the names it takes for granted', () => {
+  it('fails the lint without the list of external Secrets', () => {
     const rules = new Set(stack.lint().map(({ rule }) => rule));
     expect([...rules]).toEqual(['missing-secret']);
   });

@@ -1,6 +1,6 @@
 /**
  * What an operator process survives, over real sockets: a restarted server, expired history, bad streams, throttling,
- * and its own misbehaving reconciles. During each, SIGTERM ends it in time, and the next start converges.
+ * and its own misbehaving reconciles. During each, SIGTERM stops it in time, and the next start converges.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp } from '../../../packages/operator/test/fixtures/web-app.ts';
@@ -9,8 +9,8 @@ import { startProgram } from './start-program.ts';
 import { paths, type TestCluster, type Thing } from '../../../packages/operator/test/test-cluster.ts';
 import { startWithWebApps } from '../../../packages/operator/test/web-apps.ts';
 
-const DRAIN_LIMIT_MS = 5_000 + 5_000; // the guarantee, and a busy machine
-const STOP_LIMIT_MS = 25_000 + 5_000;
+const drainLimitMs = 5_000 + 5_000; // the guarantee, and a busy machine
+const stuckStopLimitMs = 25_000 + 5_000;
 
 let cluster: TestCluster;
 let operator: Replica;
@@ -52,7 +52,7 @@ async function converges(...names: string[]): Promise<void> {
 interface Scenario {
   readonly what: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Causes the trouble; the result ends it. */
+  /** Injects the fault; the returned function removes it. */
   readonly cause: () => Promise<() => Promise<void> | void>;
   readonly stopLimitMs?: number;
 }
@@ -111,11 +111,11 @@ const scenarios: readonly Scenario[] = [
     what: 'a reconcile that ignores its signal',
     env: { BEHAVE: 'ignore-signal' },
     cause: createBad,
-    stopLimitMs: STOP_LIMIT_MS,
+    stopLimitMs: stuckStopLimitMs,
   },
 ];
 
-describe.each(scenarios)('$what', ({ env = {}, cause, stopLimitMs = DRAIN_LIMIT_MS }) => {
+describe.each(scenarios)('$what', ({ env = {}, cause, stopLimitMs = drainLimitMs }) => {
   it('blocks neither other objects nor shutdown, and the next process converges', async () => {
     await start(env).leads();
     await cluster.create(paths.webapps, webApp('first'));
@@ -132,7 +132,7 @@ describe.each(scenarios)('$what', ({ env = {}, cause, stopLimitMs = DRAIN_LIMIT_
   }, 120_000);
 });
 
-describe('edits and incarnations', () => {
+describe('edits and recreated objects', () => {
   it('settles on the later of two quick edits', async () => {
     await start().leads();
     await cluster.create(paths.webapps, webApp('a'));
@@ -162,7 +162,7 @@ describe('SIGTERM in the middle', () => {
   const ended: { readonly code: number | null; readonly inTime: boolean }[] = [];
   const stop = async (): Promise<void> => {
     const { code, afterMs } = await operator.stop();
-    ended.push({ code, inTime: afterMs < DRAIN_LIMIT_MS });
+    ended.push({ code, inTime: afterMs < drainLimitMs });
   };
   beforeEach(() => void ended.splice(0));
 
@@ -221,7 +221,7 @@ describe('500 WebApps created concurrently', () => {
     await first.leads();
     await created();
     const { code, afterMs } = await first.stop();
-    expect({ code, inTime: afterMs < DRAIN_LIMIT_MS }).toEqual({ code: 0, inTime: true });
+    expect({ code, inTime: afterMs < drainLimitMs }).toEqual({ code: 0, inTime: true });
     start();
     const children = await cluster.until(paths.deployments, (all) => all.size === count, 200_000);
     await cluster.until(paths.services, (all) => all.size >= count, 60_000);

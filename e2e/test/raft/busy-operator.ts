@@ -1,7 +1,8 @@
 /**
- * A Raft replica that writes ten times a second for each WebApp while it leads. For the images `block` and `hang`, its main thread is
- * blocked before each write, for ten seconds or a minute. With `REPLICATE`, each reconcile also writes to the replicated state.
- * With `SECRET_DIR`, the peers use mutual TLS, and an election timeout that a busy machine does not reach.
+ * A Raft replica that writes ten times a second for each WebApp while it is the leader. For the images `block` and
+ * `hang`, its main thread is blocked before each write, for ten seconds or a minute. With `REPLICATE`, each reconcile
+ * also writes to the replicated state. With `SECRET_DIR`, the peers use mutual TLS, and an election timeout that a busy
+ * machine does not reach.
  */
 import { join } from 'node:path';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';

@@ -1,4 +1,7 @@
-/** What the framework promises, each played on a cluster. Every one starts an operator of its own, and throws when it is broken. */
+/**
+ * The framework's guarantees, each checked on a cluster. Every check starts its own operator, and throws when the
+ * guarantee is violated.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ConfigMap } from '@k8sop/builders/kinds';
@@ -7,15 +10,15 @@ import type { Line } from '../../packages/operator/test/running-operator.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { Replica } from '../harness/replica.ts';
 import { ownershipChecks } from './ownership.ts';
-import type { Right, Site } from './site.ts';
-import { Check, farewellOf, leaseSeconds, restlessMs, subject } from './subject.ts';
+import type { Permission, Site } from './site.ts';
+import { Check, farewellOf, leaseSeconds, requeueMs, subject } from './subject.ts';
 
 const within = { withinMs: 20_000 };
-/** The garbage collector looks for new kinds every 30 s. */
+/** The garbage collector discovers new kinds every 30 s. */
 const untilCollected = { withinMs: 60_000 };
 const outageMs = 3_000;
-const followedMs = 1_000;
-const restMs = 2 * restlessMs;
+const reconcileLimitMs = 1_000;
+const restMs = 2 * requeueMs;
 
 interface Role extends KubeObject {
   readonly rules: readonly {
@@ -36,49 +39,52 @@ export const promises: Readonly<Record<string, (site: Site) => Promise<string>>>
   ...ownershipChecks,
 };
 
-/** Without one of its rights in a namespace, the operator names it, and does there what it still can and elsewhere everything. */
+/**
+ * With one RBAC permission removed in a namespace, the operator logs it, works there as far as it can, and works fully
+ * elsewhere.
+ */
 async function rights(site: Site): Promise<string> {
   const { places, manifests } = site;
   const role = manifests.find(({ kind, metadata }) => kind === 'Role' && metadata.namespace === places.tried) as Role;
-  const all = rightsOf(role);
+  const all = permissionsOf(role);
   let named = 0;
-  for (const [i, right] of all.entries()) {
-    await site.grant(without(role, right), right, false);
+  for (const [i, permission] of all.entries()) {
+    await site.grant(without(role, permission), permission, false);
     try {
-      named += (await goesOnWithout(site, right, `right-${i}`)) ? 1 : 0;
+      named += (await continuesWithout(site, permission, `right-${i}`)) ? 1 : 0;
     } finally {
-      await site.grant(role, right, true);
+      await site.grant(role, permission, true);
     }
   }
   await using _operator = site.run(subject(places));
-  for (const i of all.keys()) await followed(site, `right-${i}`, 'first');
+  for (const i of all.keys()) await reconciled(site, `right-${i}`, 'first');
   return `each of ${all.length} RBAC permissions was removed in turn: ${named} were needed and logged, and other work continued`;
 }
 
-/** Whether the right was missed. */
-async function goesOnWithout(site: Site, right: Right, check: string): Promise<boolean> {
+/** Whether the operator logged the missing permission. */
+async function continuesWithout(site: Site, permission: Permission, check: string): Promise<boolean> {
   const { places } = site;
   await using operator = site.run(subject(places));
   await create(site, check, places.calm);
   await create(site, check, places.tried);
-  await followed(site, check, 'first', places.calm);
-  const isNamed = (line: Line): boolean => names(line, right);
-  const done = followed(site, check, 'first');
+  await reconciled(site, check, 'first', places.calm);
+  const isNamed = (line: Line): boolean => names(line, permission);
+  const done = reconciled(site, check, 'first');
   await Promise.race([operator.log.logged(isNamed), done]);
-  if (right.resource === 'events') await done;
-  if (right.resource === 'checks/status') await site.objects.until(ConfigMap, check, () => true, at(site));
+  if (permission.resource === 'events') await done;
+  if (permission.resource === 'checks/status') await site.objects.until(ConfigMap, check, () => true, at(site));
   return operator.log.lines.some(isNamed);
 }
 
 async function repair(site: Site): Promise<string> {
   await using _operator = site.run(subject(site.places));
   await create(site, 'repair');
-  const { metadata } = await followed(site, 'repair', 'first');
+  const { metadata } = await reconciled(site, 'repair', 'first');
   const changedMs = performance.now();
   await site.objects.apply(
     ConfigMap.manifest('repair', { metadata: { namespace: site.places.tried }, data: { text: 'harmed' } }),
   );
-  await followed(site, 'repair', 'first');
+  await reconciled(site, 'repair', 'first');
   const deletedMs = performance.now();
   await site.objects.delete(ConfigMap, 'repair', { namespace: site.places.tried });
   await site.objects.until(ConfigMap, 'repair', (child) => child.metadata.uid !== metadata.uid, at(site));
@@ -89,7 +95,7 @@ async function repair(site: Site): Promise<string> {
 async function deletion(site: Site): Promise<string> {
   await using _operator = site.run(subject(site.places));
   await create(site, 'delete');
-  await followed(site, 'delete', 'first');
+  await reconciled(site, 'delete', 'first');
   await site.objects.delete(Check, 'delete', { namespace: site.places.tried });
   await site.objects.untilGone(Check, 'delete', at(site));
   const farewell = await site.objects.get(ConfigMap, farewellOf('delete'), { namespace: site.places.tried });
@@ -102,8 +108,8 @@ async function rest(site: Site): Promise<string> {
   let runs = 0;
   await using _operator = site.run(subject(site.places, () => (runs += 1)));
   await create(site, 'rest');
-  await followed(site, 'rest', 'first');
-  await delay(restlessMs);
+  await reconciled(site, 'rest', 'first');
+  await delay(requeueMs);
   const before = { runs, requests: site.relay.requests };
   await delay(restMs);
   const sent = site.relay.requests - before.requests;
@@ -115,19 +121,19 @@ async function rest(site: Site): Promise<string> {
 async function outage(site: Site): Promise<string> {
   await using _operator = site.run(subject(site.places));
   await create(site, 'outage');
-  await followed(site, 'outage', 'first');
+  await reconciled(site, 'outage', 'first');
   const changedMs = performance.now();
   await create(site, 'outage', site.places.tried, 'second');
-  await followed(site, 'outage', 'second');
+  await reconciled(site, 'outage', 'second');
   const usualMs = performance.now() - changedMs; // a busy machine is not the operator's fault
   site.relay.cut();
   await create(site, 'outage', site.places.tried, 'meanwhile');
   await delay(outageMs);
   site.relay.mend();
   const backMs = performance.now();
-  await followed(site, 'outage', 'meanwhile');
+  await reconciled(site, 'outage', 'meanwhile');
   const ms = Math.round(performance.now() - backMs);
-  if (ms > followedMs + usualMs)
+  if (ms > reconcileLimitMs + usualMs)
     throw new Error(`after an outage of ${outageMs} ms a change was reconciled ${ms} ms late`);
   return `the API server was unreachable for ${outageMs / 1_000} s; a change was reconciled ${ms} ms after its return`;
 }
@@ -143,11 +149,11 @@ async function takeOver(site: Site): Promise<string> {
   const leads = replicas.map((replica) => replica.logged(({ msg }) => msg === 'controller leads').then(() => replica));
   const leader = await Promise.race(leads);
   await create(site, 'take-over');
-  await followed(site, 'take-over', 'first');
+  await reconciled(site, 'take-over', 'first');
   leader.signal('SIGKILL');
   const killedMs = performance.now();
   await create(site, 'take-over', places.tried, 'second');
-  await followed(site, 'take-over', 'second');
+  await reconciled(site, 'take-over', 'second');
   const seconds = (performance.now() - killedMs) / 1_000;
   if (seconds > 3 * leaseSeconds) throw new Error(`the second replica took over after ${seconds.toFixed(1)} s`);
   return `the leader of two replicas was killed; with a Lease of ${leaseSeconds} s the standby took over after ${seconds.toFixed(1)} s`;
@@ -160,19 +166,19 @@ async function create(site: Site, name: string, namespace = site.places.tried, t
   await site.objects.apply(Check.manifest(name, { metadata: { namespace }, spec: { text } }));
 }
 
-/** The child, once it and the status say what the object asks for. */
-async function followed(site: Site, name: string, text: string, namespace?: string): Promise<KubeObject> {
+/** The child, once it and the status match the spec. */
+async function reconciled(site: Site, name: string, text: string, namespace?: string): Promise<KubeObject> {
   await site.objects.until(Check, name, ({ status }) => status?.text === text, at(site, namespace));
   return site.objects.until(ConfigMap, name, ({ data }) => data?.['text'] === text, at(site, namespace));
 }
 
-function rightsOf({ rules }: Role): readonly Right[] {
+function permissionsOf({ rules }: Role): readonly Permission[] {
   return rules.flatMap(({ apiGroups, resources, verbs }) =>
     apiGroups.flatMap((group) => resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb })))),
   );
 }
 
-function without(role: Role, { group, resource, verb }: Right): Role {
+function without(role: Role, { group, resource, verb }: Permission): Role {
   const rules = role.rules.map((rule) =>
     rule.apiGroups.includes(group) && rule.resources.includes(resource)
       ? { ...rule, verbs: rule.verbs.filter((other) => other !== verb) }
@@ -181,8 +187,8 @@ function without(role: Role, { group, resource, verb }: Right): Role {
   return { ...role, rules: rules.filter(({ verbs }) => verbs.length > 0) };
 }
 
-/** Whether a warning tells which right is missing, as the server does. */
-function names({ level, ...fields }: Line, { resource, verb }: Right): boolean {
+/** Whether a warning names the missing permission, as the server does. */
+function names({ level, ...fields }: Line, { resource, verb }: Permission): boolean {
   const text = JSON.stringify(fields, (_, value: unknown) => (value instanceof Error ? value.message : value));
   return /warn|error/.test(level) && text.includes(`cannot ${verb} resource \\"${resource}\\"`);
 }
