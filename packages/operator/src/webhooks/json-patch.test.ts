@@ -56,3 +56,9 @@ it('finds an edited item by its name behind an inserted one', () => {
     { op: 'replace', path: '/1/image', value: 'b' },
   ]);
 });
+
+it('recognizes an item whose keys have another order, behind a new item of its name', () => {
+  const added = { name: 'proxy' };
+  const patch = jsonPatch([{ name: 'proxy', image: 'a' }], [added, { image: 'a', name: 'proxy' }]);
+  expect(patch).toEqual([{ op: 'add', path: '/0', value: added }]);
+});

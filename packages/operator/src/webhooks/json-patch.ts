@@ -5,6 +5,7 @@
  * represent, such as an integer above 2^53, therefore stays as the API server has it.
  */
 import { sameJson } from '@k8sop/builders/syntax';
+import { stringify } from 'safe-stable-stringify';
 import { isJsonObject, memberOf } from './conversion/json-object.ts';
 
 export type PatchOperation =
@@ -75,11 +76,7 @@ function* listChanges(
 /** For each item of `after`, its index in `before`: that of an equal item, else of one with its name, else of the next one that is left. */
 function originsOf(before: readonly unknown[], after: readonly unknown[]): readonly (number | undefined)[] {
   const origins: (number | undefined)[] = after.map(() => undefined);
-  const identities: ((item: unknown) => unknown)[] = [
-    JSON.stringify,
-    (item) => memberOf(item, 'name') ?? item,
-    () => 0,
-  ];
+  const identities: ((item: unknown) => unknown)[] = [stringify, (item) => memberOf(item, 'name') ?? item, () => 0];
   for (const identify of identities) {
     const used = new Set(origins);
     const free = [...before.keys()].filter((index) => !used.has(index)).reverse();
