@@ -1,5 +1,5 @@
 /**
- * Part of the bench `reconcile`: the quick start's operator, which reports starts of runs and what it has used.
+ * Part of the bench `reconcile`: the quick start's operator, which reports the start of reconciles and its resource usage.
  * JavaScript, so that the process is what a user runs: the built package, nothing stripped or compiled at start.
  */
 import { subscribe } from 'node:diagnostics_channel';

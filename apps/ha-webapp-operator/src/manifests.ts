@@ -1,7 +1,7 @@
 /**
  * Everything that `kubectl apply` needs to run the operator in high availability.
  *
- * The README says how to apply it. Two things come from outside: the image, built with the Containerfile, and the Secret
+ * The README describes how to apply it. Two things come from outside: the image, built with the Containerfile, and the Secret
  * `webapp-operator-tls` with `tls.crt`, `tls.key` and `ca.crt`, whose certificate names every pod: see `certificateNames`.
  */
 import type { Manifests } from '@k8sop/builders';
@@ -15,10 +15,10 @@ export const stack: Manifests = await operator.manifests({
   image: 'registry.example.com/ha-webapp-operator:1.0.0',
 });
 
-/** Names that this stack refers to and does not hold. */
+/** Names that this stack references but does not contain. */
 export const external: readonly string[] = [`Secret/${name}-tls`];
 
-/** What the certificate in the Secret must name: each pod's stable name. One certificate may carry all, or a wildcard. */
+/** The names that the certificate in the Secret needs: each pod's stable DNS name. One certificate may carry all, or a wildcard. */
 export const certificateNames: readonly string[] = Array.from(
   { length: replicas },
   (_, ordinal) => `${name}-${ordinal}.${peerServiceName}.${name}.svc.cluster.local`,

@@ -1,5 +1,5 @@
-/** Of the StatefulSet, its namespace and its cluster. */
+/** The name of the StatefulSet, its namespace and its cluster. */
 export const operatorName = 'webapp-operator';
 
-/** Of the headless Service through which the replicas find each other. */
+/** The name of the headless Service through which the replicas find each other. */
 export const peerServiceName = `${operatorName}-raft`;

@@ -1,6 +1,6 @@
 /**
  * A realistic stack with builders only: web application, worker, nightly job and database, with RBAC and
- * network policies. The README says how to apply it.
+ * network policies. The README describes how to apply it.
  */
 import { manifests } from '@k8sop/builders';
 import { database } from './database.ts';

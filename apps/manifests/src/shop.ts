@@ -1,4 +1,4 @@
-/** What all parts of the stack agree on. */
+/** Names and settings that all parts of the stack share. */
 import { Namespace } from '@k8sop/builders';
 
 /** The namespace; pods in it must satisfy the restricted Pod Security Standard. */
@@ -10,5 +10,5 @@ export const credentialsSecret = 'database-credentials';
 /** Created by the certificate manager of the cluster. */
 export const certificateSecret = 'shop-tls';
 
-/** Names that the stack refers to and does not hold. */
+/** Names that the stack references but does not contain. */
 export const external: readonly string[] = [`Secret/${credentialsSecret}`, `Secret/${certificateSecret}`];

@@ -10,7 +10,7 @@ describe('the stack', () => {
     expect(documents.map((document) => document.toJS() as unknown)).toEqual(stack.toJSON().items);
   });
 
-  it('holds every part, in installation order', () => {
+  it('contains every part, in installation order', () => {
     expect(stack.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).toEqual([
       'Namespace/shop',
       'ServiceAccount/web',

@@ -1,5 +1,5 @@
 /**
- * Plays recorded requests that each show one rule of a real server, where the recording lies beside the checkout (or in
+ * Replays recorded requests that each show one rule of a real server, if the recording is next to the checkout (or in
  * K8SOP_RULES). `npm run conformance -- DIR --verbose` prints each difference.
  */
 import { execFile } from 'node:child_process';
@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, '../../..');
 const dir = resolve(root, process.env['K8SOP_RULES'] ?? '../shared/conformance/rules');
 const player = join(dir, 'play.mjs');
 
-/** Areas that the server answers for as Kubernetes does. */
+/** Areas in which the server responds as Kubernetes does. */
 const areas = [
   'defaulting',
   'metadata',
@@ -87,7 +87,7 @@ async function play(): Promise<Score & { readonly areas: Record<string, Score>; 
   return JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '') as Awaited<ReturnType<typeof play>>;
 }
 
-describe.skipIf(!existsSync(player))(`rules of Kubernetes (skipped unless they lie in ${dir})`, () => {
+describe.skipIf(!existsSync(player))(`rules of Kubernetes (skipped unless they are in ${dir})`, () => {
   it('responds to each as kube-apiserver does, in every area', { timeout: 60_000 }, async () => {
     const { areas: scores, failed } = await play();
     expect(Object.keys(scores).toSorted()).toEqual(areas.toSorted());

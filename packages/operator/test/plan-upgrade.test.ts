@@ -95,7 +95,7 @@ describe("the operator's own manifests", () => {
     ]);
   });
 
-  it('applies .defaults() before it asks .validate() about a stored object', async () => {
+  it('applies .defaults() before it calls .validate() for a stored object', async () => {
     const labels: Readonly<Record<string, Record<string, string>>> = { shop: { team: 'web' }, blog: {} };
     const problems = { web: [], undefined: [{ field: 'metadata.labels', message: 'needs a team' }] };
     const defaulting = lease('site-operator')
@@ -134,7 +134,7 @@ describe('versions', () => {
     expect(found.filter((one) => /^(rejects|drops)/.test(one))).toEqual([expect.stringMatching(line)]);
   });
 
-  it('asks .validate() about an object whose fields are in the conversion annotation', async () => {
+  it('calls .validate() for an object whose fields are in the conversion annotation', async () => {
     const installed = idle(overV1(keepDays(365)));
     const next = installed.validate(({ object }) => ({
       field: 'spec.keepDays',

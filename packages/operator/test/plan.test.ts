@@ -1,4 +1,4 @@
-/** `planUpdate` against a running `testOperator`, which plays the cluster with the installed version. */
+/** `planUpdate` against a running `testOperator`, which simulates the cluster with the installed version. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -188,7 +188,7 @@ describe('objects', () => {
     expect(api.trace.requests({ resource: 'configmaps' })).toHaveLength(3);
   });
 
-  it('follows a namespace selector, and starts no source', async () => {
+  it('respects a namespace selector, and starts no source', async () => {
     const calls: string[] = [];
     const selecting = (selector: string): Operator<typeof Shop, never> =>
       version(async (ctx) => void calls.push(`${selector} ${ctx.name}`))
@@ -249,11 +249,11 @@ describe('time', () => {
     ]);
   });
 
-  it('ends for a handler that polls without a delay and writes nothing', async () => {
+  it('terminates for a handler that polls without a delay and writes nothing', async () => {
     expect(await planForA(async () => Action.requeue('0s'))).toEqual([]);
   });
 
-  it('ends for a handler that never returns', async () => {
+  it('terminates for a handler that never returns', async () => {
     const hanging = versionForA(() => new Promise(() => {})).timeout('200ms');
     expect(lines(await planUpdate(hanging, { from: t }))).toEqual([
       'unknown Shop a a reconcile did not return within 0.2 s',
@@ -289,7 +289,7 @@ describe('CRDs', () => {
     ]);
   });
 
-  it('reports a CRD that is not installed yet, and a missing kind of someone else', async () => {
+  it('reports a CRD that is not installed yet, and a missing third-party kind', async () => {
     const Cart = customResource({ ...names, kind: 'Cart', spec: Type.Object({}) });
     const Issuer = { apiVersion: 'certs.example.com/v1', kind: 'Issuer', plural: 'issuers', namespaced: true };
     const plan = await planUpdate(new Operator(Cart).reconcile(async () => {}).owns(Issuer), { from: t });
@@ -375,7 +375,7 @@ describe('what cannot be predicted', () => {
     ]);
   });
 
-  it('says what it assumes about the kinds that the output of kubectl lacks', async () => {
+  it('reports its assumptions about the kinds that the output of kubectl lacks', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'k8sop-plan-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     const items = [...(await t.list(Shop)), ...(await t.list(Service))];
@@ -392,7 +392,7 @@ describe('what cannot be predicted', () => {
     ]);
   });
 
-  it("lists other people's webhooks that would see a write, and does not call them", async () => {
+  it('lists third-party webhooks that would see a write, and does not call them', async () => {
     const webhook = (name: string, resource: string, more = {}): KubeObject =>
       ValidatingWebhookConfiguration.manifest(name, {
         webhooks: [

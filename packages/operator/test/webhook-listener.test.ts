@@ -11,7 +11,7 @@ import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from
 import { CapturedLog } from './running-operator.ts';
 
 const MiB = 1024 * 1024;
-/** What Node takes in the generated pod of 512Mi. */
+/** The heap limit that Node uses in the generated pod of 512Mi. */
 const podHeapBytes = 280 * MiB;
 const validation = '/validate/databases.example.com';
 

@@ -1,13 +1,13 @@
 /**
- * Rules such as that of `exactlyOneOf()` say something that a schema can say, too, at no cost. Where a rule is run so often that
- * the API server could refuse the definition, the schema says it; elsewhere the rule stays, because its message is clearer.
+ * Rules such as that of `exactlyOneOf()` have a schema equivalent that costs nothing. The schema replaces a rule that runs so often that
+ * the API server could reject the CRD for its cost. Elsewhere the rule stays, because its message is clearer.
  */
 import { freeForm } from './cel.ts';
 import { ruleCost } from './rule-cost.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 import { countOf, multiplied, valueSize } from './value-size.ts';
 
-/** A tenth of what one rule may cost: several of them fit beside each other. */
+/** A tenth of the cost limit of one rule, which leaves room for several rules. */
 const affordableCost = 1_000_000;
 
 /** `schema` with affordable rules; `times` counts how many of its values one object can have, undefined without bound. */

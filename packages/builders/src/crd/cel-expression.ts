@@ -1,6 +1,6 @@
 /**
- * CEL expressions as far as their cost needs them: which calls, loops and fields there are. Whether an expression compiles is
- * for the API server to say.
+ * CEL expressions parsed far enough to estimate their cost: calls, loops and fields. Only the API server checks
+ * whether an expression compiles.
  */
 
 export type Expression =
@@ -49,7 +49,7 @@ const operators: readonly (readonly string[])[] = [
   ['*', '/', '%'],
 ];
 
-/** The expression, or undefined for text that is not one. */
+/** The expression, or undefined for a string that is not one. */
 export function parseCel(source: string): Expression | undefined {
   const words: string[] = [];
   let end = 0;

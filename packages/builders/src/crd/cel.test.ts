@@ -35,7 +35,7 @@ describe('rules', () => {
 });
 
 describe('withRules', () => {
-  it('leaves the argument alone and adds to rules that are there', () => {
+  it('does not mutate its argument, and appends to existing rules', () => {
     const Text = Type.String();
     const Ruled = withRules(withRules(Text, cel('a')), cel('b'));
     expect(Ruled).toEqual({ type: 'string', 'x-kubernetes-validations': [{ rule: 'a' }, { rule: 'b' }] });
@@ -49,7 +49,7 @@ describe('withRules', () => {
   });
 });
 
-describe('rules that a schema can state', () => {
+describe('rules that a schema can express', () => {
   const Choice = withRules(
     Type.Object({ a: Type.Optional(Type.String()), b: Type.Optional(Type.String()) }),
     exactlyOneOf('a', 'b'),

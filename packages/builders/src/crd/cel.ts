@@ -42,10 +42,10 @@ export function immutable<T extends TSchema>(schema: T, message = 'field is immu
   return withRules(schema, cel('self == oldSelf', { message }));
 }
 
-/** What such rules say as restrictions of the schema, by the text of the rule. */
+/** The schema constraints that are equivalent to such rules, by CEL expression. */
 const freeForms = new Map<string, ValueValidation>();
 
-/** The restriction that says what `rule` says, if there is one. */
+/** The schema constraint that is equivalent to `rule`, if there is one. */
 export function freeForm({ rule }: ValidationRule): ValueValidation | undefined {
   return freeForms.get(rule);
 }
@@ -91,7 +91,7 @@ function countOf(fields: readonly string[], call: string): string {
 }
 
 /** Words that CEL reserves; a property of that name is written with underscores around it. */
-const RESERVED = new Set(
+const reservedWords = new Set(
   (
     'true false null in as break const continue else for function if import let loop package namespace return var ' +
     'void while'
@@ -100,7 +100,7 @@ const RESERVED = new Set(
 
 /** The name under which CEL sees a property: reserved words and characters outside identifiers are escaped. */
 export function celName(field: string): string {
-  if (RESERVED.has(field)) return `__${field}__`;
+  if (reservedWords.has(field)) return `__${field}__`;
   return field
     .replaceAll('__', '__underscores__')
     .replaceAll('.', '__dot__')

@@ -24,18 +24,18 @@ function definition(): CustomResourceDefinition {
   return Thing.crd().toJSON() as CustomResourceDefinition;
 }
 
-/** The definition with another first version. */
+/** The CRD with another first version. */
 function withVersion(change: Partial<CrdVersion>): CustomResourceDefinition {
   const { spec, ...rest } = definition();
   return { ...rest, spec: { ...spec, versions: spec.versions.map((version) => ({ ...version, ...change })) } };
 }
 
-/** The definition whose root schema is `root`. */
+/** The CRD whose root schema is `root`. */
 function withRoot(root: StructuralSchema): CustomResourceDefinition {
   return withVersion({ schema: { openAPIV3Schema: root } });
 }
 
-/** The definition with one property in its spec. */
+/** The CRD with one property in its spec. */
 function withProperty(property: StructuralSchema): CustomResourceDefinition {
   return withRoot({ type: 'object', properties: { spec: { type: 'object', properties: { it: property } } } });
 }
@@ -394,7 +394,7 @@ describe('warnings', () => {
     ],
     ['a text that stays as it is', { type: 'string', ...rules('self == oldSelf') }],
     ['short lists of short texts', { type: 'array', maxItems: 9, items: { ...named, ...rules("self.name != ''") } }],
-  ])('%s is quiet', (_what, schema) => {
+  ])('%s causes no warning', (_what, schema) => {
     expect(crdWarnings(withProperty(schema))).toEqual([]);
   });
 
@@ -404,7 +404,7 @@ describe('warnings', () => {
     '.spec.any.thing',
     ".spec.list[?(@.a=='b]')].c",
     '.spec.',
-  ])('a column of %s is quiet', (jsonPath) => {
+  ])('a column of %s causes no warning', (jsonPath) => {
     expect(crdWarnings(withColumn(jsonPath))).toEqual([]);
   });
 

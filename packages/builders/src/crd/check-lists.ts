@@ -2,7 +2,7 @@
 import type { ReportCrd } from './crd-problem.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
-const SCALARS = new Set(['string', 'integer', 'number', 'boolean']);
+const scalarTypes = new Set(['string', 'integer', 'number', 'boolean']);
 
 /** Checks the merge extensions of one node. */
 export function checkLists(schema: StructuralSchema, path: string, report: ReportCrd): void {
@@ -37,7 +37,7 @@ function checkMapType(schema: StructuralSchema, path: string, report: ReportCrd)
 /** Members of a set are compared whole, so they must be scalars or merge as one. */
 function checkSet(items: StructuralSchema | undefined, path: string, report: ReportCrd): void {
   if (items === undefined) return;
-  if (items.type === undefined || SCALARS.has(items.type)) return;
+  if (items.type === undefined || scalarTypes.has(items.type)) return;
   if (items.type === 'object' && items['x-kubernetes-map-type'] === 'atomic') return;
   if (items.type === 'array' && (items['x-kubernetes-list-type'] ?? 'atomic') === 'atomic') return;
   report('CRD_LIST', path, 'items of a set must be scalars or atomic; use a map with keys instead');
@@ -62,7 +62,7 @@ function checkKey(items: StructuralSchema, key: string, path: string, report: Re
     report('CRD_LIST', here, `list key ${key} is not a property of the items; add it`);
     return;
   }
-  if (schema.type !== undefined && !SCALARS.has(schema.type)) {
+  if (schema.type !== undefined && !scalarTypes.has(schema.type)) {
     report('CRD_LIST', here, `list key ${key} must be a scalar, not ${schema.type}`);
   }
   if (schema.nullable === true) report('CRD_LIST', here, `list key ${key} cannot be nullable`);

@@ -1,14 +1,14 @@
-/** Names of a definition: group, kind, plural, versions, short names, categories. */
+/** Names of a CRD: group, kind, plural, versions, short names, categories. */
 import type { Report } from '../builder-error.ts';
 import { checkAnnotations, checkLabels } from '../check/label-syntax.ts';
 import { isDns1035Label, isDnsSubdomain } from '../syntax/names.ts';
 import type { ReportCrd } from './crd-problem.ts';
 import type { CustomResourceDefinition } from './custom-resource-definition.ts';
 
-const PROTECTED = /(^|\.)(k8s|kubernetes)\.io$/;
-const APPROVAL = 'api-approved.kubernetes.io';
+const protectedGroup = /(^|\.)(k8s|kubernetes)\.io$/;
+const approvalAnnotation = 'api-approved.kubernetes.io';
 
-/** Checks every name of the definition. */
+/** Checks every name of the CRD. */
 export function checkNames(crd: CustomResourceDefinition, report: ReportCrd): void {
   const { group, names, versions } = crd.spec;
   checkGroup(crd, report);
@@ -41,8 +41,11 @@ function checkGroup({ metadata, spec: { group } }: CustomResourceDefinition, rep
   } else if (!group.includes('.')) {
     report('CRD_NAME', 'spec.group', `${JSON.stringify(group)} needs a dot; use a domain you own, as in example.com`);
   }
-  if (PROTECTED.test(group) && !/^(\w+:\/\/[^/]|unapproved)/.test(metadata.annotations?.[APPROVAL] ?? '')) {
-    const fix = `use your own domain, or set the annotation ${APPROVAL} to the approving pull request`;
+  if (
+    protectedGroup.test(group) &&
+    !/^(\w+:\/\/[^/]|unapproved)/.test(metadata.annotations?.[approvalAnnotation] ?? '')
+  ) {
+    const fix = `use your own domain, or set the annotation ${approvalAnnotation} to the approving pull request`;
     report('CRD_GROUP_PROTECTED', 'spec.group', `${group} belongs to the Kubernetes project: ${fix}`);
   }
 }

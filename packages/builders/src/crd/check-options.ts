@@ -15,7 +15,7 @@ const resourceOptions = [
   ),
 ];
 
-/** Types in the grammar of `definitions.ts`, of options that go into the definition as they are. */
+/** Types in the grammar of `definitions.ts`, of options that go into the CRD unchanged. */
 const types: Readonly<Record<string, string>> = {
   description: 's',
   columns: '[@apiextensions.CustomResourceColumnDefinition',
@@ -32,7 +32,7 @@ const types: Readonly<Record<string, string>> = {
   conversion: '@apiextensions.CustomResourceConversion',
 };
 
-/** Problems of `options`; an empty list means the definition can be assembled. */
+/** Problems of `options`; an empty list means the CRD can be assembled. */
 export function checkOptions(options: unknown): Problem[] {
   const problems: Problem[] = [];
   const report: CrdReport = (code, path, message) => void problems.push({ code, path, message });
@@ -108,7 +108,7 @@ function reportTypes(options: object, prefix: string, problems: Problem[]): void
   for (const [name, value] of Object.entries(options)) {
     const type = types[name];
     if (value === undefined || type === undefined) continue;
-    if (value === null && !['scale', 'validations', 'conversion'].includes(name)) continue; // says nothing
+    if (value === null && !['scale', 'validations', 'conversion'].includes(name)) continue; // treated as unset
     checkValue(value, type, { nulls: false, complete: true }, report, `${prefix}${name}`);
   }
 }

@@ -1,13 +1,13 @@
-/** The form of CEL rules. Whether the expression compiles is for the API server to say. */
+/** The form of CEL rules. Only the API server checks whether the expression compiles. */
 import type { ReportCrd } from './crd-problem.ts';
 import type { StructuralSchema, ValidationRule } from './structural-schema.ts';
 
-const REASONS = new Set(['FieldValueInvalid', 'FieldValueForbidden', 'FieldValueRequired', 'FieldValueDuplicate']);
+const reasons = new Set(['FieldValueInvalid', 'FieldValueForbidden', 'FieldValueRequired', 'FieldValueDuplicate']);
 
 /**
  * Checks the rules of one node.
  *
- * @param oldSelfAllowed false below lists whose items cannot be matched with their former selves
+ * @param oldSelfAllowed false below lists whose items cannot be correlated with their old values
  */
 export function checkRules(schema: StructuralSchema, path: string, oldSelfAllowed: boolean, report: ReportCrd): void {
   const rules: unknown = schema['x-kubernetes-validations'];
@@ -35,8 +35,8 @@ function checkRule(rule: ValidationRule, path: string, oldSelfAllowed: boolean, 
   }
   if (rule.message !== undefined) checkMessage(rule.message, path, report);
   if (rule.messageExpression?.trim() === '') report('CRD_CEL', path, 'messageExpression is empty; remove it');
-  if (rule.reason !== undefined && !REASONS.has(rule.reason)) {
-    report('CRD_CEL', path, `reason ${JSON.stringify(rule.reason)} must be one of ${[...REASONS].join(', ')}`);
+  if (rule.reason !== undefined && !reasons.has(rule.reason)) {
+    report('CRD_CEL', path, `reason ${JSON.stringify(rule.reason)} must be one of ${[...reasons].join(', ')}`);
   }
   if (rule.fieldPath !== undefined && !/^(\.[A-Za-z_][\w-]*|\['[^']+'\])+$/.test(rule.fieldPath)) {
     report(

@@ -1,5 +1,5 @@
 /**
- * The structural rules of `apiextensions.k8s.io/v1`: what the API server refuses in a schema, found before it does.
+ * The structural rules of `apiextensions.k8s.io/v1`: finds the schemas that the API server would reject.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
@@ -11,9 +11,9 @@ import type { ReportCrd } from './crd-problem.ts';
 import { goPattern } from './go-pattern.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
-const TYPES = new Set(['object', 'array', 'string', 'integer', 'number', 'boolean']);
+const structuralTypes = new Set(['object', 'array', 'string', 'integer', 'number', 'boolean']);
 
-const SCHEMA_KEYS = new Set(
+const schemaKeys = new Set(
   (
     'type format title description nullable default example externalDocs enum pattern minimum maximum exclusiveMinimum ' +
     'exclusiveMaximum multipleOf minLength maxLength minItems maxItems minProperties maxProperties required properties ' +
@@ -23,7 +23,7 @@ const SCHEMA_KEYS = new Set(
   ).split(' '),
 );
 
-const VALIDATION_KEYS = new Set(
+const validationKeys = new Set(
   (
     'format enum pattern minimum maximum exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength minItems ' +
     'maxItems minProperties maxProperties required properties items allOf anyOf oneOf not'
@@ -69,7 +69,7 @@ function checkMetadata(schema: StructuralSchema, path: string, report: ReportCrd
 function checkNode(schema: StructuralSchema, path: string, context: NodeContext): void {
   const { report } = context;
   for (const key of Object.keys(schema)) {
-    if (!SCHEMA_KEYS.has(key)) report('CRD_KEYWORD', path, `${key} is not part of a structural schema; remove it`);
+    if (!schemaKeys.has(key)) report('CRD_KEYWORD', path, `${key} is not part of a structural schema; remove it`);
   }
   checkType(schema, path, report);
   checkEmbedded(schema, path, report);
@@ -105,8 +105,8 @@ function checkType(schema: StructuralSchema, path: string, report: ReportCrd): v
   const preserves: unknown = schema['x-kubernetes-preserve-unknown-fields'];
   if (!intOrString && type === undefined && preserves !== true) {
     report('CRD_TYPE', path, 'type is required; set it, or use Raw() for any value');
-  } else if (type !== undefined && !TYPES.has(type)) {
-    report('CRD_TYPE', path, `type ${JSON.stringify(type)} must be one of ${[...TYPES].join(', ')}`);
+  } else if (type !== undefined && !structuralTypes.has(type)) {
+    report('CRD_TYPE', path, `type ${JSON.stringify(type)} must be one of ${[...structuralTypes].join(', ')}`);
   }
   const additional: unknown = schema.additionalProperties ?? true;
   if (Object.keys(schema.properties ?? {}).length > 0 && additional !== true) {
@@ -137,13 +137,13 @@ function checkPattern({ pattern }: ValueValidation, path: string, report: Report
   if (parsed?.kind === 'invalid') report('CRD_PATTERN', path, `pattern ${pattern}: ${parsed.problem}`);
 }
 
-const INT_OR_STRING: readonly ValueValidation[] = [{ type: 'integer' }, { type: 'string' }];
+const intOrStringBranches: readonly ValueValidation[] = [{ type: 'integer' }, { type: 'string' }];
 
 /** Members of combinations restrict values of what `outer` specifies, and nothing else. */
 function checkCombinations(schema: ValueValidation, outer: StructuralSchema, path: string, report: ReportCrd): void {
   const intOrString = outer['x-kubernetes-int-or-string'] === true;
   for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const) {
-    if (keyword === 'anyOf' && intOrString && sameJson(schema.anyOf, INT_OR_STRING)) continue;
+    if (keyword === 'anyOf' && intOrString && sameJson(schema.anyOf, intOrStringBranches)) continue;
     schema[keyword]?.forEach((member, index) => {
       checkValidation(member, outer, `${path}.${keyword}[${index}]`, report);
     });
@@ -153,7 +153,7 @@ function checkCombinations(schema: ValueValidation, outer: StructuralSchema, pat
 
 function checkValidation(schema: ValueValidation, outer: StructuralSchema, path: string, report: ReportCrd): void {
   for (const key of Object.keys(schema)) {
-    if (!VALIDATION_KEYS.has(key)) {
+    if (!validationKeys.has(key)) {
       report('CRD_STRUCTURE', path, `${key} is not allowed inside allOf, anyOf, oneOf or not; move it outside`);
     }
   }

@@ -3,21 +3,21 @@ import type { ReportCrd } from './crd-problem.ts';
 import type { CrdVersion, ScalePaths } from './custom-resource-definition.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
-const COLUMN_TYPES = new Set(['integer', 'number', 'string', 'boolean', 'date']);
-const COLUMN_FORMATS = new Set(['int32', 'int64', 'float', 'double', 'byte', 'date', 'date-time', 'password']);
-const SIMPLE_PATH = /^(\.[A-Za-z_][A-Za-z0-9_-]*|\['[^']+'\])+$/;
-const MAX_SELECTABLE_FIELDS = 8;
+const columnTypes = new Set(['integer', 'number', 'string', 'boolean', 'date']);
+const columnFormats = new Set(['int32', 'int64', 'float', 'double', 'byte', 'date', 'date-time', 'password']);
+const simplePath = /^(\.[A-Za-z_][A-Za-z0-9_-]*|\['[^']+'\])+$/;
+const maxSelectableFields = 8;
 
 /** Checks what surrounds the schema of a version. */
 export function checkSubresources(version: CrdVersion, path: string, report: ReportCrd): void {
   version.additionalPrinterColumns?.forEach((column, index) => {
     const here = `${path}.additionalPrinterColumns[${index}]`;
     if (column.name === '') report('CRD_COLUMN', here, 'the column needs a name');
-    if (!COLUMN_TYPES.has(column.type)) {
-      report('CRD_COLUMN', here, `type ${JSON.stringify(column.type)} must be one of ${[...COLUMN_TYPES].join(', ')}`);
+    if (!columnTypes.has(column.type)) {
+      report('CRD_COLUMN', here, `type ${JSON.stringify(column.type)} must be one of ${[...columnTypes].join(', ')}`);
     }
-    if (column.format !== undefined && !COLUMN_FORMATS.has(column.format)) {
-      report('CRD_COLUMN', here, `format ${column.format} must be one of ${[...COLUMN_FORMATS].join(', ')}`);
+    if (column.format !== undefined && !columnFormats.has(column.format)) {
+      report('CRD_COLUMN', here, `format ${column.format} must be one of ${[...columnFormats].join(', ')}`);
     }
     if (column.jsonPath.startsWith('.')) return;
     const message = `jsonPath ${JSON.stringify(column.jsonPath)} must start with a dot, as in .spec.replicas`;
@@ -38,7 +38,7 @@ function checkScale(scale: ScalePaths, path: string, report: ReportCrd): void {
 
 function checkScalePath(value: string, roots: readonly string[], path: string, report: ReportCrd): void {
   const inside = roots.some((root) => value.startsWith(`${root}.`));
-  if (inside && SIMPLE_PATH.test(value) && !value.includes('[')) return;
+  if (inside && simplePath.test(value) && !value.includes('[')) return;
   report(
     'CRD_SCALE',
     path,
@@ -48,8 +48,8 @@ function checkScalePath(value: string, roots: readonly string[], path: string, r
 
 function checkSelectable(version: CrdVersion, path: string, report: ReportCrd): void {
   const fields = version.selectableFields ?? [];
-  if (fields.length > MAX_SELECTABLE_FIELDS) {
-    const message = `${fields.length} selectable fields; at most ${MAX_SELECTABLE_FIELDS} are allowed`;
+  if (fields.length > maxSelectableFields) {
+    const message = `${fields.length} selectable fields; at most ${maxSelectableFields} are allowed`;
     report('CRD_SELECTABLE', `${path}.selectableFields`, message);
   }
   fields.forEach(({ jsonPath }, index) => {
@@ -64,7 +64,7 @@ function checkSelectable(version: CrdVersion, path: string, report: ReportCrd): 
 }
 
 function selectableProblem(jsonPath: string, root: StructuralSchema | undefined): string | undefined {
-  if (!SIMPLE_PATH.test(jsonPath) || jsonPath.includes('[')) return 'must be a simple path, as in .spec.host';
+  if (!simplePath.test(jsonPath) || jsonPath.includes('[')) return 'must be a simple path, as in .spec.host';
   const [first, ...rest] = jsonPath.slice(1).split('.');
   if (first === 'metadata') return 'is in metadata, where name and namespace are selectable anyway; remove it';
   const target = [first, ...rest].reduce<StructuralSchema | undefined>(

@@ -16,11 +16,11 @@ export interface Conversion {
   readonly validation: (schema: unknown, base: StructuralSchema, path: string) => ValueValidation;
   /** Records a problem and stands in for the schema that could not be converted. */
   readonly reject: (code: CrdProblemCode, path: string, message: string) => StructuralSchema;
-  /** Converts the target of a reference, refusing cycles. */
+  /** Converts the target of a reference, rejecting cycles. */
   readonly reference: (schema: JsonSchema, path: string) => StructuralSchema;
 }
 
-/** Accepts anything: the stand-in for a rejected schema, so that later checks stay quiet about it. */
+/** Accepts anything: the stand-in for a rejected schema, so that later checks do not report it again. */
 export function unknownSchema(): StructuralSchema {
   return { 'x-kubernetes-preserve-unknown-fields': true };
 }

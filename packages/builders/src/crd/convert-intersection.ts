@@ -38,10 +38,10 @@ export function mergeSchemas(
   return merged;
 }
 
-/** Moves a second lower or upper bound into `allOf`, together with its exclusiveness; returns what else `right` says. */
+/** Moves a second lower or upper bound into `allOf`, together with its exclusiveness; returns the rest of `right`. */
 function stackBounds(merged: StructuralSchema, right: StructuralSchema): StructuralSchema {
   const rest: Record<string, unknown> = { ...right };
-  for (const [bound, exclusive] of BOUNDS) {
+  for (const [bound, exclusive] of boundKeywords) {
     if (merged[bound] === undefined || right[bound] === undefined) continue;
     const stacked: ValueValidation = { [bound]: right[bound] };
     if (right[exclusive] === true) stacked[exclusive] = true;
@@ -56,7 +56,7 @@ function stackBounds(merged: StructuralSchema, right: StructuralSchema): Structu
   return rest;
 }
 
-const BOUNDS = [
+const boundKeywords = [
   ['minimum', 'exclusiveMinimum'],
   ['maximum', 'exclusiveMaximum'],
 ] as const;
@@ -112,11 +112,11 @@ function mergeKeyword(key: string, left: unknown, right: unknown, merge: Merge):
 }
 
 /** Keywords that hold one value only: a second one applies through `allOf`. */
-const STACKABLE = new Set(['pattern', 'multipleOf', 'anyOf', 'oneOf', 'not']);
+const stackableKeywords = new Set(['pattern', 'multipleOf', 'anyOf', 'oneOf', 'not']);
 
 function mergeOther(key: string, left: unknown, right: unknown, merge: Merge): void {
   const { merged, path, conversion } = merge;
-  if (STACKABLE.has(key)) {
+  if (stackableKeywords.has(key)) {
     merged.allOf = [...(merged.allOf ?? []), { [key]: right }];
     return;
   }

@@ -6,8 +6,8 @@ import { re2Problem } from './re2-pattern.ts';
 import { sizeLimit } from './size-limit.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
-/** Key patterns by which TypeBox says "any string". */
-const ANY_KEY = new Set(['^.*$', '.*', '']);
+/** Key patterns that TypeBox uses for "any string". */
+const anyKey = new Set(['^.*$', '.*', '']);
 
 /** Converts `Type.Object` and `Type.Record`. */
 export function convertObject(schema: JsonSchema, path: string, conversion: Conversion): StructuralSchema {
@@ -59,7 +59,7 @@ function convertFreeProperties(
   if (pattern !== undefined) convertMap(result, pattern[1], path, conversion);
   else if (free === true) result['x-kubernetes-preserve-unknown-fields'] = true;
   else if (isJsonSchema(free)) convertMap(result, free, path, conversion);
-  if (pattern !== undefined && !ANY_KEY.has(pattern[0])) restrictKeys(result, pattern[0], path, conversion);
+  if (pattern !== undefined && !anyKey.has(pattern[0])) restrictKeys(result, pattern[0], path, conversion);
 }
 
 function convertMap(result: StructuralSchema, values: unknown, path: string, conversion: Conversion): void {

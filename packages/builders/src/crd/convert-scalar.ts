@@ -30,7 +30,7 @@ export function patternOf(schema: JsonSchema, path: string, conversion: Conversi
   return undefined;
 }
 
-/** RE2 takes flags at the beginning of the pattern. Those that concern no single match are left out. */
+/** RE2 expects flags at the beginning of the pattern. Those that concern no single match are left out. */
 function withFlags(pattern: string, flags: string): string {
   const meant = flags.replaceAll(/[^ims]/g, '');
   return meant === '' ? pattern : `(?${meant})${pattern}`;
@@ -109,7 +109,7 @@ export function upperBound(schema: JsonSchema, path: string, conversion: Convers
   return maximum === undefined ? {} : { maximum };
 }
 
-/** A bound as a JSON number; TypeBox also takes bigint. */
+/** A bound as a JSON number; TypeBox also accepts bigint. */
 function numberOf(schema: JsonSchema, keyword: string, path: string, conversion: Conversion): number | undefined {
   const value = schema[keyword];
   if (value === undefined) return undefined;

@@ -505,12 +505,12 @@ describe('is rejected with path and fix', () => {
     ]);
   });
 
-  it('nesting without end', () => {
+  it('unbounded nesting', () => {
     const deep = Array.from({ length: 120 }).reduce<unknown>((inner) => ({ type: 'array', items: inner }), Text);
     expect(convert(deep).problems).toMatchObject([{ code: 'CRD_REF', message: 'nested deeper than 100 levels' }]);
   });
 
-  it('every problem at once', () => {
+  it('every problem in one pass', () => {
     const { problems } = convert(
       Type.Object({ a: Type.BigInt(), b: Type.Array(Type.Tuple([])), c: Type.Record(Text, Type.Void()) }),
     );

@@ -26,8 +26,8 @@ export interface ConversionProblem {
   readonly message: string;
 }
 
-/** Deepest nesting that is converted; deeper schemas are taken for a mistake. */
-const MAX_DEPTH = 100;
+/** Deepest nesting that is converted; deeper schemas are treated as a mistake. */
+const maxDepth = 100;
 
 /**
  * Converts `schema`, the schema of the field `path`, and appends what cannot be converted to `problems`.
@@ -40,7 +40,7 @@ export function convertSchema(schema: unknown, path: string, problems: Conversio
   let depth = 0;
   const conversion: Conversion = {
     schema: (inner, innerPath) => {
-      if (depth >= MAX_DEPTH) return conversion.reject('CRD_REF', innerPath, `nested deeper than ${MAX_DEPTH} levels`);
+      if (depth >= maxDepth) return conversion.reject('CRD_REF', innerPath, `nested deeper than ${maxDepth} levels`);
       depth += 1;
       const scoped = isJsonSchema(inner) && isJsonSchema(inner['$defs']);
       if (scoped) scopes.push(inner['$defs'] as JsonSchema);
@@ -291,8 +291,8 @@ function withCommon(
 }
 
 /**
- * The API server refuses null where there is an `enum`, even if it lists null, but asks no `allOf` about it. Nor does it ask one for
- * the length of texts, which decides whether it can afford rules about them.
+ * The API server rejects null where there is an `enum`, even if it lists null, but skips `allOf` for null. It also ignores `allOf` for
+ * the length of strings, from which it estimates the cost of CEL rules.
  */
 function withNullBesideEnum(schema: StructuralSchema): StructuralSchema {
   if (schema.nullable !== true || schema.enum === undefined) return schema;

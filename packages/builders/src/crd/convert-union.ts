@@ -2,7 +2,7 @@
  * Unions: an enum, a nullable value, int-or-string, several restrictions of one scalar, or objects told apart by a tag.
  *
  * A structural schema names each property once, so a tagged union is hoisted: all properties of all members stand side
- * by side, and `oneOf` states per tag value what is required.
+ * by side, and `oneOf` lists per tag value what is required.
  */
 import { sameJson } from '../syntax/same-json.ts';
 import { type Conversion, unknownSchema } from './conversion.ts';
@@ -44,7 +44,7 @@ function convertPresent(members: readonly unknown[], path: string, conversion: C
   return rejectUnion(path, conversion, 'its members have different types');
 }
 
-/** An integer or a text, each with limits of its own: those of numbers and those of texts do not meet. */
+/** An integer or a string, each with its own limits: number and string keywords do not affect each other. */
 function convertMixed(members: readonly unknown[], path: string, conversion: Conversion): StructuralSchema {
   const numbers = members.filter(isInteger);
   const texts = members.filter(isText);
@@ -67,7 +67,7 @@ function literally(word: string): string {
   return word.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`);
 }
 
-/** Kinds of values, each with limits that no value of the kind meets; other kinds are not asked. */
+/** Kinds of values, each with limits that no value of the kind meets; the limits do not apply to other kinds. */
 const excluded = {
   number: { minimum: 1, maximum: 0 },
   string: { minLength: 1, maxLength: 0 },
@@ -250,11 +250,11 @@ function isObjectUnion(member: JsonSchema): boolean {
   return Array.isArray(member['anyOf']) || Array.isArray(member['allOf']);
 }
 
-const VALUE_LIST_KEYS = new Set(['type', 'const', 'enum', 'title', 'description']);
+const valueListKeys = new Set(['type', 'const', 'enum', 'title', 'description']);
 
 function isValueList(member: unknown): boolean {
   if (!isJsonSchema(member) || !('const' in member || Array.isArray(member['enum']))) return false;
-  return Object.keys(member).every((key) => VALUE_LIST_KEYS.has(key));
+  return Object.keys(member).every((key) => valueListKeys.has(key));
 }
 
 function isInteger(member: unknown): boolean {

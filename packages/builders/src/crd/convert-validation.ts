@@ -1,5 +1,5 @@
 /**
- * Members of `allOf`, `anyOf`, `oneOf` and `not` beside a type: they restrict values and say nothing about types.
+ * Members of `allOf`, `anyOf`, `oneOf` and `not` beside a type: they restrict values and declare no types.
  *
  * A member may repeat the type it restricts, because JSON Schema needs it there; another type is a problem.
  */
@@ -11,7 +11,7 @@ import { showValue, textOf } from './show-value.ts';
 import { sizeLimit } from './size-limit.ts';
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
-const KEYWORDS = new Set(
+const validationKeywords = new Set(
   (
     'type format minimum exclusiveMinimum maximum exclusiveMaximum multipleOf minLength maxLength pattern minItems ' +
     'maxItems minProperties maxProperties required enum const allOf anyOf oneOf not properties items'
@@ -83,7 +83,8 @@ function withNested(
 
 function rejectKeywords(schema: JsonSchema, path: string, conversion: Conversion): void {
   for (const keyword of Object.keys(schema)) {
-    if (KEYWORDS.has(keyword) || STRIPPED_KEYWORDS.has(keyword) || DOCUMENTATION_KEYWORDS.has(keyword)) continue;
+    if (validationKeywords.has(keyword) || STRIPPED_KEYWORDS.has(keyword) || DOCUMENTATION_KEYWORDS.has(keyword))
+      continue;
     const message = `${keyword} is not allowed inside allOf, anyOf, oneOf or not; move it outside`;
     conversion.reject('CRD_STRUCTURE', path, message);
   }

@@ -1,4 +1,4 @@
-/** The closed set of problem codes about custom resource definitions. */
+/** The closed set of problem codes about CRDs. */
 
 /** The kind of a problem in a schema or a CRD; codes are API, messages are not. */
 export type CrdProblemCode =
@@ -29,5 +29,5 @@ export type CrdProblemCode =
   | 'CRD_SELECTABLE' // a selectable field that is not a scalar of the schema
   | 'CRD_CONVERSION'; // a webhook without client configuration or versions
 
-/** Takes a problem about a schema. */
+/** Reports a problem about a schema. */
 export type ReportCrd = (code: CrdProblemCode, path: string, message: string) => void;

@@ -1,6 +1,6 @@
 /**
- * What the API server ignores or refuses although the form is right: unknown formats are documentation only, as is a default of null; steps
- * with a fraction fail; CEL rules that could cost too much (10 million per rule, 100 million per version) or name unknown fields are refused;
+ * What the API server ignores or rejects in a well-formed CRD: unknown formats are documentation only, as is a default of null; steps
+ * with a fraction fail; CEL rules that could cost too much (10 million per rule, 100 million per version) or name unknown fields are rejected;
  * fields that a version lacks are lost; and columns of fields that do not exist stay empty.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#resource-use-by-validation-functions
@@ -17,7 +17,7 @@ const ruleLimit = 10_000_000;
 const versionLimit = 100_000_000;
 
 /** Formats that the API server validates; any other is documentation only. */
-const KNOWN_FORMATS = new Set(
+const knownFormats = new Set(
   (
     'int32 int64 float double byte date date-time datetime password uri email hostname ipv4 ipv6 cidr mac uuid uuid3 ' +
     'uuid4 uuid5 isbn isbn10 isbn13 creditcard ssn hexcolor rgbcolor bsonobjectid duration k8s-short-name k8s-long-name'
@@ -58,12 +58,12 @@ class Survey {
 
   visit(schema: StructuralSchema, place: Place): void {
     const { path, times } = place;
-    if (schema.format !== undefined && !KNOWN_FORMATS.has(schema.format)) {
+    if (schema.format !== undefined && !knownFormats.has(schema.format)) {
       const message = `format ${JSON.stringify(schema.format)} is unknown to the API server and not enforced; use pattern`;
       this.warnings.push({ code: 'CRD_FORMAT', path, message });
     }
     if (!Number.isInteger(schema.multipleOf ?? 1)) {
-      // The server cuts the fraction off before it compares whole numbers: 0.1 refuses them all, 1.5 none.
+      // The server truncates the fraction before it compares integers: 0.1 rejects them all, 1.5 none.
       const message = `multipleOf ${schema.multipleOf} fails for whole numbers in the API server; count in smaller units`;
       this.warnings.push({ code: 'CRD_BOUND', path, message });
     }

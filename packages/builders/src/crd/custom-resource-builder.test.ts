@@ -20,7 +20,7 @@ describe('the builder of a custom resource', () => {
     });
   });
 
-  it('leaves its receiver as it was, and its input too', () => {
+  it('mutates neither its receiver nor its input', () => {
     const spec = { image: 'a', replicas: 1 };
     const first = WebApp.builder('a').spec(spec);
     const second = first.spec({ image: 'b', replicas: 2 });
@@ -28,12 +28,12 @@ describe('the builder of a custom resource', () => {
     expect([first.toJSON().spec.image, second.toJSON().spec.image]).toEqual(['a', 'b']);
   });
 
-  it('takes the escape hatches', () => {
+  it('supports the escape hatches', () => {
     const scaled = WebApp.builder('a').spec({ image: 'a', replicas: 1 }).set('spec.replicas', 9);
     expect(scaled.toJSON().spec.replicas).toBe(9);
   });
 
-  it('refuses a namespace for a cluster-scoped kind', () => {
+  it('rejects a namespace for a cluster-scoped kind', () => {
     const Zone = customResource({
       group: 'example.com',
       version: 'v1',
@@ -44,7 +44,7 @@ describe('the builder of a custom resource', () => {
     expect(() => Zone.builder('z').namespace('prod').spec({}).toJSON()).toThrow('cluster-scoped');
   });
 
-  it('leaves the meaning of names in its spec to the schema, and holds metadata to its types', () => {
+  it('leaves the meaning of names in its spec to the schema, and checks the types of metadata', () => {
     const Odd = customResource({
       group: 'example.com',
       version: 'v1',
@@ -66,7 +66,7 @@ describe('the builder of a custom resource', () => {
     ).toThrow('metadata.labels[a]  TYPE');
   });
 
-  it('says what is missing, to the compiler and at run time', () => {
+  it('reports a missing spec at compile time and at run time', () => {
     const incomplete = WebApp.builder('bad_name');
     // @ts-expect-error '.spec()' is missing
     const missing: never = incomplete['~missing'];

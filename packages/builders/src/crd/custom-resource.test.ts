@@ -67,7 +67,7 @@ describe('customResource', () => {
     WebApp.manifest('web', { spec: { image: 'nginx' } });
   });
 
-  it('yields the whole definition', () => {
+  it('returns the whole CRD', () => {
     expect(WebApp.crd().toJSON()).toEqual({
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
@@ -186,7 +186,7 @@ describe('customResource', () => {
     }
   });
 
-  it('hands out a fresh definition every time', () => {
+  it('returns a new copy of the CRD every time', () => {
     WebApp.crd().toJSON().spec.versions.length = 0;
     expect(WebApp.crd().toJSON().spec.versions).toHaveLength(1);
     expect(checkCrd(WebApp.crd().toJSON() as CustomResourceDefinition)).toEqual([]);
@@ -228,14 +228,14 @@ describe('plural', () => {
     expect(customResource({ ...minimal, kind }).plural).toBe(plural);
   });
 
-  it.each(['Redis', 'Shelf', 'Knife', 'Demo'])('of %s has to be stated, because it can never change', (kind) => {
+  it.each(['Redis', 'Shelf', 'Knife', 'Demo'])('of %s must be set explicitly, because it can never change', (kind) => {
     const [problem] = problemsOf(() => customResource({ ...minimal, kind }));
     expect(problem).toMatchObject({ code: 'CRD_PLURAL_REQUIRED', path: 'plural' });
     expect(customResource({ ...minimal, kind, plural: 'chosen' }).plural).toBe('chosen');
   });
 });
 
-it('takes an untyped spec', () => {
+it('accepts an untyped spec', () => {
   const Untyped = customResource({ ...minimal, spec: Raw<{ anything: string }>() });
   const root = Untyped.crd().toJSON().spec.versions[0]?.schema?.openAPIV3Schema;
   expect(root?.properties?.['spec']).toEqual({ 'x-kubernetes-preserve-unknown-fields': true });
@@ -276,7 +276,7 @@ describe('options as plain JavaScript can pass them', () => {
       'versions.v2.selectableFields  TYPE  a string is not allowed here; expected a list',
     ],
     [{ ...sound, validations: [{ message: 'no' }] }, 'validations[0].rule  REQUIRED  a value is required'],
-  ])('%j is refused', (options, message) => {
+  ])('%j is rejected', (options, message) => {
     expect(() => loose(options)).toThrow(message);
   });
 

@@ -1,4 +1,4 @@
-/** Assembles the definition from the options; the caller checks it. */
+/** Assembles the CRD from the options; the caller checks it. */
 import type { Problem } from '../builder-error.ts';
 import { withAffordableRules } from './affordable-rules.ts';
 import { assignSet } from './conversion.ts';
@@ -19,7 +19,7 @@ type AnyOptions = CustomResourceOptions<
   Readonly<Record<string, VersionOptions>>
 >;
 
-/** The definition, and what could not be converted. Where a problem was found the schema accepts anything. */
+/** The CRD, and what could not be converted. Where a problem was found the schema accepts anything. */
 export function defineCustomResource(options: AnyOptions): { crd: CustomResourceDefinition; problems: Problem[] } {
   const problems: ConversionProblem[] = [];
   const { group, kind, version, stored = version } = options;

@@ -1,4 +1,4 @@
-/** The definition as something that `apply` and `manifests` take. */
+/** The CRD as a manifest that `apply` and `manifests` accept. */
 import type { V1CustomResourceDefinition } from '../gen/apiextensions.k8s.io/v1.ts';
 import type { Manifest } from '../manifest.ts';
 import { canonical } from '../render/canonical.ts';

@@ -75,7 +75,7 @@ export const COMMON_KEYWORDS: ReadonlySet<string> = new Set([
   'not',
 ]);
 
-/** The extensions of the API server; their values are checked with the whole definition. */
+/** The extensions of the API server; their values are checked with the whole CRD. */
 export const EXTENSION_KEYWORDS: ReadonlySet<string> = new Set([
   'x-kubernetes-int-or-string',
   'x-kubernetes-preserve-unknown-fields',

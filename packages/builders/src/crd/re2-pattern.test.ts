@@ -38,11 +38,11 @@ describe('re2Problem', () => {
     ['a{1001}', '1000 repetitions'],
     ['a{1,2000}', '1000 repetitions'],
     ['a\\', 'ends in a backslash'],
-  ])('refuses %s', (pattern, reason) => {
+  ])('rejects %s', (pattern, reason) => {
     expect(re2Problem(pattern)).toContain(reason);
   });
 
-  it('takes escaped parentheses and brackets for what they are', () => {
+  it('treats escaped parentheses and brackets as literals', () => {
     expect(re2Problem(String.raw`\(?=a`)).toBeUndefined();
     expect(re2Problem('[(?=]')).toBeUndefined();
   });

@@ -1,20 +1,20 @@
 /**
- * Tells whether a pattern written for JavaScript means the same to the API server, whose engine is RE2.
+ * Checks whether a pattern written for JavaScript means the same to the API server, whose engine is RE2.
  *
- * RE2 has no look-around and no back-references, spells a named group `(?P<name>…)` and refuses unknown escapes, while
- * JavaScript reads an unknown escape as the letter itself. Anything that could differ is refused.
+ * RE2 has no look-around and no back-references, spells a named group `(?P<name>…)` and rejects unknown escapes, while
+ * JavaScript reads an unknown escape as the letter itself. Anything that could differ is rejected.
  *
  * @see https://github.com/google/re2/wiki/Syntax
  */
 
 /** RE2's limit on counted repetition. */
-const MAX_REPETITION = 1000;
+const maxRepetition = 1000;
 
 /** Letters that may follow a backslash with one meaning in both engines. */
-const COMMON_ESCAPES = 'dDwWsSbBfnrtv';
+const commonEscapes = 'dDwWsSbBfnrtv';
 
 /**
- * The reason why RE2 would refuse the pattern or read it differently, with the fix; undefined when it is portable.
+ * The reason why RE2 would reject the pattern or read it differently, with the fix; undefined when it is portable.
  *
  * @param pattern a regular expression without delimiters and flags
  */
@@ -51,7 +51,7 @@ function escapeProblem(rest: string, inClass: boolean): string | undefined {
   }
   if (letter === 'x')
     return /^\\x([0-9A-Fa-f]{2}|\{[0-9A-Fa-f]+\})/.test(rest) ? undefined : '\\x needs two hex digits';
-  if (/[A-Za-z]/.test(letter) && !COMMON_ESCAPES.includes(letter)) {
+  if (/[A-Za-z]/.test(letter) && !commonEscapes.includes(letter)) {
     return `\\${letter} means something else or nothing there; write ${letter} without the backslash`;
   }
   return undefined;
@@ -82,8 +82,8 @@ function endOfClass(pattern: string, start: number): number {
 
 function repetitionProblem(pattern: string): string | undefined {
   for (const [text, low, high] of pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) {
-    if (Number(low) > MAX_REPETITION || Number(high ?? 0) > MAX_REPETITION) {
-      return `${text} exceeds the limit of ${MAX_REPETITION} repetitions; use minLength and maxLength`;
+    if (Number(low) > maxRepetition || Number(high ?? 0) > maxRepetition) {
+      return `${text} exceeds the limit of ${maxRepetition} repetitions; use minLength and maxLength`;
     }
   }
   return undefined;

@@ -1,5 +1,5 @@
 /**
- * The most a CEL rule can cost, as the API server estimates it before it takes a definition.
+ * The most a CEL rule can cost, as the API server estimates it before it accepts a CRD.
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#resource-constraints
  */
@@ -7,7 +7,7 @@ import { celName } from './cel.ts';
 import { type Expression, parseCel } from './cel-expression.ts';
 import type { ValueSize } from './value-size.ts';
 
-/** What an expression can name, and which fields it names in vain. */
+/** The variables in scope, and the unknown fields that an expression references. */
 interface Scope {
   readonly variables: ReadonlyMap<string, ValueSize | undefined>;
   readonly unknownFields: string[];
@@ -22,7 +22,7 @@ interface Estimate {
 
 const scalar: ValueSize = { kind: 'scalar', size: 1, minBytes: 1 };
 
-/** The estimate for `rule` over values of size `self`; 0 for text that does not parse, which the API server refuses anyway. */
+/** The estimate for `rule` over values of size `self`; 0 for a rule that does not parse, which the API server rejects anyway. */
 export function ruleCost(rule: string, self: ValueSize): number {
   return surveyRule(rule, self).cost;
 }
@@ -117,7 +117,7 @@ function estimateCall(name: string, args: readonly Estimate[]): Estimate {
 
 type Values = readonly (ValueSize | undefined)[];
 
-/** Walking through a text costs a tenth per character, through a pattern a quarter. */
+/** Traversing a string costs 0.1 per character, and a pattern 0.25. */
 const walk = (size: number, factor = 0.1): number => Math.ceil(size * factor);
 const smaller = ([a, b]: Values): number => walk(Math.min(sizeOf(a), sizeOf(b)));
 const whole = ([text]: Values): number => walk(sizeOf(text));

@@ -10,8 +10,8 @@ export type SchemaOptions = Pick<StructuralSchema, 'title' | 'description' | 'de
   readonly [extension: `x-kubernetes-${string}`]: unknown;
 };
 
-/** Longest text of a quantity or duration; bounds keep CEL rules over them cheap. */
-const MAX_TEXT = 64;
+/** Maximum string length of a quantity or duration; bounds keep CEL rules over them cheap. */
+const maxStringLength = 64;
 
 /** Limits of an integer or a string: a range for numbers, a pattern and length for strings. */
 export type IntOrStringOptions = SchemaOptions &
@@ -25,13 +25,13 @@ export function IntOrString(options: IntOrStringOptions = {}): TUnsafe<number | 
 /** A quantity such as `100m`, `1.5` or `2Gi`; an integer is accepted too. */
 export function Quantity(options: SchemaOptions = {}): TUnsafe<number | string> {
   const pattern = String.raw`^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$`;
-  return unsafe({ ...intOrString(), pattern, maxLength: MAX_TEXT, ...optionsOf(options, 'Quantity()') });
+  return unsafe({ ...intOrString(), pattern, maxLength: maxStringLength, ...optionsOf(options, 'Quantity()') });
 }
 
 /** A duration as Go writes it: `90s`, `1h30m`, `1.5h`, `250ms`, `0`. */
 export function Duration(options: SchemaOptions = {}): TUnsafe<string> {
   const pattern = '^(0|([0-9]+([.][0-9]+)?(ns|us|µs|ms|s|m|h))+)$';
-  return unsafe({ type: 'string', pattern, maxLength: MAX_TEXT, ...optionsOf(options, 'Duration()') });
+  return unsafe({ type: 'string', pattern, maxLength: maxStringLength, ...optionsOf(options, 'Duration()') });
 }
 
 /**
@@ -49,7 +49,7 @@ function intOrString(): StructuralSchema {
   return { anyOf: [{ type: 'integer' }, { type: 'string' }], 'x-kubernetes-int-or-string': true };
 }
 
-/** Marks a plain schema as TypeBox does, so that `Type.Optional` and `Type.Object` take it for one of theirs. */
+/** Marks a plain schema as TypeBox does, so that `Type.Optional` and `Type.Object` accept it as a TypeBox schema. */
 export function unsafe<T>(schema: object): TUnsafe<T> {
   return Object.defineProperty({ ...schema }, '~unsafe', { value: null }) as TUnsafe<T>;
 }

@@ -24,7 +24,7 @@ const keyed: StructuralSchema = {
 };
 
 describe('pruneValue', () => {
-  it('drops what is not specified, at every level, and keeps what is preserved', () => {
+  it('prunes unknown fields at every level, unless the schema preserves them', () => {
     const value = { a: 'x', z: 1, list: [{ b: 1, z: 1 }], map: { k: 1 }, free: { z: 1, n: { z: 1 } } };
     const pruned = { a: 'x', list: [{ b: 1 }], map: { k: 1 }, free: { z: 1, n: {} } };
     expect(pruneValue(value, object)).toEqual(pruned);
@@ -42,7 +42,7 @@ describe('pruneValue', () => {
 });
 
 describe('defaultValue', () => {
-  it('fills what is absent, and what is null without being nullable', () => {
+  it('defaults absent fields, and null fields that are not nullable', () => {
     expect(defaultValue({ list: [{}, { b: null }], a: null }, object)).toEqual({
       list: [{ b: 7 }, { b: 7 }],
       maybe: 'd',
@@ -81,7 +81,7 @@ describe('valueProblem', () => {
     [{ type: 'object', maxProperties: 0, additionalProperties: text }, { a: 'b' }],
     [{ type: 'object', properties: { a: text }, not: { properties: { a: { enum: ['x'] } } } }, { a: 'x' }],
     [{ type: 'array', items: text, allOf: [{ items: { minLength: 2 } }] }, ['a']],
-  ])('%j refuses %j', (schema, value) => {
+  ])('%j rejects %j', (schema, value) => {
     expect(valueProblem(value, schema)).toEqual(expect.any(String));
   });
 
@@ -97,7 +97,7 @@ describe('valueProblem', () => {
     [{ type: 'number' }, 1.5],
     [object, { a: 'xx', set: ['b', 'c'] }],
     [keyed, [{ a: 'xx' }, { a: 'yy' }]],
-  ])('%j admits %j', (schema, value) => {
+  ])('%j accepts %j', (schema, value) => {
     expect(valueProblem(value, schema)).toBeUndefined();
   });
 });

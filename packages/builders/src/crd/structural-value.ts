@@ -26,7 +26,7 @@ export function pruneValue(value: unknown, schema: StructuralSchema): unknown {
   return pruned;
 }
 
-/** Reports each field that `schema` does not specify: a create prunes it, server-side apply refuses it. */
+/** Reports each field that `schema` does not specify: a create prunes it, server-side apply rejects it. */
 export function findUnknownFields(
   value: unknown,
   schema: StructuralSchema,
@@ -45,7 +45,7 @@ export function findUnknownFields(
 
 /**
  * A copy of `value` with defaults in place of absent properties. A null where null is not allowed counts as absent, so without a
- * default it goes away, as on a create; with `apply` it stays, for server-side apply to reject.
+ * default it is pruned, as on a create; with `apply` it stays, for server-side apply to reject.
  */
 export function defaultValue(value: unknown, schema: StructuralSchema, apply = false): unknown {
   if (Array.isArray(value)) {
@@ -71,7 +71,7 @@ export function defaultValue(value: unknown, schema: StructuralSchema, apply = f
 
 /** The first reason why `value` is invalid, as `path: reason`; undefined when it is valid. */
 export function valueProblem(value: unknown, schema: StructuralSchema, path = ''): string | undefined {
-  // The server asks no logical combination about an allowed null, and refuses it beside an enum, whatever that lists.
+  // The server skips logical combinations for an allowed null, and rejects it beside an enum, whatever that lists.
   if (value === null && schema.nullable === true) {
     return schema.enum === undefined ? undefined : `${path}: null never fits an enum`;
   }
@@ -206,7 +206,7 @@ function hasType(value: unknown, type: string): boolean {
     case 'array':
       return Array.isArray(value);
     case 'integer':
-      return Number.isInteger(value) && Math.abs(value as number) < 2 ** 63; // not all servers hold it to its format
+      return Number.isInteger(value) && Math.abs(value as number) < 2 ** 63; // not all servers enforce its format
     default:
       return typeof value === type;
   }

@@ -1,10 +1,10 @@
-/** Columns and scale paths that lead nowhere: the API server takes them, and then shows an empty column, none at all, or fails to scale. */
+/** Columns and scale paths that match no field: the API server accepts them, and then shows an empty column, none at all, or fails to scale. */
 import type { Problem } from '../builder-error.ts';
 import { noField } from '../schema/extra-fields.ts';
 import type { CustomResourceDefinition } from './custom-resource-definition.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
-/** Warnings with their paths in the definition. */
+/** Warnings with their paths in the CRD. */
 export function unknownPaths({ spec }: CustomResourceDefinition): Problem[] {
   return spec.versions.flatMap(({ schema, additionalPrinterColumns = [], subresources }, index) => {
     const path = `spec.versions[${index}]`;

@@ -1,6 +1,6 @@
 /** Types that JavaScript or TypeBox has and an API object has not, each with what to use instead. */
 
-const FIXES: Readonly<Record<string, string>> = {
+const fixes: Readonly<Record<string, string>> = {
   bigint: 'use Type.Integer(), or Type.String() with a pattern for larger numbers',
   Date: "use Type.String({ format: 'date-time' })",
   date: "use Type.String({ format: 'date-time' })",
@@ -14,7 +14,7 @@ const FIXES: Readonly<Record<string, string>> = {
   Dependent: 'use a union of objects with a literal tag, or cel()',
 };
 
-/** Why a type cannot be in a schema, and the way out. */
+/** Why a type cannot be in a schema, and the fix. */
 export function typeFix(type: string): string {
-  return `${type} is not a type of API objects: ${FIXES[type] ?? 'use object, array, string, integer, number or boolean'}`;
+  return `${type} is not a type of API objects: ${fixes[type] ?? 'use object, array, string, integer, number or boolean'}`;
 }

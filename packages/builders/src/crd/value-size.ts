@@ -6,14 +6,14 @@ import type { StructuralSchema } from './structural-schema.ts';
 export interface ValueSize {
   readonly kind: 'scalar' | 'text' | 'list' | 'map' | 'object' | 'any';
   readonly size: number;
-  /** Of a list its items, of a map its values. */
+  /** The items of a list, or the values of a map. */
   readonly item?: ValueSize;
   readonly fields?: ReadonlyMap<string, ValueSize>;
   /** The least bytes a value takes in JSON: how many of them fit into a request. */
   readonly minBytes: number;
 }
 
-/** The largest request that an API server takes, in bytes. */
+/** The largest request that an API server accepts, in bytes. */
 const maxRequestBytes = 3 * 1024 * 1024;
 
 const maxText = maxRequestBytes - 2;

@@ -1,7 +1,7 @@
 /** The part of a structural schema that restricts values, without type, documentation and extensions. */
 import type { StructuralSchema, ValueValidation } from './structural-schema.ts';
 
-const VALIDATION_KEYS = [
+const validationKeys = [
   'format',
   'minimum',
   'exclusiveMinimum',
@@ -26,7 +26,7 @@ const VALIDATION_KEYS = [
 /** What remains of `schema` inside a logical combination; properties and items included. */
 export function valueValidationOf(schema: StructuralSchema): ValueValidation {
   const result: Record<string, unknown> = {};
-  for (const key of VALIDATION_KEYS) {
+  for (const key of validationKeys) {
     if (schema[key] !== undefined) result[key] = schema[key];
   }
   const properties = Object.entries(schema.properties ?? {})

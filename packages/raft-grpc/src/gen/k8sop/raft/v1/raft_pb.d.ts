@@ -1,7 +1,7 @@
 // The wire contract between the nodes of one Raft cluster. Field numbers are never reused.
 //
-// Every stream begins with a Hello in both directions: the dialling node's first frame and the accepting node's answer. The
-// dialling node sends its own messages; answers travel on the streams that the other node dialled. A sender whose identity
+// Every stream begins with a Hello in both directions: the dialling node's first frame and the accepting node's response. The
+// dialling node sends its own messages; responses travel on the streams that the other node dialled. A sender whose identity
 // changed (it joined a cluster) sends another Hello before its next message.
 //
 // Sender and receiver of a message are those of the stream's hellos, so no message repeats them.
@@ -77,7 +77,7 @@ export declare type Hello = Message<"k8sop.raft.v1.Hello"> & {
 
   /**
    * Where the sender listens, and where it reaches other nodes: DNS may name their former addresses for a while. Only on Control
-   * streams and in answers to Identify; never from earlier versions.
+   * streams and in responses to Identify; never from earlier versions.
    *
    * @generated from field: repeated k8sop.raft.v1.NodeAddress addresses = 10;
    */
@@ -244,7 +244,7 @@ export declare type PreVoteResponse = Message<"k8sop.raft.v1.PreVoteResponse"> &
   granted: boolean;
 
   /**
-   * Milliseconds until the promise that caused the refusal ends.
+   * Milliseconds until the vote promise that caused the rejection expires.
    *
    * @generated from field: double remaining_ms = 2;
    */
@@ -763,7 +763,7 @@ export declare type SnapshotProgress = Message<"k8sop.raft.v1.SnapshotProgress">
     case: "receivedBytes";
   } | {
     /**
-     * All is durable at the receiver and its core was told.
+     * The whole snapshot is durable at the receiver, and its core was notified.
      *
      * @generated from field: bool installed = 3;
      */
@@ -821,7 +821,7 @@ export declare type IdentifyResponse = Message<"k8sop.raft.v1.IdentifyResponse">
   leaderId: bigint;
 
   /**
-   * Milliseconds since a leader was heard; -1 for never.
+   * Milliseconds since the last contact with a leader; -1 for never.
    *
    * @generated from field: double leader_seen_ms_ago = 5;
    */
@@ -870,7 +870,7 @@ export declare type Electorate = Message<"k8sop.raft.v1.Electorate"> & {
   voters: bigint[];
 
   /**
-   * The voters of before, while the configuration is joint.
+   * The outgoing voters, while the configuration is joint.
    *
    * @generated from field: repeated uint64 outgoing = 2;
    */
@@ -910,14 +910,14 @@ export declare type JoinRequest = Message<"k8sop.raft.v1.JoinRequest"> & {
   uuid: string;
 
   /**
-   * The member asks to be removed instead. Versions that don't know the field answer `joined`.
+   * The member asks to be removed instead. Versions that don't know the field respond with `joined`.
    *
    * @generated from field: bool leave = 4;
    */
   leave: boolean;
 
   /**
-   * Where the asker listens. Absent from earlier versions.
+   * Where the caller listens. Absent from earlier versions.
    *
    * @generated from field: k8sop.raft.v1.NodeAddress address = 5;
    */
@@ -1075,7 +1075,7 @@ export declare const EntryTypeSchema: GenEnum<EntryType>;
  */
 export declare const RaftService: GenService<{
   /**
-   * Votes, heartbeats and hand-over: small frames that must never queue behind bulk data.
+   * Votes, heartbeats and leadership transfer: small frames that must never queue behind bulk data.
    *
    * @generated from rpc k8sop.raft.v1.RaftService.Control
    */
@@ -1095,7 +1095,7 @@ export declare const RaftService: GenService<{
     output: typeof ReplicateFrameSchema;
   },
   /**
-   * One snapshot a stream, resumable.
+   * One snapshot per stream, resumable.
    *
    * @generated from rpc k8sop.raft.v1.RaftService.Snapshot
    */
@@ -1105,7 +1105,7 @@ export declare const RaftService: GenService<{
     output: typeof SnapshotProgressSchema;
   },
   /**
-   * Tells node and cluster. Answered at any time, to every peer that may connect.
+   * Returns the identity of the node and its cluster. Served at any time, to every peer that may connect.
    *
    * @generated from rpc k8sop.raft.v1.RaftService.Identify
    */
@@ -1115,7 +1115,7 @@ export declare const RaftService: GenService<{
     output: typeof IdentifyResponseSchema;
   },
   /**
-   * Make me a learner.
+   * Asks to add the caller as a learner.
    *
    * @generated from rpc k8sop.raft.v1.RaftService.Join
    */

@@ -1,7 +1,7 @@
 // The wire contract between the nodes of one Raft cluster. Field numbers are never reused.
 //
-// Every stream begins with a Hello in both directions: the dialling node's first frame and the accepting node's answer. The
-// dialling node sends its own messages; answers travel on the streams that the other node dialled. A sender whose identity
+// Every stream begins with a Hello in both directions: the dialling node's first frame and the accepting node's response. The
+// dialling node sends its own messages; responses travel on the streams that the other node dialled. A sender whose identity
 // changed (it joined a cluster) sends another Hello before its next message.
 //
 // Sender and receiver of a message are those of the stream's hellos, so no message repeats them.
