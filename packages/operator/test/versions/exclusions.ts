@@ -1,7 +1,7 @@
-/** The writes for which no conversion webhook can keep the invariants. The guide, "Changing a kind", states each of them. */
+/** The writes for which k8sop cannot keep the invariants. The guide, "Changing a kind", states each of them. */
 import type { Reference } from './reference.ts';
 import type { Release } from './releases.ts';
-import { canExpress, childrenOf, isBelow } from './site-fields.ts';
+import { canExpress, childrenOf, isBelow, isItem, parentOf } from './site-fields.ts';
 import type { Write } from './writes.ts';
 
 interface Step {
@@ -36,6 +36,25 @@ const exclusions: Readonly<Record<string, (step: Step) => boolean>> = {
         (release) => canExpress(last.version, before.release, path) && !canExpress(last.version, release, path),
       ),
     );
+  },
+  'an update owns a dropped field in a second version, and its item has managers only in a third': ({
+    write,
+    before,
+    after,
+  }) => {
+    const last = write.verb === 'apply' ? before.lastApply(write) : undefined;
+    const versionsOwning = (path: string): number[] =>
+      after.entries.filter(({ paths }) => paths.has(path)).map(({ version }) => version);
+    return [...(last?.paths ?? [])].some((path) => {
+      const [ofField, ofItem] = [versionsOwning(path), isItem(parentOf(path)) ? versionsOwning(parentOf(path)) : []];
+      const versions = new Set([last?.version, ...ofField, ...ofItem]);
+      return (
+        versions.size === 3 &&
+        ofItem.length > 0 &&
+        ofField.length > 0 &&
+        !ofField.some((version) => version === last?.version || ofItem.includes(version))
+      );
+    });
   },
 };
 
