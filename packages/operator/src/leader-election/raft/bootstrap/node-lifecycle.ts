@@ -26,7 +26,7 @@ import {
   type StoredRecord,
 } from './membership-config-map.ts';
 import { lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.ts';
-import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
+import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 
@@ -59,7 +59,7 @@ export interface NodeLifecycleOptions {
  */
 export type Outlook = 'forming' | 'lost' | undefined;
 
-type Look = 'settled' | 'waits' | 'suspects' | 'superseded';
+type CheckOutcome = 'settled' | 'waits' | 'suspects' | 'superseded';
 
 const idleCheckMs = 1_000;
 const firstWaitMs = 250;
@@ -108,7 +108,7 @@ export class NodeLifecycle {
       while (!signal.aborted) {
         await this.#begin();
         await this.#stay();
-        this.#storage = await this.#giveUp();
+        this.#storage = await this.#abandonGeneration();
       }
     } catch (error) {
       this.#joined.reject(error);
@@ -147,9 +147,9 @@ export class NodeLifecycle {
     const { clock, signal, doing } = this.#options;
     for (let waitMs = firstWaitMs; ; ) {
       signal.throwIfAborted();
-      let look: Look;
+      let check: CheckOutcome;
       try {
-        look = await this.#look();
+        check = await this.#check();
       } catch (error) {
         signal.throwIfAborted();
         if (isFatal(error)) throw error;
@@ -158,15 +158,15 @@ export class NodeLifecycle {
         this.#outlook = undefined;
         doing(`waiting for the membership ConfigMap: ${messageOf(error)}`);
         this.#report('warn', 'raft: cannot find the cluster; retrying', { error: messageOf(error) });
-        look = 'waits';
+        check = 'waits';
       }
-      if (look === 'superseded') return;
-      waitMs = look === 'waits' ? Math.min(lastWaitMs, waitMs * 1.5) : firstWaitMs;
-      await sleep(clock, look === 'settled' ? idleCheckMs : waitMs, { signal });
+      if (check === 'superseded') return;
+      waitMs = check === 'waits' ? Math.min(lastWaitMs, waitMs * 1.5) : firstWaitMs;
+      await sleep(clock, check === 'settled' ? idleCheckMs : waitMs, { signal });
     }
   }
 
-  async #look(): Promise<Look> {
+  async #check(): Promise<CheckOutcome> {
     const { node, configMap, signal, doing } = this.#options;
     const standing = await node.standing();
     if (this.#isLed(standing)) {
@@ -198,7 +198,7 @@ export class NodeLifecycle {
   }
 
   /** Whether a leader is known, or the cluster still has time to elect one. */
-  #isLed({ member, leaderId, leaderSeenMsAgo, clusterId }: Standing): boolean {
+  #isLed({ member, leaderId, leaderSeenMsAgo, clusterId }: MemberState): boolean {
     const { clock, settings } = this.#options;
     const nowMs = clock.nowMs();
     const graceMs = Math.max(2_000, 8 * settings.electionTimeoutMs);
@@ -213,7 +213,7 @@ export class NodeLifecycle {
   }
 
   /** Finds a replica whose cluster has lost its ConfigMap, or evidence that there is no cluster. */
-  async #seekUnrecorded(standing: Standing): Promise<Look> {
+  async #seekUnrecorded(standing: MemberState): Promise<CheckOutcome> {
     const { configMap, settings, clock, replicas, signal, doing } = this.#options;
     const { id, maxVoters, dataDir } = settings;
     const nowMs = clock.nowMs();
@@ -261,7 +261,7 @@ export class NodeLifecycle {
     return nowMs - this.#unrecordedAtMs < promptMs ? 'suspects' : 'waits';
   }
 
-  async #bootstrapFirst(why: string): Promise<Look> {
+  async #bootstrapFirst(why: string): Promise<CheckOutcome> {
     const { configMap, signal, log } = this.#options;
     const created = await configMap.create(bootstrapRecord(this.#storage), signal);
     const beginning = created === undefined ? undefined : beginningOf(this.#storage, created.record);
@@ -272,7 +272,7 @@ export class NodeLifecycle {
   }
 
   /** Finds a replica that leads, or proof that none can. */
-  async #seek(stored: StoredRecord, standing: Standing): Promise<Look> {
+  async #seek(stored: StoredRecord, standing: MemberState): Promise<CheckOutcome> {
     const { settings, replicas, clock, signal, doing } = this.#options;
     const { record } = stored;
     const { clusterId, generation } = standing;
@@ -321,7 +321,7 @@ export class NodeLifecycle {
     return 'suspects';
   }
 
-  async #bootstrapNext(stored: StoredRecord, why: string): Promise<Look> {
+  async #bootstrapNext(stored: StoredRecord, why: string): Promise<CheckOutcome> {
     const { configMap, settings, signal, log } = this.#options;
     const { record } = stored;
     const next = nextGeneration(record, { id: settings.id, uuid: this.#storage.identity.uuid });
@@ -340,7 +340,7 @@ export class NodeLifecycle {
     this.#joined.resolve();
   }
 
-  async #giveUp(): Promise<OpenedStorage> {
+  async #abandonGeneration(): Promise<OpenedStorage> {
     const { node, log, doing } = this.#options;
     doing('joining the next generation');
     const storage = await node.discard();
@@ -355,7 +355,7 @@ export class NodeLifecycle {
   /** The Identify responses of these nodes, and this node's own. */
   async #askAll(
     ids: readonly NodeId[],
-    { clusterId, generation }: Standing,
+    { clusterId, generation }: MemberState,
   ): Promise<ReadonlyMap<NodeId, SelfDescription>> {
     const { node, settings } = this.#options;
     const { id, electionTimeoutMs } = settings;

@@ -4,12 +4,12 @@
  * It waits ten seconds after the last response, and twice as long after each transfer. Another voter must have reported that it reaches
  * the API server twice in a row: replicas notice the start and the end of an outage a few seconds apart.
  */
-const firstPatienceMs = 10_000;
-const longestPatienceMs = 300_000;
+const firstWaitMs = 10_000;
+const longestWaitMs = 300_000;
 
 export class ApiSilence {
   #sinceMs: number;
-  #patienceMs = firstPatienceMs;
+  #waitMs = firstWaitMs;
   #couldOthersWork = false;
 
   constructor(nowMs: number) {
@@ -19,7 +19,7 @@ export class ApiSilence {
   /** The API server has responded. */
   end(nowMs: number): void {
     this.#sinceMs = nowMs;
-    this.#patienceMs = firstPatienceMs;
+    this.#waitMs = firstWaitMs;
     this.#couldOthersWork = false;
   }
 
@@ -27,9 +27,9 @@ export class ApiSilence {
   shouldTransfer(nowMs: number, { canOthersWork }: { readonly canOthersWork: boolean }): boolean {
     const isOnlyHere = canOthersWork && this.#couldOthersWork;
     this.#couldOthersWork = canOthersWork;
-    if (!isOnlyHere || nowMs - this.#sinceMs < this.#patienceMs) return false;
+    if (!isOnlyHere || nowMs - this.#sinceMs < this.#waitMs) return false;
     this.#sinceMs = nowMs;
-    this.#patienceMs = Math.min(2 * this.#patienceMs, longestPatienceMs);
+    this.#waitMs = Math.min(2 * this.#waitMs, longestWaitMs);
     return true;
   }
 }

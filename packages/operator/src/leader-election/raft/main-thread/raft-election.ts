@@ -180,10 +180,10 @@ class RaftElection implements OpenElection {
 
   async #transfer(thread: RaftThread, work: TransferRequest['work']): Promise<boolean> {
     const inMemory = this.#settings.dataDir === undefined;
-    const transferred = await thread.transfer({ work, forGood: inMemory }).catch(() => false);
+    const transferred = await thread.transfer({ work, permanently: inMemory }).catch(() => false);
     await sleep(this.#ports.clock, successorsTurnMs, { signal: this.#stop.signal }).catch(() => {}); // aborted: the election has ended
     this.#scaledAway = !inMemory && (await this.#isScaledAway());
-    return transferred || (this.#scaledAway && (await thread.transfer({ work, forGood: true }).catch(() => false)));
+    return transferred || (this.#scaledAway && (await thread.transfer({ work, permanently: true }).catch(() => false)));
   }
 
   /** False when the StatefulSet was scaled to zero: the first replica to come back needs the others' disks. */
@@ -278,7 +278,7 @@ class RaftElection implements OpenElection {
 
   #seen(view: NodeView, changes: readonly RoleChange[]): void {
     this.#view = view;
-    for (const { role, term, leaderId, atMs } of changes.filter((change) => this.#roleLog.isNews(change)))
+    for (const { role, term, leaderId, atMs } of changes.filter((change) => this.#roleLog.shouldLog(change)))
       this.#logger.info('raft: role changed', { role, term, leader: leaderId - 1, at: new Date(atMs).toISOString() });
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
-import { raftReadiness, type Surroundings } from './raft-readiness.ts';
+import { raftReadiness, type ReadinessFacts } from './raft-readiness.ts';
 import type { ReplicaSet } from './wanted-replicas.ts';
 
 const voter: NodeView = {
@@ -19,7 +19,7 @@ const onlyVoter: NodeView = { ...voter, role: 'leader', voters: 1 };
 const learner: NodeView = { ...voter, member: 'learner', voters: 1 };
 const dueLearner: NodeView = { ...learner, promotionDue: true };
 
-type Given = Partial<Pick<Surroundings, 'outlook' | 'wasReady'> & ReplicaSet>;
+type Given = Partial<Pick<ReadinessFacts, 'outlook' | 'wasReady'> & ReplicaSet>;
 
 /** The readiness of each pod, from the first ordinal on. */
 function ready(views: readonly NodeView[], { outlook, wasReady = false, ...more }: Given = {}): readonly boolean[] {

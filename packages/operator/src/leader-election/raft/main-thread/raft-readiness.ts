@@ -12,7 +12,7 @@ import type { NodeView } from '../protocol/raft-thread-protocol.ts';
 import { voterTarget } from '../raft-thread/membership-plan.ts';
 import { type ReplicaSet, wants } from './wanted-replicas.ts';
 
-export interface Surroundings {
+export interface ReadinessFacts {
   readonly ordinal: number;
   readonly maxVoters: number;
   /** What the node waits for, in words. */
@@ -34,8 +34,8 @@ export function raftHealth(view: NodeView | undefined, doing: string): CheckResu
   return { ok: true, detail: `${view.role} of term ${view.term}, leader ${view.leaderId - 1}` };
 }
 
-export function raftReadiness(view: NodeView | undefined, surroundings: Surroundings): CheckResult {
-  const { ordinal, maxVoters, doing, outlook, set, wasReady } = surroundings;
+export function raftReadiness(view: NodeView | undefined, facts: ReadinessFacts): CheckResult {
+  const { ordinal, maxVoters, doing, outlook, set, wasReady } = facts;
   const health = raftHealth(view, doing);
   if (set === undefined) return health;
   const { member = 'none', leaderId = 0, voters = 0 } = view ?? {};

@@ -14,7 +14,7 @@ import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
 import type { NodeReport } from '../protocol/node-report.ts';
-import type { OpenedStorage, ParticipatingNode, Standing } from '../protocol/participating-node.ts';
+import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import {
   type NodeView,
@@ -113,8 +113,8 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     return (await this.#ask({ type: 'discard' })) as OpenedStorage;
   }
 
-  async standing(): Promise<Standing> {
-    return (await this.#ask({ type: 'standing' })) as Standing;
+  async standing(): Promise<MemberState> {
+    return (await this.#ask({ type: 'standing' })) as MemberState;
   }
 
   /** The node's state, for `k8sop-raft status`. */

@@ -14,7 +14,7 @@ const retries = (term: number): RoleChange[] =>
 it('logs each role once per term while there is no leader, and again after each leader', () => {
   const log = new RoleLog();
   const changes = [...retries(3), change('follower', 3, 2), ...retries(3), ...retries(4)];
-  expect(changes.filter((one) => log.isNews(one))).toEqual([
+  expect(changes.filter((one) => log.shouldLog(one))).toEqual([
     ...retries(3).slice(0, 2),
     change('follower', 3, 2),
     ...retries(3).slice(0, 2),

@@ -6,7 +6,7 @@ export class RoleLog {
   #term = 0;
 
   /** False for a role that the node has already had in this term, since it last knew a leader. */
-  isNews({ role, term, leaderId }: RoleChange): boolean {
+  shouldLog({ role, term, leaderId }: RoleChange): boolean {
     if (leaderId !== 0 || term !== this.#term) this.#logged.clear();
     this.#term = term;
     if (this.#logged.has(role)) return false;

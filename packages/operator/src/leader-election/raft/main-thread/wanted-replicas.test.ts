@@ -1,12 +1,12 @@
 import { type KubeClient, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { ReplicaJudge, watchReplicas } from './wanted-replicas.ts';
+import { ReplicaTracker, watchReplicas } from './wanted-replicas.ts';
 
 /** Readings [seconds, replicas] and what is kept after each. */
 function keptAfter(readings: readonly (readonly [number, number])[]): readonly (number | undefined)[] {
-  const judge = new ReplicaJudge();
-  return readings.map(([seconds, count]) => judge.read({ start: 0, end: count }, seconds * 1_000).kept?.end);
+  const tracker = new ReplicaTracker();
+  return readings.map(([seconds, count]) => tracker.read({ start: 0, end: count }, seconds * 1_000).kept?.end);
 }
 
 describe('the number of replicas to keep', () => {
@@ -84,15 +84,15 @@ describe('the number of replicas to keep', () => {
   });
 
   it('admits each replica that the newest reading wants immediately', () => {
-    const judge = new ReplicaJudge();
+    const tracker = new ReplicaTracker();
     const ranges = [3, 5, 3].map((end) => ({ start: 0, end }));
-    expect(ranges.map((range, ms) => judge.read(range, ms).admitted)).toEqual(ranges);
+    expect(ranges.map((range, ms) => tracker.read(range, ms).admitted)).toEqual(ranges);
   });
 
   it('applies a raised ordinals.start after ten seconds, and a lowered one immediately', () => {
-    const judge = new ReplicaJudge();
+    const tracker = new ReplicaTracker();
     const starts = [0, 0, 0, 1, 1, 1, 0];
-    const kept = starts.map((start, i) => judge.read({ start, end: start + 3 }, i * 5_000).kept);
+    const kept = starts.map((start, i) => tracker.read({ start, end: start + 3 }, i * 5_000).kept);
     expect(kept.slice(2).map((range) => `${range?.start}-${range?.end}`)).toEqual(['0-3', '0-4', '0-4', '1-4', '0-4']);
   });
 });

@@ -86,7 +86,7 @@ export async function readReplicas(
  * Turns readings into wanted replicas. Pure. Members are admitted immediately, and removed only after a second reading. Scaling to
  * zero removes no member, however slowly the pods stop: the cluster comes back from all of their disks.
  */
-export class ReplicaJudge {
+export class ReplicaTracker {
   #end = new ConfirmedLimit();
   /** Negated: raising the start narrows the range, as lowering the end does. */
   #start = new ConfirmedLimit();
@@ -140,7 +140,7 @@ export async function watchReplicas(
   target: { readonly namespace: string; readonly set: string },
   { clock, signal, found, read, denied }: ReplicaWatch,
 ): Promise<void> {
-  const judge = new ReplicaJudge();
+  const tracker = new ReplicaTracker();
   let denials = 0;
   while (!signal.aborted) {
     const reading = await withinLimit({ clock, limitMs }, (limit) =>
@@ -151,7 +151,7 @@ export async function watchReplicas(
     denials = reading === 'denied' ? denials + 1 : 0;
     if (denials === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
     if (typeof reading === 'object' && !(reading instanceof Error))
-      found(judge.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
+      found(tracker.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
     await sleep(clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
   }
 }

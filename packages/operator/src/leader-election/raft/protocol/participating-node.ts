@@ -22,7 +22,7 @@ export interface OpenedStorage {
 }
 
 /** A node's own view of its membership and its leader. */
-export interface Standing {
+export interface MemberState {
   readonly clusterId: string;
   readonly generation: number;
   /** Voter or learner of the newest configuration it has applied. */
@@ -37,7 +37,7 @@ export interface ParticipatingNode {
   start(bootstrap: BootstrapOptions | undefined): Promise<void>;
   restart(bootstrap: BootstrapOptions): Promise<void>;
   discard(): Promise<OpenedStorage>;
-  standing(): Promise<Standing>;
+  standing(): Promise<MemberState>;
   /** Undefined: no response within the limit. */
   identify(id: NodeId, limitMs: number): Promise<IdentifyAnswer | undefined>;
   /** Asks one node to admit us to `cluster`. Undefined: no response, or one of another cluster. */

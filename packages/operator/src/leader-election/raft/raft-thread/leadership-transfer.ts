@@ -17,7 +17,7 @@ export interface TransferRequest {
   /** `over`: nothing acts on the lease any more. `ends`: the transfer revokes it, and waits until nothing does. */
   readonly work: 'over' | 'ends';
   /** This node does not come back: where it is the only voter, the best learner is made a voter first. @default false */
-  readonly forGood?: boolean;
+  readonly permanently?: boolean;
 }
 
 export interface LeadershipTransferOptions {
@@ -45,11 +45,11 @@ export class LeadershipTransfer {
    * four election timeouts, and immediately when no other voter is connected: replicas that all stop together do not
    * wait for each other.
    */
-  async transferLeadership({ work, forGood = false }: TransferRequest): Promise<boolean> {
+  async transferLeadership({ work, permanently = false }: TransferRequest): Promise<boolean> {
     const driver = this.#options.driver();
     const { role, term, timing } = driver.status();
     if (role !== 'leader') return true;
-    if (forGood) await this.#promoteSuccessor();
+    if (permanently) await this.#promoteSuccessor();
     const limitAtMs = monotonicClock.nowMs() + 4 * timing.electionTimeoutMs;
     await this.#changeMade(limitAtMs);
     for (let target: NodeId = 0; monotonicClock.nowMs() < limitAtMs; ) {

@@ -76,8 +76,8 @@ export class MembershipLoop {
   #cancelTimer: (() => void) | undefined;
   #stopped = false;
   /** Changes run one after the other, whichever caller requests them. */
-  #turn: Promise<unknown> = Promise.resolve();
-  #looking = false;
+  #queue: Promise<unknown> = Promise.resolve();
+  #reconciling = false;
   #settled = '';
   #checking = false;
   #checkAtMs = 0;
@@ -97,7 +97,7 @@ export class MembershipLoop {
   start(): void {
     this.#cancelTimer = this.#clock.setTimer(intervalMs, () => {
       this.start();
-      void this.#look();
+      void this.#tick();
     });
   }
 
@@ -128,12 +128,12 @@ export class MembershipLoop {
    * @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`; whatever keeps the ConfigMap from being written.
    */
   change(change: ConfigurationChange): Promise<void> {
-    const next = this.#turn.then(() => this.#make(change));
-    this.#turn = next.catch(() => {}); // reported to the caller
+    const next = this.#queue.then(() => this.#make(change));
+    this.#queue = next.catch(() => {}); // reported to the caller
     return next;
   }
 
-  async #look(): Promise<void> {
+  async #tick(): Promise<void> {
     const { driver } = this.#options;
     const status = driver.status();
     if (!leads(status)) {
@@ -141,14 +141,14 @@ export class MembershipLoop {
       return;
     }
     void this.#checkRecord();
-    if (this.#looking) return;
-    this.#looking = true;
+    if (this.#reconciling) return;
+    this.#reconciling = true;
     try {
       await this.#reconcile(status);
     } catch (error) {
       this.#reportUnlessExpected(error);
     } finally {
-      this.#looking = false;
+      this.#reconciling = false;
     }
   }
 
@@ -197,8 +197,8 @@ export class MembershipLoop {
     if (this.#checking || nowMs < this.#checkAtMs) return;
     this.#checking = true;
     this.#checkAtMs = nowMs + recordRetryMs;
-    const check = this.#turn.then(() => this.#repair());
-    this.#turn = check.catch(() => {}); // reported below
+    const check = this.#queue.then(() => this.#repair());
+    this.#queue = check.catch(() => {}); // reported below
     try {
       await check;
     } catch (error) {

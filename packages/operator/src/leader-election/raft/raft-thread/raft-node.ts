@@ -34,7 +34,7 @@ import { openLevelLogStore, setAsideDataDirectory } from '@k8sop/raft-level';
 import { AddressFile } from './address-file.ts';
 import { confirmVoters, MembershipLoop, type RecordVoters } from './membership-loop.ts';
 import { isWanted, type WantedReplicas } from './membership-plan.ts';
-import type { OpenedStorage, Standing } from '../protocol/participating-node.ts';
+import type { OpenedStorage, MemberState } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
 import { PeerReachability } from './peer-reachability.ts';
 import { withHandler } from './with-handler.ts';
@@ -198,7 +198,7 @@ export class RaftNode implements AsyncDisposable {
   }
 
   /** @throws `RAFT_STOPPED` before `start`. */
-  standing(): Standing {
+  standing(): MemberState {
     const { id, uuid, configuration, leaderId, leaderSeenMsAgo } = this.driver.status();
     const { clusterId, generation } = this.driver.identity;
     const { voters, learners } = configuration;
@@ -307,18 +307,18 @@ export class RaftNode implements AsyncDisposable {
       const { start, end } = admitted;
       return `ordinal ${ordinalOf(member.id)} is not wanted: the StatefulSet has ordinals.start ${start} and replicas ${end - start}`;
     }
-    const twin = this.driver.status().peers.find(({ id, uuid }) => id === member.id && uuid !== member.uuid);
-    const isLive = twin !== undefined && twin.seenMsAgo >= 0 && twin.seenMsAgo < twinLiveMs;
+    const sameOrdinal = this.driver.status().peers.find(({ id, uuid }) => id === member.id && uuid !== member.uuid);
+    const isLive = sameOrdinal !== undefined && sameOrdinal.seenMsAgo >= 0 && sameOrdinal.seenMsAgo < liveWithinMs;
     if (!isLive && member.id !== this.#settings.id) return undefined;
     return (
-      `ordinal ${ordinalOf(member.id)} is in use by a process with another storage (${twin?.uuid ?? this.driver.status().uuid}): ` +
-      `do two pods have one name or nodeId? A replaced disk is admitted ${twinLiveMs} ms after its predecessor stopped responding`
+      `ordinal ${ordinalOf(member.id)} is in use by a process with another storage (${sameOrdinal?.uuid ?? this.driver.status().uuid}): ` +
+      `do two pods have one name or nodeId? A replaced disk is admitted ${liveWithinMs} ms after its predecessor stopped responding`
     );
   }
 }
 
 /** A member heard from this recently is not replaced by another one with its ordinal. */
-const twinLiveMs = 1_000;
+const liveWithinMs = 1_000;
 const never = { signal: new AbortController().signal };
 
 async function describeStorage(
