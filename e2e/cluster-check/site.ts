@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CustomResourceDefinition, Namespace, ServiceAccount } from '@k8sop/builders/kinds';
 import type { Manager } from '@k8sop/operator';
 import { type ClusterAuth, HttpKubeClient, type KubeObject, openClusterAuth, type ResourceKind } from '@k8sop/runtime';
-import { Complaints } from '../../packages/operator/src/testing/complaints.ts';
+import { OperatorLog } from '../../packages/operator/src/testing/operator-log.ts';
 import { TestObjects } from '../../packages/operator/src/testing/test-objects.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
@@ -83,7 +83,7 @@ export class Site implements AsyncDisposable {
     const credentials = await auth.credentials({ signal: AbortSignal.timeout(callLimitMs) });
     const relay = opened.use(await Relay.open(proxyOf(credentials)));
     await removeAll(client);
-    const objects = new TestObjects(client, [Check], new Complaints());
+    const objects = new TestObjects(client, [Check], new OperatorLog());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
     if ((await objects.get(CustomResourceDefinition, definition)) !== undefined) {
       throw new CannotStart(`the CRD ${definition} exists and lacks the label ${label}; delete it first`);

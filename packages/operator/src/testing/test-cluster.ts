@@ -15,7 +15,7 @@ import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
 import { ruleWebhooks } from '../webhooks/rule-webhooks.ts';
 import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '../webhooks/webhook-needs.ts';
-import { Complaints } from './complaints.ts';
+import { OperatorLog } from './operator-log.ts';
 import { MovableClock } from './movable-clock.ts';
 import { kindsOf } from './rbac-report.ts';
 import { TestObjects } from './test-objects.ts';
@@ -46,7 +46,7 @@ export interface TestCluster extends AsyncDisposable {
   readonly api: ApiServer;
   readonly clock: MovableClock;
   readonly objects: TestObjects;
-  readonly log: Complaints;
+  readonly log: OperatorLog;
   /** The operator's credentials. */
   readonly auth: ClusterAuth;
   readonly webhooks: RunningWebhooks | undefined;
@@ -74,7 +74,7 @@ export async function startTestCluster<K extends AnyKind>(
   });
   const client = new HttpKubeClient({ auth: authOf(api, 'tester') });
   const known = [...new Set([...specs.flatMap(kindsOf), ...kinds])];
-  const log = new Complaints(settings.logger);
+  const log = new OperatorLog(settings.logger);
   const objects = new TestObjects(client, known, log);
   const webhooks = hasWebhooks(specs)
     ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, {

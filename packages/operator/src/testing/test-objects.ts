@@ -12,7 +12,7 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import { groupOf } from '../deploy/rbac.ts';
-import type { Complaints } from './complaints.ts';
+import type { OperatorLog } from './operator-log.ts';
 
 /** Where a test looks for an object. */
 export interface ObjectOptions {
@@ -40,10 +40,10 @@ const same = (a: AnyKind, b: { readonly apiVersion: string; readonly kind: strin
 export class TestObjects {
   readonly #client: KubeClient;
   readonly #kinds: readonly AnyKind[];
-  readonly #log: Complaints;
+  readonly #log: OperatorLog;
 
   /** `kinds`: at least those that are not built in. */
-  constructor(client: KubeClient, kinds: readonly AnyKind[], log: Complaints) {
+  constructor(client: KubeClient, kinds: readonly AnyKind[], log: OperatorLog) {
     this.#client = client;
     this.#kinds = kinds;
     this.#log = log;

@@ -5,7 +5,7 @@ const maxLines = 5;
 /** Per line: an API server that forbids a role lists every missing permission. */
 const shownChars = 1_000;
 
-export class Complaints {
+export class OperatorLog {
   readonly logger: Logger;
   /** Controllers that have logged their start. */
   leadingCount = 0;
