@@ -263,7 +263,7 @@ describe('methods', () => {
     });
   });
 
-  it('labels and annotations of any kind merge, metadata of pods apart', () => {
+  it('merges labels and annotations; the pod template inherits only labels', () => {
     const { metadata, spec } = web
       .labels(new Labels().insert('a', '1'))
       .label('b', '2')

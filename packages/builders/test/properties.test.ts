@@ -138,7 +138,7 @@ describe('merge', () => {
     );
   });
 
-  it('merges a series like its steps, one after the other', () => {
+  it('merges a chain of patches as it merges each into the previous result', () => {
     fc.assert(
       fc.property(patch, patch, (p, q) => {
         const stepwise = Deployment.from(base.merge(p).unchecked()).merge(q);

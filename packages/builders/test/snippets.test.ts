@@ -163,7 +163,7 @@ describe('a first manifest', () => {
     });
   });
 
-  it('Job, CronJob and DaemonSet', () => {
+  it('builds a minimal Job, CronJob and DaemonSet', () => {
     const job = new Job('my-job')
       .backoffLimit(3)
       .container(new Container('job').image('busybox').command(['echo', 'hello']));

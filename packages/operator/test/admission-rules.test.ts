@@ -138,7 +138,7 @@ describe('an operator with rules for other kinds', () => {
     expect((await t.apply(pod('bad', 'default', {}))).metadata.labels).toBeUndefined();
   });
 
-  it('receives its own kind in its own version, whichever version was written', async () => {
+  it('receives objects in the API version of the operator, whichever version was written', async () => {
     const Database = convertedDatabase();
     const operator = databaseOperator(Database).mutate(Database, onCreate, ({ object }) => {
       object.spec.storage.class = 'fast';

@@ -15,7 +15,7 @@ it('is spent after its limit within one turn, and reset in the next', async () =
   expect(budget.spent).toBe(false);
 });
 
-it('does not count the time spent waiting', async () => {
+it('excludes idle time from the budget of the event loop', async () => {
   const clock = new ManualClock();
   const budget = new TurnBudget(clock, 5);
   expect(budget.spent).toBe(false);

@@ -90,7 +90,7 @@ describe('ownership after creates and updates', () => {
     ).toEqual({});
   });
 
-  it('one name in two versions is two updaters', () => {
+  it('records one managedFields entry per apiVersion for the updates of a field manager', () => {
     const steps = [
       update('u', { spec: { size: 1 } }),
       update('u', { spec: { size: 1, name: 'n' } }, { apiVersion: 'example.dev/v2' }),

@@ -1,4 +1,4 @@
-/** A plan inside a test. `k8sop plan` runs the same simulation in a guarded process. */
+/** Simulates an operator's upgrade inside a test. `k8sop plan` runs the same simulation in a process that blocks I/O. */
 import type { ApiServer } from '@k8sop/apiserver';
 import { Role } from '@k8sop/builders/kinds';
 import {

@@ -1,10 +1,13 @@
 /** The URL paths of the webhooks. During a rolling update, pods of the previous release receive them, too. */
 
 export const conversionPath = '/convert';
+/** Denies a write that a conversion could not store whole. */
 export const guardPath = '/guard';
-/** These three are followed by the CRD's name. */
+/** The same for `/scale`. This path and the next two are followed by the CRD's name. */
 export const scaleGuardPath = '/guard/scale/';
+/** Validates the fields that the conversion annotation preserves for other versions (the remainder). */
 export const remainderGuardPath = '/guard/remainder/';
+/** Updates those preserved fields after a write that needs no conversion. */
 export const refreshPath = '/guard/refresh/';
 /** Followed by the controller's name. */
 export const validationPath = '/validate/';

@@ -59,7 +59,7 @@ describe('adaptive timing', () => {
     expect(script.leader).toBe(1);
   });
 
-  it('does not wait for the end of the window, which few leaders of very slow machines reach', () => {
+  it('doubles the election timeout before the measurement window ends when ticks run late', () => {
     const script = cluster();
     minute(script, 110, ticksPerMinute / 4);
     expect(timings(script)).toEqual([800, 800, 800]);

@@ -357,7 +357,7 @@ describe('an ex-leader steps down and votes immediately', () => {
     expect(script.status(1)).toMatchObject({ term: 4, vote: 2 });
   });
 
-  it('only quorum overlap is the ex-leader: no leader is elected before its lease has expired', () => {
+  it('elects no leader before the old lease expires, even if the quorums share only the ex-leader', () => {
     const script = cluster();
     const endMs = leaseEndMs(script);
     depose(script);

@@ -1,6 +1,6 @@
 /**
- * Port: informers shared by all controllers of a manager, one per kind, namespace set, selector and
- * projection. `SharedInformers` implements it.
+ * The interface of the informers that all controllers of a manager share: one per kind, namespace set, selector and
+ * choice of full or metadata-only objects. `SharedInformers` implements it.
  */
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';

@@ -380,7 +380,7 @@ describe('backoff', () => {
     expect(queue.tryTake()?.attempt).toBe(2);
   });
 
-  it('does not restart immediately because of an event that arrived during the failed reconcile', () => {
+  it('keeps the backoff when an event arrives during the failed reconcile', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     queue.tryTake();

@@ -1,4 +1,4 @@
-/** What a plan must copy for an operator, as plain data that can cross a process boundary. */
+/** The kinds and namespaces that `k8sop plan` must copy for an operator, as plain data that can cross a process boundary. */
 import type { Manifests } from '@k8sop/builders';
 import { Namespace } from '@k8sop/builders/kinds';
 import type { AnyKind, ResourceKind } from '@k8sop/runtime';

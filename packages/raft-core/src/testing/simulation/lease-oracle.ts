@@ -3,8 +3,8 @@
  * first grants, and a published lease is covered by the vote promises of a quorum of members, by id and uuid.
  *
  * A lease ends when it expires, when its holder dies, or when the holder's reconcilers have stopped; not at the
- * revocation itself. A machine whose clock was frozen is exempt: there the fence oracle takes over, which sees each
- * write with its token and must find late ones marked.
+ * revocation itself. A machine whose clock was frozen is exempt: the fence oracle checks that
+ * a write with a stale fencing token comes only from such a machine.
  */
 import type { Configuration, Member } from '../../configuration.ts';
 import type { NodeId, Term } from '../../ids.ts';
