@@ -72,7 +72,7 @@ export async function deploy(folder: string): Promise<Deployment> {
   const dryRun = await kubectl.run([...apply.split(' '), '--dry-run=server'], manifests);
 
   await writeFile(join(folder, 'account'), api.kubeconfig('system:serviceaccount:my-operator:my-operator'));
-  const env = { ...process.env, KUBECONFIG: 'account', K8SOP_PROBE_PORT: '0' };
+  const env = { ...process.env, KUBECONFIG: 'account', POD_NAMESPACE: 'my-operator', K8SOP_PROBE_PORT: '0' };
   await build(folder);
   const operator = spawn(process.execPath, ['image/dist/main.js'], { cwd: folder, env, stdio: 'ignore' });
   const exited = once(operator, 'exit');
