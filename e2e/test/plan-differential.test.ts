@@ -45,7 +45,7 @@ describe('a plan and the rollout after it', { concurrent: true, timeout: 300_000
   });
 
   it('gives no false all-clear for the changes of a seed', async () => {
-    const { damage, violations } = await compare(cluster, drawPair(49));
+    const { damage, violations } = await compare(cluster, drawPair(14));
     expect(violations).toEqual([]);
     expect(damage).not.toEqual([]);
   });
