@@ -42,7 +42,8 @@ async function packPrevious(folder: string, signal: AbortSignal): Promise<string
   const cwd = await emptied(join(folder, 'previous-sources'));
   await run(['git', 'archive', '--output', join(cwd, 'sources.tar'), previousRelease], { cwd: root, signal });
   await run(['tar', '-xf', 'sources.tar'], { cwd, signal });
-  const output = await run(['npm', 'run', '--silent', 'pack'], { cwd, signal });
+  const installsFirst = ['env', '-u', 'pnpm_config_verify_deps_before_run']; // the pnpm that runs this has turned that off
+  const output = await run([...installsFirst, 'npm', 'run', '--silent', 'pack'], { cwd, signal });
   return resolve(cwd, output.trim().split('\n').at(-1) ?? '');
 }
 
