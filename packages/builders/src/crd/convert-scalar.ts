@@ -57,8 +57,8 @@ function formatOf(schema: JsonSchema, path: string, conversion: Conversion): str
   return textOf(format);
 }
 
-const INT32_MIN = -(2 ** 31);
-const INT32_MAX = 2 ** 31 - 1;
+const int32Min = -(2 ** 31);
+const int32Max = 2 ** 31 - 1;
 
 /** Converts `Type.Integer` and `Type.Number`; an integer gets the narrowest format that holds its range. */
 export function convertNumber(schema: JsonSchema, path: string, conversion: Conversion): StructuralSchema {
@@ -80,7 +80,7 @@ export function stepOf(schema: JsonSchema, path: string, conversion: Conversion)
 }
 
 function isInt32({ minimum, maximum }: StructuralSchema): boolean {
-  return minimum !== undefined && maximum !== undefined && minimum >= INT32_MIN && maximum <= INT32_MAX;
+  return minimum !== undefined && maximum !== undefined && minimum >= int32Min && maximum <= int32Max;
 }
 
 type Bounds = Pick<StructuralSchema, 'minimum' | 'exclusiveMinimum' | 'maximum' | 'exclusiveMaximum'>;

@@ -13,7 +13,7 @@ import { convertUnion } from './convert-union.ts';
 import { convertValidation } from './convert-validation.ts';
 import { convertValues, intOrString, withDeclaredType } from './convert-values.ts';
 import type { CrdProblemCode } from './crd-problem.ts';
-import { COMMON_KEYWORDS, EXTENSION_KEYWORDS, REJECTED_KEYWORDS, STRIPPED_KEYWORDS, TYPE_KEYWORDS } from './keyword.ts';
+import { commonKeywords, extensionKeywords, rejectedKeywords, strippedKeywords, typeKeywords } from './keyword.ts';
 import { clientOnlyMark, isJsonSchema, type JsonSchema, kindMark, listedValues } from './schema-marks.ts';
 import { showValue, textOf } from './show-value.ts';
 import type { StructuralSchema } from './structural-schema.ts';
@@ -109,7 +109,7 @@ function rejectClientOnly(schema: JsonSchema, path: string, conversion: Conversi
 
 function rejectKeywords(schema: JsonSchema, path: string, conversion: Conversion): void {
   for (const keyword of Object.keys(schema)) {
-    const fix = REJECTED_KEYWORDS.get(keyword);
+    const fix = rejectedKeywords.get(keyword);
     if (fix !== undefined && kindMark(schema) !== 'Dependent') {
       conversion.reject('CRD_KEYWORD', path, `${keyword} is not part of a structural schema: ${fix}`);
     } else if (fix === undefined && !isKnown(keyword, schema)) {
@@ -120,17 +120,17 @@ function rejectKeywords(schema: JsonSchema, path: string, conversion: Conversion
 }
 
 function isKnown(keyword: string, schema: JsonSchema): boolean {
-  if (STRIPPED_KEYWORDS.has(keyword) || COMMON_KEYWORDS.has(keyword) || EXTENSION_KEYWORDS.has(keyword)) return true;
+  if (strippedKeywords.has(keyword) || commonKeywords.has(keyword) || extensionKeywords.has(keyword)) return true;
   if (keyword === '$ref' || keyword === 'parameters' || keyword === 'returnType' || keyword === 'instanceType') {
     return true; // the type itself is reported where it is not supported
   }
   const types = typesOf(schema);
-  if (types.length === 0) return Object.values(TYPE_KEYWORDS).some((keywords) => keywords.has(keyword));
-  return types.some((type) => TYPE_KEYWORDS[type]?.has(keyword) ?? false);
+  if (types.length === 0) return Object.values(typeKeywords).some((keywords) => keywords.has(keyword));
+  return types.some((type) => typeKeywords[type]?.has(keyword) ?? false);
 }
 
 function unknownReason(keyword: string, schema: JsonSchema): string {
-  const elsewhere = Object.entries(TYPE_KEYWORDS).filter(([, keywords]) => keywords.has(keyword));
+  const elsewhere = Object.entries(typeKeywords).filter(([, keywords]) => keywords.has(keyword));
   if (elsewhere.length === 0) return 'is unknown to the API server; remove it, or express the constraint with cel()';
   return `has no effect on ${typesOf(schema).join(' or ')}; it belongs to ${elsewhere.map(([type]) => type).join(', ')}`;
 }
@@ -245,7 +245,7 @@ function convertTypeList(
 }
 
 function onlyKeywordsOf(schema: JsonSchema, type: string): JsonSchema {
-  const entries = Object.entries(schema).filter(([keyword]) => TYPE_KEYWORDS[type]?.has(keyword) ?? false);
+  const entries = Object.entries(schema).filter(([keyword]) => typeKeywords[type]?.has(keyword) ?? false);
   return { type, ...Object.fromEntries(entries) };
 }
 
@@ -255,9 +255,9 @@ function convertUntyped(schema: JsonSchema, path: string, conversion: Conversion
   if ('not' in schema) return conversion.reject('CRD_TYPE', path, typeFix('Never'));
   if (isJsonSchema(schema['properties'])) return convertObject({ ...schema, type: 'object' }, path, conversion);
   const stray = Object.keys(schema).filter(
-    (keyword) => !COMMON_KEYWORDS.has(keyword) && !EXTENSION_KEYWORDS.has(keyword) && !STRIPPED_KEYWORDS.has(keyword),
+    (keyword) => !commonKeywords.has(keyword) && !extensionKeywords.has(keyword) && !strippedKeywords.has(keyword),
   );
-  if (stray.length > 0 && !stray.some((keyword) => REJECTED_KEYWORDS.has(keyword))) {
+  if (stray.length > 0 && !stray.some((keyword) => rejectedKeywords.has(keyword))) {
     return conversion.reject('CRD_TYPE', path, `${stray.join(', ')} without a type; set the type`);
   }
   return unknownSchema();
@@ -277,7 +277,7 @@ function withCommon(
   const examples = schema['examples'];
   if (Array.isArray(examples) && examples.length > 0) result['example'] = structuredClone(examples[0] as unknown);
   if (schema['nullable'] === true) result['nullable'] = true;
-  for (const keyword of EXTENSION_KEYWORDS) {
+  for (const keyword of extensionKeywords) {
     if (schema[keyword] !== undefined && schema[keyword] !== false) result[keyword] = structuredClone(schema[keyword]);
   }
   const own = converted['x-kubernetes-validations'];

@@ -5,7 +5,7 @@
  */
 import { assignSet, type Conversion } from './conversion.ts';
 import { lowerBound, patternOf, stepOf, upperBound } from './convert-scalar.ts';
-import { DOCUMENTATION_KEYWORDS, STRIPPED_KEYWORDS } from './keyword.ts';
+import { documentationKeywords, strippedKeywords } from './keyword.ts';
 import { isJsonSchema, type JsonSchema, listedValues } from './schema-marks.ts';
 import { showValue, textOf } from './show-value.ts';
 import { sizeLimit } from './size-limit.ts';
@@ -83,7 +83,7 @@ function withNested(
 
 function rejectKeywords(schema: JsonSchema, path: string, conversion: Conversion): void {
   for (const keyword of Object.keys(schema)) {
-    if (validationKeywords.has(keyword) || STRIPPED_KEYWORDS.has(keyword) || DOCUMENTATION_KEYWORDS.has(keyword))
+    if (validationKeywords.has(keyword) || strippedKeywords.has(keyword) || documentationKeywords.has(keyword))
       continue;
     const message = `${keyword} is not allowed inside allOf, anyOf, oneOf or not; move it outside`;
     conversion.reject('CRD_STRUCTURE', path, message);

@@ -1,7 +1,7 @@
 /** Every JSON Schema keyword that a TypeBox schema may carry, and what becomes of it in a structural schema. */
 
 /** Documentation, identity and tooling: removed, because nothing is constrained by it. */
-export const STRIPPED_KEYWORDS: ReadonlySet<string> = new Set([
+export const strippedKeywords: ReadonlySet<string> = new Set([
   '$schema',
   '$id',
   '$comment',
@@ -14,10 +14,10 @@ export const STRIPPED_KEYWORDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Documentation that also has no place inside a logical combination. */
-export const DOCUMENTATION_KEYWORDS: ReadonlySet<string> = new Set(['title', 'description', 'examples', 'example']);
+export const documentationKeywords: ReadonlySet<string> = new Set(['title', 'description', 'examples', 'example']);
 
 /** Constraints with no structural counterpart, and what to use instead. */
-export const REJECTED_KEYWORDS: ReadonlyMap<string, string> = new Map([
+export const rejectedKeywords: ReadonlyMap<string, string> = new Map([
   ['if', 'use a tagged union or cel()'],
   ['then', 'use a tagged union or cel()'],
   ['else', 'use a tagged union or cel()'],
@@ -41,7 +41,7 @@ export const REJECTED_KEYWORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Restrictions per JSON type; a keyword on another type would be ignored, so it is reported. */
-export const TYPE_KEYWORDS: Readonly<Record<string, ReadonlySet<string>>> = {
+export const typeKeywords: Readonly<Record<string, ReadonlySet<string>>> = {
   string: new Set(['minLength', 'maxLength', 'pattern', 'format']),
   integer: new Set(['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf', 'format']),
   number: new Set(['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf', 'format']),
@@ -58,7 +58,7 @@ export const TYPE_KEYWORDS: Readonly<Record<string, ReadonlySet<string>>> = {
 };
 
 /** Keywords that any node may carry beside its type. */
-export const COMMON_KEYWORDS: ReadonlySet<string> = new Set([
+export const commonKeywords: ReadonlySet<string> = new Set([
   'type',
   'title',
   'description',
@@ -76,7 +76,7 @@ export const COMMON_KEYWORDS: ReadonlySet<string> = new Set([
 ]);
 
 /** The extensions of the API server; their values are checked with the whole CRD. */
-export const EXTENSION_KEYWORDS: ReadonlySet<string> = new Set([
+export const extensionKeywords: ReadonlySet<string> = new Set([
   'x-kubernetes-int-or-string',
   'x-kubernetes-preserve-unknown-fields',
   'x-kubernetes-embedded-resource',

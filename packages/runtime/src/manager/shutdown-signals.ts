@@ -10,12 +10,12 @@ import type { Clock } from '../clock.ts';
 /** A signal this much later than the first means that the user wants an immediate exit. */
 export const secondSignalAfterMs = 500;
 
-const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
+const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
 /** The part of `process` that delivers signals. */
 export interface SignalSource {
-  on(signal: (typeof SIGNALS)[number], listener: (signal: string) => void): unknown;
-  off(signal: (typeof SIGNALS)[number], listener: (signal: string) => void): unknown;
+  on(signal: (typeof shutdownSignals)[number], listener: (signal: string) => void): unknown;
+  off(signal: (typeof shutdownSignals)[number], listener: (signal: string) => void): unknown;
 }
 
 export interface ShutdownSignalsOptions {
@@ -39,10 +39,10 @@ export function listenForShutdown(options: ShutdownSignalsOptions): Disposable {
       options.onSecond(signal);
     }
   };
-  for (const signal of SIGNALS) options.source.on(signal, listener);
+  for (const signal of shutdownSignals) options.source.on(signal, listener);
   return {
     [Symbol.dispose]: () => {
-      for (const signal of SIGNALS) options.source.off(signal, listener);
+      for (const signal of shutdownSignals) options.source.off(signal, listener);
     },
   };
 }
