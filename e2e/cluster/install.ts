@@ -17,6 +17,14 @@ export interface Pod {
   };
 }
 
+/** What a scenario has measured, for the last line of the output. */
+export interface Figures {
+  /** From the first apply to the end of `kubectl rollout status`. */
+  installSeconds?: number;
+  /** The longest time between one leader's last write and the next leader's first. */
+  failoverMs?: number;
+}
+
 export function isReady({ metadata, status }: Pod): boolean {
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
@@ -37,6 +45,7 @@ export class Install implements AsyncDisposable {
   build: Build;
   /** Printed with the scenario's result. */
   readonly notes: string[] = [];
+  readonly figures: Figures = {};
 
   constructor(cluster: Cluster, scenario: string) {
     this.cluster = cluster;

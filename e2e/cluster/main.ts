@@ -87,8 +87,8 @@ async function inFolder(scenarios: readonly Scenario[]): Promise<void> {
 
 async function test(scenarios: readonly Scenario[], folder: string, node: OwnNode | undefined): Promise<void> {
   const beganMs = performance.now();
-  const say = (text: string): void =>
-    console.log(`${text} after ${Math.round((performance.now() - beganMs) / 1_000)} s`);
+  const seconds = (): number => Math.round((performance.now() - beganMs) / 1_000);
+  const say = (text: string): void => console.log(`${text} after ${seconds()} s`);
   const needsPrevious = scenarios.some(({ needsPreviousRelease }) => needsPreviousRelease);
   const isBuilt = values['no-build'];
   // Settled, not all: nothing may still write into the folder when it is removed.
@@ -109,8 +109,9 @@ async function test(scenarios: readonly Scenario[], folder: string, node: OwnNod
   say('the cluster and the images are ready');
   const kubeconfig = node?.kubeconfig ?? resolve(values.kubeconfig ?? '');
   await using cluster = await Cluster.open({ kubeconfig, node, current, previous, signal });
-  const failed = await runScenarios(cluster, scenarios, Number(values.concurrency));
+  const { passed, failed } = await runScenarios(cluster, scenarios, Number(values.concurrency));
   signal.throwIfAborted();
   say(failed.length === 0 ? `all ${scenarios.length} scenarios passed` : `FAILED: ${failed.join(', ')};`);
+  console.log(JSON.stringify({ seconds: seconds(), failed, passed }));
   if (failed.length > 0) process.exitCode = 1;
 }

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import type { Cluster } from './cluster.ts';
-import { Install } from './install.ts';
+import { type Figures, Install } from './install.ts';
 
 export interface Scenario {
   /** A DNS label of at most 30 characters. */
@@ -11,6 +11,12 @@ export interface Scenario {
   readonly needsPreviousRelease?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
   run(install: Install): Promise<void>;
+}
+
+export interface Results {
+  /** The figures of the scenarios that passed, by name. */
+  readonly passed: Record<string, Figures>;
+  readonly failed: string[];
 }
 
 /** The scenarios whose name contains one of the words, or all of them. @throws Error for a word that selects none */
@@ -26,28 +32,30 @@ export async function selectScenarios(words: readonly string[]): Promise<readonl
   return all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
 }
 
-/** Prints one line per scenario, and returns the names of those that failed. */
+/** Prints one line per scenario. */
 export async function runScenarios(
   cluster: Cluster,
   scenarios: readonly Scenario[],
   concurrency: number,
-): Promise<readonly string[]> {
+): Promise<Results> {
   const waiting = [...scenarios];
-  const failed: string[] = [];
+  const results: Results = { passed: {}, failed: [] };
   const work = async (): Promise<void> => {
     for (let next; (next = waiting.shift()) !== undefined && !cluster.options.signal.aborted; ) {
       const { name } = next;
-      const passed = await passes(cluster, next).catch((error: Error) =>
+      const figures = await runScenario(cluster, next).catch((error: Error) =>
         console.log(`FAILED to clean up after ${name}: ${error.message}`),
       );
-      if (!passed) failed.push(name);
+      if (figures === undefined) results.failed.push(name);
+      else results.passed[name] = figures;
     }
   };
   await Promise.all(Array.from({ length: concurrency }, work));
-  return failed;
+  return results;
 }
 
-async function passes(cluster: Cluster, scenario: Scenario): Promise<boolean> {
+/** Undefined if the scenario fails. */
+async function runScenario(cluster: Cluster, scenario: Scenario): Promise<Figures | undefined> {
   await using install = new Install(cluster, scenario.name);
   const beganMs = performance.now();
   const line = (result: string): string =>
@@ -58,10 +66,10 @@ async function passes(cluster: Cluster, scenario: Scenario): Promise<boolean> {
     await install.createNamespaces();
     await scenario.run(install);
     console.log(line('ok    '));
-    return true;
+    return install.figures;
   } catch (error) {
     if (!cluster.options.signal.aborted)
       console.log(`${line('FAILED')}\n${inspect(error)}\n${await install.describe()}`);
-    return false;
+    return undefined;
   }
 }

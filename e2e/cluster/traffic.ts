@@ -106,6 +106,7 @@ export class Traffic implements AsyncDisposable {
       const before = this.#writes[index - 1];
       return before === undefined || before.writer === write.writer ? [] : [Math.round(write.atMs - before.atMs)];
     });
+    if (pauses.length > 0) this.#install.figures.failoverMs = Math.max(...pauses);
     this.#install.notes.push(`${this.#requests} requests; ms between writers: ${pauses.join(', ') || 'one writer'}`);
   }
 
