@@ -166,6 +166,16 @@ for (const { server, title } of servers) {
       expect(await specOf(`${v2}/shared`)).toEqual({ storage: { size: '2Gi', class: 'fast' }, replicas: 1 });
     });
 
+    it('removes a dropped field that the CRD has and the running pods do not know', async () => {
+      await site.apply(guardedOperator(convertedDatabase({ hasBackup: true })));
+      await eventually(async () => {
+        await apply(v2, 'newer', { storage: { size: '1Gi' }, backup: 'daily' });
+        await apply(v1, 'newer', { size: '1Gi' });
+        expect(await specOf(`${v2}/newer`)).toEqual({ storage: { size: '1Gi' }, replicas: 1 });
+      });
+      await site.apply(storesV2);
+    });
+
     it('never restores an old status from a stale manifest', async () => {
       const { metadata, ...stale } = (await admin.get(`${v1}/shop`)) as Thing;
       await admin.patch(`${v2}/shop`, { spec: { storage: { size: '4Gi' } } });

@@ -36,14 +36,16 @@ it('grant permissions on named objects only, except to read what /scale changes'
   expect(rules).toMatchObject([...names.map((resourceNames) => ({ resourceNames })), readScaled]);
 });
 
-it('leave certificates and caBundle to cert-manager, with permission to read one Secret', async () => {
+it('leave certificates and caBundle to cert-manager, with permission to read one Secret and the CRD', async () => {
   const bundle = await operator.manifests({ name: 'db', namespace: 'ops', certificates: 'cert-manager' });
   const injected = { metadata: { annotations: { 'cert-manager.io/inject-ca-from': 'ops/db-webhooks-tls' } } };
   expect(find(bundle, 'CustomResourceDefinition', 'databases.example.com')).toMatchObject(injected);
   expect(find(bundle, 'MutatingWebhookConfiguration', 'db')).toMatchObject(injected);
   expect(find(bundle, 'Certificate', 'db-webhooks-tls')).toMatchObject({ spec: { dnsNames: ['db-webhooks.ops.svc'] } });
   expect(find(bundle, 'Role', 'db-webhooks')).toMatchObject({ rules: [{ verbs: ['get', 'list', 'watch'] }] });
-  expect(find(bundle, 'ClusterRole', 'db-webhooks')).toMatchObject({ rules: [readScaled] });
+  expect(find(bundle, 'ClusterRole', 'db-webhooks')).toMatchObject({
+    rules: [{ resourceNames: ['databases.example.com'], verbs: ['get', 'list', 'watch'] }, readScaled],
+  });
 });
 
 it('keep Raft as the election, and limit admission to the namespaces of the operator', async () => {

@@ -82,13 +82,15 @@ function rbacOf(
   const role = new Role(roleName)
     .namespace(namespace)
     .rule(secret.verbs(isExternal ? read : [...read, 'create', 'patch']));
-  const rules = (isExternal ? [] : bundleTargets(specs, name)).map((target) =>
-    new PolicyRule()
-      .apiGroups([groupOf(target.kind)])
-      .resources([target.kind.plural])
-      .resourceNames([target.name])
-      .verbs([...read, 'patch']),
-  );
+  const rules = bundleTargets(specs, name)
+    .filter(({ kind }) => !isExternal || kind.kind === 'CustomResourceDefinition')
+    .map((target) =>
+      new PolicyRule()
+        .apiGroups([groupOf(target.kind)])
+        .resources([target.kind.plural])
+        .resourceNames([target.name])
+        .verbs(isExternal ? read : [...read, 'patch']),
+    );
   for (const kind of convertedKinds(specs).filter((converted) => convertedScales(crdOf(converted)).length > 0)) {
     rules.push(
       new PolicyRule()

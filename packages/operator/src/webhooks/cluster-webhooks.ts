@@ -1,13 +1,21 @@
 /** Serves the webhooks of one replica in a cluster: the listener, its certificates, readiness and shutdown. */
-import { sleep } from '@k8sop/runtime';
+import type { CustomResourceDefinition } from '@k8sop/builders/crd';
+import { CustomResourceDefinition as CrdKind } from '@k8sop/builders/kinds';
+import { SharedInformers, sleep } from '@k8sop/runtime';
 import type { WebhookEnvironment } from '../env.ts';
 import { LeaseElection } from '../leader-election/lease/lease-election.ts';
 import { CertificateKeeper, type KeeperPorts } from './certificates/certificate-keeper.ts';
 import { reviewHandler } from './reviews.ts';
-import { bundleTargets } from './webhook-configurations.ts';
+import { bundleTargets, crdOf } from './webhook-configurations.ts';
 import { WebhookListener } from './webhook-listener.ts';
 import { webhookHost, webhookPort, webhookSecretName, webhookServiceName } from './webhook-names.ts';
-import { type OperatorAccess, reconciles, type RunningWebhooks, type WebhookSpec } from './webhook-needs.ts';
+import {
+  convertedKinds,
+  type OperatorAccess,
+  reconciles,
+  type RunningWebhooks,
+  type WebhookSpec,
+} from './webhook-needs.ts';
 
 /** How long a stopping pod keeps serving: its endpoint must be removed everywhere first. */
 const lingerMs = 5_000;
@@ -20,7 +28,10 @@ export async function serveWebhooksInCluster(
   stopping: AbortSignal,
 ): Promise<RunningWebhooks> {
   const operator = Promise.withResolvers<OperatorAccess>();
-  const listener = new WebhookListener(reviewHandler(specs, { ...ports, operator: operator.promise }));
+  const crds = new SharedInformers({ client: ports.client, logger: ports.logger });
+  const installedCrd = (crd: string) =>
+    crds.locate(CrdKind, { name: crd })?.get({ name: crd }) as CustomResourceDefinition | undefined;
+  const listener = new WebhookListener(reviewHandler(specs, { ...ports, installedCrd, operator: operator.promise }));
   const port = await listener.listen(address ?? { port: webhookPort });
   ports.logger.info('serving webhooks', { port });
   const keeper = new CertificateKeeper(
@@ -38,6 +49,8 @@ export async function serveWebhooksInCluster(
     ports,
   );
   keeper.start();
+  for (const kind of convertedKinds(specs))
+    crds.acquire({ kind: CrdKind, fieldSelector: `metadata.name=${crdOf(kind).metadata.name}` });
 
   const closed = new AbortController();
   let lingered: Promise<void> = Promise.resolve();
@@ -48,7 +61,7 @@ export async function serveWebhooksInCluster(
   if (!stopping.aborted) stopping.addEventListener('abort', drain, { once: true, signal: closed.signal });
   const close = async (): Promise<void> => {
     closed.abort();
-    await Promise.all([listener[Symbol.asyncDispose](), keeper[Symbol.asyncDispose]()]);
+    await Promise.all([listener, keeper, crds].map((part) => part[Symbol.asyncDispose]()));
   };
   return {
     attach: operator.resolve,

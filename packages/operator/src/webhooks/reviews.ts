@@ -5,7 +5,7 @@ import type { AdmissionCache } from './admission-handlers.ts';
 import { admissionRoute, type Decide } from './admission-review.ts';
 import { guardConversion, guardRemainders, refreshRemainders } from './conversion/conversion-guard.ts';
 import { conversionRoute } from './conversion/conversion-review.ts';
-import { Converter } from './conversion/converter.ts';
+import { Converter, type InstalledCrd } from './conversion/converter.ts';
 import { ReviewOutcomes } from './review-outcomes.ts';
 import { ruleDecision } from './rule-admission.ts';
 import { ruleWebhooks } from './rule-webhooks.ts';
@@ -31,6 +31,8 @@ export interface ReviewPorts {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly operator: Promise<OperatorAccess>;
+  /** @default the CRDs of this release */
+  readonly installedCrd?: InstalledCrd;
   /** Less than the 10 s that the API server waits, so that the client gets our message. @default 8000 */
   readonly timeoutMs?: number;
   /** Denies a request if a second invocation of its mutator would change the object again. @default false */
@@ -45,7 +47,7 @@ const unknownWebhook = 'unknown';
 
 export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts): ReviewHandler {
   const outcomes = new ReviewOutcomes(ports);
-  const converters = convertedKinds(specs).map((kind) => new Converter(kind));
+  const converters = convertedKinds(specs).map((kind) => new Converter(kind, ports.installedCrd));
   const routes = new Map([[conversionPath, conversionRoute(converters, outcomes)]]);
   for (const [path, decide, failurePolicy] of decisions(specs, converters, ports)) {
     routes.set(path, admissionRoute(path, decide, outcomes, failurePolicy));

@@ -61,7 +61,7 @@ export class History {
     const before = this.#reference ?? new Reference(crd);
     const fields = edited(verb === 'apply' ? new Map() : before.view(version), write);
     const after = verb === 'apply' ? before.apply(write, fields) : before.update(write, fields);
-    const exclusion = exclusionOf({ write, before, after, pods: this.#deployment.pods });
+    const exclusion = exclusionOf({ write, before, after });
     if (exclusion !== undefined) return this.#count(`excluded: ${exclusion}`);
 
     this.#cluster.validated.delete(this.#name);

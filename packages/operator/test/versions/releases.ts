@@ -51,6 +51,8 @@ export function deployments(random: Random, count: number): Deployment[] {
     const { crd, migrates } = result.at(-1) as Deployment;
     const choice = random.next();
     if (previous !== undefined && choice < 0.25) {
+      if (previous.own === crd.own && choice < 0.12)
+        result.push({ crd: previous, pods: choice < 0.06 ? [crd] : [crd, previous] });
       result.push({ crd: previous, pods: [previous], migrates: previous.own < crd.own });
       previous = undefined;
     } else if (crd.own > 1 && migrates !== true && (choice > 0.85 || (crd.v1 === 'not served' && choice > 0.4))) {

@@ -146,7 +146,7 @@ async function shrunk(server: Server, original: Failed): Promise<Failed> {
 
 export function describeFailure({ seed, message, timeline, writes }: Failure): string {
   const steps = timeline.flatMap(({ crd, pods, migrates }, index) => [
-    `deploy ${JSON.stringify(crd)}${pods[0] === crd ? '' : pods.length > 1 ? ' with old and new pods' : ' with old pods'}${migrates ? ', migrate' : ''}`,
+    `deploy ${JSON.stringify(crd)}${pods[0] === crd ? '' : pods.length > 1 ? ' with pods of both releases' : ' with pods of the release before'}${migrates ? ', migrate' : ''}`,
     ...(writes[index] ?? []).map(
       ({ manager, verb, part, version, fields, metadata }) =>
         `  ${manager}: ${verb} ${part} in v${version} ${JSON.stringify(fields).replaceAll(`${part}/`, '')} ${metadata ?? ''}`,

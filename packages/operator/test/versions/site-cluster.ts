@@ -83,21 +83,28 @@ export class SiteCluster implements AsyncDisposable {
     const { url, caBundle, handlers, builds, kubeconfig } = this.#server;
     const operator = this.#operator(crd);
     const specs = partsOf(operator).controllers.map(({ spec }) => spec);
-    const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}) };
+    const installed = crdOf(specs[0]?.kind as DefinedKind);
+    const installedCrd = () => installed;
+    const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}), installedCrd };
     const running = pods.flatMap((release) => {
       const own = release === crd ? specs : partsOf(this.#operator(release)).controllers.map(({ spec }) => spec);
       return builds.map((build) => build(own, ports));
     });
     handlers.set(this.group, (path, body) => pick(running, this.#random)(path, body));
     const routes = pods.map((release) =>
-      memoized(conversionRoute([new Converter(kindOf(this.group, release) as DefinedKind)], new ReviewOutcomes(ports))),
+      memoized(
+        conversionRoute(
+          [new Converter(kindOf(this.group, release) as DefinedKind, installedCrd)],
+          new ReviewOutcomes(ports),
+        ),
+      ),
     );
     this.#server.inProcess?.set(this.#conversionUrl, (review) => pick(routes, this.#random)(review));
     const objects = webhookConfigurations(specs, { name: this.group, namespace: 'default' }, (path) => ({
       url: `${url}/${this.group}${path}`,
       caBundle,
     }));
-    const definition = objects.length > 1 ? objects[0] : crdOf(specs[0]?.kind as DefinedKind);
+    const definition = objects.length > 1 ? objects[0] : installed;
     const marker = `release${(this.#deployed += 1)}`;
     const withMarker = (key: string, value: { properties?: object }): unknown =>
       key === 'openAPIV3Schema'

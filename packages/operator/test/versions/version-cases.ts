@@ -1,23 +1,30 @@
 /** The tests that run on both the embedded API server and a real control plane. */
 import { seededRandom } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { Release } from './releases.ts';
+import { History } from './history.ts';
+import type { Release, VersionNumber } from './releases.ts';
 import { describeFailure, runHistories } from './run-histories.ts';
 import { type Server, SiteCluster } from './site-cluster.ts';
+import type { Write } from './writes.ts';
 
 const release: Release = { own: 2, stored: 1, v1: 'served', maxKeepDays: 30 };
+const withV3: Release = { ...release, own: 3 };
+const third = { crd: withV3, pods: [withV3] };
 
 export function describeVersions(title: string, open: () => Promise<Server>): void {
   describe(`a kind with several versions on ${title}`, { timeout: 180_000 }, () => {
     let server: Server;
     let cluster: SiteCluster;
+    let threeVersions: SiteCluster;
     beforeAll(async () => {
       server = await open();
       cluster = new SiteCluster(server, seededRandom(1));
-      await cluster.deploy({ crd: release, pods: [release] });
+      threeVersions = new SiteCluster(server, seededRandom(1));
+      await Promise.all([cluster.deploy({ crd: release, pods: [release] }), threeVersions.deploy(third)]);
     }, 180_000);
     afterAll(async () => {
       await cluster[Symbol.asyncDispose]();
+      await threeVersions[Symbol.asyncDispose]();
       await server[Symbol.asyncDispose]();
     }, 60_000);
 
@@ -52,6 +59,31 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       await apply(2, 'shared', 'team', { zones: { west: {} } });
       expect(await specOf(1, 'shared')).toEqual({ domain: 'a', zones: ['west', 'east'] });
     });
+
+    it.each([
+      { last: 2, update: 2, item: 1, next: 2 },
+      { last: 2, update: 3, item: 1, next: 3 },
+      { last: 3, update: 2, item: 1, next: 1 },
+      { last: 3, update: 3, item: 2, next: 2 },
+    ] as const)(
+      'keeps a field that an update owns in v$update, in an item of v$item, when an applier of v$last drops it in v$next',
+      async ({ last, update, item, next }) => {
+        const field = 'spec/env/HOME/masked';
+        const write = (
+          verb: Write['verb'],
+          manager: string,
+          version: VersionNumber,
+          fields: Write['fields'],
+        ): Write => ({ verb, manager, version, part: 'spec', fields });
+        const history = new History(threeVersions, `shared-${last}${update}${item}`, () => {});
+        await history.deployed(third);
+        await history.write(write('apply', 'team', last, { [field]: false }));
+        await history.write(write('update', 'editor', update, { [field]: true }));
+        await history.write(write('apply', 'team', last, { [field]: true }));
+        await history.write(write('apply', 'git', item, { 'spec/env/HOME': true }));
+        await expect(history.write(write('apply', 'team', next, {}))).resolves.toBeUndefined();
+      },
+    );
 
     it('shows no marks of server-side apply in the result of an apply or a dry run', async () => {
       await apply(1, 'clean', 'git', { domain: 'a', legacy: 'x' });

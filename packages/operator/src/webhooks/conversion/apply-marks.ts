@@ -8,15 +8,13 @@
  *
  * @see prune() in https://github.com/kubernetes-sigs/structured-merge-diff/blob/v6.3.0/merge/update.go
  */
-import { hash } from 'node:crypto';
-import { statusRemainderField, type StructuralSchema, type VersionContent } from '@k8sop/builders/crd';
+import type { VersionContent } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { stringify } from 'safe-stable-stringify';
-import { conversionFailureOf, fitsAnnotations, remainderAnnotation } from './conversion-marks.ts';
+import { fitsAnnotations, remainderAnnotation } from './conversion-marks.ts';
 import type { Converter, Version, VersionedObject } from './converter.ts';
+import { child, type Entry, pathsOf, pathsOfEntry, select } from './field-paths.ts';
 import { isJsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
-import { fieldSchema } from './remainder.ts';
-import { withoutRemainders } from './whole-object.ts';
+import { withoutRemainders, withRemainder } from './whole-object.ts';
 
 const stateAnnotation = `${remainderAnnotation}-apply`;
 const markPrefix = 'k8sop.dev/f-';
@@ -34,12 +32,12 @@ interface State {
     readonly content: VersionContent;
     /** Marks of the paths that managers of this version own. Undefined in `origin`, where the applier's new paths are unknown. */
     readonly owned?: readonly string[] | undefined;
-    /** Marks of the paths that updates own in other versions. The API server forgets those in an item that only this version owns. */
+    /** Marks of `updatedPaths`. */
     readonly updated: readonly string[];
+    /** For `updated`, because the API server prunes the annotation if the pruned copy has no remainder. */
+    readonly remainder?: string | undefined;
   };
 }
-
-type Entry = NonNullable<VersionedObject['metadata']['managedFields']>[number];
 
 /** Objects on their way from or to storage have a `uid`, or `managedFields`, and no `resourceVersion`. Pruning may remove all three. */
 export function isForFieldManager(object: VersionedObject): boolean {
@@ -70,7 +68,7 @@ export function convertForFieldManager(
   const isCurrent = resourceVersion === undefined || found?.resourceVersion === resourceVersion;
   const {
     origin = from.name,
-    marksOrigin = hasSharedRemainder(converter, object),
+    marksOrigin = hasSharedRemainder(converter, object) || hasUpdatedItems(converter, object),
     marked,
   } = (isCurrent && found) || ({} as Partial<State>);
   const convert = (source: VersionedObject, version: Version): VersionedObject =>
@@ -80,7 +78,8 @@ export function convertForFieldManager(
 
   const viewIn = (version: Version): VersionedObject => {
     if (!isPruned || version === from) return convert(object, version);
-    const whole = convert({ ...object, spec: undefined, status: undefined, ...marked.content }, version);
+    const merged = typeof marked.remainder === 'string' ? withRemainder(object, marked.remainder) : object;
+    const whole = convert({ ...merged, spec: undefined, status: undefined, ...marked.content }, version);
     const owned = marked.owned && new Set(marked.owned);
     const ownedPart = select(object, from, (path) => owned?.has(markOf(from, path)) !== false || path.endsWith('[]'));
     const plain = (content: VersionContent): VersionedObject =>
@@ -112,15 +111,14 @@ export function convertForFieldManager(
   const marks = others.flatMap((version) =>
     (attempt(() => pathsOf(viewIn(version), version)) ?? []).map((path) => markOf(to, path)),
   );
-  const marksOf = (version: Version, only?: 'updated leaves'): readonly string[] =>
-    managedFields
-      .filter(
-        (entry) => entry.apiVersion === version.apiVersion && (only === undefined || entry.operation === 'Update'),
-      )
-      .flatMap((entry) => pathsOfEntry(entry, version, only !== undefined).map((path) => markOf(to, path)));
-  const owned = to.name === origin ? undefined : marksOf(to);
-  const updated = others.flatMap((version) => marksOf(version, 'updated leaves'));
+  const owned = managedFields
+    .filter((entry) => entry.apiVersion === apiVersion)
+    .flatMap((entry) => pathsOfEntry(entry, to).map((path) => markOf(to, path)));
+  const updated = managedFields
+    .flatMap((entry) => attempt(() => updatedPaths(converter, object, entry, others)) ?? [])
+    .map((path) => markOf(to, path));
   const content = { spec: result.spec, status: result.status };
+  const remainder = updated.length === 0 ? undefined : result.metadata.annotations?.[remainderAnnotation];
   // The API server converts through `origin` without pruning there, so a pruned object has to stay recognizable.
   const count = new Set(marks).size + Number(isPruned);
   const withMarks = {
@@ -128,12 +126,50 @@ export function convertForFieldManager(
     ...objectFrom(marks, () => ''),
     [stateAnnotation]: JSON.stringify({
       ...state,
-      marked: { apiVersion, count, content, owned, updated },
+      marked: { apiVersion, count, content, owned: to.name === origin ? undefined : owned, updated, remainder },
     }),
   } as Record<string, string>;
   const withState = { ...result.metadata.annotations, [stateAnnotation]: JSON.stringify(state) };
   const fitting = [withMarks, withState].find(fitsAnnotations);
   return fitting === undefined ? result : { ...result, metadata: { ...result.metadata, annotations: fitting } };
+}
+
+/**
+ * The paths in `versions` of the fields that an update owns inside foreign items. The API server adds owned paths
+ * back one version at a time, so it forgets a field whose item only a later version adds.
+ */
+function updatedPaths(
+  converter: Converter,
+  object: VersionedObject,
+  entry: Entry,
+  versions: readonly Version[],
+): readonly string[] {
+  const source = converter.version(entry.apiVersion ?? '');
+  const toItems = versions.length > 0 ? pathsOfEntry(entry, source, 'to foreign items') : [];
+  if (toItems.length === 0) return [];
+  const view = converter.convert(object, source.apiVersion, { isApply: true });
+  const [all = [], outer] = [pathsOfEntry(entry, source, 'into foreign items'), toItems].map((paths) => {
+    const kept = new Set(paths);
+    const part = withoutRemainders({
+      ...view,
+      ...select(view, source, (path) => kept.has(path) || path.endsWith('[]')),
+    });
+    return versions.flatMap((version) =>
+      pathsOf(converter.convert(part, version.apiVersion, { isApply: true }), version),
+    );
+  });
+  const unowned = new Set(outer);
+  return all.filter((path) => !unowned.has(path));
+}
+
+/** Whether an applier that moves to the object's version could drop one of `updatedPaths`. */
+function hasUpdatedItems({ versions }: Converter, { apiVersion, metadata }: VersionedObject): boolean {
+  const entries = (metadata.managedFields ?? []).filter((entry) => entry.apiVersion !== apiVersion);
+  const hasForeignItems = (entry: Entry): boolean =>
+    versions.some(
+      (one) => one.apiVersion === entry.apiVersion && pathsOfEntry(entry, one, 'to foreign items').length > 0,
+    );
+  return entries.length > 1 && entries.some(({ operation }) => operation === 'Apply') && entries.some(hasForeignItems);
 }
 
 /** Whether an applier of another version has fields in a remainder that may hold more. Otherwise the remainder is pruned as a whole. */
@@ -173,65 +209,4 @@ function attempt<T>(work: () => T): T | undefined {
 /** `shownIn` is part of it, because an earlier release copies marks into other versions. */
 function markOf(shownIn: Version, path: string): string {
   return markPrefix + child(path, shownIn.name);
-}
-
-/** A path is the name of a version, or the digest of a path and an element of `fieldsV1`. */
-function child(path: string, element: string): string {
-  return hash('sha256', `${path} ${element}`).slice(0, 12);
-}
-
-/** A stand-in has none. */
-function pathsOf(object: VersionedObject, version: Version): readonly string[] {
-  if (conversionFailureOf(object) !== undefined) return [];
-  const paths = [version.name];
-  select(object, version, (path) => paths.push(path) > 0);
-  return paths;
-}
-
-function pathsOfEntry({ fieldsV1 }: Entry, { name }: Version, onlyLeaves = false): readonly string[] {
-  const below = (node: unknown, path: string): readonly string[] =>
-    Object.entries(node ?? {}).flatMap(([element, inner]) => {
-      const at = child(
-        path,
-        element.startsWith('f:') ? element : element.slice(0, 2) + stringify(parseJson(element.slice(2))),
-      );
-      const inside = element === '.' ? undefined : below(inner, at);
-      return inside === undefined ? [] : onlyLeaves && inside.length > 0 ? inside : [at, ...inside];
-    });
-  return below(fieldsV1, name);
-}
-
-/**
- * The spec and status with the paths that `keeps` accepts. Before the items of a list, it is asked for the list's path with `[]`, and
- * the list stays whole if it declines: a pod that does not know the list's keys marks no items.
- */
-function select({ spec, status }: VersionContent, version: Version, keeps: (path: string) => boolean): VersionContent {
-  const visit = (
-    value: unknown,
-    schema: StructuralSchema | undefined,
-    path: string,
-    keys: readonly string[] = [],
-  ): unknown => {
-    if (isJsonObject(value) && schema?.['x-kubernetes-map-type'] !== 'atomic') {
-      return objectFrom(Object.keys(value), (name) => {
-        const [member, at] = [value[name], child(path, `f:${name}`)];
-        if (keys.includes(name) || name === statusRemainderField) return member;
-        return member !== undefined && keeps(at) ? visit(member, fieldSchema(schema, name), at) : undefined;
-      });
-    }
-    const { 'x-kubernetes-list-type': type = 'atomic', 'x-kubernetes-list-map-keys': names = [] } = schema ?? {};
-    if (type === 'atomic' || !keeps(`${path}[]`) || !Array.isArray(value)) return value;
-    return value.flatMap((item: unknown) => {
-      const at = child(
-        path,
-        type === 'set' ? `v:${stringify(item)}` : `k:${stringify(objectFrom(names, (name) => memberOf(item, name)))}`,
-      );
-      return keeps(at) ? [type === 'set' ? item : visit(item, schema?.items, at, names)] : [];
-    });
-  };
-  return {
-    spec: undefined,
-    status: undefined,
-    ...(visit({ spec, status }, version.schema, version.name) as VersionContent),
-  };
 }

@@ -13,7 +13,7 @@ import type { Converter, VersionedObject } from './converter.ts';
 import { memberOf } from './json-object.ts';
 import { withoutNulls } from './partial-object.ts';
 import { fieldSchema } from './remainder.ts';
-import { withoutRemainders } from './whole-object.ts';
+import { withoutRemainders, withRemainder } from './whole-object.ts';
 
 /** An apply leaves null where it removes the last member. */
 const exists = (path: string): string => `has(${path}) && ${path} != null`;
@@ -83,19 +83,13 @@ export function refreshRemainders(review: ReviewRequest, converter: Converter): 
   const isStatus = review.subResource === 'status';
   const remainderIn = ({ metadata, status }: VersionedObject): unknown =>
     isStatus ? memberOf(status, statusRemainderField) : metadata.annotations?.[remainderAnnotation];
-  const withRemainder = (value: unknown): VersionedObject =>
-    (isStatus
+  const having = (value: unknown): VersionedObject =>
+    isStatus
       ? { ...object, status: { ...(object.status as object), [statusRemainderField]: value } }
-      : {
-          ...object,
-          metadata: {
-            ...object.metadata,
-            annotations: { ...object.metadata.annotations, [remainderAnnotation]: value ?? '' },
-          },
-        }) as VersionedObject;
+      : withRemainder(object, (value as string | undefined) ?? '');
   const continuesOld =
     oldObject && (remainderIn(object) === remainderIn(oldObject) || (!isStatus && lostAnnotations(object, oldObject)));
-  const current = continuesOld ? withRemainder(remainderIn(converter.refresh(oldObject))) : object;
+  const current = continuesOld ? having(remainderIn(converter.refresh(oldObject))) : object;
   const verdict = guardRemainders({ ...review, object: current }, converter);
   const value = remainderIn(converter.refresh(current)) || undefined;
   if (!verdict.allowed || value === remainderIn(object)) return verdict;

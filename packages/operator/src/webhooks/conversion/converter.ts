@@ -30,6 +30,9 @@ import { encodeWhole, type Purpose, wholeOf } from './whole-object.ts';
 
 export type { Version, VersionedObject };
 
+/** The CRD of this name in the cluster; undefined while it is unknown. */
+export type InstalledCrd = (name: string) => CustomResourceDefinition | undefined;
+
 const maxErrorLength = 500;
 
 const withoutMarks = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
@@ -42,13 +45,17 @@ export class Converter implements Versions {
   readonly versions: readonly Version[];
   readonly crd: CustomResourceDefinition;
 
-  constructor(kind: DefinedKind) {
+  constructor(kind: DefinedKind, installedCrd?: InstalledCrd) {
     this.crd = kind.crd().toJSON() as CustomResourceDefinition;
     this.versions = this.crd.spec.versions.map(({ name, schema: { openAPIV3Schema: root } }) => {
       const properties = objectFrom(['spec', 'status'], (part) => root.properties?.[part]);
       const schema = { type: 'object', properties, required: root.required ?? [] } as StructuralSchema;
       const { up, down } = kind.conversions?.[name] ?? { up: unchanged, down: unchanged };
-      return { name, apiVersion: `${this.crd.spec.group}/${name}`, schema, partial: partialSchema(schema), up, down };
+      const installedSchema = (): StructuralSchema =>
+        installedCrd?.(this.crd.metadata.name ?? '')?.spec.versions.find((version) => version.name === name)?.schema
+          .openAPIV3Schema ?? schema;
+      const apiVersion = `${this.crd.spec.group}/${name}`;
+      return { name, apiVersion, schema, partial: partialSchema(schema), installedSchema, up, down };
     });
     this.own = this.version(kind.apiVersion);
   }

@@ -10,6 +10,8 @@ export interface Version extends VersionConversion {
   /** Of `{ spec, status }`. */
   readonly schema: StructuralSchema;
   readonly partial: StructuralSchema;
+  /** The schema that the API server has. During a rollout or a rollback, that is another release's. */
+  installedSchema(): StructuralSchema;
 }
 
 export interface Versions {

@@ -93,7 +93,9 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
 export function encodeWhole(converter: Versions, whole: Whole, to: Version, purpose: Purpose): Encoded {
   const { own } = converter;
   const view = viewOf(converter, whole, to, purpose);
-  const shown = purpose.keepsUnknownFields === true ? view : (pruneValue(view, to.schema) as VersionContent);
+  // The field manager fails on a field that the CRD lacks, and it must see the same fields whichever pod converts.
+  const schema = purpose.isApply === true ? to.installedSchema() : to.schema;
+  const shown = purpose.keepsUnknownFields === true ? view : (pruneValue(view, schema) as VersionContent);
   const held = remainderOf(view, shown, to.schema);
   const specs: Record<string, unknown> = { ...whole.rests, [to.name]: held && { '~held': held } };
   let { status } = shown;
@@ -116,13 +118,13 @@ export function encodeWhole(converter: Versions, whole: Whole, to: Version, purp
   };
 }
 
+export function withRemainder(object: VersionedObject, annotation: string): VersionedObject {
+  const annotations = { ...object.metadata.annotations, [remainderAnnotation]: annotation };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
 export function withoutRemainders(object: VersionedObject): VersionedObject {
-  const annotations = { ...object.metadata.annotations, [remainderAnnotation]: '' };
-  return {
-    ...object,
-    metadata: { ...object.metadata, annotations },
-    status: withStatusField(object.status, undefined),
-  };
+  return { ...withRemainder(object, ''), status: withStatusField(object.status, undefined) };
 }
 
 function viewOf(
