@@ -31,6 +31,20 @@ describe('the manifests', () => {
   });
 
   it.each([
+    ['managed', 4, 1],
+    ['secret', 10, 2],
+    ['cert-manager', 10, 2],
+  ] as const)(
+    'with certificates: %s have minReadySeconds %i, which covers three readiness probes of %i s',
+    async (certificates, minReadySeconds, periodSeconds) => {
+      const { objects } = await operatorWith(raft).manifests({ certificates });
+      expect(objects.find(({ kind }) => kind === 'StatefulSet')).toMatchObject({
+        spec: { minReadySeconds, template: { spec: { containers: [{ readinessProbe: { periodSeconds } }] } } },
+      });
+    },
+  );
+
+  it.each([
     ['managed', raft, managed],
     ['secret', managed, raft],
     ['cert-manager', managed, raft.certificates('cert-manager')],

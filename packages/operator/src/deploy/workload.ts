@@ -29,7 +29,7 @@ const defaultTlsPath = '/etc/k8sop/tls';
 const sameNode = 'kubernetes.io/hostname';
 
 /** Probes use plain HTTP on their own port, because the kubelet has no client certificate. */
-function containerOf({ image, probePort }: Deployment): Container<never> {
+function containerOf({ image, probePort }: Deployment, readinessPeriod: `${number}s` = '2s'): Container<never> {
   const container = new Container('operator', image)
     .envFromField('POD_NAME', 'metadata.name')
     .envFromField('POD_NAMESPACE', 'metadata.namespace')
@@ -39,7 +39,7 @@ function containerOf({ image, probePort }: Deployment): Container<never> {
     .namedPort('probes', probePort)
     .startupProbe(Probe.http('/healthz', 'probes').period('1s').failureThreshold(60))
     .livenessProbe(Probe.http('/healthz', 'probes').period('10s').timeout('5s').failureThreshold(6))
-    .readinessProbe(Probe.http('/readyz', 'probes').period('2s').timeout('2s'));
+    .readinessProbe(Probe.http('/readyz', 'probes').period(readinessPeriod).timeout('2s'));
 }
 
 /** One pod may be evicted at a time. Unready pods always may, or they would block a node drain. */
@@ -106,7 +106,11 @@ export function statefulSetOf(
     .selector({ app: name })
     .headless()
     .publishNotReadyAddresses();
-  const container = containerOf(deployment)
+  // A pod without a leader reports ready until it reads that all pods exist, which takes a second, and then fails three probes.
+  // `minReadySeconds` covers both. Kubernetes 1.34 waits up to twice as long per pod, so it dominates the time of an install.
+  // Manifests without managed certificates keep the longer times that they have always had.
+  const [readinessPeriod, minReady] = isManaged ? (['1s', '4s'] as const) : (['2s', '10s'] as const);
+  const container = containerOf(deployment, readinessPeriod)
     .namedPort('raft', port)
     .env('UV_THREADPOOL_SIZE', '16') // synced writes and DNS look-ups share the pool
     .env('K8SOP_RAFT_DATA_DIR', `${dataPath}/raft`)
@@ -126,9 +130,8 @@ export function statefulSetOf(
   const pods = new StatefulSet(name, peers)
     .namespace(namespace)
     .replicas(replicas)
-    // Ordered pods: unlike a parallel StatefulSet, this one updates no pod while another is unready. Readiness is read
-    // every five seconds, hence the wait.
-    .minReady('10s')
+    // Ordered pods: unlike a parallel StatefulSet, this one updates no pod while another is unready.
+    .minReady(minReady)
     .container(container)
     .volume(hasTls ? tlsVolume : undefined)
     .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'))

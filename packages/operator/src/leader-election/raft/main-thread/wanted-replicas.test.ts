@@ -97,6 +97,29 @@ describe('the number of replicas to keep', () => {
   });
 });
 
+describe('the StatefulSet', () => {
+  it('is read every second while it has pods to create, and every five seconds afterwards', async () => {
+    const clock = new ManualClock();
+    const stop = new AbortController();
+    const beganMs = clock.nowMs();
+    const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
+    const readAtMs: number[] = [];
+    const get = async (): Promise<unknown> => {
+      const replicas = Math.min(3, readAtMs.push(clock.nowMs() - beganMs));
+      return { metadata, spec: { replicas: 3 }, status: { observedGeneration: 1, replicas } };
+    };
+    const watching = watchReplicas(
+      { get } as unknown as KubeClient,
+      { namespace: 'default', set: 'web' },
+      { clock, signal: stop.signal, found: () => {}, read: () => {}, denied: () => {} },
+    );
+    await clock.advanceAsync(12_000);
+    stop.abort();
+    await watching;
+    expect(readAtMs).toEqual([0, 1_000, 2_000, 7_000, 12_000]);
+  });
+});
+
 describe('a StatefulSet that RBAC forbids reading', () => {
   const set = { metadata: { creationTimestamp: '2026-01-01T00:00:00Z' }, spec: { replicas: 3 } };
   const found = async (): Promise<unknown> => set;

@@ -8,6 +8,8 @@ import { denialGraceMs } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
+/** While pods have yet to be created, a pod without a leader reports ready. That must end within `minReadySeconds`. */
+const creatingIntervalMs = 1_000;
 const limitMs = 4_000;
 const confirmAfterMs = 10_000;
 
@@ -150,8 +152,8 @@ export async function watchReplicas(
     read(reading);
     denials = reading === 'denied' ? denials + 1 : 0;
     if (denials === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
-    if (typeof reading === 'object' && !(reading instanceof Error))
-      found(tracker.read({ start: reading.start, end: reading.start + reading.replicas }, clock.nowMs()));
-    await sleep(clock, intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
+    const set = typeof reading === 'object' && !(reading instanceof Error) ? reading : undefined;
+    if (set !== undefined) found(tracker.read({ start: set.start, end: set.start + set.replicas }, clock.nowMs()));
+    await sleep(clock, set?.waits ? creatingIntervalMs : intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
   }
 }
