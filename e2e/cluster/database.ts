@@ -5,12 +5,19 @@ import { createPeerCertificate, votersSeenBy } from './raft.ts';
 
 export type Election = 'lease' | 'raft';
 
-/** Prepares the environment and, for Raft, volumes and the peers' certificate. Returns the folder of that certificate. */
-export async function prepareDatabase(install: Install, election: Election): Promise<string | undefined> {
+/** Prepares the environment and, for Raft, volumes. The peers' certificates are managed, as in a project of `k8sop new --ha`. */
+export async function prepareDatabase(install: Install, election: Election): Promise<void> {
   Object.assign(install.env, { ELECTION: election, RELEASE: '2', VALIDATE: 'true', ...install.env });
   install.flags = ['--replicas=3'];
-  if (election === 'lease') return undefined;
+  if (election === 'lease') return;
+  install.env['OPERATOR'] = 'managed';
   await install.cluster.addVolumes(install.name, 6);
+}
+
+/** Prepares Raft with its default, a Secret that the user creates. Returns the folder of that certificate. */
+export async function prepareWithOwnSecret(install: Install): Promise<string> {
+  await prepareDatabase(install, 'raft');
+  install.env['OPERATOR'] = 'database';
   return await createPeerCertificate(install);
 }
 
@@ -18,7 +25,9 @@ export async function prepareDatabase(install: Install, election: Election): Pro
 export async function firstRollout(install: Install): Promise<void> {
   const beganMs = performance.now();
   await install.rolledOut();
-  install.notes.push(`installed in ${Math.round((performance.now() - beganMs) / 1_000)} s`);
+  const seconds = Math.round((performance.now() - beganMs) / 1_000);
+  install.figures.installSeconds ??= seconds;
+  install.notes.push(`installed in ${seconds} s`);
   if (install.env['ELECTION'] === 'raft') assert.equal(await votersSeenBy(install, 2), 3, 'voters after the rollout');
 }
 

@@ -1,6 +1,6 @@
 /** Managed peer certificates, the webhooks' port, `hostNetwork`, and the first webhook of an operator without an election. */
 import assert from 'node:assert/strict';
-import { firstRollout, installDatabase } from '../database.ts';
+import { firstRollout, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
@@ -12,9 +12,9 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'managed-certificates',
     async run(install) {
-      await install.cluster.addVolumes(install.name, 3);
+      await prepareDatabase(install, 'raft');
       install.flags = ['--webhook-port=443'];
-      await install.apply({ OPERATOR: 'managed', ELECTION: 'raft', RELEASE: '2', VALIDATE: 'true' });
+      await install.apply();
       await firstRollout(install);
       await using traffic = await Traffic.start(install);
       await install.kubectl('delete', 'secrets', '--all');
@@ -31,7 +31,9 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'managed-keeps-own-secret',
     async run(install) {
-      await installDatabase(install, 'raft');
+      await prepareWithOwnSecret(install);
+      await install.apply();
+      await firstRollout(install);
       const before = await peerSecret(install, 'resourceVersion');
       await using traffic = await Traffic.start(install);
       await install.apply({ OPERATOR: 'managed' });

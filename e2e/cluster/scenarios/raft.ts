@@ -1,7 +1,7 @@
 /** Installs, losses and updates that only an operator with Raft has. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { firstRollout, installDatabase, prepareDatabase } from '../database.ts';
+import { firstRollout, installDatabase, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import { type Install, isReady } from '../install.ts';
 import { loseVolumes, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
@@ -33,7 +33,7 @@ export const scenarios: readonly Scenario[] = [
     async run(install) {
       const { current, previous = assert.fail('there is no previous release') } = install.cluster.options;
       install.build = previous;
-      await prepareDatabase(install, 'raft');
+      await prepareWithOwnSecret(install);
       await install.apply();
       const before = await votersRecorded(install, 3);
       await install.settled(3);
@@ -53,7 +53,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'raft-slow-first-install',
     async run(install) {
       await prepareDatabase(install, 'raft');
-      await install.apply({ SLOW_START: '1:35' });
+      await install.apply({ SLOW_START: '1:38' });
       assert.deepEqual(await flappingDuring(install, firstRollout(install)), []);
       await assertNoAdviceToRecover(install);
     },

@@ -1,6 +1,6 @@
 /** What happens to the pods of an operator with webhooks, with a Lease and with Raft. */
 import assert from 'node:assert/strict';
-import { type Election, firstRollout, installDatabase, prepareDatabase } from '../database.ts';
+import { type Election, firstRollout, installDatabase, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
 import { createPeerSecret, loseVolumes, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
@@ -22,6 +22,12 @@ function during(event: Event, tool: 'kubectl' | 'helm' = 'kubectl', env: Readonl
     const after = await votersRecorded(install, 3);
     assert.deepEqual([after.clusterId, after.generation], [before.clusterId, 1]);
   };
+}
+
+/** Without a leader, Raft pods are ready only while the StatefulSet creates the others. So their readiness counts once one leads. */
+async function restarted(install: Install, traffic: Traffic): Promise<void> {
+  await traffic.reconciled();
+  await install.settled(3);
 }
 
 type Runs = Readonly<Record<string, (install: Install, election: Election) => Promise<void>>>;
@@ -61,7 +67,7 @@ const withBoth: Runs = {
         await install.settled(0);
         if (before !== undefined) assert.deepEqual(await membership(install), before);
         await install.kubectl('scale', await install.workload(), '--replicas=3');
-        await install.settled(3);
+        await restarted(install, traffic);
       }),
     'kubectl',
     { SLOW_STOP: '15' },
@@ -79,7 +85,7 @@ const withBoth: Runs = {
         await install.helm('uninstall');
         await install.settled(0);
         await install.helm('install', await install.chart());
-        await install.settled(3);
+        await restarted(install, traffic);
       }),
     'helm',
   ),
@@ -94,26 +100,17 @@ const withBoth: Runs = {
   'deleted-leader': during(async (install, traffic) => {
     await install.kubectl('delete', 'pod', await traffic.reconciled());
   }),
-};
 
-const withRaft: Runs = {
   'all-pods-deleted': during((install, traffic) =>
     traffic.disrupted(async () => {
       await install.kubectl('delete', 'pods', '--all');
-      await install.settled(3);
+      await restarted(install, traffic);
     }),
   ),
 
-  'lost-volume': during(async (install, traffic) => {
-    const ordinal = Number((await traffic.reconciled()).split('-').at(-1));
-    const uuidOf = async () => (await membership(install)).voters.find(({ id }) => id === ordinal + 1)?.uuid;
-    const lost = await uuidOf();
-    await loseVolumes(install, ordinal);
-    await install.until('the new disk votes', async () => ((await uuidOf()) ?? lost) !== lost);
-  }),
-
+  // With Raft, the peers' Secret is the user's here. `managed-certificates` deletes the one that the replicas create.
   'deleted-secrets': async (install, election) => {
-    const peerFiles = await prepareDatabase(install, election);
+    const peerFiles = await (election === 'raft' ? prepareWithOwnSecret(install) : prepareDatabase(install, election));
     await install.apply();
     await firstRollout(install);
     await using traffic = await Traffic.start(install);
@@ -129,8 +126,27 @@ const withRaft: Runs = {
   },
 };
 
+/** The election loses its stored state. */
+const withOne: Readonly<Record<Election, Runs>> = {
+  raft: {
+    'lost-volume': during(async (install, traffic) => {
+      const ordinal = Number((await traffic.reconciled()).split('-').at(-1));
+      const uuidOf = async () => (await membership(install)).voters.find(({ id }) => id === ordinal + 1)?.uuid;
+      const lost = await uuidOf();
+      await loseVolumes(install, ordinal);
+      await install.until('the new disk votes', async () => ((await uuidOf()) ?? lost) !== lost);
+    }),
+  },
+  lease: {
+    'deleted-lease': during(async (install) => {
+      await install.kubectl('delete', 'lease', install.name, '--wait=false');
+      await install.until('the Lease exists again', () => install.kubectl('get', 'lease', install.name));
+    }),
+  },
+};
+
 export const scenarios: readonly Scenario[] = (['raft', 'lease'] as const).flatMap((election) =>
-  Object.entries({ ...withBoth, ...(election === 'raft' && withRaft) }).map(([name, run]) => ({
+  Object.entries({ ...withBoth, ...withOne[election] }).map(([name, run]) => ({
     name: `${election}-${name}`,
     run: (install) => run(install, election),
   })),
