@@ -16,6 +16,27 @@ export interface Command {
 /** The command line is wrong: exit code 2. */
 export class UsageError extends Error {}
 
+/** Runs `work` with a signal that Ctrl-C aborts. It then prints `message`, and returns the exit code 130. */
+export async function untilInterrupted(
+  { err }: Output,
+  message: string,
+  work: (signal: AbortSignal) => Promise<number>,
+): Promise<number> {
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const interrupt = new AbortController();
+  const onSignal = (): void => interrupt.abort();
+  for (const name of signals) process.once(name, onSignal);
+  try {
+    return await work(interrupt.signal);
+  } catch (error) {
+    if (!interrupt.signal.aborted) throw error;
+    err(`${message}\n`);
+    return 130;
+  } finally {
+    for (const name of signals) process.off(name, onSignal);
+  }
+}
+
 /** `parseArgs` with its error shortened to one sentence. */
 export function readArguments<const O extends NonNullable<ParseArgsConfig['options']>>(
   args: readonly string[],
@@ -29,6 +50,15 @@ export function readArguments<const O extends NonNullable<ParseArgsConfig['optio
     return parsed;
   } catch (error) {
     throw new UsageError(error instanceof Error ? (error.message.split('. ', 1)[0] ?? '') : String(error));
+  }
+}
+
+/** Turns an error of `read` into a usage error. */
+export function asUsage<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new UsageError((error as Error).message);
   }
 }
 

@@ -88,7 +88,7 @@ async function writeProject(folder: string, project: Project): Promise<void> {
   await copy(from, 'src', 'test', 'README.md');
   await copy(template, 'tsconfig.json', 'vitest.config.ts');
   if (start === 'operator') {
-    await copy(template, 'Containerfile');
+    await copy(template, 'Containerfile', '.dockerignore');
     await copy(existsSync(join(root, 'apps', from, 'samples')) ? from : template, 'samples');
   }
 

@@ -61,7 +61,7 @@ async function repack(root: string, folder: string): Promise<string> {
   }
 }
 
-function ancestors(folder: string): readonly string[] {
+export function ancestors(folder: string): readonly string[] {
   const above = dirname(folder);
   return above === folder ? [folder] : [folder, ...ancestors(above)];
 }

@@ -8,6 +8,7 @@ const commands: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./dev.ts')).devCommand,
   operate: async () => (await import('./dev-operator.ts')).operateCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
+  deploy: async () => (await import('./deploy/deploy-command.ts')).deployCommand,
   plan: async () => (await import('./plan/plan-command.ts')).planCommand,
   'plan-handlers': async () => (await import('./plan/handler-process-main.ts')).planHandlersCommand, // started by plan
 };
@@ -16,6 +17,7 @@ const usage = `Usage: k8sop COMMAND [options]
 
   new FOLDER        create a project from a sample, with its tests
   dev FILE          run an operator against a local API server, and restart it on each save
+  deploy FILE       build and push an operator's image, plan, apply in a safe order, and wait for the pods
   manifests FILE    print an operator's CRDs, RBAC and workload
   plan FILE         show what a new version of an operator would do to the cluster
   migrate FILE      prepare the objects in a cluster for the removal of an old version

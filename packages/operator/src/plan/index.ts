@@ -7,10 +7,19 @@ export { assertHarmlessEntries } from './findings/harmless.ts';
 export { SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';
 export { needsOfBoth, type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
-export { type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
+export { environmentOf, type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
 export { type DryRun, type DryRunResult, serverDryRun, type WriteRequest } from './input/server-dry-run.ts';
 export { distinct, readSnapshot, saveSnapshot } from './input/snapshot-file.ts';
 export type { Snapshot } from './input/snapshot.ts';
-export { type FieldChange, type Finding, isDisruptive, note, type Plan, type PlanAction, pluralOf } from './plan.ts';
+export {
+  type FieldChange,
+  type Finding,
+  isDisruptive,
+  note,
+  type Plan,
+  type PlanAction,
+  planOf,
+  pluralOf,
+} from './plan.ts';
 export { simulate } from './simulation/simulate.ts';
 export { Unknowns } from './simulation/unknowns.ts';

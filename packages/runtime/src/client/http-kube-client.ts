@@ -239,6 +239,16 @@ export class HttpKubeClient implements KubeClient {
     }
   }
 
+  /** The last lines of the log of a container, or with `previous` of the run before its last restart. At most 64 KiB. */
+  async podLog(
+    pod: ObjectKey,
+    { signal, ...query }: CallOptions & { container: string; tailLines: number; previous?: boolean },
+  ): Promise<string> {
+    const pods = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
+    const path = objectPath(pods, pod, 'log') + queryText({ ...query, limitBytes: 65_536 });
+    return (await this.#sender.send(this.#read(path, signal))).body.toString();
+  }
+
   async serves(kind: ResourceKind, options: CallOptions): Promise<boolean> {
     try {
       const response = await this.#sender.send(this.#read(versionPath(kind.apiVersion), options.signal));

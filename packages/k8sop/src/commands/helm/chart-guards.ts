@@ -21,6 +21,11 @@ export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeO
   return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
 }
 
+/** The name of the Lease or the membership ConfigMap, from the Role of a leader election. */
+export function lockOf(role: KubeObject | undefined): string | undefined {
+  return (role as Role | undefined)?.rules.flatMap(({ resourceNames = [] }) => resourceNames)[0];
+}
+
 const webhookGuards = `{{- if .Values.shard }}{{ fail "shard cannot be set: an operator with webhooks is installed once per cluster" }}{{ end }}
 {{- if or (lt $port 1) (has (toString $port) $otherPorts) (and $hostNetwork (or (eq $port 10250) (lt $port 1024))) }}
 {{- fail (printf "webhookPort %v is in use or reserved; use another, such as 9443" $port) }}
@@ -43,7 +48,7 @@ const fixedPorts = `{{- range list "K8SOP_PROBE_PORT" "K8SOP_RAFT_PORT" }}
  * parent chart the release has other operators too, so only a workload of the same name counts there.
  */
 function sameElection({ kind, metadata: { name } }: KubeObject, election: Role | undefined): string {
-  const [lock] = election?.rules.flatMap(({ resourceNames = [] }) => resourceNames) ?? [];
+  const lock = lockOf(election);
   const installedRules = `(lookup "rbac.authorization.k8s.io/v1" "Role" $.Release.Namespace "${election?.metadata.name}").rules`;
   // Without leader election the strategy is `Recreate`, which stops the old pods first.
   const isSafe = election === undefined ? 'true' : `(contains (quote "${lock}") (toJson ${installedRules}))`;

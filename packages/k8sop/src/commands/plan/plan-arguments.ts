@@ -1,8 +1,8 @@
 /** The command line of `k8sop plan`. */
 import type { DeployOptions } from '@k8sop/operator';
 import { assertHarmlessEntries } from '@k8sop/operator/plan';
-import { type Duration, parseDuration } from '@k8sop/runtime';
-import { onlyOne, pairsOf, readArguments, UsageError } from '../command.ts';
+import { type Duration, type KubeObject, parseDuration } from '@k8sop/runtime';
+import { asUsage, onlyOne, pairsOf, readArguments, UsageError } from '../command.ts';
 
 export const planUsage = `Usage: k8sop plan FILE [options]
 
@@ -44,7 +44,9 @@ export interface PlanOptions {
   readonly from: string | undefined;
   readonly save: string | undefined;
   readonly saveSecrets: boolean;
-  readonly deploy: Pick<DeployOptions, 'name' | 'namespace'>;
+  readonly deploy: DeployOptions;
+  /** The workload that will be applied. The handlers get its environment, and not that of the installed workload. */
+  readonly workload?: KubeObject;
   readonly env: Readonly<Record<string, string>>;
   readonly allowRead: readonly string[];
   readonly horizonMs: number;
@@ -113,12 +115,4 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
     logs,
     exitCode: values['exit-code'],
   };
-}
-
-function asUsage<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw new UsageError((error as Error).message);
-  }
 }

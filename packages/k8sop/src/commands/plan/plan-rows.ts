@@ -11,6 +11,7 @@ import {
   type PlanAction,
   pluralOf,
 } from '@k8sop/operator/plan';
+import type { Output } from '../command.ts';
 
 export interface PlanRow {
   readonly action: PlanAction;
@@ -152,4 +153,9 @@ export function printable(text: string): string {
       /(?!\t)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
       (character) => `\\u{${character.charCodeAt(0).toString(16)}}`,
     );
+}
+
+/** Replaces the progress line on a terminal. */
+export function showProgress(progress: string, { err }: Output): void {
+  if (process.stderr.isTTY) err(`\r\x1b[K${printable(progress).slice(0, (process.stderr.columns || 80) - 1)}`);
 }

@@ -4,6 +4,7 @@
  */
 import {
   distinct,
+  environmentOf,
   type Finding,
   needsOfBoth,
   note,
@@ -20,7 +21,7 @@ import type { Output } from '../command.ts';
 import { readableLine } from '../readable-line.ts';
 import { HandlerProcess } from './handler-process.ts';
 import type { PlanOptions } from './plan-arguments.ts';
-import { numberText, printable } from './plan-rows.ts';
+import { numberText, printable, showProgress } from './plan-rows.ts';
 import { openSource, type PlanSource } from './plan-source.ts';
 
 /** The variables that the manifests of every operator set. */
@@ -97,7 +98,10 @@ class PlanRun implements AsyncDisposable {
     // With --name, a module that throws without its environment is not loaded before that is known.
     const first = name === undefined ? await this.#load(undefined) : undefined;
     const workload = first?.needs.workload ?? { name: name ?? '', namespace: namespace ?? name ?? '' };
-    const pod = await podEnvironment(source.find, { ...workload, anywhere: namespace === undefined });
+    const { workload: next } = this.#options;
+    const pod = await (next === undefined
+      ? podEnvironment(source.find, { ...workload, anywhere: namespace === undefined })
+      : environmentOf(next, source.find));
     if (pod === undefined) return first ?? this.#load(undefined);
     for (const object of pod.objects) this.#mask.addObject(object);
     return { ...(await this.#load(pod)), pod };
@@ -149,9 +153,7 @@ class PlanRun implements AsyncDisposable {
     );
   }
 
-  /** Replaces the progress line on a terminal. */
   #show(progress: string): void {
-    if (process.stderr.isTTY)
-      this.#output.err(`\r\x1b[K${printable(progress).slice(0, (process.stderr.columns || 80) - 1)}`);
+    showProgress(progress, this.#output);
   }
 }

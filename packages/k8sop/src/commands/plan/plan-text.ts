@@ -16,6 +16,11 @@ type Style = Parameters<typeof styleText>[0];
 const maxSummaryWidth = 44;
 const maxSummaryCharacters = 300;
 
+export function terminalOptions(diff: boolean): TextOptions {
+  const { isTTY, columns } = process.stdout;
+  return { diff, colour: isTTY && process.stdout.hasColors(), columns: columns || 120 };
+}
+
 export function planText(plan: Plan, { diff, colour, columns }: TextOptions): string {
   const paint = (style: Style, text: string): string =>
     colour ? styleText(style, text, { validateStream: false }) : text;

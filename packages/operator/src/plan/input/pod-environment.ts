@@ -47,11 +47,18 @@ export function findIn({ objects }: Snapshot): Finder {
 export async function podEnvironment(find: Finder, wanted: WorkloadName): Promise<PodEnvironment | undefined> {
   const workload = await findWorkload(find, wanted);
   if (workload === undefined) return undefined;
+  const pod = await environmentOf(workload, find);
+  return { ...pod, objects: [workload, ...pod.objects] };
+}
+
+/** The environment of a workload that need not be installed, so `objects` omits it. */
+export async function environmentOf(object: KubeObject, find: Finder): Promise<PodEnvironment> {
+  const workload = object as V1Deployment;
   const { namespace = '' } = workload.metadata;
   const containers = workload.spec?.template.spec?.containers ?? [];
   const { env = [], envFrom = [] } = containers.find(({ name }) => name === 'operator') ?? containers[0] ?? {};
   const variables = new Map<string, string>();
-  const objects: KubeObject[] = [workload];
+  const objects: KubeObject[] = [];
   const unresolved = new Map<string, Finding>();
   const noteUnresolved = (name: string, why: string): void =>
     void unresolved.set(name, note('unknown', `env ${name} of the operator: ${why}; set it with --env`));

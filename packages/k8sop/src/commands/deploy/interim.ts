@@ -1,0 +1,66 @@
+/** The form of an object during a rollout, which serves the old and the new pods. A failed rollout thus leaves the old pods working. */
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject } from '@k8sop/builders';
+import type {
+  V1CustomResourceDefinition as Crd,
+  V1JSONSchemaProps as Schema,
+} from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+
+/** The lists that allow something, and so keep their installed entries. */
+const allowances: Readonly<Record<string, readonly string[]>> = {
+  Role: ['rules'],
+  ClusterRole: ['rules'],
+  NetworkPolicy: ['spec', 'ingress'],
+  // It limits the permissions of the ClusterRole.
+  ValidatingAdmissionPolicy: ['spec', 'matchConstraints', 'resourceRules'],
+};
+
+export function interimOf(wanted: KubeObject, installed: KubeObject | undefined): KubeObject {
+  if (installed === undefined) return wanted;
+  if (wanted.kind === 'CustomResourceDefinition') return interimCrd(wanted as Crd, installed as Crd) as KubeObject;
+  const path = allowances[wanted.kind];
+  return path === undefined ? wanted : (withEntriesOf(installed, wanted, path) as KubeObject);
+}
+
+function withEntriesOf(installed: unknown, wanted: unknown, [field, ...rest]: readonly string[]): unknown {
+  if (installed === undefined) return wanted;
+  if (field !== undefined)
+    return { ...Object(wanted), [field]: withEntriesOf(Object(installed)[field], Object(wanted)[field], rest) };
+  const all = [wanted ?? [], installed].flat();
+  return all.filter((entry, index) => all.findIndex((other) => isDeepStrictEqual(other, entry)) === index);
+}
+
+/**
+ * Removed fields stay, or the old pods would read objects without them and delete what they derive from them. The storage version of a
+ * converted kind stays, because the old pods may not know the new one, and because a stored version cannot be rolled back.
+ */
+function interimCrd(wanted: Crd, installed: Crd): Crd {
+  const { versions, conversion } = wanted.spec;
+  const stored = installed.spec.versions.find(({ storage }) => storage)?.name;
+  const keepsStorage = conversion?.strategy === 'Webhook' && versions.some(({ name }) => name === stored);
+  const interim = versions.map((version) => {
+    const before = installed.spec.versions.find(({ name }) => name === version.name)?.schema?.openAPIV3Schema;
+    return {
+      ...version,
+      storage: keepsStorage ? version.name === stored : version.storage,
+      schema: { openAPIV3Schema: withFieldsOf(before, version.schema?.openAPIV3Schema ?? {}) },
+    };
+  });
+  return { ...wanted, spec: { ...wanted.spec, versions: interim } };
+}
+
+function withFieldsOf(before: Schema | undefined, after: Schema): Schema {
+  if (before === undefined || before.type !== after.type) return after;
+  const merged = { ...after };
+  for (const key of ['items', 'additionalProperties'] as const) {
+    if (typeof after[key] === 'object') merged[key] = withFieldsOf(before[key] as Schema, after[key] as Schema);
+  }
+  if (after.additionalProperties !== undefined) return merged;
+  if (before['x-kubernetes-preserve-unknown-fields'] === true) merged['x-kubernetes-preserve-unknown-fields'] = true;
+  if (before.properties === undefined) return merged;
+  const kept = Object.entries(after.properties ?? {}).map(([name, field]) => [
+    name,
+    withFieldsOf(before.properties?.[name], field),
+  ]);
+  return { ...merged, properties: { ...before.properties, ...Object.fromEntries(kept) } };
+}

@@ -1,0 +1,90 @@
+/**
+ * The order of a rollout, as a pure function of the release and the cluster. No state is kept elsewhere, so the steps that are computed
+ * after an interruption continue the rollout.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject } from '@k8sop/builders';
+import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
+import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
+import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
+import { titleOf } from './cluster.ts';
+import { type Installation, isConfiguration, type Release } from './installation.ts';
+import { interimOf } from './interim.ts';
+import { problemOf } from './pods.ts';
+
+export interface Step {
+  readonly action: 'apply' | 'delete' | 'await-no-pods' | 'await-ready' | 'await-ca-bundle';
+  readonly object: KubeObject;
+}
+
+/** `changed` has the titles of the release's objects that differ from the installed ones. */
+export function rolloutSteps(release: Release, installation: Installation, changed: ReadonlySet<string>): Step[] {
+  const { workload } = release;
+  const { current, dropped, workloads, pods } = installation;
+  const step = (action: Step['action']) => (object: KubeObject) => ({ action, object });
+  const [apply, remove] = [step('apply'), step('delete')];
+  const installed = (object: KubeObject): KubeObject | undefined => current.get(titleOf(object));
+  const wanted = release.objects.filter((object) => object !== workload && changed.has(titleOf(object)));
+  const configurations = wanted.filter(isConfiguration);
+  const others = wanted.filter((object) => !isConfiguration(object));
+  const stopped = stoppedWorkloads(release, installation);
+  const startsAnew = stopped.length > 0 || workloads.length === 0;
+  const leftovers = dropped.filter((one) => !isConfiguration(one) && !stopped.some(({ kind }) => kind === one.kind));
+
+  const before = [
+    ...dropped.filter(isConfiguration).map(remove),
+    ...configurations.flatMap((configuration) => {
+      const found = installed(configuration);
+      const kept = withWebhooks(configuration, found, () => []);
+      return found === undefined ? [] : [kept.webhooks?.length === 0 ? remove(found) : apply(kept as KubeObject)];
+    }),
+    // An election is known by its Role. So the old Role goes right after the old pods, and the new Role comes only then.
+    ...stopped.map(remove),
+    ...(startsAnew ? [...[...stopped, workload].map(step('await-no-pods')), ...leftovers.map(remove)] : []),
+    ...others.map((object) => apply(interimOf(object, installed(object)))),
+    ...(startsAnew || changed.has(titleOf(workload)) ? [apply(workload)] : []),
+    // A StatefulSet never replaces a pod that cannot start, and the kubelet may wait 5 minutes before it retries.
+    ...(startsAnew ? [] : pods.filter((pod) => problemOf(pod) !== undefined).map(remove)),
+  ];
+  const after = [
+    ...others.filter((object) => !isDeepStrictEqual(object, interimOf(object, installed(object)))).map(apply),
+    // A new webhook must not fail requests before the pods have set its caBundle.
+    ...configurations.flatMap((configuration) => {
+      const staged = withWebhooks(configuration, installed(configuration), (hook) => [
+        { ...hook, failurePolicy: 'Ignore' },
+      ]);
+      return [apply(staged as KubeObject), step('await-ca-bundle')(configuration), apply(configuration)];
+    }),
+    ...(startsAnew ? [] : leftovers.map(remove)),
+  ];
+  return [...before, step('await-ready')(workload), ...after];
+}
+
+/** The installed workloads whose pods would reconcile beside the new ones, and those that are being deleted. */
+export function stoppedWorkloads({ objects, workload }: Release, { current, workloads }: Installation): KubeObject[] {
+  const role = objects.find((object) => isElectionRole(object, workload));
+  const isRecreated = (object: KubeObject): boolean => (object as V1Deployment).spec?.strategy?.type === 'Recreate';
+  const keepsLock = role !== undefined && lockOf(role) === lockOf(current.get(titleOf(role)));
+  // A release without an election stops the old pods through the strategy `Recreate`. An installed `Recreate` may likewise have no
+  // election, even if `kubectl apply` has left the Role of an earlier one behind.
+  const isSafe = (installed: KubeObject): boolean =>
+    installed.kind === workload.kind &&
+    (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed))));
+  return workloads.filter((installed) => !isSafe(installed) || installed.metadata.deletionTimestamp !== undefined);
+}
+
+type Webhook = NonNullable<Configuration['webhooks']>[number];
+
+/** Replaces the webhooks that are not installed yet. */
+function withWebhooks(
+  wanted: KubeObject,
+  installed: KubeObject | undefined,
+  ifNew: (hook: Webhook) => Webhook[],
+): Configuration {
+  const names = (installed as Configuration | undefined)?.webhooks?.map(({ name }) => name);
+  const { webhooks = [] } = wanted as Configuration;
+  return {
+    ...(wanted as Configuration),
+    webhooks: webhooks.flatMap((hook) => (names?.includes(hook.name) ? [hook] : ifNew(hook))),
+  };
+}
