@@ -29,6 +29,11 @@ export interface HeadlessServiceDiscoveryOptions extends HeadlessService {
   readonly minLookupIntervalMs?: number;
   /** Wait for a fresh DNS response while a last good address is known, in ms; then that one is used. @default 300 */
   readonly freshAnswerMs?: number;
+  /**
+   * Abort it when this process begins to stop: `resolve` then returns only known addresses. Peers that stop at the same time are
+   * about to get new addresses, and a lookup now would keep the old ones in the cluster's DNS cache for up to 30 s.
+   */
+  readonly stopping?: AbortSignal;
   /** @default `dnsResolver()`, the servers of `resolv.conf` */
   readonly resolver?: Resolver;
   /** @default the process's monotonic clock */
@@ -60,6 +65,7 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
   readonly #srvName: string;
   readonly #minLookupIntervalMs: number;
   readonly #freshAnswerMs: number;
+  readonly #stopping: AbortSignal | undefined;
   readonly #resolver: Resolver;
   readonly #clock: Clock;
   readonly #peers = new Map<NodeId, Peer>();
@@ -73,6 +79,7 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
     this.#srvName = `_${options.portName ?? 'raft'}._tcp.${serviceDnsName(options)}`;
     this.#minLookupIntervalMs = options.minLookupIntervalMs ?? 250;
     this.#freshAnswerMs = options.freshAnswerMs ?? 300;
+    this.#stopping = options.stopping;
     this.#resolver = options.resolver ?? dnsResolver();
     this.#clock = options.clock ?? monotonicClock;
   }
@@ -80,7 +87,7 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
   async resolve(id: NodeId, { signal }: { readonly signal: AbortSignal }): Promise<PeerAddress | undefined> {
     signal.throwIfAborted();
     const peer = this.#peer(id);
-    if (!peer.stale) return peer.address;
+    if (!peer.stale || this.#stopping?.aborted) return peer.address;
     const due = peer.lookup !== undefined || this.#clock.nowMs() - peer.lookedUpAtMs >= this.#minLookupIntervalMs;
     if (!due) return peer.address;
     peer.lookup ??= this.#lookUp(id, peer);

@@ -24,15 +24,22 @@ interface Waits {
   readonly tries?: number;
   readonly timeoutMs?: number;
   readonly freshAnswerMs?: number;
+  readonly stopping?: AbortSignal;
 }
 
 /** By default, waits for a response as long as a busy machine may need. */
-function open({ tries = 1, timeoutMs = 4_000, freshAnswerMs = 60_000 }: Waits = {}): HeadlessServiceDiscovery {
+function open({
+  tries = 1,
+  timeoutMs = 4_000,
+  freshAnswerMs = 60_000,
+  stopping = signal,
+}: Waits = {}): HeadlessServiceDiscovery {
   return new HeadlessServiceDiscovery({
     ...service,
     port: 8080,
     minLookupIntervalMs: 0,
     freshAnswerMs,
+    stopping,
     resolver: dnsResolver({ servers: [dns.address], timeoutMs, tries }),
   });
 }
@@ -58,6 +65,16 @@ describe('headless-service discovery', () => {
     await ask(0);
     const before = dns.asked.length;
     for (let i = 0; i < 50; i++) await discovery.resolve(nodeIdOf(0), { signal });
+    expect(dns.asked.length).toBe(before);
+  });
+
+  it('sends no query once the process is stopping, so that DNS does not cache addresses that are about to change', async () => {
+    const stop = new AbortController();
+    discovery = open({ stopping: stop.signal });
+    await ask(0);
+    const before = dns.asked.length;
+    stop.abort();
+    expect(await Promise.all([ask(0), ask(1)])).toEqual(['10.0.0.1:8080', 'unknown']);
     expect(dns.asked.length).toBe(before);
   });
 

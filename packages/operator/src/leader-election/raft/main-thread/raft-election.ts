@@ -179,6 +179,7 @@ class RaftElection implements OpenElection {
   }
 
   async #transfer(thread: RaftThread, work: TransferRequest['work']): Promise<boolean> {
+    thread.beginStopping();
     const inMemory = this.#settings.dataDir === undefined;
     const transferred = await thread.transfer({ work, permanently: inMemory }).catch(() => false);
     await sleep(this.#ports.clock, successorsTurnMs, { signal: this.#stop.signal }).catch(() => {}); // aborted: the election has ended

@@ -155,6 +155,10 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     this.#send({ type: 'stopped', term, grant: this.#grant });
   }
 
+  beginStopping(): void {
+    this.#send({ type: 'stopping' });
+  }
+
   setCannotWork(cannotWork: boolean): void {
     this.#send({ type: 'cannotWork', cannotWork });
   }

@@ -90,6 +90,8 @@ export type ToThread =
   | { readonly type: 'leave'; readonly request: number; readonly limitMs: number }
   /** Whether the last request to the API server failed. Peers learn it through Identify. */
   | { readonly type: 'cannotWork'; readonly cannotWork: boolean }
+  /** The process has begun to stop. The node runs until `shutdown`, which may come seconds later. */
+  | { readonly type: 'stopping' }
   | { readonly type: 'replicas'; readonly replicas: WantedReplicas }
   | {
       readonly type: 'recorded';

@@ -54,6 +54,8 @@ export interface RaftNodePorts {
   readonly trace?: (event: TraceEvent) => void;
   /** Keeps the membership ConfigMap up to date. */
   readonly record: RecordVoters;
+  /** Aborted when the process begins to stop, which ends DNS lookups. */
+  readonly stopping?: AbortSignal;
 }
 
 export class RaftNode implements AsyncDisposable {
@@ -110,7 +112,7 @@ export class RaftNode implements AsyncDisposable {
     this.#initialState ??= await imageOf(stateMachine);
     const addresses = dataDir === undefined ? undefined : new AddressFile(dataDir);
     this.#transport = new GrpcTransport({
-      discovery: discoveryFor(this.#settings),
+      discovery: discoveryFor(this.#settings, this.#ports.stopping),
       learnAddresses: this.#settings.peers === undefined, // a user's list names the addresses to use
       ...(addresses && {
         knownAddresses: await addresses.read(),
@@ -337,8 +339,9 @@ async function imageOf(stateMachine: StateMachine): Promise<readonly Uint8Array[
   return chunks;
 }
 
-function discoveryFor(settings: RaftSettings): PeerDiscovery {
-  return settings.peers === undefined ? new HeadlessServiceDiscovery(settings) : staticDiscovery(settings.peers);
+function discoveryFor(settings: RaftSettings, stopping: AbortSignal = never.signal): PeerDiscovery {
+  if (settings.peers !== undefined) return staticDiscovery(settings.peers);
+  return new HeadlessServiceDiscovery({ ...settings, stopping });
 }
 
 async function openStore(settings: RaftSettings): Promise<{ store: LogStore; setAside: string | undefined }> {

@@ -33,6 +33,7 @@ const { settings, lease: memory } = workerData as ThreadData;
 const port = parentPort as NonNullable<typeof parentPort>;
 const lease = new SharedLease(memory);
 const map = new KvStateMachine();
+const stopping = new AbortController();
 const stop = new AbortController();
 type RecordWaiter = { resolve: (outcome: RecordOutcome | undefined) => void; reject: (error: Error) => void };
 const records = new Map<number, RecordWaiter>();
@@ -72,6 +73,7 @@ async function openNode(): Promise<RaftNode> {
       certificates: (expiry) => post({ type: 'certificates', expiry }),
       failed: (error) => post({ type: 'fatal', error: plainError(error) }),
       record: recordVoters,
+      stopping: stopping.signal,
     });
   } catch (error) {
     post({ type: 'fatal', error: plainError(error) });
@@ -92,6 +94,9 @@ async function receive(message: ToThread): Promise<void> {
       return;
     case 'recorded':
       settleRecord(message);
+      return;
+    case 'stopping':
+      stopping.abort();
       return;
     case 'shutdown':
       await shutDown();
