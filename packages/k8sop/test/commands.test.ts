@@ -133,12 +133,22 @@ it.each([
   [['dev', 'a.ts', '--timeout', '0'], 2, '--timeout 0 must be a whole number of seconds'],
   [['new'], 2, 'name the FOLDER to create'],
   [['new', ''], 2, 'an argument is empty'],
+  [['deploy', 'a.ts'], 2, '--image must name an image, as in --image registry.example.com/my-operator'],
+  [['deploy', 'a.ts', '--image=--privileged'], 2, '--image "--privileged" must name an image'],
+  [['deploy', 'a.ts', '--image', 'a', '--engine', 'sh'], 2, '--engine sh must be one of podman, docker, buildah'],
+  [['deploy', 'a.ts', '--image', 'a', '--platform', 'arm'], 2, '--platform arm must be a list such as linux/amd64'],
+  [['deploy', 'a.ts', '--image', 'a', '--helm', 'chart'], 2, "Unknown option '--helm'"],
+  [['deploy', 'a.ts', '--image', 'a', '--kubeconfig', 'FOLDER/gone'], 1, 'gone'],
   [['dev', 'gone.ts'], 1, 'gone.ts does not exist'],
   [['dev', 'FOLDER'], 1, ' is a directory; name the module in it'],
   [['dev', 'FOLDER/empty.mjs', '--samples', 'gone'], 2, '--samples gone does not exist'],
 ])('rejects %j in one sentence', async (args, code, message) => {
   const result = await run(...args.map((arg) => arg.replace('FOLDER', folder)));
-  expect(result).toMatchObject({ code, out: '', err: expect.stringMatching(/^k8sop (new|dev): [^\n]*\n$/) as string });
+  expect(result).toMatchObject({
+    code,
+    out: '',
+    err: expect.stringMatching(/^k8sop (new|dev|deploy): [^\n]*\n$/) as string,
+  });
   expect(result.err).toContain(message);
   expect(await readdir(folder)).not.toContain('My Operator');
 });

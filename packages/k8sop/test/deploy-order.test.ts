@@ -12,6 +12,7 @@ import { isCrd, type Release } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel } from '../src/commands/deploy/inventory.ts';
 import { release, simulatedCluster, stepsFor } from './deployer.ts';
 
+/** `K8SOP_DEPLOY_SEEDS=300` runs more histories. */
 const seeds = Array.from({ length: Number(process.env['K8SOP_DEPLOY_SEEDS'] ?? 4) }, (_, index) => index + 1);
 
 /** The fields that the invariants read, of any kind. */
@@ -26,6 +27,13 @@ const electionOf = (pod: Stored): string =>
   variable(pod, 'ELECTION') || (variable(pod, 'K8SOP_WEBHOOK_NAME') ? 'lease' : 'none');
 const webhooksOf = (objects: readonly Stored[]) => objects.flatMap(({ webhooks = [] }) => webhooks);
 const versionsOf = (objects: readonly Stored[]) => objects.find(isCrd)?.spec.versions ?? [];
+
+/** Endpoints copy the labels of their Service. */
+const inventoryIn = (objects: readonly KubeObject[]): string[] =>
+  objects
+    .filter(({ kind, metadata }) => metadata.labels?.[inventoryLabel] && !kind.startsWith('Endpoint'))
+    .map(titleOf)
+    .sort();
 
 /** `releases` has the manifests of each pod, by its variable `ID`. */
 function violationsIn(objects: readonly Stored[], releases: ReadonlyMap<string, readonly Stored[]>): string[] {
@@ -55,7 +63,8 @@ function violationsIn(objects: readonly Stored[], releases: ReadonlyMap<string, 
   return [...needs, ...(writers ? [`two writers: ${elections.join(' and ')}`] : [])];
 }
 
-it.each(seeds)('keeps one writer, and everything that each running pod needs, in history %i', async (seed) => {
+/** Returns the violations of the first round that has any, and then the history that led to them. */
+async function runHistory(seed: number): Promise<readonly string[]> {
   const random = seededRandom(seed);
   const pick = <T>(...choices: T[]): T => choices[Math.floor(random.next() * choices.length)] as T;
   const state = new Map<string, Stored>();
@@ -107,15 +116,15 @@ it.each(seeds)('keeps one writer, and everything that each running pod needs, in
     await interrupt(next);
     await t.deploy(next);
 
-    const labelled = (objects: readonly KubeObject[]) =>
-      objects
-        .filter(({ kind, metadata }) => metadata.labels?.[inventoryLabel] && !kind.startsWith('Endpoint'))
-        .map(titleOf)
-        .sort();
-    expect([...violations], history.join('\n')).toEqual([]);
-    expect(labelled([...state.values()]), history.join('\n')).toEqual(labelled(next.objects));
-    expect(await stepsFor(next, t.cluster), history.join('\n')).toEqual([
-      { action: 'await-ready', object: next.workload },
-    ]);
+    if (!isDeepStrictEqual(inventoryIn([...state.values()]), inventoryIn(next.objects)))
+      violations.add(`the inventory is ${inventoryIn([...state.values()]).join()}`);
+    const writes = (await stepsFor(next, t.cluster)).filter(({ action }) => action !== 'await-ready');
+    for (const { action, object } of writes) violations.add(`a second run would ${action} ${titleOf(object)}`);
+    if (violations.size > 0) return [...violations, ...history];
   }
+  return [];
+}
+
+it.each(seeds)('keeps one writer, and everything that each running pod needs, in history %i', async (seed) => {
+  expect(await runHistory(seed)).toEqual([]);
 });

@@ -66,8 +66,8 @@ export async function simulatedCluster(options: ApiServerOptions = {}): Promise<
   const waiting: Clock = {
     nowMs: () => clock.nowMs(),
     wallMs: () => clock.nowMs(),
-    setTimer(_, callback) {
-      void passTime().then(callback);
+    setTimer(_, wake) {
+      void passTime().then(wake);
       return { cancel() {} };
     },
   };

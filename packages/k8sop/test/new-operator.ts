@@ -61,15 +61,16 @@ async function build(folder: string): Promise<void> {
 }
 
 /**
- * Deploys the operator as the README does, and runs it as its service account, with that account's RBAC permissions.
+ * Deploys the operator as the README does, but without an image. It then runs the operator as its service account, with that account's RBAC permissions.
  */
 export async function deploy(folder: string): Promise<Deployment> {
-  const [print = '', apply = ''] = (await shellBlock(2)).split(' | kubectl ');
-  const manifests = await mustRun(folder, 'bash', '-ec', print);
-  await using api = await startApiServer({ auth: 'rbac' });
+  await using api = await startApiServer({ auth: 'rbac', workloads: true });
   await using kubectl = await Kubectl.open(api.kubeconfig());
-  const applied = await kubectl.run(apply.split(' '), manifests);
-  const dryRun = await kubectl.run([...apply.split(' '), '--dry-run=server'], manifests);
+  await writeFile(join(folder, 'admin'), api.kubeconfig());
+  const command = await shellBlock(2);
+  const applied = await run(folder, 'bash', '-ec', `${command} --no-build --kubeconfig admin`);
+  const manifests = await mustRun(folder, 'bash', '-ec', command.replace('k8sop deploy', 'k8sop manifests'));
+  const dryRun = await kubectl.run(['apply', '--server-side', '--dry-run=server', '-f', '-'], manifests);
 
   await writeFile(join(folder, 'account'), api.kubeconfig('system:serviceaccount:my-operator:my-operator'));
   const env = { ...process.env, KUBECONFIG: 'account', POD_NAMESPACE: 'my-operator', K8SOP_PROBE_PORT: '0' };

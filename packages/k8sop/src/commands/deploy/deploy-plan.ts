@@ -40,7 +40,7 @@ export async function planDeploy(
 /** Such as `changes 12 ConfigMaps; nothing disruptive`. */
 export function summaryOf(plan: Plan): string {
   if (plan.disruptive || plan.unknown)
-    return `\n${planText(plan, terminalOptions(false)).replace(/ \S*Details: .*/, '')}`;
+    return planText(plan, terminalOptions(false)).replace('Details: ', 'Details: k8sop plan ');
   const rows = Map.groupBy(planRows(plan), ({ action }) => actionWords[action]);
   const parts = [...rows].map(
     ([words, same]) => `${words} ${same.map(({ count = 0, kind }) => `${numberText(count)} ${kind}`).join(', ')}`,

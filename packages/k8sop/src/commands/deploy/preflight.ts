@@ -9,7 +9,7 @@ import { messageOf } from '../command.ts';
 import { type Cluster, resourceOf, titleOf } from './cluster.ts';
 import { type Installation, isCrd, type Release } from './installation.ts';
 import { inventoryLabel, inventoryOf } from './inventory.ts';
-import { rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
+import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
 
 /** The labels, annotations and field managers that other tools leave on their objects. Flux installs charts through Helm. */
 const otherTools: readonly (readonly [tool: string, mark: RegExp])[] = [
@@ -91,7 +91,7 @@ export async function checkedRollout(
       ? { ...object, metadata: { ...object.metadata, name: `${object.metadata.name}-next` } }
       : object;
     const installed = installation.current.get(titleOf(object));
-    const result = await dryRun(tried, release, cluster, force);
+    const result = leavesCaBundle(object, installed) ? undefined : await dryRun(tried, release, cluster, force);
     if (!isDeepStrictEqual(contentOf(result), contentOf(installed)) || installed === undefined)
       changed.add(titleOf(object));
   };

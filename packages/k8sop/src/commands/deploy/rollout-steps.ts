@@ -5,15 +5,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
+import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
 import { titleOf } from './cluster.ts';
-import { type Installation, isConfiguration, type Release } from './installation.ts';
+import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
 import { interimOf } from './interim.ts';
 import { problemOf } from './pods.ts';
 
 export interface Step {
-  readonly action: 'apply' | 'delete' | 'await-no-pods' | 'await-ready' | 'await-ca-bundle';
+  readonly action: 'apply' | 'disown-ca-bundle' | 'delete' | 'await-no-pods' | 'await-ready' | 'await-ca-bundle';
   readonly object: KubeObject;
 }
 
@@ -41,6 +42,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     // An election is known by its Role. So the old Role goes right after the old pods, and the new Role comes only then.
     ...stopped.map(remove),
     ...(startsAnew ? [...[...stopped, workload].map(step('await-no-pods')), ...leftovers.map(remove)] : []),
+    ...others.filter((object) => leavesCaBundle(object, installed(object))).map(step('disown-ca-bundle')),
     ...others.map((object) => apply(interimOf(object, installed(object)))),
     ...(startsAnew || changed.has(titleOf(workload)) ? [apply(workload)] : []),
     // A StatefulSet never replaces a pod that cannot start, and the kubelet may wait 5 minutes before it retries.
@@ -71,6 +73,16 @@ export function stoppedWorkloads({ objects, workload }: Release, { current, work
     installed.kind === workload.kind &&
     (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed))));
   return workloads.filter((installed) => !isSafe(installed) || installed.metadata.deletionTimestamp !== undefined);
+}
+
+/** Whether a CRD drops a conversion whose `caBundle` a field manager owns, such as cert-manager. The API server rejects that apply. */
+export function leavesCaBundle(wanted: KubeObject, installed: KubeObject | undefined): boolean {
+  const isOwned = installed?.metadata.managedFields?.some(ownsCaBundle) === true;
+  return isOwned && isCrd(wanted) && (wanted as Crd).spec.conversion?.strategy !== 'Webhook';
+}
+
+export function ownsCaBundle({ fieldsV1 = {} }: { readonly fieldsV1?: unknown }): boolean {
+  return JSON.stringify(fieldsV1).includes('"f:caBundle"');
 }
 
 type Webhook = NonNullable<Configuration['webhooks']>[number];

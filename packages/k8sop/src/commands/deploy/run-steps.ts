@@ -2,9 +2,9 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import { type Clock, sleep } from '@k8sop/runtime';
-import { type Cluster, titleOf } from './cluster.ts';
+import { type Cluster, keyOf, resourceOf, titleOf } from './cluster.ts';
 import { cluesOf, pendingRollout, podsOf } from './pods.ts';
-import type { Step } from './rollout-steps.ts';
+import { ownsCaBundle, type Step } from './rollout-steps.ts';
 
 export interface StepOptions {
   readonly force: boolean;
@@ -22,6 +22,7 @@ export async function runSteps(steps: readonly Step[], cluster: Cluster, options
   const { force, clock, timeoutMs, onProgress } = options;
   for (const { action, object } of steps) {
     if (action === 'apply') await cluster.apply(object, { force });
+    else if (action === 'disown-ca-bundle') await disownCaBundle(object, cluster);
     else if (action === 'delete') await cluster.delete(object);
     else {
       const endMs = clock.nowMs() + timeoutMs;
@@ -33,6 +34,12 @@ export async function runSteps(steps: readonly Step[], cluster: Cluster, options
       }
     }
   }
+}
+
+async function disownCaBundle(crd: KubeObject, cluster: Cluster): Promise<void> {
+  const { resourceVersion, managedFields = [] } = (await cluster.get(crd))?.metadata ?? {};
+  const metadata = { resourceVersion, managedFields: managedFields.filter((entry) => !ownsCaBundle(entry)) };
+  await cluster.client.mergePatch(resourceOf(crd), keyOf(crd), { metadata }, { signal: cluster.signal });
 }
 
 /** Each returns what it still waits for. */

@@ -1,0 +1,184 @@
+/** What `k8sop deploy` refuses, removes and explains. `deploy-order.test.ts` has the order of a rollout. */
+import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
+import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
+import { ClusterRole, Deployment, Pod } from '@k8sop/builders/kinds';
+import { describe, expect, it } from 'vitest';
+import { titleOf } from '../src/commands/deploy/cluster.ts';
+import { platformOfNodes } from '../src/commands/deploy/image.ts';
+import { isConfiguration, isCrd, otherInstallations, readInstallation } from '../src/commands/deploy/installation.ts';
+import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
+import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
+
+const key = { namespace: 'shop', name: 'shop' };
+
+function withDeveloper(deny: readonly DenyRule[]): ApiServerOptions {
+  return { tokens: { first: { name: 'admin' }, second: { name: 'dev', deny } } };
+}
+
+function withoutInventory({ metadata, ...object }: KubeObject): KubeObject {
+  const { [inventoryLabel]: _, ...labels } = metadata.labels ?? {};
+  return { ...object, metadata: { ...metadata, labels } };
+}
+
+describe('refuses', () => {
+  it.each([
+    ['Helm', { annotations: { 'meta.helm.sh/release-name': 'shop' } }, 'helm'],
+    ['Flux', { labels: { 'kustomize.toolkit.fluxcd.io/name': 'apps' } }, 'kustomize-controller'],
+    ['Argo CD', { annotations: { 'argocd.argoproj.io/tracking-id': 'shop' } }, 'someone'],
+    ['Argo CD', { labels: { team: 'shop' } }, 'argocd-controller'],
+  ])('an installation that %s manages, known by %j', async (tool, metadata, fieldManager) => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({}));
+    await t.cluster.client.mergePatch(Deployment, key, { metadata }, { fieldManager, signal });
+    await expect(t.deploy(await release({ ELECTION: 'raft' }))).rejects.toThrow(`${tool} manages Deployment shop/shop`);
+  });
+
+  it('to remove a version in which objects may be stored', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({}));
+    await t.deploy(await release({ STORED: 'v2' }));
+    await expect(t.deploy(await release({ VERSION: 'v2' }))).rejects.toThrow(
+      'removes v1 from shops.shop.example.com, but objects may still be stored in it; first deploy a release with served: false for v1, and run k8sop migrate',
+    );
+  });
+
+  it.each([
+    [{ ELECTION: 'raft', VALIDATE: 'true' }, 'kubectl delete deployment shop --namespace shop --cascade=foreground'],
+    [{ ELECTION: 'lease' }, 'kubectl delete validatingwebhookconfiguration shop'],
+  ])('%j if an object without the inventory label is in its way', async (env, command) => {
+    await using t = await simulatedCluster();
+    await applyAll((await release({ VALIDATE: 'true' })).objects.map(withoutInventory), t.cluster);
+    await expect(t.deploy(await release(env))).rejects.toThrow(
+      `lacks this operator's label ${inventoryLabel}; run ${command}`,
+    );
+  });
+
+  it('to overwrite the replicas of kubectl scale, unless conflicts are forced', async () => {
+    await using t = await simulatedCluster();
+    const next = await release({ ELECTION: 'lease' });
+    await t.deploy(next);
+    await t.cluster.client.mergePatch(Deployment, key, { spec: { replicas: 4 } }, { fieldManager: 'scale', signal });
+    await expect(t.deploy(next)).rejects.toThrow(/Deployment shop\/shop: .*\.spec\.replicas; --force-conflicts/);
+    await t.deploy(next, true);
+    expect(await t.cluster.list(Pod)).toHaveLength(2);
+  });
+
+  it('a release with a kind that the cluster does not serve, or a namespace that it lacks', async () => {
+    await using t = await simulatedCluster();
+    await expect(t.deploy(await release({}, { monitoring: true }))).rejects.toThrow(
+      'PodMonitor shop/shop: the cluster does not serve monitoring.coreos.com/v1',
+    );
+    await expect(t.deploy(await release({}, { namespace: 'gone' }))).rejects.toThrow('namespaces "gone" not found');
+    expect(await t.cluster.client.get(ClusterRole, { name: 'shop' }, { signal })).toBeUndefined();
+  });
+
+  it.each([
+    ['create', 'deployments.apps', 'Deployment shop/shop: you lack the permission to create deployments'],
+    ['patch', 'clusterroles.rbac.authorization.k8s.io', /ClusterRole shop: .*forbidden/],
+  ])('a first install without the permission to %s %s', async (verb, resource, message) => {
+    await using t = await simulatedCluster(withDeveloper([{ verbs: [verb], resources: [resource] }]));
+    await expect(stepsFor(await release({}), await t.connect('dev'))).rejects.toThrow(message);
+  });
+
+  it('an update without the permission to delete what it drops', async () => {
+    const deny = [{ verbs: ['delete'], resources: ['services'] }];
+    await using t = await simulatedCluster(withDeveloper(deny));
+    await t.deploy(await release({ VALIDATE: 'true' }));
+    await expect(stepsFor(await release({ ELECTION: 'lease' }), await t.connect('dev'))).rejects.toThrow(
+      /nothing was changed, because these writes would fail:\n {2}Service shop\/shop-webhooks: .*forbidden/,
+    );
+  });
+});
+
+it('removes what a release dropped, but no CRD, namespace, volume, unlabelled object or object of another installation', async () => {
+  await using t = await simulatedCluster();
+  const first = await release({ ELECTION: 'raft', VALIDATE: 'true' });
+  await applyAll(first.objects, t.cluster);
+  const inventory = inventoryOf(first.workload);
+  const labelled = [
+    new Namespace('old').label(inventoryLabel, inventory),
+    new PersistentVolumeClaim('data', '1Gi').namespace('shop').label(inventoryLabel, inventory),
+    new ConfigMap('own').namespace('shop').label('app.kubernetes.io/instance', 'shop'),
+    new ConfigMap('other').namespace('shop').label(inventoryLabel, 'team.shop'),
+  ].map((builder) => builder.toJSON() as KubeObject);
+  const crd = (await release({ NAME: 'cart' })).objects.find(isCrd) as KubeObject;
+  const kept = [...labelled, { ...crd, metadata: { ...crd.metadata, labels: { [inventoryLabel]: inventory } } }];
+  await applyAll(kept, t.cluster);
+  const next = await release({});
+  await t.deploy(next);
+  const existing = async (objects: readonly KubeObject[]): Promise<string[]> =>
+    (await Promise.all(objects.map((object) => t.cluster.get(object)))).filter((one) => one !== undefined).map(titleOf);
+  expect(await existing(kept)).toEqual(kept.map(titleOf));
+  expect(await existing(first.objects)).toEqual(
+    first.objects.map(titleOf).filter((title) => next.objects.map(titleOf).includes(title)),
+  );
+});
+
+it('lets a new webhook fail requests only once it has a caBundle', async () => {
+  const states: string[] = [];
+  await using t = await simulatedCluster({
+    onChange({ after = {} }) {
+      const { webhooks = [] } = after as { webhooks?: { failurePolicy: string; clientConfig: object }[] };
+      states.push(...webhooks.map((hook) => `${hook.failurePolicy} ${'caBundle' in hook.clientConfig}`));
+    },
+  });
+  await t.deploy(await release({ VALIDATE: 'true' }));
+  expect([...new Set(states)]).toEqual(['Ignore false', 'Ignore true', 'Fail true']);
+});
+
+it('finds the workload that has installed the same CRD under another name', async () => {
+  await using t = await simulatedCluster();
+  await t.deploy(await release({}));
+  await t.deploy(await release({ NAME: 'cart' }));
+  const renamed = await release({}, { name: 'store' });
+  const others = await otherInstallations(renamed, await readInstallation(renamed, t.cluster), t.cluster);
+  expect(others.map(titleOf)).toEqual(['Deployment shop/shop']);
+});
+
+it('builds for each architecture of the nodes, and asks for --platform without nodes', async () => {
+  await using t = await simulatedCluster({ workloads: false });
+  await expect(platformOfNodes(t.cluster)).rejects.toThrow('the cluster has no Linux node; pass it, as in --platform');
+  const nodes = ['linux arm64', 'linux amd64', 'linux arm64', 'windows 386'].map((platform, index) => {
+    const [os = '', arch = ''] = platform.split(' ');
+    const labels = { 'kubernetes.io/os': os, 'kubernetes.io/arch': arch };
+    return { apiVersion: 'v1', kind: 'Node', metadata: { name: `node-${index}`, labels } };
+  });
+  await applyAll(nodes, t.cluster);
+  expect(await platformOfNodes(t.cluster)).toBe('linux/amd64,linux/arm64');
+});
+
+it('hashes an inventory that is too long for a label', () => {
+  const of = (namespace: string): string =>
+    inventoryOf({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { namespace, name: 'a'.repeat(52) } });
+  expect(of('team-number-1')).toMatch(/^[\da-f]{32}$/);
+  expect(of('team-number-1')).not.toBe(of('team-number-2'));
+});
+
+describe('a failed rollout', () => {
+  it('adds no webhook, and reports what it waits for at the timeout', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({ ELECTION: 'lease' }));
+    t.api.simulate({ image: 'shop:2' }, { readyAfter: 'never' });
+    const next = await release({ VALIDATE: 'true' }, { image: 'shop:2' });
+    await expect(t.deploy(next)).rejects.toThrow(
+      'after 120 s (--timeout), 0 of 2 new pods are ready, and 2 old pods remain',
+    );
+    expect(await t.cluster.get(next.objects.find(isConfiguration) as KubeObject)).toBeUndefined();
+  });
+
+  it('of a StatefulSet is followed by one that replaces the pod that cannot start', async () => {
+    await using t = await simulatedCluster();
+    const good = await release({ ELECTION: 'raft' });
+    await t.deploy(good);
+    t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+    await expect(t.deploy(await release({ ELECTION: 'raft' }, { image: 'shop:2' }))).rejects.toThrow(
+      'the pod shop-2 cannot start: ImagePullBackOff',
+    );
+    await t.deploy(good);
+    expect((await t.cluster.list(Pod)).map(({ spec }) => spec?.containers[0]?.image)).toEqual([
+      'shop:1',
+      'shop:1',
+      'shop:1',
+    ]);
+  });
+});
