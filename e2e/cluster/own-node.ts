@@ -42,9 +42,9 @@ export class OwnNode {
     return this.#script('cluster.sh', 'run', ...command);
   }
 
-  /** Runs the command as the node's root. */
-  async asRoot(...command: readonly string[]): Promise<void> {
-    await run(this.#script('cluster.sh', 'node', ...command));
+  /** Runs the command as the node's root, who can use buildah and the registry `localhost:5000`. */
+  asRoot(...command: readonly string[]): Promise<string> {
+    return run(this.#script('cluster.sh', 'node', ...command));
   }
 
   /** Stops every process of the cluster, and deletes its state. */

@@ -4,6 +4,7 @@
  * - `RELEASE`: 0 has only v1, and 1 to 4 follow the guide.
  * - `ELECTION`: `lease`, `raft`, or unset.
  * - `VALIDATE`, `FINALIZE`: if set, a validating webhook and a finalizer.
+ * - `CRASH`: if set, the pods exit as they start.
  * - `SLOW_START`: `ORDINAL:SECONDS` delays the start of that pod. `SLOW_STOP`: `SECONDS` delays the exit of every pod.
  */
 import { randomUUID } from 'node:crypto';
@@ -24,6 +25,7 @@ const {
 const release = Number(process.env['RELEASE'] ?? 0);
 
 if (process.pid === 1) {
+  if (process.env['CRASH']) throw new Error('the variable CRASH is set');
   const [ordinal, seconds] = SLOW_START.split(':');
   if (POD_NAME === `${NAME}-${ordinal}`) await sleep(Number(seconds) * 1_000);
   process.on('exit', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(SLOW_STOP) * 1_000));
