@@ -93,7 +93,7 @@ export class History {
     // Kubernetes stores null for the labels or annotations that an apply has emptied, and the next write removes that null.
     const dropsMetadata = ![undefined, write.metadata].includes(before.lastApply(write)?.metadata);
     const again = await this.#send(write, fields, '');
-    if (again.status === 200 && this.#deployment.pods.length > 1) {
+    if (again.status === 200 && this.#cluster.hasDifferentPods) {
       // Pods of two releases store the same data in different remainders, and only the new ones add new defaults.
       this.#seen.set(version, again.body);
       return this.#compare(write);

@@ -6,8 +6,9 @@ import { migrate } from '@k8sop/operator/migrate';
 import { noMetrics, type Random, silentLogger } from '@k8sop/runtime';
 import { partsOf } from '../../src/operator-settings.ts';
 import { issueCa, issueLeaf } from '../../src/webhooks/certificates/issue-certificate.ts';
+import { withoutApplyMarks } from '../../src/webhooks/conversion/apply-marks.ts';
 import { conversionRoute } from '../../src/webhooks/conversion/conversion-review.ts';
-import { Converter } from '../../src/webhooks/conversion/converter.ts';
+import { Converter, type VersionedObject } from '../../src/webhooks/conversion/converter.ts';
 import { ReviewOutcomes } from '../../src/webhooks/review-outcomes.ts';
 import { type ReviewHandler, reviewHandler } from '../../src/webhooks/reviews.ts';
 import { crdOf, webhookConfigurations } from '../../src/webhooks/webhook-configurations.ts';
@@ -15,7 +16,7 @@ import { WebhookListener } from '../../src/webhooks/webhook-listener.ts';
 import type { DefinedKind } from '../../src/webhooks/webhook-needs.ts';
 import type { Reply, Route } from '../../src/webhooks/webhook-route.ts';
 import { type ApiAccess, ApiClient } from '../api-client.ts';
-import { type Deployment, kindOf, pick, type Release } from './releases.ts';
+import { type Deployment, kindOf, pick, type Release, type VersionNumber } from './releases.ts';
 
 export interface Server extends AsyncDisposable {
   readonly api: ApiClient;
@@ -63,6 +64,10 @@ export class SiteCluster implements AsyncDisposable {
   readonly api: ApiClient;
   /** The last spec that `.validate()` saw, by the object's name. */
   readonly validated: Map<string, unknown> = new Map();
+  /** Whether pods of two releases, or with two builds of k8sop, receive the requests. */
+  hasDifferentPods = false;
+  /** Conversions to this version go to a pod whose k8sop adds no marks for server-side apply. */
+  unmarkedVersion: VersionNumber | undefined;
   readonly #server: Server;
   readonly #random: Random;
   #deployed = 0;
@@ -90,7 +95,11 @@ export class SiteCluster implements AsyncDisposable {
       const own = release === crd ? specs : partsOf(this.#operator(release)).controllers.map(({ spec }) => spec);
       return builds.map((build) => build(own, ports));
     });
-    handlers.set(this.group, (path, body) => pick(running, this.#random)(path, body));
+    this.hasDifferentPods = running.length > 1;
+    handlers.set(this.group, async (path, body) => {
+      const reply = await pick(running, this.#random)(path, body);
+      return { ...reply, body: this.#asSent(reply.body) };
+    });
     const routes = pods.map((release) =>
       memoized(
         conversionRoute(
@@ -99,7 +108,7 @@ export class SiteCluster implements AsyncDisposable {
         ),
       ),
     );
-    this.#server.inProcess?.set(this.#conversionUrl, (review) => pick(routes, this.#random)(review));
+    this.#server.inProcess?.set(this.#conversionUrl, (review) => this.#asSent(pick(routes, this.#random)(review)));
     const objects = webhookConfigurations(specs, { name: this.group, namespace: 'default' }, (path) => ({
       url: `${url}/${this.group}${path}`,
       caBundle,
@@ -137,6 +146,13 @@ export class SiteCluster implements AsyncDisposable {
 
   get #conversionUrl(): string {
     return `${this.#server.url}/${this.group}/convert`;
+  }
+
+  #asSent(response: string): string {
+    if (this.unmarkedVersion === undefined) return response;
+    const isUnmarked = (value: VersionedObject | null): boolean =>
+      value?.kind === 'Site' && value.apiVersion === `${this.group}/v${this.unmarkedVersion}`;
+    return JSON.stringify(JSON.parse(response), (_, value) => (isUnmarked(value) ? withoutApplyMarks(value) : value));
   }
 
   #operator(release: Release): object {

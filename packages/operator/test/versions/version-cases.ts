@@ -85,6 +85,17 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       },
     );
 
+    it('keeps the fields of an applier that moves to v2 while a pod without marks converts to v1', async ({
+      onTestFinished,
+    }) => {
+      await apply(1, 'moved', 'team', { domain: 'a', note: 'kept' });
+      await apply(2, 'moved', 'git', { host: 'a' });
+      cluster.unmarkedVersion = 1;
+      onTestFinished(() => void (cluster.unmarkedVersion = undefined));
+      await apply(2, 'moved', 'team', { note: 'kept' });
+      expect(await specOf(2, 'moved')).toEqual({ host: 'a', note: 'kept' });
+    });
+
     it('shows no marks of server-side apply in the result of an apply or a dry run', async () => {
       await apply(1, 'clean', 'git', { domain: 'a', legacy: 'x' });
       await apply(2, 'clean', 'team', { tier: 'gold', public: true });

@@ -3,8 +3,8 @@
  *
  * To find what an applier dropped, the API server converts two objects to the version of each other manager: the merged object, and a
  * pruned copy. It keeps the paths of the first that the second has or that this version's managers own, and converts the result back.
- * Only paths count, and a remainder is a single path. So these conversions add one empty annotation, a mark, per path of the other
- * versions. A mark that is missing on the way back names a pruned path. Marks are valid for one `resourceVersion`.
+ * Only paths count, and a remainder is a single path. So these conversions add one empty annotation, a mark, per path of each
+ * version. A mark that is missing on the way back names a pruned path. Marks are valid for one `resourceVersion`.
  *
  * @see prune() in https://github.com/kubernetes-sigs/structured-merge-diff/blob/v6.3.0/merge/update.go
  */
@@ -49,8 +49,8 @@ function isStripped({ metadata }: VersionedObject): boolean {
 }
 
 export function withoutApplyMarks(object: VersionedObject): VersionedObject {
+  if (object.metadata.annotations?.[stateAnnotation] === undefined) return object;
   const { annotations, ...metadata } = object.metadata;
-  if (annotations?.[stateAnnotation] === undefined) return object;
   const kept = Object.entries(annotations).filter(([key]) => key !== stateAnnotation && !key.startsWith(markPrefix));
   return { ...object, metadata: kept.length === 0 ? metadata : { ...metadata, annotations: Object.fromEntries(kept) } };
 }
@@ -81,7 +81,13 @@ export function convertForFieldManager(
     const merged = typeof marked.remainder === 'string' ? withRemainder(object, marked.remainder) : object;
     const whole = convert({ ...merged, spec: undefined, status: undefined, ...marked.content }, version);
     const owned = marked.owned && new Set(marked.owned);
-    const ownedPart = select(object, from, (path) => owned?.has(markOf(from, path)) !== false || path.endsWith('[]'));
+    const has = (path: string): boolean => present.has(markOf(from, path));
+    // A path without its own mark was not in the pruned copy, so the API server has added it for a manager.
+    const ownedPart = select(
+      object,
+      from,
+      (path, isLeaf) => !isLeaf || !has(path) || owned?.has(markOf(from, path)) !== false,
+    );
     const plain = (content: VersionContent): VersionedObject =>
       convert(withoutRemainders({ ...object, ...content }), version);
     // `up` and `down` may return some fields for any object. No manager owns those.
@@ -89,7 +95,6 @@ export function convertForFieldManager(
     const derived =
       attempt(() => (beyond(plain(ownedPart), constant) as VersionContent | undefined) ?? {}) ?? plain({});
     const addedBack = new Set(pathsOf({ ...whole, spec: derived.spec, status: derived.status }, version));
-    const has = (path: string): boolean => present.has(markOf(from, path));
     const updated = new Set(marked.updated);
     const isKept = (path: string): boolean =>
       has(path) ||
@@ -108,12 +113,16 @@ export function convertForFieldManager(
   const isVisited = (version: Version): boolean =>
     version.name === origin || managedFields.some((entry) => entry.apiVersion === version.apiVersion);
   const others = isPrunedCopy ? foreign : foreign.some(isApplied) ? foreign.filter(isVisited) : [];
-  const marks = others.flatMap((version) =>
-    (attempt(() => pathsOf(viewIn(version), version)) ?? []).map((path) => markOf(to, path)),
-  );
-  const owned = managedFields
-    .filter((entry) => entry.apiVersion === apiVersion)
-    .flatMap((entry) => pathsOfEntry(entry, to).map((path) => markOf(to, path)));
+  // If a pod without marks made the first conversion, `origin` is wrong. A version without managers can only be the applier's.
+  const entries = to.name === origin ? [] : managedFields.filter((entry) => entry.apiVersion === apiVersion);
+  const owned =
+    entries.length === 0
+      ? undefined
+      : entries.flatMap((entry) => pathsOfEntry(entry, to).map((path) => markOf(to, path)));
+  const marks = [
+    ...others.flatMap((version) => attempt(() => pathsOf(viewIn(version), version)) ?? []),
+    ...(others.length > 0 && (isPrunedCopy || owned !== undefined) ? pathsOf(result, to) : []),
+  ].map((path) => markOf(to, path));
   const updated = managedFields
     .flatMap((entry) => attempt(() => updatedPaths(converter, object, entry, others)) ?? [])
     .map((path) => markOf(to, path));
@@ -126,7 +135,7 @@ export function convertForFieldManager(
     ...objectFrom(marks, () => ''),
     [stateAnnotation]: JSON.stringify({
       ...state,
-      marked: { apiVersion, count, content, owned: to.name === origin ? undefined : owned, updated, remainder },
+      marked: { apiVersion, count, content, owned, updated, remainder },
     }),
   } as Record<string, string>;
   const withState = { ...result.metadata.annotations, [stateAnnotation]: JSON.stringify(state) };
@@ -135,8 +144,8 @@ export function convertForFieldManager(
 }
 
 /**
- * The paths in `versions` of the fields that an update owns inside foreign items. The API server adds owned paths
- * back one version at a time, so it forgets a field whose item only a later version adds.
+ * The paths in `versions` of the fields that an update owns inside foreign items. The API server adds owned paths back
+ * one version at a time, so it forgets a field whose item only a later version adds.
  */
 function updatedPaths(
   converter: Converter,

@@ -49,7 +49,7 @@ export function pathsOfEntry({ fieldsV1 }: Entry, version: Version, extent: Exte
 export function select(
   { spec, status }: VersionContent,
   version: Version,
-  keeps: (path: string) => boolean,
+  keeps: (path: string, isLeaf?: boolean) => boolean,
 ): VersionContent {
   const visit = (
     value: unknown,
@@ -57,15 +57,17 @@ export function select(
     path: string,
     keys: readonly string[] = [],
   ): unknown => {
-    if (isJsonObject(value) && schema?.['x-kubernetes-map-type'] !== 'atomic') {
+    if (isAtomic(value, schema)) return value;
+    if (isJsonObject(value)) {
       return objectFrom(Object.keys(value), (name) => {
         const [member, at] = [value[name], child(path, `f:${name}`)];
         if (keys.includes(name) || name === statusRemainderField) return member;
-        return member !== undefined && keeps(at) ? visit(member, fieldSchema(schema, name), at) : undefined;
+        const inner = fieldSchema(schema, name);
+        return member !== undefined && keeps(at, isAtomic(member, inner)) ? visit(member, inner, at) : undefined;
       });
     }
-    const { 'x-kubernetes-list-type': type = 'atomic', 'x-kubernetes-list-map-keys': names = [] } = schema ?? {};
-    if (type === 'atomic' || !keeps(`${path}[]`) || !Array.isArray(value)) return value;
+    const { 'x-kubernetes-list-type': type, 'x-kubernetes-list-map-keys': names = [] } = schema ?? {};
+    if (!keeps(`${path}[]`) || !Array.isArray(value)) return value;
     return value.flatMap((item: unknown) => {
       const at = child(
         path,
@@ -79,4 +81,9 @@ export function select(
     status: undefined,
     ...(visit({ spec, status }, version.installedSchema(), version.name) as VersionContent),
   };
+}
+
+function isAtomic(value: unknown, schema: StructuralSchema | undefined): boolean {
+  if (isJsonObject(value)) return schema?.['x-kubernetes-map-type'] === 'atomic';
+  return (schema?.['x-kubernetes-list-type'] ?? 'atomic') === 'atomic';
 }
