@@ -17,11 +17,14 @@ export function pruneValue(value: unknown, schema: StructuralSchema): unknown {
   }
   if (!isRecord(value)) return value;
   const { properties = {}, additionalProperties } = schema;
-  const pruned: Record<string, unknown> = { ...value }; // also copies a key named __proto__ as data
-  for (const name of Object.keys(pruned)) {
+  // Deleting from a copy would make every later read of the object slower.
+  const pruned: Record<string, unknown> = {};
+  for (const name of Object.keys(value)) {
     const inner = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
-    if (inner !== undefined) pruned[name] = pruneValue(pruned[name], inner);
-    else if (!keepsField(schema, name)) Reflect.deleteProperty(pruned, name);
+    if (inner === undefined && !keepsField(schema, name)) continue;
+    const field = inner === undefined ? value[name] : pruneValue(value[name], inner);
+    if (name !== '__proto__') pruned[name] = field;
+    else Object.defineProperty(pruned, name, { value: field, enumerable: true, writable: true, configurable: true });
   }
   return pruned;
 }

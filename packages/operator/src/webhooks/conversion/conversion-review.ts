@@ -6,12 +6,11 @@ import { notJson, type Route } from '../webhook-route.ts';
 import { convertForFieldManager, isForFieldManager, withoutApplyMarks } from './apply-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
 import { type ExactJson, hasLargeIntegers, parseExact } from './exact-json.ts';
-import { memberOf } from './json-object.ts';
+import { isJsonObject, memberOf } from './json-object.ts';
 
 export function conversionRoute(converters: readonly Converter[], outcomes: ReviewOutcomes): Route {
   const convert = (given: VersionedObject, apiVersion: string): VersionedObject => {
-    const { annotations, ...metadata } = { ...given.metadata }; // an apply may prune either to null
-    const object = { ...given, metadata: annotations ? { ...metadata, annotations } : metadata };
+    const object = withoutNullMetadata(given);
     const converter = converterOf(converters, object);
     if (isForFieldManager(object)) return convertForFieldManager(converter, object, apiVersion);
     return converter.convert(withoutApplyMarks(object), apiVersion, { keepsUnknownFields: true });
@@ -45,6 +44,13 @@ export function conversionRoute(converters: readonly Converter[], outcomes: Revi
       body: `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","response":${response}}`,
     };
   };
+}
+
+/** An apply may prune the metadata or the annotations to null. */
+function withoutNullMetadata(object: VersionedObject): VersionedObject {
+  if (isJsonObject(object.metadata) && memberOf(object.metadata, 'annotations') !== null) return object;
+  const { annotations: _null, ...metadata } = { ...(object.metadata as VersionedObject['metadata']) };
+  return { ...object, metadata };
 }
 
 /** An apply may prune even the metadata. */

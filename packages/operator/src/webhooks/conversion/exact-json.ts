@@ -73,7 +73,9 @@ export function roundedField(result: unknown, input: unknown): string | undefine
 
 function hasLargeNumber(value: unknown): boolean {
   if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER;
-  return typeof value === 'object' && value !== null && Object.values(value).some(hasLargeNumber);
+  if (typeof value !== 'object' || value === null) return false;
+  for (const name of Object.keys(value)) if (hasLargeNumber((value as JsonObject)[name])) return true;
+  return false;
 }
 
 function largeValues(root: unknown): readonly { readonly path: string; readonly value: unknown }[] {

@@ -34,7 +34,7 @@ export function copyOf(value: unknown): unknown {
   }
   const copy: Record<string, unknown> = {};
   const names = Object.keys(value);
-  if (names.some((name, index) => index > 0 && name < (names[index - 1] ?? ''))) names.sort();
+  for (let at = 1; at < names.length; at += 1) if ((names[at] as string) < (names[at - 1] as string)) names.sort();
   for (const name of names) setMember(copy, name, copyOf(value[name]));
   return copy;
 }

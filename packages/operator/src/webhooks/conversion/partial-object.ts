@@ -17,7 +17,11 @@ export function isComplete(value: unknown, schema: StructuralSchema | undefined)
   if (Array.isArray(value)) return value.every((item) => isComplete(item, schema.items));
   if (!isJsonObject(value)) return true;
   for (const name of expectedFields(schema)) if (memberOf(value, name) === undefined) return false;
-  return Object.keys(value).every((name) => isComplete(value[name], fieldSchema(schema, name)));
+  for (const name of Object.keys(value)) {
+    const member = value[name];
+    if (typeof member === 'object' && !isComplete(member, fieldSchema(schema, name))) return false;
+  }
+  return true;
 }
 
 /** An apply turns an object or list into null when it prunes its last member. Such a field counts as absent, but a map keeps the entry. */

@@ -34,11 +34,13 @@ const maxComparedItems = 200;
 
 type Schema = StructuralSchema | undefined;
 
-/** The remainder that turns `back` into `original`; undefined if they are equal. */
+/** The remainder that turns `back` into `original`; undefined if they are equal. The order of their keys does not affect its JSON. */
 export function remainderOf(original: unknown, back: unknown, schema: Schema): Remainder | undefined {
   if (sameJson(original, back)) return undefined;
   if (isJsonObject(original) && isJsonObject(back)) {
-    const fields = objectFrom([...Object.keys(original), ...Object.keys(back)].sort(), (name) =>
+    const names = Object.keys(original);
+    for (const name of Object.keys(back)) if (!Object.hasOwn(original, name)) names.push(name);
+    const fields = objectFrom(names.sort(), (name) =>
       remainderOf(memberOf(original, name), memberOf(back, name), fieldSchema(schema, name)),
     );
     return { fields: fields as Record<string, Remainder> };
@@ -52,9 +54,9 @@ export function remainderOf(original: unknown, back: unknown, schema: Schema): R
       const at = isReordered ? (indexes.get(item) ?? index) : index;
       return { ...item, ...(isReordered && { at }), rest: remainderOf(original[at], back[index], schema?.items) };
     });
-    return isReordered ? { base: digest(back), value: original, '~order': items } : { items };
+    return isReordered ? { base: digest(back), value: copyOf(original), '~order': items } : { items };
   }
-  return { ...(back === undefined ? {} : { base: digest(back) }), value: original };
+  return back === undefined ? { value: copyOf(original) } : { base: digest(back), value: copyOf(original) };
 }
 
 /** `current` with every part of the remainder whose place was not edited. @throws TypeError for a malformed remainder. */

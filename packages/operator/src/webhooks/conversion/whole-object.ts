@@ -18,7 +18,6 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { stringify } from 'safe-stable-stringify';
 import { remainderAnnotation } from './conversion-marks.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
 import { isComplete, withoutNulls } from './partial-object.ts';
@@ -104,15 +103,16 @@ export function encodeWhole(converter: Versions, whole: Whole, to: Version, purp
     const [rest, split] = [partsOf(whole.content, back, own), back && splitOf(converter, whole, to, back)];
     specs[own.name] = rest.spec && { ...rest.spec, '~split': split?.spec };
     const remainder = rest.status && { ...rest.status, '~version': own.name, '~split': split?.status };
-    if (remainder !== undefined) status = withStatusField(status ?? {}, stringify(remainder));
+    if (remainder !== undefined) status = withStatusField(status ?? {}, JSON.stringify(remainder));
   }
   return {
     content: { spec: shown.spec, status },
     annotation: (detail) => {
-      const json =
-        detail === 'all'
-          ? stringify(specs)
-          : stringify(specs, (key, value: unknown) => (hints.has(key) ? undefined : value));
+      const sorted = objectFrom(Object.keys(specs).sort(), (name) => specs[name]);
+      const json = JSON.stringify(
+        sorted,
+        detail === 'all' ? undefined : (key, value: unknown) => (hints.has(key) ? undefined : value),
+      );
       return json === '{}' ? undefined : json;
     },
   };
