@@ -44,7 +44,8 @@ export const scenarios: readonly Scenario[] = [
         await deploy(install, { VALIDATE: '', ELECTION: 'lease' }),
         /removed \(ValidatingWebhookConfiguration/,
       );
-      assert.match(await deploy(install, { OPERATOR: 'managed', ELECTION: 'raft' }), /^ready +3 of 3 pods/m);
+      // The plan cannot predict a reconcile that uses ctx.replicated.
+      assert.match(await deploy(install, { OPERATOR: 'managed', ELECTION: 'raft' }, '--yes'), /^ready +3 of 3 pods/m);
       assert.equal(await install.workload(), `statefulset.apps/${install.name}`);
       await traffic.verify();
     },

@@ -42,6 +42,21 @@ describe('refuses', () => {
     );
   });
 
+  it('to remove a version that managedFields still name', async () => {
+    await using t = await simulatedCluster();
+    const crd = (await release({ STORED: 'v1' })).objects.find(isCrd) as KubeObject & { spec: object };
+    await applyAll([{ ...crd, spec: { ...crd.spec, conversion: { strategy: 'None' } } } as KubeObject], t.cluster);
+    const kind = { apiVersion: 'shop.example.com/v2', kind: 'Shop', plural: 'shops', namespaced: true };
+    const shop = {
+      apiVersion: kind.apiVersion,
+      kind: 'Shop',
+      metadata: { name: 'main', namespace: 'default' },
+      spec: { note: 'a' },
+    };
+    await t.cluster.client.apply(kind, shop, { fieldManager: 'user', signal });
+    await expect(t.deploy(await release({}))).rejects.toThrow('but the managedFields of Shop default/main name it');
+  });
+
   it.each([
     [{ ELECTION: 'raft', VALIDATE: 'true' }, 'kubectl delete deployment shop --namespace shop --cascade=foreground'],
     [{ ELECTION: 'lease' }, 'kubectl delete validatingwebhookconfiguration shop'],

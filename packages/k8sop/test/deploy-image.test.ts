@@ -54,21 +54,21 @@ async function calls(): Promise<readonly string[]> {
 }
 
 it.each([
-  ['docker', 'linux/arm64', `--tag=${image}`, `push|${image}`],
-  ['docker', 'linux/amd64,linux/arm64', `--tag=${image}`, `push|${image}`],
-  ['podman', 'linux/arm64', `--layers|--tag=${image}`, `push|--digestfile=TEMPORARY|${image}|docker://${image}`],
+  ['docker', ['linux/arm64'], `--tag=${image}`, `push|${image}`],
+  ['docker', ['linux/amd64,linux/arm64'], `--tag=${image}`, `push|${image}`],
+  ['podman', ['linux/arm64'], `--layers|--tag=${image}`, `push|--digestfile=TEMPORARY|${image}|docker://${image}`],
   [
     'buildah',
-    'linux/amd64,linux/arm64',
+    ['linux/amd64', 'linux/arm64'],
     '--layers|--manifest=TEMPORARY',
     `manifest|push|--all|--rm|--digestfile=TEMPORARY|TEMPORARY|docker://${image}`,
   ],
-])('passes %s each argument whole for %s, and returns the digest', async (engine, platform, target, push) => {
+])('passes %s each argument whole for %j, and returns the digest', async (engine, builds, target, push) => {
   await install(engine);
-  expect(await build({ platform })).toEqual({ engine, image: `${image}@${digest}` });
+  expect(await build({ platform: builds.join() })).toEqual({ engine, image: `${image}@${digest}` });
   expect(await calls()).toEqual([
     `${engine}|version`,
-    `${engine}|build|--file=PROJECT/Containerfile|--platform=${platform}|${target}|PROJECT`,
+    ...builds.map((one) => `${engine}|build|--file=PROJECT/Containerfile|--platform=${one}|${target}|PROJECT`),
     `${engine}|${push}`,
   ]);
 });

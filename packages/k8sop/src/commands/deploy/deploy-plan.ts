@@ -41,11 +41,9 @@ export async function planDeploy(
 export function summaryOf(plan: Plan): string {
   if (plan.disruptive || plan.unknown)
     return planText(plan, terminalOptions(false)).replace('Details: ', 'Details: k8sop plan ');
-  const rows = Map.groupBy(planRows(plan), ({ action }) => actionWords[action]);
-  const parts = [...rows].map(
-    ([words, same]) => `${words} ${same.map(({ count = 0, kind }) => `${numberText(count)} ${kind}`).join(', ')}`,
-  );
-  return parts.length === 0 ? 'no changes' : `${parts.join('; ')}; nothing disruptive`;
+  const rows = planRows({ ...plan, findings: plan.findings.map((finding) => ({ ...finding, summary: '' })) });
+  const parts = rows.map(({ action, count = 0, kind }) => `${actionWords[action]} ${numberText(count)} ${kind}`);
+  return parts.length === 0 ? 'no changes' : `${parts.join(', ')}; nothing disruptive`;
 }
 
 /** @throws Error unless the user agrees on a terminal */

@@ -45,13 +45,13 @@ export async function buildAndPush(options: ImageOptions): Promise<{ engine: str
   const { image, platform } = options;
   const containerfile = containerfileOf(options.file);
   const engine = await findEngine(options);
-  const build = ['build', `--file=${containerfile}`, `--platform=${platform}`];
+  const build = (platforms: string): string[] => ['build', `--file=${containerfile}`, `--platform=${platforms}`];
   const context = dirname(containerfile);
   const pushing = `push ${image}; check the name, and that ${engine} login has run`;
   if (engine === 'docker') {
     // An attestation has a timestamp, which would change the digest with each build.
     const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', ...options.env };
-    await run(engine, [...build, `--tag=${image}`, context], { ...options, env }, 'build the image');
+    await run(engine, [...build(platform), `--tag=${image}`, context], { ...options, env }, 'build the image');
     return pinned(engine, image, /digest: (\S+) size/.exec(await run(engine, ['push', image], options, pushing))?.[1]);
   }
   // `--manifest` adds to an existing list, so each build has its own.
@@ -60,7 +60,9 @@ export async function buildAndPush(options: ImageOptions): Promise<{ engine: str
     ? [`--manifest=localhost/${id}`, ['manifest', 'push', '--all', '--rm'], `localhost/${id}`]
     : [`--tag=${image}`, ['push'], image];
   const digestFile = join(tmpdir(), id);
-  await run(engine, [...build, '--layers', target, context], options, 'build the image');
+  // In one call, the order of the list would vary, and so its digest.
+  for (const one of platform.split(','))
+    await run(engine, [...build(one), '--layers', target, context], options, 'build the image');
   try {
     await run(engine, [...push, `--digestfile=${digestFile}`, source, `docker://${image}`], options, pushing);
     return pinned(engine, image, (await readFile(digestFile, 'utf8')).trim());
