@@ -59,10 +59,12 @@ describe('k8sop manifests', () => {
       'secret/keys',
       '--env-from',
       'configmap/tuning',
+      '--image-pull-secret=registry',
     ];
     const cluster = ['--cert-manager', '--cluster-domain', 'corp.example', '--monitoring-label', 'release=prometheus'];
     const out = (await run('manifests', exported, ...pod, ...cluster)).out.replaceAll(/\s+/g, ' ').replaceAll('"', '');
     expect(out).toContain('- name: URL value: https://a/?b=c - name: EMPTY value: ');
+    expect(out).toContain('imagePullSecrets: - name: registry');
     expect(out).toContain('envFrom: - secretRef: name: keys - configMapRef: name: tuning');
     expect(out).toContain('*.webapp-operator-raft.webapp-operator.svc.corp.example');
     expect(out.match(/release: prometheus/g)).toHaveLength(2);

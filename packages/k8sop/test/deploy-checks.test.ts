@@ -1,9 +1,9 @@
 /** What `k8sop deploy` refuses, removes and explains. `deploy-order.test.ts` has the order of a rollout. */
 import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
 import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
-import { ClusterRole, Deployment, Pod } from '@k8sop/builders/kinds';
+import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
-import { titleOf } from '../src/commands/deploy/cluster.ts';
+import { resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
 import { platformOfNodes } from '../src/commands/deploy/image.ts';
 import { isConfiguration, isCrd, otherInstallations, readInstallation } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
@@ -31,6 +31,41 @@ describe('refuses', () => {
     await t.deploy(await release({}));
     await t.cluster.client.mergePatch(Deployment, key, { metadata }, { fieldManager, signal });
     await expect(t.deploy(await release({ ELECTION: 'raft' }))).rejects.toThrow(`${tool} manages Deployment shop/shop`);
+  });
+
+  it('to take over the installation of the same name in another namespace', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({}));
+    await expect(t.deploy(await release({}, { namespace: 'default' }))).rejects.toThrow(
+      'ClusterRole shop belongs to the installation shop.shop',
+    );
+  });
+
+  it('an installation that was applied client-side', async () => {
+    await using t = await simulatedCluster();
+    const { objects } = await release({});
+    for (const object of objects)
+      await t.cluster.client.create(resourceOf(object), object, { fieldManager: 'kubectl-client-side-apply', signal });
+    await expect(t.deploy(await release({}))).rejects.toThrow(
+      'apply the installed release once with kubectl apply --server-side',
+    );
+  });
+
+  it('to apply an object that is terminating', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({}));
+    const patch = { metadata: { finalizers: ['example.com/hold'] } };
+    await t.cluster.client.mergePatch(ClusterRole, { name: 'shop' }, patch, { signal });
+    await t.cluster.client.delete(ClusterRole, { name: 'shop' }, { signal });
+    await expect(t.deploy(await release({}))).rejects.toThrow('ClusterRole shop is terminating');
+  });
+
+  it('to drop a kind that needs its conversion', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({ STORED: 'v2' }));
+    await expect(t.deploy(await release({ NAME: 'cart' }, { name: 'shop' }))).rejects.toThrow(
+      'drops shops.shop.example.com, whose conversion the operator serves',
+    );
   });
 
   it('to remove a version in which objects may be stored', async () => {
@@ -64,7 +99,7 @@ describe('refuses', () => {
     await using t = await simulatedCluster();
     await applyAll((await release({ VALIDATE: 'true' })).objects.map(withoutInventory), t.cluster);
     await expect(t.deploy(await release(env))).rejects.toThrow(
-      `lacks this operator's label ${inventoryLabel}; run ${command}`,
+      `lacks this operator's label ${inventoryLabel}; deploy the installed release unchanged to label it, or run ${command}`,
     );
   });
 
@@ -139,6 +174,18 @@ it('lets a new webhook fail requests only once it has a caBundle', async () => {
   });
   await t.deploy(await release({ VALIDATE: 'true' }));
   expect([...new Set(states)]).toEqual(['Ignore false', 'Ignore true', 'Fail true']);
+});
+
+it('adds a second replica without stopping a pod that holds the Lease', async () => {
+  await using t = await simulatedCluster();
+  await t.deploy(await release({ ELECTION: 'lease' }, { replicas: 1 }));
+  const next = await release({ ELECTION: 'lease' });
+  const actions = async (): Promise<string[]> => (await stepsFor(next, t.cluster)).map(({ action }) => action);
+  expect(await actions()).toContain('delete');
+  const [pod] = await t.cluster.list(Pod);
+  const spec = { holderIdentity: `${pod?.metadata.name}_1` };
+  await applyAll([Lease.manifest('shop', { metadata: { namespace: 'shop' }, spec })], t.cluster);
+  expect(await actions()).not.toContain('delete');
 });
 
 it('finds the workload that has installed the same CRD under another name', async () => {

@@ -8,6 +8,7 @@ import { signal } from './deployer.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;
 const image = 'registry.example.com/shop:1';
+const template = new URL('../../../apps/webapp-operator/.dockerignore', import.meta.url);
 let folder = '';
 let project = '';
 
@@ -92,15 +93,19 @@ it.each([
 });
 
 it.each(['.env', '.env.local', 'prod.kubeconfig'])(
-  'does not send %s to the engine without an ignore file',
+  'does not send %s to the engine unless its ignore file lists it',
   async (name) => {
     await install('docker');
     await writeFile(join(project, name), '');
+    await writeFile(join(project, '.dockerignore'), 'node_modules\n');
+    await writeFile(join(project, '.containerignore'), '*\n');
     await expect(build()).rejects.toThrow(
       `the build's context would hold ${name}; list it in ${project}/.dockerignore`,
     );
-    await writeFile(join(project, '.dockerignore'), name);
-    expect(await build()).toMatchObject({ engine: 'docker' });
+    for (const text of [name, `\uFEFF/${name}\r\n`, '**/.env*\n*.kubeconfig', await readFile(template, 'utf8')]) {
+      await writeFile(join(project, '.dockerignore'), text);
+      expect(await build()).toMatchObject({ engine: 'docker' });
+    }
   },
 );
 

@@ -60,7 +60,10 @@ function violationsIn(objects: readonly Stored[], releases: ReadonlyMap<string, 
     ];
   });
   const writers = elections.length > 1 || (elections[0] === 'none' && pods.length > 1);
-  return [...needs, ...(writers ? [`two writers: ${elections.join(' and ')}`] : [])];
+  const untrusted = blocking
+    .filter(({ clientConfig }) => !clientConfig.caBundle)
+    .map(({ name }) => `${name} has no caBundle`);
+  return [...needs, ...untrusted, ...(writers ? [`two writers: ${elections.join(' and ')}`] : [])];
 }
 
 /** Returns the violations of the first round that has any, and then the history that led to them. */
@@ -80,6 +83,7 @@ async function runHistory(seed: number): Promise<readonly string[]> {
     },
   });
   t.api.simulate({ image: 'shop:1' }, { readyAfter: '3s', stopsAfter: '7s' });
+  t.api.simulate({ image: 'shop:unready' }, { readyAfter: 'never' });
   t.api.simulate({ image: 'shop:missing' }, { pullFails: true });
 
   const generate = async (round: number, image: string) => {
@@ -109,7 +113,10 @@ async function runHistory(seed: number): Promise<readonly string[]> {
   for (let round = 0; round < 6; round += 2) {
     const abandoned = {
       interrupted: async () => interrupt(await generate(round, 'shop:1')),
-      failed: async () => expect(t.deploy(await generate(round, 'shop:missing'))).rejects.toThrow('ImagePullBackOff'),
+      failed: async () =>
+        expect(t.deploy(await generate(round, pick('shop:missing', 'shop:unready')))).rejects.toThrow(
+          /ImagePullBackOff|--timeout/,
+        ),
     };
     await pick(abandoned.interrupted, abandoned.interrupted, abandoned.failed)();
     const next = await generate(round + 1, 'shop:1');

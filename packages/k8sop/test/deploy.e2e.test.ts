@@ -10,6 +10,7 @@ import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 const command = [process.execPath, '--conditions=@k8sop/source', join(import.meta.dirname, '../src/bin/k8sop.ts')];
 const module = join(import.meta.dirname, 'fixtures/shop-operator.ts');
 const shop = JSON.stringify({ apiVersion: 'shop.example.com/v1', kind: 'Shop', metadata: { name: 'main' }, spec: {} });
+vi.setConfig({ testTimeout: 180_000 }); // each test starts up to ten processes
 let folder = '';
 let api: ApiServer;
 let kubectl: Kubectl;
@@ -111,12 +112,12 @@ it('continues after Ctrl-C, and prints the way back from a failed rollout', asyn
   expect(await deploy('shop:1')).toMatchObject({ code: 0 });
 
   api.simulate({ image: 'shop:2' }, { pullFails: true });
-  const { code, err } = await deploy('shop:2', '--env=PASSWORD=hunter2');
+  const { code, err } = await deploy('shop:2', '--env=PASSWORD=hunter2', '--context=k8sop');
   expect({ code, err }).toEqual({
     code: 1,
     err: expect.stringMatching(/^k8sop deploy: the pod shop-\S+ cannot start: ImagePullBackOff/),
   });
-  expect(err).toContain(`\n  k8sop deploy ${module} --image shop:1 --no-build\n`);
+  expect(err).toContain(`\n  k8sop deploy ${module} --image shop:1 --no-build --context k8sop\n`);
   expect(err).not.toContain('hunter2');
 });
 

@@ -13,6 +13,7 @@ export const manifestFlags = {
   replicas: { type: 'string' },
   env: { type: 'string', multiple: true },
   'env-from': { type: 'string', multiple: true },
+  'image-pull-secret': { type: 'string', multiple: true },
   'cluster-domain': { type: 'string' },
   'monitoring-label': { type: 'string', multiple: true },
   'cert-manager': { type: 'boolean', default: false },
@@ -26,7 +27,7 @@ export const manifestFlags = {
 export function manifestOptions(
   values: ReturnType<typeof readArguments<typeof manifestFlags>>['values'],
 ): DeployOptions {
-  const { image, name, namespace, replicas, 'webhook-port': webhookPort } = values;
+  const { image, name, namespace, replicas, 'webhook-port': webhookPort, 'image-pull-secret': pullSecrets } = values;
   const { 'env-from': envFrom, 'cluster-domain': clusterDomain, 'monitoring-label': labels } = values;
   if (replicas !== undefined && !/^[1-9]\d{0,3}$/.test(replicas)) {
     throw new UsageError(`--replicas ${replicas} must be a number of at least 1`);
@@ -43,6 +44,7 @@ export function manifestOptions(
     ...(webhookPort === undefined ? {} : { webhookPort: Number(webhookPort) }),
     ...(labels === undefined ? {} : { monitoringLabels: pairsOf(labels, '--monitoring-label', 'release=prometheus') }),
     ...(envFrom === undefined ? {} : { envFrom: envFrom.map(sourceOf) }),
+    ...(pullSecrets === undefined ? {} : { imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })) }),
     ...(clusterDomain === undefined ? {} : { clusterDomain }),
     ...(image === undefined ? {} : { image }),
     ...(name === undefined ? {} : { name }),

@@ -20,6 +20,7 @@ FILE is a module that exports the operator or calls .run() on it. The operator i
 its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
 
   --image IMAGE            the pods' image (default: the operator's name, with the tag latest)
+  --image-pull-secret NAME a Secret with the registry's credentials, in the pods' namespace; repeatable
   --namespace NAME         an existing namespace (default: a new one with the operator's name)
   --name NAME              name of the workload, service account and roles (default: that of the leader election, or
                            such as webapp-operator)

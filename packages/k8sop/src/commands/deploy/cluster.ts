@@ -10,10 +10,13 @@ type Query = Omit<Parameters<HttpKubeClient['listPage']>[1], 'signal'>;
 export class Cluster {
   readonly client: HttpKubeClient;
   readonly signal: AbortSignal;
+  /** The flags that make a printed command reach this cluster. */
+  readonly flags: readonly string[];
 
-  constructor(client: HttpKubeClient, signal: AbortSignal) {
+  constructor(client: HttpKubeClient, signal: AbortSignal, flags: readonly string[] = []) {
     this.client = client;
     this.signal = signal;
+    this.flags = flags;
   }
 
   /** Reads the installed counterpart of a manifest. */
@@ -42,6 +45,11 @@ export class Cluster {
     const options = { uid: object.metadata.uid ?? '', propagationPolicy, dryRun, signal: this.signal } as const;
     await this.client.delete(resourceOf(object), keyOf(object), options);
   }
+
+  deleteCommand({ kind, metadata: { name = '', namespace } }: KubeObject): string {
+    const where = namespace === undefined ? [] : ['--namespace', namespace, '--cascade=foreground'];
+    return commandLine(['kubectl', 'delete', kind.toLowerCase(), name, ...where, ...this.flags]);
+  }
 }
 
 export function resourceOf({ apiVersion, kind }: KubeObject): Kind<KubeObject> {
@@ -57,6 +65,11 @@ export function keyOf({ metadata: { name = '', namespace } }: KubeObject): { nam
 /** Such as `Role shop/my-operator`. It identifies an object within a release. */
 export function titleOf({ kind, metadata: { name, namespace } }: KubeObject): string {
   return `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+}
+
+/** For pasting into a shell. */
+export function commandLine(words: readonly string[]): string {
+  return words.map((word) => (/^[\w@:=./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
 export function ignoring(code: number): (error: unknown) => undefined {

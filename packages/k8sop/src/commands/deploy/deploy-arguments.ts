@@ -24,7 +24,7 @@ It accepts the options of k8sop manifests, except those that write files. Pass t
   --harmless ENTRY      as in k8sop plan; repeatable
   --allow-read PATH     as in k8sop plan; repeatable
   --force-conflicts     take over fields that another field manager has changed, as with kubectl scale
-  --timeout DURATION    how long to wait for the pods (default: 5m)
+  --timeout DURATION    limit for each wait, such as that for the pods (default: 5m)
 `;
 
 export interface DeployArguments {

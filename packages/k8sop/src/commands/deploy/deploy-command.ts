@@ -1,18 +1,24 @@
 /** `k8sop deploy`: build, plan, apply and wait, with one line of output for each. */
-import { Lease } from '@k8sop/builders/kinds';
 import { readEnvironment } from '@k8sop/operator/plan';
 import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
 import { type Command, messageOf, type Output, untilInterrupted } from '../command.ts';
-import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
 import { loadWithEnvironment, remindersOf } from '../manifest-options.ts';
 import { printable, showProgress } from '../plan/plan-rows.ts';
-import { Cluster, ignoring, titleOf } from './cluster.ts';
+import { Cluster, commandLine, titleOf } from './cluster.ts';
 import { type DeployArguments, deployUsage, readDeployArguments } from './deploy-arguments.ts';
 import { confirm, planDeploy, summaryOf } from './deploy-plan.ts';
 import { buildAndPush, platformOfNodes } from './image.ts';
-import { type Installation, isCrd, readInstallation, type Release, releaseOf } from './installation.ts';
-import { isReady, podsOf } from './pods.ts';
-import { assertDeployable, checkedRollout, type Rollout } from './preflight.ts';
+import {
+  type Installation,
+  isCrd,
+  otherInstallations,
+  readInstallation,
+  type Release,
+  releaseOf,
+} from './installation.ts';
+import { isReady } from './pods.ts';
+import { checkedRollout, type Rollout } from './preflight.ts';
+import { assertDeployable } from './refusals.ts';
 import { stoppedWorkloads } from './rollout-steps.ts';
 import { runSteps } from './run-steps.ts';
 
@@ -48,7 +54,7 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   Object.assign(process.env, env);
 
   await using client = new HttpKubeClient({ auth, userAgent: 'k8sop-deploy' });
-  const cluster = new Cluster(client, signal);
+  const cluster = new Cluster(client, signal, flagsOf({ kubeconfig: args.kubeconfig, context: args.context }));
   let release = releaseOf(bundle);
   const { server } = await auth.credentials({ signal });
   print(
@@ -75,9 +81,10 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   }
 
   let rollout = await checkedRollout(release, installation, cluster, args.force);
-  const isInstalled = installation.workloads.length > 0 || [...installation.current.values()].some(isCrd);
-  if (isInstalled && rollout.changed.size > 0) {
-    const plan = await planDeploy(args, release, installation, cluster, output);
+  const others = await otherInstallations(release, installation, cluster);
+  const installed = [...installation.workloads, ...others, ...[...installation.current.values()].filter(isCrd)];
+  if (installed.length > 0 && rollout.changed.size > 0) {
+    const plan = await planDeploy(args, release, installation, others, cluster, output);
     print('plan', summaryOf(plan));
     if ((plan.disruptive || plan.unknown) && !args.yes) await confirm(plan, signal);
     // The plan and the question may have taken long.
@@ -87,15 +94,17 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
 
   for (const old of stoppedWorkloads(release, installation))
     print('stop', `${titleOf(old)}, before the new leader election starts`);
-  print('apply', changesOf(release, installation, rollout));
   const startMs = systemClock.nowMs();
   await runSteps(rollout.steps, cluster, { ...args, clock: systemClock, onProgress }).catch((error: unknown) => {
-    throw new Error(`${messageOf(error)}\n${wayBack(args, image, release, installation)}`, { cause: error });
+    throw new Error(`${messageOf(error)}\n${wayBack(args, image, release, installation, cluster)}`, { cause: error });
   });
   const seconds = Math.round((systemClock.nowMs() - startMs) / 1_000);
-  const { length } = await podsOf(release.workload, cluster);
-  const leader = await leaseHolder(release, cluster);
-  print('ready', `${length} of ${length} pods after ${seconds} s${leader ? `; ${printable(leader)} leads` : ''}`);
+  print('apply', changesOf(release, installation, rollout));
+  const { pods, leader } = await readInstallation(release, cluster);
+  print(
+    'ready',
+    `${pods.filter(isReady).length} of ${pods.length} pods after ${seconds} s${leader ? `; ${leader} leads` : ''}`,
+  );
 }
 
 function changesOf({ objects }: Release, { dropped }: Installation, { changed }: Rollout): string {
@@ -104,24 +113,35 @@ function changesOf({ objects }: Release, { dropped }: Installation, { changed }:
   return `${changed.size} changed, ${objects.length - changed.size} unchanged${removed}`;
 }
 
-/** The values of `--env` may be secret, so the command omits the options. */
-function wayBack({ file }: DeployArguments, image: string, { workload }: Release, { pods }: Installation): string {
+/** The values of `--env` may be secret, so the command has only the options that select the installation. */
+function wayBack(
+  args: DeployArguments,
+  image: string,
+  { workload }: Release,
+  { pods }: Installation,
+  cluster: Cluster,
+): string {
   const images = pods
     .filter(isReady)
     .map(({ spec }) => spec?.containers.find(({ name }) => name === 'operator')?.image);
   const previous = images.find((one) => one !== image) ?? images[0];
   const retry = 'Correct the cause and deploy again.';
-  if (previous !== undefined) {
-    return `${retry} To go back, run this with the sources and options of the previous release:\n  k8sop deploy ${file} --image ${printable(previous)} --no-build`;
-  }
-  const { name, namespace } = workload.metadata;
-  return `${retry} No pod was ready before; to remove the new ones, run:\n  kubectl delete ${workload.kind.toLowerCase()} ${name} --namespace ${namespace}`;
+  if (previous === undefined)
+    return `${retry} No pod was ready before; to remove the new ones, run:\n  ${cluster.deleteCommand(workload)}`;
+  const { name, namespace } = args.manifests;
+  const command = [
+    'k8sop',
+    'deploy',
+    args.file,
+    '--image',
+    previous,
+    '--no-build',
+    ...flagsOf({ name, namespace }),
+    ...cluster.flags,
+  ];
+  return `${retry} To go back, run this with the sources and other options of the previous release:\n  ${commandLine(command)}`;
 }
 
-/** Undefined with Raft, whose leader only the pods know. */
-async function leaseHolder({ objects, workload }: Release, { client, signal }: Cluster): Promise<string | undefined> {
-  const name = lockOf(objects.find((object) => isElectionRole(object, workload)));
-  if (name === undefined || workload.kind !== 'Deployment') return undefined;
-  const key = { name, namespace: workload.metadata.namespace ?? '' };
-  return (await client.get(Lease, key, { signal }).catch(ignoring(403)))?.spec?.holderIdentity?.split('_')[0];
+function flagsOf(values: Readonly<Record<string, string | undefined>>): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 }

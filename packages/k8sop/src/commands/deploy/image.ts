@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, matchesGlob, resolve } from 'node:path';
 import { Node } from '@k8sop/builders/kinds';
 import { ancestors } from '../own-package.ts';
 import { printable } from '../plan/plan-rows.ts';
@@ -47,6 +47,7 @@ export async function buildAndPush(options: ImageOptions): Promise<{ engine: str
   const engine = await findEngine(options);
   const build = (platforms: string): string[] => ['build', `--file=${containerfile}`, `--platform=${platforms}`];
   const context = dirname(containerfile);
+  assertNoSecrets(context, engine);
   const pushing = `push ${image}; check the name, and that ${engine} login has run`;
   if (engine === 'docker') {
     // An attestation has a timestamp, which would change the digest with each build.
@@ -83,10 +84,19 @@ function containerfileOf(file: string): string {
     .find((path) => existsSync(path));
   if (found === undefined)
     throw new Error(`found no Containerfile above ${file}; copy that of k8sop new, or pass --no-build`);
-  const entries = readdirSync(dirname(found));
-  const secret = entries.find((name) => /^\.env|^\.kube$|kubeconfig/.test(name));
-  if (secret === undefined || entries.some((name) => /\.(docker|container)ignore$/.test(name))) return found;
-  throw new Error(`the build's context would hold ${secret}; list it in ${join(dirname(found), '.dockerignore')}`);
+  return found;
+}
+
+/** Docker reads only `.dockerignore`; the others prefer `.containerignore`. */
+function assertNoSecrets(context: string, engine: string): void {
+  const entries = readdirSync(context);
+  const name = engine !== 'docker' && entries.includes('.containerignore') ? '.containerignore' : '.dockerignore';
+  const patterns = entries.includes(name) ? readFileSync(join(context, name), 'utf8').split('\n') : [];
+  const isIgnored = (entry: string): boolean =>
+    patterns.some((line) => matchesGlob(`x${entry}`, `x${line.trim().replace(/^(\*\*\/|\/)|\/$/g, '')}`)); // `x`: a dot is not special
+  const secret = entries.find((entry) => /^\.env|^\.kube$|kubeconfig/.test(entry) && !isIgnored(entry));
+  if (secret !== undefined)
+    throw new Error(`the build's context would hold ${secret}; list it in ${join(context, name)}`);
 }
 
 /** `version` also fails if the engine's daemon or machine is stopped. */

@@ -1,6 +1,7 @@
 /** Reads what is installed of an operator, for comparison with its next release. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import * as kinds from '@k8sop/builders/kinds';
+import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
 import { isWorkload } from '../helm/chart-template.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import { inventoryKinds, inventoryLabel, inventoryOf, withInventory } from './inventory.ts';
@@ -20,6 +21,8 @@ export interface Installation {
   /** The Deployment and the StatefulSet of the operator's name. */
   readonly workloads: readonly KubeObject[];
   readonly pods: readonly Pod[];
+  /** The pod that holds the release's Lease. */
+  readonly leader: string | undefined;
 }
 
 const workloadKinds: readonly kinds.Kind<KubeObject>[] = [kinds.Deployment, kinds.StatefulSet];
@@ -61,11 +64,18 @@ export async function readInstallation({ objects, workload }: Release, cluster: 
   const kept = new Set(objects.map(titleOf));
   // Controllers copy labels to the objects that they own.
   const dropped = found.filter((one) => !kept.has(titleOf(one)) && one.metadata.ownerReferences === undefined);
+  const pods = await podsOf(workload, cluster);
+  // The wait for a Deployment needs this permission.
+  if (workload.kind === 'Deployment') await cluster.list(kinds.ReplicaSet, { namespace, labelSelector });
+  const lock = lockOf(objects.find((object) => isElectionRole(object, workload)));
+  const lease = lock === undefined ? undefined : kinds.Lease.manifest(lock, { metadata: { namespace } });
+  const holder = (lease && (await cluster.get(lease).catch(ignoring(403))))?.spec?.holderIdentity?.split('_')[0];
   return {
     current: byTitle(await read(objects)),
     dropped: [...byTitle(dropped).values()],
     workloads,
-    pods: await podsOf(workload, cluster),
+    pods,
+    leader: pods.some(({ metadata }) => metadata.name === holder) ? holder : undefined,
   };
 }
 

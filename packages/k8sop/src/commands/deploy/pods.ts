@@ -65,6 +65,8 @@ export async function pendingRollout(manifest: KubeObject, cluster: Cluster): Pr
 /** The hash by which the pods of the newest template are labelled. */
 async function revisionOf(workload: Workload, cluster: Cluster): Promise<string | undefined> {
   if (workload.kind === 'StatefulSet') return (workload as V1StatefulSet).status?.updateRevision;
+  // With `Recreate`, the Deployment names the old revision until the old pods are gone.
+  if (!workload.status?.updatedReplicas) return undefined;
   const numberOf = ({ metadata }: KubeObject): unknown => metadata.annotations?.['deployment.kubernetes.io/revision'];
   const sets = await cluster.list(ReplicaSet, { ...scopeOf(workload), metadataOnly: true });
   const own = sets.filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === workload.metadata.uid);

@@ -1,22 +1,14 @@
 /** Finds out what differs, and what would fail, before the first write. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
-import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1SelfSubjectAccessReview } from '@k8sop/builders/k8s/authorization.k8s.io/v1';
 import type { Kind } from '@k8sop/builders/kinds';
 import { isStatusError } from '@k8sop/runtime';
 import { messageOf } from '../command.ts';
 import { type Cluster, resourceOf, titleOf } from './cluster.ts';
-import { type Installation, isCrd, type Release } from './installation.ts';
+import type { Installation, Release } from './installation.ts';
 import { inventoryLabel, inventoryOf } from './inventory.ts';
 import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
-
-/** The labels, annotations and field managers that other tools leave on their objects. Flux installs charts through Helm. */
-const otherTools: readonly (readonly [tool: string, mark: RegExp])[] = [
-  ['Flux', /^(kustomize|helm)\.toolkit\.fluxcd\.io\/name$/],
-  ['Helm', /^meta\.helm\.sh\/release-name$/],
-  ['Argo CD', /^argocd\.argoproj\.io\/(tracking-id|instance)$|^argocd-(application-)?controller$/],
-];
 
 const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
   apiVersion: 'authorization.k8s.io/v1',
@@ -29,43 +21,6 @@ export interface Rollout {
   readonly steps: readonly Step[];
   /** Titles of the release's objects that differ from the installed ones. */
   readonly changed: ReadonlySet<string>;
-}
-
-/** Makes the checks that need no image. @throws Error for the user */
-export async function assertDeployable(release: Release, installation: Installation, cluster: Cluster): Promise<void> {
-  const { current, dropped } = installation;
-  for (const object of [...current.values(), ...dropped]) {
-    const { labels, annotations, managedFields = [] } = object.metadata;
-    const marks = [...Object.keys({ ...labels, ...annotations }), ...managedFields.map(({ manager = '' }) => manager)];
-    for (const [tool, pattern] of otherTools) {
-      const mark = marks.find((one) => pattern.test(one));
-      if (mark === undefined) continue;
-      throw new Error(
-        `${tool} manages ${titleOf(object)}; deploy with ${tool}, or remove ${mark} from the object if it no longer does`,
-      );
-    }
-  }
-  for (const crd of release.objects.filter(isCrd)) {
-    const installed = current.get(titleOf(crd));
-    if (installed !== undefined) await assertMigrated(crd as Crd, installed as Crd, cluster);
-  }
-}
-
-async function assertMigrated(wanted: Crd, { metadata, spec, status }: Crd, cluster: Cluster): Promise<void> {
-  const removed = spec.versions.filter(({ name }) => !wanted.spec.versions.some((one) => one.name === name));
-  for (const { name, served } of removed) {
-    const refuse = (why: string): Error =>
-      new Error(
-        `this release removes ${name} from ${metadata.name}, but ${why}; first ${served ? `deploy a release with served: false for ${name}, and ` : ''}run k8sop migrate`,
-      );
-    if (status?.storedVersions?.includes(name)) throw refuse('objects may still be stored in it');
-    const read = spec.versions.find((one) => one.served && one.storage) ?? spec.versions.find((one) => one.served);
-    const kind = { ...spec.names, apiVersion: `${spec.group}/${read?.name}`, namespaced: spec.scope === 'Namespaced' };
-    const user = (await cluster.list(kind, { metadataOnly: true })).find((object) =>
-      object.metadata.managedFields?.some(({ apiVersion }) => apiVersion === `${spec.group}/${name}`),
-    );
-    if (user !== undefined) throw refuse(`the managedFields of ${titleOf(user)} name it, so every apply would fail`);
-  }
 }
 
 /** Sends each write as a dry run. @throws Error that lists every write that would fail */
@@ -143,14 +98,12 @@ async function dryRun(
 }
 
 async function checkDeletion(object: KubeObject, { workload }: Release, cluster: Cluster): Promise<void> {
-  const { name, namespace, labels } = object.metadata;
+  const { labels } = object.metadata;
   // The workload replaces a deleted pod.
   if (object.kind === 'Pod' || labels?.[inventoryLabel] === inventoryOf(workload))
     return await cluster.delete(object, true);
-  const where = namespace === undefined ? '' : ` --namespace ${namespace} --cascade=foreground`;
-  throw new Error(
-    `it must go before the rollout, but lacks this operator's label ${inventoryLabel}; run kubectl delete ${object.kind.toLowerCase()} ${name}${where}`,
-  );
+  const fix = `deploy the installed release unchanged to label it, or run ${cluster.deleteCommand(object)}`;
+  throw new Error(`it must go before the rollout, but lacks this operator's label ${inventoryLabel}; ${fix}`);
 }
 
 /** The object without what the server and controllers maintain, but with the fields that the applier owns. */

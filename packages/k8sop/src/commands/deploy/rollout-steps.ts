@@ -6,12 +6,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
+import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
 import { interimOf } from './interim.ts';
-import { problemOf } from './pods.ts';
+import { isReady, type Pod, problemOf } from './pods.ts';
 
 export interface Step {
   readonly action: 'apply' | 'disown-ca-bundle' | 'delete' | 'await-no-pods' | 'await-ready' | 'await-ca-bundle';
@@ -21,7 +21,7 @@ export interface Step {
 /** `changed` has the titles of the release's objects that differ from the installed ones. */
 export function rolloutSteps(release: Release, installation: Installation, changed: ReadonlySet<string>): Step[] {
   const { workload } = release;
-  const { current, dropped, workloads, pods } = installation;
+  const { current, dropped, workloads } = installation;
   const step = (action: Step['action']) => (object: KubeObject) => ({ action, object });
   const [apply, remove] = [step('apply'), step('delete')];
   const installed = (object: KubeObject): KubeObject | undefined => current.get(titleOf(object));
@@ -41,17 +41,25 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     }),
     // An election is known by its Role. So the old Role goes right after the old pods, and the new Role comes only then.
     ...stopped.map(remove),
-    ...(startsAnew ? [...[...stopped, workload].map(step('await-no-pods')), ...leftovers.map(remove)] : []),
+    ...(startsAnew
+      ? [...(stopped.length > 0 ? stopped : [workload]).map(step('await-no-pods')), ...leftovers.map(remove)]
+      : []),
     ...others.filter((object) => leavesCaBundle(object, installed(object))).map(step('disown-ca-bundle')),
     ...others.map((object) => apply(interimOf(object, installed(object)))),
     ...(startsAnew || changed.has(titleOf(workload)) ? [apply(workload)] : []),
-    // A StatefulSet never replaces a pod that cannot start, and the kubelet may wait 5 minutes before it retries.
-    ...(startsAnew ? [] : pods.filter((pod) => problemOf(pod) !== undefined).map(remove)),
+    ...(startsAnew ? [] : stuckPods(installation, changed.has(titleOf(workload))).map(remove)),
   ];
   const after = [
     ...others.filter((object) => !isDeepStrictEqual(object, interimOf(object, installed(object)))).map(apply),
     // A new webhook must not fail requests before the pods have set its caBundle.
     ...configurations.flatMap((configuration) => {
+      if (
+        isDeepStrictEqual(
+          withWebhooks(configuration, installed(configuration), () => []),
+          configuration,
+        )
+      )
+        return [];
       const staged = withWebhooks(configuration, installed(configuration), (hook) => [
         { ...hook, failurePolicy: 'Ignore' },
       ]);
@@ -63,16 +71,33 @@ export function rolloutSteps(release: Release, installation: Installation, chang
 }
 
 /** The installed workloads whose pods would reconcile beside the new ones, and those that are being deleted. */
-export function stoppedWorkloads({ objects, workload }: Release, { current, workloads }: Installation): KubeObject[] {
+export function stoppedWorkloads(
+  { objects, workload }: Release,
+  { current, workloads, leader }: Installation,
+): KubeObject[] {
   const role = objects.find((object) => isElectionRole(object, workload));
   const isRecreated = (object: KubeObject): boolean => (object as V1Deployment).spec?.strategy?.type === 'Recreate';
   const keepsLock = role !== undefined && lockOf(role) === lockOf(current.get(titleOf(role)));
   // A release without an election stops the old pods through the strategy `Recreate`. An installed `Recreate` may likewise have no
-  // election, even if `kubectl apply` has left the Role of an earlier one behind.
+  // election, because `kubectl apply` leaves the Role of an earlier one behind; only a holder of the Lease proves it.
   const isSafe = (installed: KubeObject): boolean =>
     installed.kind === workload.kind &&
-    (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed))));
+    (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed) || leader !== undefined)));
   return workloads.filter((installed) => !isSafe(installed) || installed.metadata.deletionTimestamp !== undefined);
+}
+
+/**
+ * The pods of a failed rollout. The kubelet may wait 5 minutes before it retries one, and a StatefulSet updates no pod while one is
+ * unready. Raft members that only lack a leader are not among them.
+ */
+function stuckPods({ workloads: [installed], pods }: Installation, isChanged: boolean): readonly Pod[] {
+  const { currentRevision, updateRevision } = (installed as V1StatefulSet | undefined)?.status ?? {};
+  return pods.filter((pod) => {
+    const revision = pod.metadata.labels?.['controller-revision-hash'];
+    const isOutdated = revision !== undefined && (isChanged || revision !== updateRevision);
+    const isMember = pod.status?.phase === 'Running' && revision === currentRevision && pods.length > 1;
+    return problemOf(pod) !== undefined || (isOutdated && !isReady(pod) && !isMember);
+  });
 }
 
 /** Whether a CRD drops a conversion whose `caBundle` a field manager owns, such as cert-manager. The API server rejects that apply. */
@@ -87,13 +112,15 @@ export function ownsCaBundle({ fieldsV1 = {} }: { readonly fieldsV1?: unknown })
 
 type Webhook = NonNullable<Configuration['webhooks']>[number];
 
-/** Replaces the webhooks that are not installed yet. */
+/** Replaces the webhooks that are not installed yet, or still wait for their `caBundle`. */
 function withWebhooks(
   wanted: KubeObject,
   installed: KubeObject | undefined,
   ifNew: (hook: Webhook) => Webhook[],
 ): Configuration {
-  const names = (installed as Configuration | undefined)?.webhooks?.map(({ name }) => name);
+  const names = (installed as Configuration | undefined)?.webhooks
+    ?.filter(({ clientConfig, failurePolicy }) => clientConfig.caBundle || failurePolicy === 'Fail')
+    .map(({ name }) => name);
   const { webhooks = [] } = wanted as Configuration;
   return {
     ...(wanted as Configuration),
