@@ -239,10 +239,10 @@ export class HttpKubeClient implements KubeClient {
     }
   }
 
-  /** The last lines of the log of a container, or with `previous` of the run before its last restart. At most 64 KiB. */
+  /** The last lines of a container's log, at most 64 KiB. While the container waits for a restart, they are those of its last run. */
   async podLog(
     pod: ObjectKey,
-    { signal, ...query }: CallOptions & { container: string; tailLines: number; previous?: boolean },
+    { signal, ...query }: CallOptions & { container: string; tailLines: number },
   ): Promise<string> {
     const pods = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
     const path = objectPath(pods, pod, 'log') + queryText({ ...query, limitBytes: 65_536 });
