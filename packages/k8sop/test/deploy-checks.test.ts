@@ -188,6 +188,18 @@ it('adds a second replica without stopping a pod that holds the Lease', async ()
   expect(await actions()).not.toContain('delete');
 });
 
+it('keeps a pending pod that its StatefulSet has not reported yet', async () => {
+  await using t = await simulatedCluster({ workloads: false });
+  const next = await release({ ELECTION: 'raft' });
+  const labels = { app: 'shop', 'app.kubernetes.io/component': 'operator', 'controller-revision-hash': 'shop-1' };
+  const spec = { containers: [{ name: 'operator', image: 'shop:1' }] };
+  await applyAll(
+    [...next.objects, Pod.manifest('shop-0', { metadata: { namespace: 'shop', labels }, spec })],
+    t.cluster,
+  );
+  expect((await stepsFor(next, t.cluster)).map(({ action }) => action)).toEqual(['await-ready']);
+});
+
 it('finds the workload that has installed the same CRD under another name', async () => {
   await using t = await simulatedCluster();
   await t.deploy(await release({}));

@@ -91,10 +91,12 @@ export function stoppedWorkloads(
  * unready. Raft members that only lack a leader are not among them.
  */
 function stuckPods({ workloads: [installed], pods }: Installation, isChanged: boolean): readonly Pod[] {
-  const { currentRevision, updateRevision } = (installed as V1StatefulSet | undefined)?.status ?? {};
+  const { currentRevision, updateRevision, observedGeneration } =
+    (installed as V1StatefulSet | undefined)?.status ?? {};
+  const isObserved = observedGeneration === installed?.metadata.generation;
   return pods.filter((pod) => {
     const revision = pod.metadata.labels?.['controller-revision-hash'];
-    const isOutdated = revision !== undefined && (isChanged || revision !== updateRevision);
+    const isOutdated = revision !== undefined && (isChanged || (isObserved && revision !== updateRevision));
     const isMember = pod.status?.phase === 'Running' && revision === currentRevision && pods.length > 1;
     return problemOf(pod) !== undefined || (isOutdated && !isReady(pod) && !isMember);
   });
