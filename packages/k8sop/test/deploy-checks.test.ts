@@ -190,11 +190,11 @@ it('adds a second replica without stopping a pod that holds the Lease', async ()
 
 it('keeps a pending pod that its StatefulSet has not reported yet', async () => {
   await using t = await simulatedCluster({ workloads: false });
-  const next = await release({ ELECTION: 'raft' });
+  const next = await release({ ELECTION: 'raft' }, { namespace: 'default' });
   const labels = { app: 'shop', 'app.kubernetes.io/component': 'operator', 'controller-revision-hash': 'shop-1' };
   const spec = { containers: [{ name: 'operator', image: 'shop:1' }] };
   await applyAll(
-    [...next.objects, Pod.manifest('shop-0', { metadata: { namespace: 'shop', labels }, spec })],
+    [...next.objects, Pod.manifest('shop-0', { metadata: { namespace: 'default', labels }, spec })],
     t.cluster,
   );
   expect((await stepsFor(next, t.cluster)).map(({ action }) => action)).toEqual(['await-ready']);
