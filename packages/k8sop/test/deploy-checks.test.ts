@@ -240,6 +240,17 @@ describe('a failed rollout', () => {
     expect(await t.cluster.get(next.objects.find(isConfiguration) as KubeObject)).toBeUndefined();
   });
 
+  it('of two replicas is followed by one of a single replica', async () => {
+    await using t = await simulatedCluster();
+    await t.deploy(await release({ ELECTION: 'lease' }));
+    t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+    await expect(t.deploy(await release({ ELECTION: 'lease' }, { image: 'shop:2' }))).rejects.toThrow(
+      'ImagePullBackOff',
+    );
+    await t.deploy(await release({ ELECTION: 'lease' }, { replicas: 1 }));
+    expect(await t.cluster.list(Pod)).toHaveLength(1);
+  });
+
   it('of a StatefulSet is followed by one that replaces the pod that cannot start', async () => {
     await using t = await simulatedCluster();
     const good = await release({ ELECTION: 'raft' });

@@ -93,7 +93,7 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   }
 
   for (const old of stoppedWorkloads(release, installation))
-    print('stop', `${titleOf(old)}, before the new leader election starts`);
+    print('stop', `${titleOf(old)}, before the new pods start`);
   const startMs = systemClock.nowMs();
   await runSteps(rollout.steps, cluster, { ...args, clock: systemClock, onProgress }).catch((error: unknown) => {
     throw new Error(`${messageOf(error)}\n${wayBack(args, image, release, installation, cluster)}`, { cause: error });

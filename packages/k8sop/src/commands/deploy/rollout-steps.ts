@@ -73,7 +73,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
 /** The installed workloads whose pods would reconcile beside the new ones, and those that are being deleted. */
 export function stoppedWorkloads(
   { objects, workload }: Release,
-  { current, workloads, leader }: Installation,
+  { current, workloads, pods, leader }: Installation,
 ): KubeObject[] {
   const role = objects.find((object) => isElectionRole(object, workload));
   const isRecreated = (object: KubeObject): boolean => (object as V1Deployment).spec?.strategy?.type === 'Recreate';
@@ -83,6 +83,11 @@ export function stoppedWorkloads(
   const isSafe = (installed: KubeObject): boolean =>
     installed.kind === workload.kind &&
     (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed) || leader !== undefined)));
+  // A Deployment with `Recreate` never gets past a change of `replicas` while two ReplicaSets have pods, as after a failed rollout.
+  const hashes = pods.flatMap(({ metadata }) =>
+    metadata.deletionTimestamp ? [] : metadata.labels?.['pod-template-hash'],
+  );
+  if (isRecreated(workload) && new Set(hashes).size > 1) return [...workloads];
   return workloads.filter((installed) => !isSafe(installed) || installed.metadata.deletionTimestamp !== undefined);
 }
 
