@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { pathWithPrograms } from './kubernetes-programs.mjs';
+import { pathWithPrograms } from '../e2e/harness/kubernetes-programs.ts';
 
 const [tier, ...filters] = process.argv.slice(2);
 const PATH = tier === 'e2e' ? pathWithPrograms() : process.env.PATH;

@@ -1,6 +1,6 @@
 /**
  * A real Kubernetes control plane on loopback, from the programs `etcd`, `kube-apiserver` and `kube-controller-manager` of this machine.
- * It has no nodes, so pods stay pending.
+ * It has no nodes, so pods stay pending. `kubernetes-version.ts` selects another version.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
@@ -13,14 +13,23 @@ import { requireProgram } from '../../packages/apiserver/test/find-program.ts';
 import { type ApiAccess, ApiClient } from '../../packages/operator/test/api-client.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
+import { serverPrograms } from './kubernetes-programs.ts';
+import { selectedKubernetes } from './kubernetes-version.ts';
 
 const names = ['etcd', 'kube-apiserver', 'kube-controller-manager'] as const;
 
 const token = 'control-plane-administrator';
 const host = '127.0.0.1';
 
-/** They need a node or a cloud. */
-const idleControllers = ['node-ipam-controller', 'cloud-node-lifecycle-controller', 'service-lb-controller'];
+/** They need a node or a cloud. Every version knows them by these names. */
+const idleControllers = ['nodeipam', 'cloud-node-lifecycle', 'service'];
+
+interface ControlPlaneOptions {
+  /** False leaves out kube-controller-manager. */
+  readonly controllers?: boolean;
+  /** Such as `1.30.3`. @default selectedKubernetes() */
+  readonly version?: string | undefined;
+}
 
 export class ControlPlane implements AsyncDisposable {
   /** Names its administrator. */
@@ -36,12 +45,14 @@ export class ControlPlane implements AsyncDisposable {
     this.#processes = processes;
   }
 
-  /** Resolves when the API server is ready. `controllers: false` leaves out kube-controller-manager. */
+  /** Resolves when the API server is ready. */
   static async start(
     limit: AbortSignal,
-    { controllers = true }: { readonly controllers?: boolean } = {},
+    { controllers = true, version = selectedKubernetes() }: ControlPlaneOptions = {},
   ): Promise<ControlPlane> {
-    for (const name of names) requireProgram(name);
+    const program = (name: string): string =>
+      version === undefined || name === 'etcd' ? requireProgram(name) : join(serverPrograms(version), name);
+    for (const name of names) program(name);
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-control-plane-'));
     const [clients = 0, peers = 0, port = 0] = await freePorts(3);
     const processes: ChildProcess[] = [];
@@ -50,7 +61,7 @@ export class ControlPlane implements AsyncDisposable {
     const run = async (name: (typeof names)[number], options: Readonly<Record<string, string>>): Promise<void> => {
       const log = await open(join(directory, `${name}.log`), 'w');
       const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
-      const child = spawn(name, args, { cwd: directory, stdio: ['ignore', log.fd, log.fd] });
+      const child = spawn(program(name), args, { cwd: directory, stdio: ['ignore', log.fd, log.fd] });
       child.once('exit', (code) => ended.abort(new Error(`${name} exited with code ${code}`)));
       processes.push(child);
       await log.close();

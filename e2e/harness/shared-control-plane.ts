@@ -9,15 +9,21 @@ import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { TestProject } from 'vitest/node';
 import { ControlPlane } from './control-plane.ts';
+import { serverPrograms } from './kubernetes-programs.ts';
+import { selectedKubernetes } from './kubernetes-version.ts';
 
 export type SharedControlPlane = Pick<ControlPlane, 'access' | 'kubeconfig'> & AsyncDisposable;
 
 const lingerMs = 60_000;
 
+/** Vitest's projects share one environment, and each has a version of its own. */
+const socketVariable = (version = ''): string => `K8SOP_TEST_CONTROL_PLANE${version.replaceAll('.', '_')}`;
+
 /** Resolves when the API server is ready. */
 export async function sharedControlPlane(): Promise<SharedControlPlane> {
-  const socket = connect(String(process.env['K8SOP_TEST_CONTROL_PLANE']));
+  const socket = connect(String(process.env[socketVariable(selectedKubernetes())]));
   const [line] = (await once(createInterface({ input: socket }), 'line')) as [string];
   const { error, ...plane } = JSON.parse(line) as SharedControlPlane & { readonly error?: string };
   if (error !== undefined) throw new Error(error);
@@ -25,7 +31,9 @@ export async function sharedControlPlane(): Promise<SharedControlPlane> {
 }
 
 /** Vitest's global setup. Returns its teardown. */
-export async function setup(): Promise<() => Promise<void>> {
+export async function setup({ config }: TestProject): Promise<() => Promise<void>> {
+  const version = selectedKubernetes(config.env) ?? selectedKubernetes();
+  if (version !== undefined) serverPrograms(version); // a download must not count against a test's timeout
   const users = new Set<Socket>();
   let plane: Promise<ControlPlane> | undefined;
   let stopped: Promise<unknown> = Promise.resolve();
@@ -43,14 +51,14 @@ export async function setup(): Promise<() => Promise<void>> {
       users.delete(socket);
       if (users.size === 0) idle = setTimeout(stop, lingerMs).unref();
     });
-    plane ??= ControlPlane.start(AbortSignal.timeout(170_000));
+    plane ??= ControlPlane.start(AbortSignal.timeout(170_000), { version });
     plane.then(
       ({ access, kubeconfig }) => socket.write(`${JSON.stringify({ access, kubeconfig })}\n`),
       (error: Error) => socket.end(`${JSON.stringify({ error: error.message })}\n`),
     );
   });
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-shared-')); // private, because the socket gives out credentials
-  process.env['K8SOP_TEST_CONTROL_PLANE'] = join(directory, 'socket');
+  process.env[socketVariable(version)] = join(directory, 'socket');
   await once(server.listen(join(directory, 'socket')), 'listening');
   return async () => {
     server.close();
