@@ -120,6 +120,15 @@ describe('ConsistentWriter', () => {
     await cluster.client.mergePatch(configMapKind, key, { data }, { signal, fieldManager: 'kubectl' });
   };
 
+  it('keeps an object in the cache when an apply is aborted because its deletion has begun', async () => {
+    const { informer } = await watch(configMapKind);
+    const { uid = '' } = (await apply(configMapKind, configMap('web'))).object.metadata;
+    const aborted = AbortSignal.abort(new RuntimeError('OBJECT_DELETED', 'terminating'));
+    const pinned = { ...configMap('web', { a: '1' }), metadata: { ...key, uid } };
+    await expect(apply(configMapKind, pinned, { signal: aborted })).rejects.toMatchObject({ code: 'OBJECT_DELETED' });
+    expect(informer.get(key)?.metadata.uid).toBe(uid);
+  });
+
   describe('skipping no-op applies', () => {
     it('needs one request after a restart for all objects with the same defaulted atomic list', async () => {
       const policyKind = {

@@ -95,7 +95,9 @@ export class ConsistentWriter implements ObjectWriter {
       // Reads the cache again once it holds the lock: an earlier write may have created the object for another owner.
       return await this.#locks.take(objectId(desired), () => this.#applyNow(request, cached, this.#cached(request)));
     } catch (error) {
-      if (isRuntimeError(error, 'OBJECT_DELETED')) this.#hide(kind, keyOf(desired), desired.metadata.uid);
+      // The signal aborts with the same code when the object only begins to terminate.
+      const isMissing = isRuntimeError(error, 'OBJECT_DELETED') && error !== request.signal.reason;
+      if (isMissing) this.#hide(kind, keyOf(desired), desired.metadata.uid);
       const isConflict = isServerStatus(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
       this.#count(controller, kind, isConflict ? 'conflict' : 'error');
       throw this.#countFenced(error, controller);
