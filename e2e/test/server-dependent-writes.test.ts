@@ -48,7 +48,11 @@ const routes = {
   },
 };
 const notNullable = { type: 'object', properties: amounts };
-const fields = { type: 'object', properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable } };
+const group = { type: 'object', required: ['ports'], properties: { ports } };
+const fields = {
+  type: 'object',
+  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group },
+};
 const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
@@ -116,6 +120,22 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         .poll(async () => (await ctx.get(Thing, name))?.metadata.resourceVersion, { timeout: 60_000 })
         .toBe(resourceVersion);
     }
+
+    it.for([
+      { name: 'map', full: { size: 1, notNullable: { cpu: '1' } }, empty: { size: 2, notNullable: {} } },
+      { name: 'list', full: { group: { ports: [{ port: 53 }] } }, empty: { group: { ports: [] } } },
+      { name: 'spec', full: { size: 1 }, empty: {} },
+    ])('removes the last entry of a $name, in a child and in the status', ({ name, full, empty }) =>
+      inReconcile(async (ctx) => {
+        const created = await ctx.apply(thing(`new-${name}`, empty));
+        for (const value of [full, empty]) {
+          await ctx.apply(thing(`emptied-${name}`, value));
+          await ctx.setStatus(value);
+        }
+        const { spec } = created;
+        expect([await specOf(`emptied-${name}`), (await api.get(`${things}/owner`))?.['status']]).toEqual([spec, spec]);
+      }),
+    );
 
     it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>
       inReconcile(async (ctx) => {

@@ -7,27 +7,13 @@ import { kindOf } from '@k8sop/builders/kinds';
 import type { JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
 import { isServerStatus } from '../client/status-error.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';
-import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../object/kube-object.ts';
+import { asJson, type KubeObject } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import { isObject } from './desired-match.ts';
-import { applyEntry, type FieldSet, itemsNamed, keyedItems } from './field-set.ts';
+import type { FieldSet } from './field-set.ts';
 import type { ApplyRequest, FieldConflict } from './object-writer.ts';
+import { ownedContainers, type Place } from './owned-containers.ts';
 import { decideConflicts } from './send-apply.ts';
-
-/** One place in the manifest, in the stored object and in `managedFields`. */
-interface Place {
-  readonly path: readonly string[];
-  /** The same path as an apply conflict names it. */
-  readonly field: string;
-  /** The names of its nodes in a field set. */
-  readonly nodes: readonly string[];
-  /** Preconditions: the list indexes in `path` still lead to the same items. */
-  readonly tests: readonly JsonPatchOperation[];
-  readonly desired: JsonValue | undefined;
-  readonly live: JsonValue | undefined;
-  readonly owned: FieldSet | undefined;
-}
 
 /** Only custom resources store a `null`. `text`: the manifest as JSON. */
 export function maySetNull({ apiVersion, kind }: Pick<ResourceKind, 'apiVersion' | 'kind'>, text: string): boolean {
@@ -43,7 +29,7 @@ export async function setExplicitNulls<T extends KubeObject>(
   request: ApplyRequest<T>,
   applied: T,
 ): Promise<T> {
-  const { kind, desired, fieldManager, subresource, signal, fence } = request;
+  const { kind, fieldManager, subresource, signal, fence } = request;
   const clear = async (places: readonly Place[], dryRun: boolean): Promise<T> => {
     const operations = places.flatMap(({ path, tests, live }): JsonPatchOperation[] => [
       ...tests,
@@ -54,15 +40,7 @@ export async function setExplicitNulls<T extends KubeObject>(
     const options = { fieldManager, signal, dryRun, ...(subresource && { subresource }), ...(fence && { fence }) };
     return (await client.jsonPatch(kind, keyOf(applied), [isSame, ...operations], options)).object;
   };
-  const lost = lostNulls({
-    path: [],
-    field: '',
-    nodes: [],
-    tests: [],
-    desired: { ...asJson(desired), metadata: undefined },
-    live: asJson(applied),
-    owned: applyEntry(applied, request)?.fieldsV1 as FieldSet | undefined,
-  });
+  const lost = ownedContainers(applied, request, (place) => place.desired === null);
   if (lost.length === 0) return applied;
   // In a field that is not nullable, the patch would remove the value instead. A dry run distinguishes the two.
   const tried = await clear(lost, true).catch((error: unknown) => {
@@ -81,38 +59,6 @@ export async function setExplicitNulls<T extends KubeObject>(
 
 function isMissingField({ reason }: { readonly reason?: string }): boolean {
   return reason === 'FieldValueRequired';
-}
-
-/** The places where the manifest has `null` and the stored object has a map or a list. */
-function lostNulls(place: Place): readonly Place[] {
-  const { path, field, nodes, tests, desired, live, owned } = place;
-  if (owned === undefined || typeof live !== 'object' || live === null) return [];
-  if (desired === null) return [place];
-  const below = (
-    step: string,
-    node: string,
-    more: Pick<Place, 'field' | 'tests' | 'desired' | 'live'>,
-  ): readonly Place[] => lostNulls({ ...more, path: [...path, step], nodes: [...nodes, node], owned: owned[node] });
-  if (isObject(desired) && isObject(live)) {
-    return Object.keys(desired).flatMap((name) =>
-      below(name, `f:${name}`, { field: `${field}.${name}`, tests, desired: desired[name], live: live[name] }),
-    );
-  }
-  if (!Array.isArray(desired) || !Array.isArray(live)) return [];
-  return keyedItems(owned).flatMap(({ name, keys }) => {
-    const [stored] = itemsNamed(live as JsonArray, keys);
-    const index = String(live.indexOf(stored));
-    const entries = Object.entries(keys);
-    const isItem = entries.map(
-      ([key, value]) => ({ op: 'test', path: pointerTo([...path, index, key]), value }) as const,
-    );
-    return below(index, name, {
-      field: `${field}[${entries.map(([key, value]) => `${key}=${JSON.stringify(value)}`).join()}]`,
-      tests: [...tests, ...isItem],
-      desired: itemsNamed(desired as JsonArray, keys)[0],
-      live: stored,
-    });
-  });
 }
 
 /** One conflict for each other manager that owns something inside the value. */

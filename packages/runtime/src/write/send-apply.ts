@@ -10,6 +10,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
 import { isOwnedBy, ownershipFields } from '../object/owner-ref.ts';
 import { fenceAnnotation } from './desired-match.ts';
+import { emptyContainers, hasLostContainer, vanishedFields } from './emptied-containers.ts';
 import { withItemKeys, withKeysOfEmptyItems } from './empty-items.ts';
 import { describeConflicts, fieldConflicts, withoutFields } from './field-conflicts.ts';
 import { replicasManager } from './kept-replicas.ts';
@@ -47,8 +48,46 @@ const admittedAttempts = 3;
 /** Attempts to write the status of an object that keeps changing. */
 const statusAttempts = 10;
 
-/** Retries once where a server-side default conflicts with the manifest. */
+/** Applies once more where the API server has rejected or dropped a map or a list that the apply empties. */
 export async function sendApply<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  seen: SeenObject<T>,
+): Promise<Sent<T>> {
+  const isRepeatable = request.dryRun !== true && request.desired.metadata.resourceVersion === undefined;
+  let live: T | undefined;
+  try {
+    const sent = await sendOverDefaults(client, request, seen);
+    if (!isRepeatable || sent.result.created || !hasLostContainer(request, sent.result.object)) return sent;
+    live = sent.result.object;
+  } catch (error) {
+    live = isRepeatable ? await withEmptiedContainers(client, request, error) : undefined;
+    if (live === undefined) throw error;
+  }
+  const { result } = await sendOverDefaults(client, request, { live, metadataOnly: false, isCovered: true });
+  return { result, guarded: false };
+}
+
+/** The object after `emptyContainers`; undefined where `rejection` has another cause. */
+async function withEmptiedContainers<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  rejection: unknown,
+): Promise<T | undefined> {
+  const { kind, desired, subresource, signal } = request;
+  const fields = vanishedFields(rejection);
+  if (fields.length === 0) return undefined;
+  const live =
+    subresource === 'status'
+      ? await readListed(client, kind, keyOf(desired), signal)
+      : (await readLive(client, request))?.live;
+  if (live === undefined || (desired.metadata.uid ?? live.metadata.uid) !== live.metadata.uid) return undefined;
+  await request.admit?.(live);
+  return emptyContainers(client, request, live, fields);
+}
+
+/** Retries once where a server-side default conflicts with the manifest. */
+async function sendOverDefaults<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
   seen: SeenObject<T>,
