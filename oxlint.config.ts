@@ -17,7 +17,18 @@ function only(allowed: string[], above: string[] = []): ['error', object] {
   ];
 }
 
+type Boundary = [path: string, allowed: string[], above?: string[]];
+
+const after = (folder: string, order: string[]): string[] => order.slice(order.indexOf(folder) + 1);
+
+/** Each folder of `parent` imports only from the folders before it in `order`, and from none in `above`. */
+function layered(parent: string, order: string[], allowed: string[], above: string[] = []): Boundary[] {
+  return order.map((folder) => [`${parent}/${folder}/**`, allowed, [...after(folder, order), ...above]]);
+}
+
 const layers = ['object', 'client', 'watch', 'cache', 'write', 'queue', 'controller', 'manager'];
+const operatorLayers = ['certificates', 'leader-election', 'webhooks', 'manifests', 'migrate', 'plan', 'testing'];
+const webhookLayers = ['conversion', 'admission', 'server'];
 const runtime = ['node:*', 'undici', 'prom-client', '@k8sop/builders'];
 const raft = ['raft-core', 'raft-grpc', 'raft-level', 'discovery-dns'].map((name) => `@k8sop/${name}`);
 const operator = [
@@ -38,7 +49,7 @@ const apiserver = [
 ];
 
 /** Later rows win. */
-const boundaries: [path: string, allowed: string[], above?: string[]][] = [
+const boundaries: Boundary[] = [
   ['packages/builders/src/**', []],
   ['packages/builders/src/syntax/**', [], ['check', 'crd', 'lint', 'meta', 'values']],
   ['packages/builders/src/crd/**', ['typebox']],
@@ -52,17 +63,19 @@ const boundaries: [path: string, allowed: string[], above?: string[]][] = [
   ['packages/raft-level/src/**', ['node:*', 'classic-level', '@k8sop/raft-core']],
   ['packages/discovery-dns/src/**', ['node:*', '@k8sop/raft-core']],
   ['packages/runtime/src/**', runtime],
-  ...layers.map((layer, i): [string, string[], string[]] => [
-    `packages/runtime/src/${layer}/**`,
-    runtime,
-    layers.slice(i + 1),
-  ]),
+  ...layered('packages/runtime/src', layers, runtime),
   ['packages/runtime/src/queue/**', runtime, layers.filter((layer) => layer !== 'object' && layer !== 'queue')],
   ['packages/runtime/src/client/kubeconfig-files.ts', [...runtime, 'yaml'], layers.slice(2)],
   ['packages/runtime/src/client/auth-provider.ts', [...runtime, '@kubernetes/client-node'], layers.slice(2)],
   ['packages/apiserver/src/**', apiserver],
   ['packages/operator/src/**', operator],
-  ['packages/operator/src/leader-election/raft/{protocol,raft-thread}/**', operator, ['main-thread']],
+  ...layered('packages/operator/src', operatorLayers, operator),
+  ...layered('packages/operator/src/webhooks', webhookLayers, operator, after('webhooks', operatorLayers)),
+  [
+    'packages/operator/src/leader-election/raft/{protocol,raft-thread}/**',
+    operator,
+    ['main-thread', ...after('leader-election', operatorLayers)],
+  ],
   ['packages/operator/src/{plan,testing}/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
   ['apps/*/src/**', ['node:*', 'typebox', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it

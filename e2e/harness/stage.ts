@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
 import type { MembershipRecord } from '../../packages/operator/src/leader-election/raft/bootstrap/membership-config-map.ts';
-import { scaleStatefulSet } from '../../packages/operator/test/scale-stateful-set.ts';
+import { scaleStatefulSet } from '../../packages/operator/test/leader-election/scale-stateful-set.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
 import { type ApiProcess, startApiProcess } from './api-process.ts';

@@ -5,7 +5,7 @@ import type { KubeObject } from '@k8sop/operator';
 import { type AnyKind, type ClusterAuth, HttpKubeClient, isStatusError, silentLogger } from '@k8sop/runtime';
 import { partsOf } from '../../packages/operator/src/operator-settings.ts';
 import { runControllers } from '../../packages/operator/src/run-controllers.ts';
-import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
+import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/server/local-webhooks.ts';
 import { hasWebhooks } from '../../packages/operator/src/webhooks/webhook-needs.ts';
 import { type OnReconcile, type Release, siteOperator } from './release.ts';
 

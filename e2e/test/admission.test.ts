@@ -4,7 +4,10 @@ import { Namespace, Pod } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { partsOf } from '../../packages/operator/src/operator-settings.ts';
-import { type LocalWebhooks, serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
+import {
+  type LocalWebhooks,
+  serveWebhooksLocally,
+} from '../../packages/operator/src/webhooks/server/local-webhooks.ts';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-control-plane.ts';
 

@@ -12,7 +12,7 @@ import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { partsOf } from '../../packages/operator/src/operator-settings.ts';
 import { runControllers } from '../../packages/operator/src/run-controllers.ts';
-import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/local-webhooks.ts';
+import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/server/local-webhooks.ts';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { planNextRelease } from '../../demo/plan-next-release.ts';
 import { ControlPlane } from '../harness/control-plane.ts';

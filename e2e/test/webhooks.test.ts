@@ -7,7 +7,7 @@ import { HttpKubeClient, noMetrics, openClusterAuth } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { partsOf } from '../../packages/operator/src/operator-settings.ts';
 import { MovableClock } from '../../packages/operator/src/testing/movable-clock.ts';
-import { serveWebhooksInCluster } from '../../packages/operator/src/webhooks/cluster-webhooks.ts';
+import { serveWebhooksInCluster } from '../../packages/operator/src/webhooks/server/cluster-webhooks.ts';
 import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
 import {
   convertedDatabase,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { chartMetadata, type ChartOptions } from '../src/commands/helm/chart-metadata.ts';
-import type { Workload } from '../src/commands/helm/chart-template.ts';
+import type { Workload } from '../src/commands/workload.ts';
 
 function written(image: string, existing = '', options: ChartOptions = {}): string {
   const workload = { metadata: { name: 'shop' }, spec: { template: { spec: { containers: [{ image }] } } } };

@@ -7,7 +7,7 @@ import type { KubeObject } from '@k8sop/builders';
 import { MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
 import { type Clock, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
-import { injectCaBundle } from '../../operator/src/webhooks/certificates/ca-bundle.ts';
+import { injectCaBundle } from '../../operator/src/certificates/ca-bundle.ts';
 import { Cluster } from '../src/commands/deploy/cluster.ts';
 import { readInstallation, type Release, releaseOf } from '../src/commands/deploy/installation.ts';
 import { checkedRollout } from '../src/commands/deploy/preflight.ts';

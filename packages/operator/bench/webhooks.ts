@@ -13,8 +13,8 @@ import { parseArgs } from 'node:util';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import { Pool } from 'undici';
 import { partsOf } from '../src/operator-settings.ts';
-import { issueCa, issueLeaf } from '../src/webhooks/certificates/issue-certificate.ts';
-import { serveWebhooksLocally } from '../src/webhooks/local-webhooks.ts';
+import { issueCa, issueLeaf } from '../src/certificates/issue-certificate.ts';
+import { serveWebhooksLocally } from '../src/webhooks/server/local-webhooks.ts';
 import { convertedDatabase, guardedOperator } from '../test/fixtures/databases.ts';
 
 type Servers = Record<'k8sop' | 'bare', { readonly url: string; readonly ca: string }>;

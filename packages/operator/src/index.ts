@@ -76,7 +76,7 @@ export {
   TerminalError,
   type Trigger,
 } from '@k8sop/runtime';
-export type { DeployOptions } from './deploy/deploy-options.ts';
+export type { DeployOptions } from './manifests/deploy-options.ts';
 export type {
   AdmissionCache,
   AdmissionRequest,
@@ -84,7 +84,7 @@ export type {
   Defaults,
   Finding,
   Validator,
-} from './webhooks/admission-handlers.ts';
+} from './webhooks/admission/admission-handlers.ts';
 export type {
   Draft,
   MutateOptions,
@@ -93,7 +93,7 @@ export type {
   RequestValidator,
   WebhookOptions,
   WebhookRequest,
-} from './webhooks/admission-rule.ts';
+} from './webhooks/admission/admission-rule.ts';
 export { type PinoLogger, pinoLogger } from './pino-logger.ts';
 
 export { LeaseElection } from './leader-election/lease/lease-election.ts';

@@ -13,7 +13,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
-import type { DeployOptions } from './deploy/deploy-options.ts';
+import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
 import {
@@ -101,7 +101,7 @@ export class Manager {
 
   /** As {@link Operator.manifests}, for all operators of this manager in one process; its name is the default name. */
   async manifests(options: DeployOptions = {}): Promise<Manifests> {
-    const { operatorManifests } = await import('./deploy/operator-manifests.ts');
+    const { operatorManifests } = await import('./manifests/operator-manifests.ts');
     const specs = this.#controllers.map(({ spec }): DeployedSpec => spec);
     for (const { name, ignoredCalls = [] } of specs) {
       if (ignoredCalls.length === 0) continue;

@@ -35,7 +35,7 @@ import {
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
-import type { DeployOptions } from './deploy/deploy-options.ts';
+import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
 import {
   completeSpec,
@@ -52,7 +52,7 @@ import {
   type Verb,
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
-import type { Defaulter, Validator } from './webhooks/admission-handlers.ts';
+import type { Defaulter, Validator } from './webhooks/admission/admission-handlers.ts';
 import {
   type AdmissionRule,
   admissionRule,
@@ -61,7 +61,7 @@ import {
   type Operation,
   type RequestValidator,
   type WebhookOptions,
-} from './webhooks/admission-rule.ts';
+} from './webhooks/admission/admission-rule.ts';
 
 /** A kind of children, with options for its watch. */
 export type Owned = OwnedKind;
@@ -409,7 +409,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * @throws RuntimeError `OPTION_INVALID`, BuilderError
    */
   async manifests(this: Operator<K, never>, options: DeployOptions = {}): Promise<Manifests> {
-    const { operatorManifests } = await import('./deploy/operator-manifests.ts');
+    const { operatorManifests } = await import('./manifests/operator-manifests.ts');
     const { deployAs } = this.#settings.identity;
     const named = deployAs === undefined ? options : { name: deployAs, ...options };
     return operatorManifests([completeSpec(this.#settings)], this.#settings.process, named);

@@ -130,7 +130,7 @@ async function serveWebhooks(
     ports.logger.warn('webhooks are not served: K8SOP_WEBHOOK_NAME is not set; deploy with k8sop manifests');
     return undefined;
   }
-  const { serveWebhooksInCluster } = await import('./webhooks/cluster-webhooks.ts');
+  const { serveWebhooksInCluster } = await import('./webhooks/server/cluster-webhooks.ts');
   return serveWebhooksInCluster(specs, environment, ports, signal);
 }
 

@@ -1,8 +1,8 @@
 /** Types and tokens for the kinds that CRDs define, which `k8sop-manifests types` prints. */
 import { asRead, checkDefinition } from '../check/definition.ts';
-import { checkScope } from '../crd/check-crd.ts';
+import { checkScope } from '../crd/check/check-crd.ts';
 import type { CrdVersion, CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
-import type { StructuralSchema } from '../crd/structural-schema.ts';
+import type { StructuralSchema } from '../crd/schema/structural-schema.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { typeOfKind } from '../schema/definitions.ts';
 import { DocumentError } from './document-error.ts';

@@ -1,7 +1,7 @@
 /** The options of `customResource`. */
 import type { TSchema } from 'typebox';
 import type { ConversionOptions, PrinterColumn, ScalePaths } from './custom-resource-definition.ts';
-import type { ValidationRule } from './structural-schema.ts';
+import type { ValidationRule } from './schema/structural-schema.ts';
 
 /** One version of a custom resource. */
 export interface VersionOptions<

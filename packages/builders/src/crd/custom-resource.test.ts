@@ -1,11 +1,11 @@
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { BuilderError, type Problem } from '../builder-error.ts';
-import { checkCrd } from './check-crd.ts';
-import { cel } from './cel.ts';
+import { checkCrd } from './check/check-crd.ts';
+import { cel } from './cel/cel.ts';
 import { customResource, type ObjectOf } from './custom-resource.ts';
 import type { CustomResourceDefinition } from './custom-resource-definition.ts';
-import { Raw } from './schema-functions.ts';
+import { Raw } from './schema/schema-functions.ts';
 
 const WebApp = customResource({
   group: 'example.com',

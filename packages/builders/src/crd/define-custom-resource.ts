@@ -1,13 +1,13 @@
 /** Assembles the CRD from the options; the caller checks it. */
 import type { Problem } from '../builder-error.ts';
-import { withAffordableRules } from './affordable-rules.ts';
-import { assignSet } from './conversion.ts';
-import { type ConversionProblem, convertSchema } from './convert-schema.ts';
+import { withAffordableRules } from './cel/affordable-rules.ts';
+import { assignSet } from './convert/conversion.ts';
+import { type ConversionProblem, convertSchema } from './convert/convert-schema.ts';
 import type { CrdVersion, CustomResourceDefinition } from './custom-resource-definition.ts';
 import type { CustomResourceOptions, VersionOptions } from './custom-resource-options.ts';
 import { pluralName } from './plural-name.ts';
-import { isOptional } from './schema-marks.ts';
-import type { StructuralSchema } from './structural-schema.ts';
+import { isOptional } from './schema/schema-marks.ts';
+import type { StructuralSchema } from './schema/structural-schema.ts';
 import { conversionsOf, withStatusRemainder } from './version-conversion.ts';
 
 type AnyOptions = CustomResourceOptions<

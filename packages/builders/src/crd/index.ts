@@ -5,7 +5,7 @@
  */
 
 // For users
-export { BuiltIn, type FieldAt } from './built-in.ts';
+export { BuiltIn, type FieldAt } from './schema/built-in.ts';
 export {
   atLeastOneOf,
   atMostOneOf,
@@ -13,7 +13,7 @@ export {
   exactlyOneOf,
   immutable,
   withRules,
-} from './cel.ts';
+} from './cel/cel.ts';
 export { type CustomResource, customResource, type ObjectOf } from './custom-resource.ts';
 export type { CustomObject } from './custom-object.ts';
 export type { CustomResourceBuilder } from './custom-resource-builder.ts';
@@ -25,14 +25,14 @@ export {
   Quantity,
   Raw,
   type SchemaOptions,
-} from './schema-functions.ts';
-export { Conditions, EmbeddedResource, JobTemplate, LabelSelector, PodTemplate } from './well-known-schemas.ts';
+} from './schema/schema-functions.ts';
+export { Conditions, EmbeddedResource, JobTemplate, LabelSelector, PodTemplate } from './schema/well-known-schemas.ts';
 export type { VersionContent, VersionConversion } from './version-conversion.ts';
 
 // For tools that work on any CRD
-export { checkCrd } from './check-crd.ts';
+export { checkCrd } from './check/check-crd.ts';
 export type { CrdProblemCode } from './crd-problem.ts';
-export { crdWarnings } from './crd-warnings.ts';
+export { crdWarnings } from './check/crd-warnings.ts';
 export type {
   ConversionOptions,
   CrdVersion,
@@ -46,6 +46,6 @@ export type {
   ValidationReason,
   ValidationRule,
   ValueValidation,
-} from './structural-schema.ts';
+} from './schema/structural-schema.ts';
 export { statusRemainderField } from './version-conversion.ts';
-export { defaultValue, pruneValue, valueProblem } from './structural-value.ts';
+export { defaultValue, pruneValue, valueProblem } from './schema/structural-value.ts';

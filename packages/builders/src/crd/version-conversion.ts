@@ -1,7 +1,7 @@
 /** The functions that convert between the operator's version of a custom resource and another version, and their types. */
 import type { Static, TSchema } from 'typebox';
 import type { VersionOptions } from './custom-resource-options.ts';
-import type { StructuralSchema } from './structural-schema.ts';
+import type { StructuralSchema } from './schema/structural-schema.ts';
 
 /** The `spec` and `status` of an object in one version. */
 export interface VersionContent {

@@ -2,11 +2,11 @@
  * `crd-invalid`, `crd-advice`, `custom-resource-invalid`, `unknown-field`: objects and their CRDs, wherever they come
  * from.
  */
-import { checkCrd } from '../crd/check-crd.ts';
-import { crdWarnings } from '../crd/crd-warnings.ts';
+import { checkCrd } from '../crd/check/check-crd.ts';
+import { crdWarnings } from '../crd/check/crd-warnings.ts';
 import type { CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
-import type { StructuralSchema } from '../crd/structural-schema.ts';
-import { defaultValue, findUnknownFields, pruneValue, valueProblem } from '../crd/structural-value.ts';
+import type { StructuralSchema } from '../crd/schema/structural-schema.ts';
+import { defaultValue, findUnknownFields, pruneValue, valueProblem } from '../crd/schema/structural-value.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { definitionOf } from '../schema/definitions.ts';
 import { extraFields } from '../schema/extra-fields.ts';

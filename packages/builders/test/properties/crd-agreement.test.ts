@@ -7,11 +7,11 @@ import type { TSchema } from 'typebox';
 import { Check } from 'typebox/value';
 import { describe, expect, it } from 'vitest';
 import { BuilderError, type Problem } from '../../src/builder-error.ts';
-import { checkCrd } from '../../src/crd/check-crd.ts';
+import { checkCrd } from '../../src/crd/check/check-crd.ts';
 import { customResource } from '../../src/crd/custom-resource.ts';
 import type { CustomResourceDefinition } from '../../src/crd/custom-resource-definition.ts';
-import type { StructuralSchema } from '../../src/crd/structural-schema.ts';
-import { defaultValue, pruneValue, valueProblem } from '../../src/crd/structural-value.ts';
+import type { StructuralSchema } from '../../src/crd/schema/structural-schema.ts';
+import { defaultValue, pruneValue, valueProblem } from '../../src/crd/schema/structural-value.ts';
 import { anySchema, legalSchema, likelyValue } from './random-schema.ts';
 
 function define(spec: TSchema): CustomResourceDefinition {

@@ -1,7 +1,7 @@
 /** Random TypeBox schemas, random values, and values that are likely to fit a structural schema. */
 import fc from 'fast-check';
 import { type TSchema, Type } from 'typebox';
-import type { StructuralSchema } from '../../src/crd/structural-schema.ts';
+import type { StructuralSchema } from '../../src/crd/schema/structural-schema.ts';
 
 const names = ['a', 'b', 'c'] as const;
 const size = fc.integer({ min: 0, max: 3 });

@@ -1,6 +1,6 @@
 /** Webhooks under `k8sop dev`. The operator manages its certificates as in a cluster; only the address differs. */
 import type { KubeObject } from '@k8sop/builders';
-import { isWorkload } from './helm/chart-template.ts';
+import { isWorkload } from './workload.ts';
 
 /** The variables with which an operator serves the webhooks of its manifests; undefined if it has none. */
 export function webhookVariables(manifests: readonly KubeObject[]): Record<string, string> | undefined {

@@ -4,7 +4,7 @@ import { loadOperator } from '@k8sop/builders/command';
 import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
 import type { DeployOptions } from '@k8sop/operator';
 import { pairsOf, type readArguments, UsageError } from './command.ts';
-import { isWorkload } from './helm/chart-template.ts';
+import { isWorkload } from './workload.ts';
 
 export const manifestFlags = {
   image: { type: 'string' },

@@ -1,6 +1,6 @@
 /** Rewrites one object, so that nothing in it needs a version that is no longer served. */
 import { type AnyKind, isDenied, isStatusError, type KubeClient, type KubeObject, RuntimeError } from '@k8sop/runtime';
-import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
+import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
 import type { Converter, VersionedObject } from '../webhooks/conversion/converter.ts';
 
 export const migrationManager = 'k8sop-migrate';

@@ -15,7 +15,7 @@ import {
 import { readEnvironment } from '../env.ts';
 import { partsOf } from '../operator-settings.ts';
 import { Converter } from '../webhooks/conversion/converter.ts';
-import { definedKinds, type DefinedKind } from '../webhooks/webhook-needs.ts';
+import { definedKinds, type DefinedKind } from '../webhooks/defined-kind.ts';
 import { migrationManager } from './migrate-object.ts';
 import { keyOf, pagesOf } from './object-pages.ts';
 import { rewriteAll, setCheckpoint } from './rewrite-all.ts';

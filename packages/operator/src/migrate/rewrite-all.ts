@@ -5,7 +5,7 @@
 import type { CustomResourceDefinition } from '@k8sop/builders/crd';
 import { CustomResourceDefinition as Crd } from '@k8sop/builders/kinds';
 import type { KubeObject } from '@k8sop/runtime';
-import { memberOf, parseJson } from '../webhooks/conversion/json-object.ts';
+import { memberOf, parseJson } from '../webhooks/json-object.ts';
 import { leftOverOf, migrateObject, migrationManager, type ObjectMigration } from './migrate-object.ts';
 import { keyOf, pagesOf, type Paging } from './object-pages.ts';
 

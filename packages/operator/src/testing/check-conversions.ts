@@ -8,12 +8,12 @@ import {
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
-import { conversionFailureOf } from '../webhooks/conversion/conversion-marks.ts';
+import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
 import { Converter, type Version, type VersionedObject } from '../webhooks/conversion/converter.ts';
-import { isJsonObject, memberOf, objectFrom } from '../webhooks/conversion/json-object.ts';
+import { isJsonObject, memberOf, objectFrom } from '../webhooks/json-object.ts';
 import { fieldSchema } from '../webhooks/conversion/remainder.ts';
 import { sampleValue } from '../webhooks/conversion/sample-values.ts';
-import type { DefinedKind } from '../webhooks/webhook-needs.ts';
+import type { DefinedKind } from '../webhooks/defined-kind.ts';
 
 /** Options of `checkConversions`. */
 export interface ConversionCheckOptions {

@@ -2,7 +2,8 @@
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import { groupOf, type Permission, permissionsOf } from '../deploy/rbac.ts';
+import { type Permission, permissionsOf } from '../manifests/rbac.ts';
+import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
 /** The result of `t.rbac()`. */

@@ -13,7 +13,7 @@ import {
 import type { Manager } from '../manager.ts';
 import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
-import { ruleWebhooks } from '../webhooks/rule-webhooks.ts';
+import { ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '../webhooks/webhook-needs.ts';
 import { OperatorLog } from './operator-log.ts';
 import { MovableClock } from './movable-clock.ts';
@@ -77,7 +77,7 @@ export async function startTestCluster<K extends AnyKind>(
   const log = new OperatorLog(settings.logger);
   const objects = new TestObjects(client, known, log);
   const webhooks = hasWebhooks(specs)
-    ? await (await import('../webhooks/local-webhooks.ts')).serveWebhooksLocally(specs, {
+    ? await (await import('../webhooks/server/local-webhooks.ts')).serveWebhooksLocally(specs, {
         logger: log.logger,
         namespace,
         checksIdempotence: true,

@@ -11,7 +11,7 @@ import {
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
-import { groupOf } from '../deploy/rbac.ts';
+import { groupOf } from '../group-of.ts';
 import type { OperatorLog } from './operator-log.ts';
 
 /** Where a test looks for an object. */

@@ -1,7 +1,5 @@
 /** Which webhooks an operator has. Every operator loads this file; the rest of the folder loads only if it finds any. */
-import type { VersionConversion } from '@k8sop/builders/crd';
 import {
-  type AnyKind,
   type ControllerSpec,
   informerOfWatch,
   type InformerRegistry,
@@ -12,14 +10,9 @@ import {
   type ResourceKind,
 } from '@k8sop/runtime';
 import type { Election } from '../leader-election/election.ts';
-import type { Defaulter, Validator } from './admission-handlers.ts';
-import type { AdmissionRule } from './admission-rule.ts';
-
-/** A kind that `customResource()` made. */
-export interface DefinedKind extends AnyKind {
-  readonly conversions?: Readonly<Record<string, VersionConversion>>;
-  crd(): { toJSON(): unknown };
-}
+import type { Defaulter, Validator } from './admission/admission-handlers.ts';
+import type { AdmissionRule } from './admission/admission-rule.ts';
+import { convertedKinds, isDefinedKind } from './defined-kind.ts';
 
 /** The admission handlers of one controller, in the order of the calls. */
 export interface AdmissionHandlers {
@@ -45,21 +38,6 @@ export interface RunningWebhooks extends AsyncDisposable {
   /** For an operator that reconciles and has no election: webhooks need two replicas. */
   readonly election?: Election;
   readonly serving?: ManagerOptions['serving'];
-}
-
-export function isDefinedKind(kind: AnyKind): kind is DefinedKind {
-  return typeof (kind as Partial<DefinedKind>).crd === 'function';
-}
-
-/** The kinds whose CRDs the operator installs. */
-export function definedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
-  const kinds = specs.flatMap((spec) => [spec, ...spec.owns, ...spec.watches].map(({ kind }) => kind));
-  return [...new Set(kinds)].filter(isDefinedKind);
-}
-
-/** Those of them that have `up` and `down`. */
-export function convertedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
-  return definedKinds(specs).filter(({ conversions }) => conversions !== undefined);
 }
 
 /** Whether the controller has `.validate(fn)` or `.defaults(fn)` for a kind whose CRD it installs. */

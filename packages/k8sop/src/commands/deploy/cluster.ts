@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
 import { type HttpKubeClient, isStatusError } from '@k8sop/runtime';
-import { isWorkload } from '../helm/chart-template.ts';
+import { isWorkload } from '../workload.ts';
 import { inventoryKinds } from './inventory.ts';
 
 type Query = Omit<Parameters<HttpKubeClient['listPage']>[1], 'signal'>;

@@ -3,7 +3,7 @@ import { readEnvironment } from '@k8sop/operator/plan';
 import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
 import { type Command, messageOf, type Output, untilInterrupted } from '../command.ts';
 import { loadWithEnvironment, remindersOf } from '../manifest-options.ts';
-import { printable, showProgress } from '../plan/plan-rows.ts';
+import { printable, showProgress } from '../terminal.ts';
 import { Cluster, commandLine, titleOf } from './cluster.ts';
 import { type DeployArguments, deployUsage, readDeployArguments } from './deploy-arguments.ts';
 import { confirm, planDeploy, summaryOf } from './deploy-plan.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, matchesGlob, resolve } from 'node:path';
 import { Node } from '@k8sop/builders/kinds';
 import { ancestors } from '../own-package.ts';
-import { printable } from '../plan/plan-rows.ts';
+import { printable } from '../terminal.ts';
 import { type Cluster, ignoring } from './cluster.ts';
 
 /** Podman comes first, because its package may install a command `docker` that does not print the digest. */

@@ -1,8 +1,8 @@
 /** Reads what is installed of an operator, for comparison with its next release. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import * as kinds from '@k8sop/builders/kinds';
-import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
-import { isWorkload } from '../helm/chart-template.ts';
+import { isElectionRole, lockOf } from '../workload.ts';
+import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import { inventoryKinds, inventoryLabel, inventoryOf, withInventory } from './inventory.ts';
 import { type Pod, podsOf } from './pods.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
 import * as kinds from '@k8sop/builders/kinds';
-import { isWorkload } from '../helm/chart-template.ts';
+import { isWorkload } from '../workload.ts';
 
 export const inventoryLabel = 'k8sop.dev/inventory';
 

@@ -4,7 +4,7 @@ import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { Event, Pod as PodKind, ReplicaSet } from '@k8sop/builders/kinds';
 import { messageOf } from '../command.ts';
-import { printable } from '../plan/plan-rows.ts';
+import { printable } from '../terminal.ts';
 import { readableLine } from '../readable-line.ts';
 import { type Cluster, ignoring, keyOf } from './cluster.ts';
 

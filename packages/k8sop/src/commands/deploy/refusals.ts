@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
-import { isWorkload } from '../helm/chart-template.ts';
+import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import { type Installation, isCrd, type Release } from './installation.ts';
 import { inventoryLabel, inventoryOf } from './inventory.ts';

@@ -7,7 +7,7 @@ import type { KubeObject } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { isElectionRole, lockOf } from '../helm/chart-guards.ts';
+import { isElectionRole, lockOf } from '../workload.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
 import { interimOf } from './interim.ts';

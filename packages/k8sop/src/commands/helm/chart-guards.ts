@@ -1,9 +1,6 @@
 /** The part of a chart's template that makes Helm fail before it changes anything, for example if two pods would reconcile concurrently. */
 import type { KubeObject } from '@k8sop/builders';
-
-export interface Role extends KubeObject {
-  readonly rules: readonly { readonly resourceNames?: readonly string[] }[];
-}
+import { isElectionRole, lockOf, type Role } from '../workload.ts';
 
 export function chartGuards(objects: readonly KubeObject[], workload: KubeObject): string {
   const { name } = workload.metadata;
@@ -15,15 +12,6 @@ export function chartGuards(objects: readonly KubeObject[], workload: KubeObject
     hasWebhooks ? webhookGuards : '',
     sameElection(workload, election),
   ].join('');
-}
-
-export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeObject): object is Role {
-  return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
-}
-
-/** The name of the Lease or the membership ConfigMap, from the Role of a leader election. */
-export function lockOf(role: KubeObject | undefined): string | undefined {
-  return (role as Role | undefined)?.rules.flatMap(({ resourceNames = [] }) => resourceNames)[0];
 }
 
 const webhookGuards = `{{- if .Values.shard }}{{ fail "shard cannot be set: an operator with webhooks is installed once per cluster" }}{{ end }}

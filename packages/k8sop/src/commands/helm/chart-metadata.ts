@@ -2,7 +2,8 @@
  * `Chart.yaml`. Flux and chart repositories distinguish releases by its `version`, which therefore is derived from the
  * image.
  */
-import { imageParts, type Workload } from './chart-template.ts';
+import { imageParts } from './chart-template.ts';
+import type { Workload } from '../workload.ts';
 
 const fallback = '0.1.0';
 const semanticVersion =

@@ -3,23 +3,11 @@
  * and each marker then becomes a template expression. Values combine with the generated fields as in `operator.manifests()`.
  */
 import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
-import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
-import { chartGuards, isElectionRole } from './chart-guards.ts';
+import { chartGuards } from './chart-guards.ts';
+import { isElectionRole, isWorkload, type Workload } from '../workload.ts';
 
 /** Placeholder for the release's namespace in the manifests that `chartTemplate` receives. */
 export const releaseNamespace = 'k8sop-release-namespace';
-
-/** The operator's Deployment or StatefulSet. */
-export interface Workload extends KubeObject {
-  readonly spec: {
-    readonly replicas: number;
-    readonly template: KubeObject & { readonly spec: V1PodSpec & { readonly containers: readonly [V1Container] } };
-  };
-}
-
-export function isWorkload(object: KubeObject): object is Workload {
-  return object.kind === 'Deployment' || object.kind === 'StatefulSet';
-}
 
 /** Absent parts are empty. */
 export function imageParts(workload: Workload): Record<'repository' | 'tag' | 'digest', string> {

@@ -9,7 +9,8 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Manifests } from '@k8sop/builders';
 import { chartMetadata, type ChartOptions } from './chart-metadata.ts';
-import { chartTemplate, isWorkload, type Workload } from './chart-template.ts';
+import { chartTemplate } from './chart-template.ts';
+import { isWorkload, type Workload } from '../workload.ts';
 import { valuesFile, valuesSchema } from './chart-values.ts';
 
 const templateName = 'operator.yaml';

@@ -1,6 +1,7 @@
 /** A plan for a pull request. All text from the cluster is inside code spans or blocks, so it cannot become a link, a mention or HTML. */
 import { isDisruptive, type Plan } from '@k8sop/operator/plan';
-import { actionWords, diffLines, headline, namesText, numberText, planRows, printable, verdict } from './plan-rows.ts';
+import { actionWords, diffLines, headline, namesText, numberText, planRows, verdict } from './plan-rows.ts';
+import { printable } from '../terminal.ts';
 
 /** GitHub rejects a comment of more than 65,536 characters. The rest is for the notes below, and for what a CI job adds. */
 const maxCharacters = 64_000;

@@ -11,7 +11,6 @@ import {
   type PlanAction,
   pluralOf,
 } from '@k8sop/operator/plan';
-import type { Output } from '../command.ts';
 
 export interface PlanRow {
   readonly action: PlanAction;
@@ -143,19 +142,4 @@ function valueLines(value: unknown): readonly string[] {
   if (typeof value === 'string' && value.includes('\n')) return value.split('\n');
   const compact = JSON.stringify(value);
   return compact.length <= 80 ? [compact] : JSON.stringify(value, undefined, 2).split('\n');
-}
-
-/** Text from a cluster must not move the cursor, start a line or reverse the direction of a terminal. */
-export function printable(text: string): string {
-  return text
-    .replaceAll(/[^\S\t]*\n\s*/g, ' ')
-    .replaceAll(
-      /(?!\t)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
-      (character) => `\\u{${character.charCodeAt(0).toString(16)}}`,
-    );
-}
-
-/** Replaces the progress line on a terminal. */
-export function showProgress(progress: string, { err }: Output): void {
-  if (process.stderr.isTTY) err(`\r\x1b[K${printable(progress).slice(0, (process.stderr.columns || 80) - 1)}`);
 }

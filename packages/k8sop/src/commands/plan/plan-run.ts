@@ -21,7 +21,8 @@ import type { Output } from '../command.ts';
 import { readableLine } from '../readable-line.ts';
 import { HandlerProcess } from './handler-process.ts';
 import type { PlanOptions } from './plan-arguments.ts';
-import { numberText, printable, showProgress } from './plan-rows.ts';
+import { numberText } from './plan-rows.ts';
+import { printable, showProgress } from '../terminal.ts';
 import { openSource, type PlanSource } from './plan-source.ts';
 
 /** The variables that the manifests of every operator set. */

@@ -1,7 +1,8 @@
 /** A plan for a terminal: one aligned row for each group of findings. */
 import { styleText } from 'node:util';
 import { isDisruptive, type Plan, type PlanAction } from '@k8sop/operator/plan';
-import { actionWords, diffLines, headline, namesText, numberText, planRows, printable, verdict } from './plan-rows.ts';
+import { actionWords, diffLines, headline, namesText, numberText, planRows, verdict } from './plan-rows.ts';
+import { printable } from '../terminal.ts';
 
 export interface TextOptions {
   readonly diff: boolean;

@@ -2,7 +2,7 @@
 import { schemaReader } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { KubeObject } from '@k8sop/runtime';
-import { conversionFailureOf } from '../../webhooks/conversion/conversion-marks.ts';
+import { conversionFailureOf } from '../../webhooks/conversion-annotations.ts';
 import { type FieldChange, type Finding, note, type PlanAction, pluralOf, subjectOf } from '../plan.ts';
 import type { OwnVersions } from '../simulation/own-versions.ts';
 import type { DraftFinding } from './draft-finding.ts';

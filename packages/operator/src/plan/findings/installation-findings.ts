@@ -3,7 +3,7 @@ import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/b
 import type { V1Role } from '@k8sop/builders/k8s/rbac.authorization.k8s.io/v1';
 import { Role } from '@k8sop/builders/kinds';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
-import { ruleWebhooks } from '../../webhooks/rule-webhooks.ts';
+import { ruleWebhooks } from '../../webhooks/admission/rule-configuration.ts';
 import { groupKind } from '../identity.ts';
 import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';

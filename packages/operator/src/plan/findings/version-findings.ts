@@ -1,8 +1,8 @@
 /** What still refers to a version that the new CRD removes or no longer serves. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { KubeObject } from '@k8sop/runtime';
-import { remainderAnnotation } from '../../webhooks/conversion/conversion-marks.ts';
-import { parseJson } from '../../webhooks/conversion/json-object.ts';
+import { remainderAnnotation } from '../../webhooks/conversion-annotations.ts';
+import { parseJson } from '../../webhooks/json-object.ts';
 import { apiGroup } from '../identity.ts';
 import { type Finding, note, subjectOf } from '../plan.ts';
 

@@ -2,9 +2,10 @@
 import type { Manifests } from '@k8sop/builders';
 import { Namespace } from '@k8sop/builders/kinds';
 import type { AnyKind, ResourceKind } from '@k8sop/runtime';
-import type { DeployOptions } from '../../deploy/deploy-options.ts';
+import type { DeployOptions } from '../../manifests/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
-import { isDefinedKind, reconciles } from '../../webhooks/webhook-needs.ts';
+import { reconciles } from '../../webhooks/webhook-needs.ts';
+import { isDefinedKind } from '../../webhooks/defined-kind.ts';
 import { groupKind, resourceName } from '../identity.ts';
 
 /** An `Operator` with a reconcile function, or a `Manager`. */

@@ -12,10 +12,10 @@ import {
   silentLogger,
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
-import type { DeployOptions } from '../../deploy/deploy-options.ts';
+import type { DeployOptions } from '../../manifests/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
-import type { LocalWebhooks } from '../../webhooks/local-webhooks.ts';
-import { ruleWebhooks } from '../../webhooks/rule-webhooks.ts';
+import type { LocalWebhooks } from '../../webhooks/server/local-webhooks.ts';
+import { ruleWebhooks } from '../../webhooks/admission/rule-configuration.ts';
 import { hasWebhooks, reconciles } from '../../webhooks/webhook-needs.ts';
 import { AdmissionGates } from '../findings/admission-gates.ts';
 import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-finding.ts';
@@ -189,7 +189,7 @@ class Simulation {
   async #serveWebhooks(): Promise<LocalWebhooks | undefined> {
     const { specs, workload } = this.#subject;
     if (!hasWebhooks(specs)) return undefined;
-    const { serveWebhooksLocally } = await import('../../webhooks/local-webhooks.ts');
+    const { serveWebhooksLocally } = await import('../../webhooks/server/local-webhooks.ts');
     const inc = (): void => {
       this.#monitor.webhookCalls++;
       this.#reportProgress();

@@ -10,10 +10,10 @@
  */
 import type { VersionContent } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { fitsAnnotations, remainderAnnotation } from './conversion-marks.ts';
+import { fitsAnnotations, remainderAnnotation } from '../conversion-annotations.ts';
 import type { Converter, Version, VersionedObject } from './converter.ts';
 import { child, type Entry, pathsOf, pathsOfEntry, select } from './field-paths.ts';
-import { isJsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+import { isJsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { withoutRemainders, withRemainder } from './whole-object.ts';
 
 const stateAnnotation = `${remainderAnnotation}-apply`;

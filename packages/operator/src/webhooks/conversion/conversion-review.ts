@@ -5,8 +5,8 @@ import { conversionPath } from '../webhook-paths.ts';
 import { notJson, type Route } from '../webhook-route.ts';
 import { convertForFieldManager, isForFieldManager, withoutApplyMarks } from './apply-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
-import { type ExactJson, hasLargeIntegers, parseExact } from './exact-json.ts';
-import { isJsonObject, memberOf } from './json-object.ts';
+import { type ExactJson, hasLargeIntegers, parseExact } from '../exact-json.ts';
+import { isJsonObject, memberOf } from '../json-object.ts';
 
 export function conversionRoute(converters: readonly Converter[], outcomes: ReviewOutcomes): Route {
   const convert = (given: VersionedObject, apiVersion: string): VersionedObject => {

@@ -14,16 +14,16 @@ import {
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
-import type { DefinedKind } from '../webhook-needs.ts';
+import type { DefinedKind } from '../defined-kind.ts';
 import {
   conversionFailureOf,
   failedAnnotation,
   fitsAnnotations,
   incompleteAnnotation,
   remainderAnnotation,
-} from './conversion-marks.ts';
-import { roundedField } from './exact-json.ts';
-import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+} from '../conversion-annotations.ts';
+import { roundedField } from '../exact-json.ts';
+import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';
 import { encodeWhole, type Purpose, wholeOf } from './whole-object.ts';

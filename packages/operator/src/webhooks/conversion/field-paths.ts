@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto';
 import { statusRemainderField, type StructuralSchema, type VersionContent } from '@k8sop/builders/crd';
 import { stringify } from 'safe-stable-stringify';
-import { conversionFailureOf } from './conversion-marks.ts';
-import { isJsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+import { conversionFailureOf } from '../conversion-annotations.ts';
+import { isJsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { fieldSchema } from './remainder.ts';
 import type { Version, VersionedObject } from './version.ts';
 

@@ -1,8 +1,8 @@
 /** The version from which the conversion of a stand-in failed. */
 import type { KubeObject } from '@k8sop/runtime';
 import { isDnsLabel } from '@k8sop/builders/syntax';
-import { failedAnnotation } from './conversion-marks.ts';
-import { memberOf, parseJson } from './json-object.ts';
+import { failedAnnotation } from '../conversion-annotations.ts';
+import { memberOf, parseJson } from '../json-object.ts';
 
 /** Undefined unless the annotation, which any client can write, holds a valid name. */
 export function originalVersionOf(standIn: KubeObject): string | undefined {

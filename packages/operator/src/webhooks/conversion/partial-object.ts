@@ -6,7 +6,7 @@
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { isJsonObject, memberOf, objectFrom } from './json-object.ts';
+import { isJsonObject, memberOf, objectFrom } from '../json-object.ts';
 import { placeholder } from './placeholders.ts';
 import { fieldSchema } from './remainder.ts';
 

@@ -2,7 +2,7 @@
 import { type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { seededRandom } from '@k8sop/runtime';
-import { objectFrom } from './json-object.ts';
+import { objectFrom } from '../json-object.ts';
 import { fieldSchema } from './remainder.ts';
 import { byFormat, sampleValue } from './sample-values.ts';
 

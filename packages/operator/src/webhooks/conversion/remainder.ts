@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
-import { copyOf, isJsonObject, memberOf, objectFrom } from './json-object.ts';
+import { copyOf, isJsonObject, memberOf, objectFrom } from '../json-object.ts';
 
 /** Stored in clusters, and read by earlier and later releases. Earlier releases ignore the members that begin with `~`. */
 export type Remainder =

@@ -1,7 +1,7 @@
 /** Random values of a structural schema. CEL rules are not evaluated. */
 import { defaultValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
 import type { Random } from '@k8sop/runtime';
-import { objectFrom } from './json-object.ts';
+import { objectFrom } from '../json-object.ts';
 
 const attempts = 50;
 

@@ -18,8 +18,8 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { remainderAnnotation } from './conversion-marks.ts';
-import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from './json-object.ts';
+import { remainderAnnotation } from '../conversion-annotations.ts';
+import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { isComplete, withoutNulls } from './partial-object.ts';
 import { fieldSchema, type Remainder, remainderOf, restore } from './remainder.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';

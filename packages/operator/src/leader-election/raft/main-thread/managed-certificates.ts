@@ -6,7 +6,7 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { RaftError } from '@k8sop/raft-core';
 import type { TlsFiles } from '@k8sop/raft-grpc/tls-config';
 import { sleep } from '@k8sop/runtime';
-import { CertificateKeeper } from '../../../webhooks/certificates/certificate-keeper.ts';
+import { CertificateKeeper } from '../../../certificates/certificate-keeper.ts';
 import type { ElectionPorts, OpenElection } from '../../election.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { openRaftElection } from './raft-election.ts';

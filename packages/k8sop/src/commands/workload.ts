@@ -1,0 +1,28 @@
+/** Finds the operator's workload, and the Role of its leader election, among its manifests. */
+import type { KubeObject } from '@k8sop/builders';
+import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
+
+/** The operator's Deployment or StatefulSet. */
+export interface Workload extends KubeObject {
+  readonly spec: {
+    readonly replicas: number;
+    readonly template: KubeObject & { readonly spec: V1PodSpec & { readonly containers: readonly [V1Container] } };
+  };
+}
+
+export function isWorkload(object: KubeObject): object is Workload {
+  return object.kind === 'Deployment' || object.kind === 'StatefulSet';
+}
+
+export interface Role extends KubeObject {
+  readonly rules: readonly { readonly resourceNames?: readonly string[] }[];
+}
+
+export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeObject): object is Role {
+  return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
+}
+
+/** The name of the Lease or the membership ConfigMap, from the Role of a leader election. */
+export function lockOf(role: KubeObject | undefined): string | undefined {
+  return (role as Role | undefined)?.rules.flatMap(({ resourceNames = [] }) => resourceNames)[0];
+}

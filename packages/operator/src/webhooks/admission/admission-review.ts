@@ -1,0 +1,94 @@
+/** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
+import type { ResourceKind } from '@k8sop/runtime';
+import type { AdmissionRequest } from './admission-handlers.ts';
+import type { VersionedObject } from '../conversion/converter.ts';
+import { parseExact } from '../exact-json.ts';
+import { isJsonObject, memberOf } from '../json-object.ts';
+import type { PatchOperation } from './json-patch.ts';
+import type { ReviewOutcomes } from '../review-outcomes.ts';
+import { notJson, type Route } from '../webhook-route.ts';
+
+/** `request` of an AdmissionReview, as far as it is read. */
+export interface ReviewRequest {
+  readonly operation?: string;
+  /** Of a DELETE, the old object. */
+  readonly object: VersionedObject;
+  readonly oldObject?: VersionedObject | null;
+  readonly resource?: { readonly group?: string; readonly version?: string };
+  readonly subResource?: string;
+  readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
+}
+
+/** `response` of an AdmissionReview, without its `uid`. */
+export interface Verdict {
+  readonly allowed: boolean;
+  readonly status?: { readonly code: number; readonly reason: string; readonly message: string; details?: object };
+  readonly warnings?: readonly string[];
+  readonly patchType?: 'JSONPatch';
+  readonly patch?: string;
+}
+
+export type Decide = (request: ReviewRequest) => Verdict | Promise<Verdict>;
+
+export const allowed: Verdict = { allowed: true };
+
+export function denied(code: 422 | 500, message: string): Verdict {
+  return { allowed: false, status: { code, reason: code === 422 ? 'Invalid' : 'InternalError', message } };
+}
+
+export function patched(patch: readonly PatchOperation[]): Verdict {
+  if (patch.length === 0) return allowed;
+  return { ...allowed, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
+}
+
+/** The API server drops a warning that has a control character. */
+export function oneLine(warning: string): string {
+  return warning.replaceAll(/\p{Cc}+/gu, ' ').trim();
+}
+
+export function userOf({ userInfo }: ReviewRequest): AdmissionRequest<ResourceKind>['user'] {
+  return { username: userInfo?.username ?? '', groups: userInfo?.groups ?? [] };
+}
+
+/** Without `decide`, the route allows everything. `failurePolicy` also applies if `decide` throws. */
+export function admissionRoute(
+  path: string,
+  decide: Decide | undefined,
+  outcomes: ReviewOutcomes,
+  failurePolicy: 'Fail' | 'Ignore' = 'Fail',
+): Route {
+  const admit = async (request: ReviewRequest): Promise<Verdict> => {
+    if (decide === undefined) return allowed;
+    try {
+      const verdict = await decide(request);
+      outcomes.decided(path, verdict.allowed ? 'allowed' : 'denied');
+      return verdict;
+    } catch (error) {
+      const message = outcomes.failed(path, error);
+      if (failurePolicy === 'Fail') return denied(500, `the webhook failed: ${message}`);
+      return { ...allowed, warnings: [oneLine(`the webhook ${path} failed and was ignored: ${message}`)] };
+    }
+  };
+  return async (body) => {
+    const review = parseExact(body);
+    if (review === undefined) return notJson;
+    const request = memberOf(review.value, 'request');
+    const [uid, next, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
+    const object = memberOf(request, 'operation') === 'DELETE' ? old : next;
+    if (typeof uid !== 'string' || !isObject(object) || (old !== undefined && !isObject(old))) {
+      return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
+    }
+    const verdict = await admit({ ...(request as ReviewRequest), object });
+    // Digits are single bytes, so the patch needs no decoding from UTF-8.
+    const patch = verdict.patch && btoa(review.withDigits(atob(verdict.patch)));
+    const response = { uid, ...verdict, patch };
+    return {
+      code: 200,
+      body: JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response }),
+    };
+  };
+}
+
+function isObject(value: unknown): value is VersionedObject {
+  return typeof memberOf(value, 'apiVersion') === 'string' && isJsonObject(memberOf(value, 'metadata'));
+}

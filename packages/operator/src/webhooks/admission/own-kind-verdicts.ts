@@ -1,0 +1,116 @@
+/** Decides the requests for the operator's own kind: converts the objects to the operator's version and calls the author's handlers. */
+import { valueProblem } from '@k8sop/builders/crd';
+import { sameJson } from '@k8sop/builders/syntax';
+import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
+import type { AdmissionCache, AdmissionRequest } from './admission-handlers.ts';
+import { allowed, denied, patched, type ReviewRequest, userOf, type Verdict } from './admission-review.ts';
+import { guardConversion, inOwnVersion } from './conversion-guard.ts';
+import { conversionFailureOf, incompleteAnnotation } from '../conversion-annotations.ts';
+import type { Converter, VersionedObject } from '../conversion/converter.ts';
+import { memberOf } from '../json-object.ts';
+import { filled, withDefaulters } from './defaulting.ts';
+import { verdictOf } from './findings.ts';
+import { jsonPatch } from './json-patch.ts';
+import type { WebhookSpec } from '../webhook-needs.ts';
+
+export interface AdmissionContext {
+  readonly spec: WebhookSpec;
+  readonly converter: Converter;
+  readonly cache: AdmissionCache;
+  readonly client: () => Promise<KubeClient>;
+  readonly signalOf: () => AbortSignal;
+}
+
+type ScaleContext = Pick<AdmissionContext, 'converter' | 'client' | 'signalOf'>;
+
+/** `guardConversion` for a write to `/scale`, whose Scale has no marks. */
+export async function guardScale(review: ReviewRequest, context: ScaleContext): Promise<Verdict> {
+  const whole = await scaled(review, context);
+  return whole.object.metadata.annotations?.[incompleteAnnotation] === undefined ? allowed : guardConversion(whole);
+}
+
+export async function validate(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
+  const isScale = review.subResource === 'scale';
+  const whole = isScale ? await scaled(review, context) : review;
+  const sent = inOwnVersion(whole.object, context.converter);
+  const failure = conversionFailureOf(sent);
+  if (failure !== undefined) return denied(422, failure);
+  // No defaulting webhook runs for a write to /scale.
+  const object = isScale ? await defaulted(sent, review, context) : sent;
+  const request = requestOf(object, await previousOf(whole, context), review, context);
+  return verdictOf(await Promise.all((context.spec.validators ?? []).map(async (fn) => fn(request))), object);
+}
+
+export async function applyDefaults(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
+  const { converter } = context;
+  const sent = inOwnVersion(review.object, converter);
+  if (conversionFailureOf(sent) !== undefined) return allowed; // validation reports it
+  const request = requestOf(sent, await previousOf(review, context), review, context);
+  let object: VersionedObject;
+  try {
+    object = await withDefaulters(request, context.spec.defaulters ?? []);
+  } catch (error) {
+    const { spec } = review.object;
+    const { schema } = converter.version(review.object.apiVersion);
+    if (valueProblem(spec === undefined ? {} : { spec }, schema) === undefined) throw error;
+    return allowed; // schema validation comes next, and has the better message
+  }
+  if (sameJson(object, sent)) return allowed;
+  const writable = ({ spec, metadata: { labels, annotations } }: VersionedObject): object => ({
+    spec,
+    metadata: { labels, annotations },
+  });
+  return patched(jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion))));
+}
+
+/** A stored object may be older than a default. Without it, a check for immutable fields would deny each update of that object. */
+async function previousOf(review: ReviewRequest, context: AdmissionContext): Promise<KubeObject | undefined> {
+  const stored = review.oldObject ? inOwnVersion(review.oldObject, context.converter) : undefined;
+  if (stored === undefined || conversionFailureOf(stored) !== undefined) return undefined;
+  return defaulted(stored, review, context);
+}
+
+/** The functions may throw on an object of an older schema, which must stay correctable. */
+function defaulted(stored: KubeObject, review: ReviewRequest, context: AdmissionContext): Promise<KubeObject> {
+  return withDefaulters(requestOf(stored, undefined, review, context), context.spec.defaulters ?? []).catch(
+    () => stored,
+  );
+}
+
+function requestOf(
+  object: KubeObject,
+  previous: KubeObject | undefined,
+  review: ReviewRequest,
+  { cache, signalOf }: AdmissionContext,
+): AdmissionRequest<ResourceKind> {
+  return {
+    object,
+    previous,
+    user: userOf(review),
+    cache,
+    get signal() {
+      return signalOf();
+    },
+  };
+}
+
+/** A request to `/scale` holds a Scale. Returns the request that changes the replicas of the object itself. */
+async function scaled(review: ReviewRequest, context: ScaleContext): Promise<ReviewRequest> {
+  const { spec } = context.converter.crd;
+  const { name = '', namespace } = review.object.metadata;
+  const version = spec.versions.find((known) => known.name === review.resource?.version);
+  const path = version?.subresources?.scale?.specReplicasPath;
+  const kind = { ...spec.names, apiVersion: `${spec.group}/${version?.name}`, namespaced: spec.scope === 'Namespaced' };
+  const key = namespace === undefined ? { name } : { name, namespace };
+  const client = await context.client();
+  const oldObject = path === undefined ? undefined : await client.get(kind, key, { signal: context.signalOf() });
+  if (path === undefined || oldObject === undefined) {
+    throw new RuntimeError('WEBHOOK_FAILED', `${kind.kind} ${name} does not exist, or cannot be scaled`);
+  }
+  const replicas = memberOf(review.object.spec, 'replicas') ?? 0;
+  const change = path
+    .split('.')
+    .slice(1)
+    .reduceRight<unknown>((value, field) => ({ [field]: value }), replicas);
+  return { ...review, oldObject, object: filled(change, oldObject) as VersionedObject };
+}

@@ -1,0 +1,24 @@
+/** The kinds whose CRDs an operator installs. */
+import type { VersionConversion } from '@k8sop/builders/crd';
+import type { AnyKind, ControllerSpec } from '@k8sop/runtime';
+
+/** A kind that `customResource()` made. */
+export interface DefinedKind extends AnyKind {
+  readonly conversions?: Readonly<Record<string, VersionConversion>>;
+  crd(): { toJSON(): unknown };
+}
+
+export function isDefinedKind(kind: AnyKind): kind is DefinedKind {
+  return typeof (kind as Partial<DefinedKind>).crd === 'function';
+}
+
+/** The kinds whose CRDs the operator installs. */
+export function definedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
+  const kinds = specs.flatMap((spec) => [spec, ...spec.owns, ...spec.watches].map(({ kind }) => kind));
+  return [...new Set(kinds)].filter(isDefinedKind);
+}
+
+/** Those of them that have `up` and `down`. */
+export function convertedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
+  return definedKinds(specs).filter(({ conversions }) => conversions !== undefined);
+}

@@ -1,0 +1,134 @@
+/** Routes each URL path to its webhook. Not here: HTTP, TLS and the reviews' formats. */
+import { type AnyKind, CachedObjects, type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
+import { applyDefaults, guardScale, validate } from '../admission/own-kind-verdicts.ts';
+import type { AdmissionCache } from '../admission/admission-handlers.ts';
+import { admissionRoute, type Decide } from '../admission/admission-review.ts';
+import { guardConversion, guardRemainders, refreshRemainders } from '../admission/conversion-guard.ts';
+import { conversionRoute } from '../conversion/conversion-review.ts';
+import { Converter, type InstalledCrd } from '../conversion/converter.ts';
+import { ReviewOutcomes } from '../review-outcomes.ts';
+import { ruleDecision } from '../admission/rule-decision.ts';
+import { ruleWebhooks } from '../admission/rule-configuration.ts';
+import { hasOwnAdmission, type OperatorAccess, type WebhookSpec } from '../webhook-needs.ts';
+import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
+import {
+  conversionPath,
+  defaultingPath,
+  guardPath,
+  refreshPath,
+  remainderGuardPath,
+  scaleGuardPath,
+  validationPath,
+} from '../webhook-paths.ts';
+import type { Reply } from '../webhook-route.ts';
+
+export interface ReviewPorts {
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly operator: Promise<OperatorAccess>;
+  /** @default the CRDs of this release */
+  readonly installedCrd?: InstalledCrd;
+  /** Less than the 10 s that the API server waits, so that the client gets our message. @default 8000 */
+  readonly timeoutMs?: number;
+  /** Denies a request if a second invocation of its mutator would change the object again. @default false */
+  readonly checksIdempotence?: boolean;
+}
+
+/** Never rejects. */
+export type ReviewHandler = (path: string, body: string) => Promise<Reply>;
+
+/** The metrics' label for all paths that this release lacks: clients choose those. */
+const unknownWebhook = 'unknown';
+
+export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts): ReviewHandler {
+  const outcomes = new ReviewOutcomes(ports);
+  const converters = convertedKinds(specs).map((kind) => new Converter(kind, ports.installedCrd));
+  const routes = new Map([[conversionPath, conversionRoute(converters, outcomes)]]);
+  for (const [path, decide, failurePolicy] of decisions(specs, converters, ports)) {
+    routes.set(path, admissionRoute(path, decide, outcomes, failurePolicy));
+  }
+  // A handler that the next release adds, or that an earlier one had: this release has no objection.
+  const ofOtherRelease = admissionRoute(unknownWebhook, undefined, outcomes);
+  return async (path, body) => {
+    const isAdmission = (): boolean =>
+      [guardPath, validationPath, defaultingPath].some((prefix) => path.startsWith(prefix));
+    const route = routes.get(path) ?? (isAdmission() ? ofOtherRelease : undefined);
+    if (route === undefined) return { code: 404, body: 'no webhook has this path' };
+    const webhook = route === ofOtherRelease ? unknownWebhook : path;
+    const startMs = performance.now();
+    try {
+      return await route(body);
+    } catch (error) {
+      return { code: 500, body: `the webhook failed: ${outcomes.failed(webhook, error)}` };
+    } finally {
+      outcomes.timed(webhook, startMs);
+    }
+  };
+}
+
+function* decisions(
+  specs: readonly WebhookSpec[],
+  converters: readonly Converter[],
+  { operator, timeoutMs = 8_000, checksIdempotence = false }: ReviewPorts,
+): Generator<readonly [path: string, Decide, failurePolicy?: 'Fail' | 'Ignore']> {
+  const client = async (): Promise<KubeClient> => (await operator).client;
+  yield [guardPath, guardConversion];
+  for (const converter of converters) {
+    const { name } = converter.crd.metadata;
+    yield [remainderGuardPath + name, (request) => guardRemainders(request, converter)];
+    yield [refreshPath + name, (request) => refreshRemainders(request, converter), 'Ignore'];
+    yield [
+      scaleGuardPath + name,
+      (request) => withTimeout(timeoutMs, (signalOf) => guardScale(request, { converter, client, signalOf })),
+    ];
+  }
+  for (const spec of specs.filter(hasOwnAdmission)) {
+    const converter = new Converter(spec.kind as DefinedKind);
+    const limited =
+      (decide: typeof validate): Decide =>
+      (request) =>
+        withTimeout(timeoutMs, (signalOf) =>
+          decide(request, { spec, converter, client, cache: cacheOf(spec, operator, signalOf), signalOf }),
+        );
+    yield [validationPath + spec.name, limited(validate)];
+    yield [defaultingPath + spec.name, limited(applyDefaults)];
+  }
+  for (const spec of specs) {
+    for (const rule of ruleWebhooks(spec)) {
+      const decide = ruleDecision(rule);
+      const limited: Decide = (request) =>
+        withTimeout(rule.timeoutSeconds * 800, (signalOf) =>
+          decide(request, { cache: cacheOf(spec, operator, signalOf), signalOf, checksIdempotence }),
+        );
+      yield [rule.path, limited, rule.failurePolicy];
+    }
+  }
+}
+
+/** Rejects after `timeoutMs`, even if `work` ignores its signal. The signal is made on first use: most handlers never read it. */
+function withTimeout<T>(timeoutMs: number, work: (signalOf: () => AbortSignal) => Promise<T>): Promise<T> {
+  const limit = new AbortController();
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
+      const message = `timed out after ${timeoutMs} ms, in the handler or waiting for a cache to sync`;
+      const error = new RuntimeError('WEBHOOK_FAILED', message);
+      reject(error);
+      limit.abort(error);
+    }, timeoutMs);
+    void work(() => limit.signal)
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer));
+  });
+}
+
+function cacheOf(spec: WebhookSpec, operator: Promise<OperatorAccess>, signalOf: () => AbortSignal): AdmissionCache {
+  const synced = async (kind: AnyKind): Promise<CachedObjects> => {
+    const informers = (await operator).informers.all(kind);
+    await Promise.all(informers.map((informer) => informer.waitForSync({ signal: signalOf() })));
+    return new CachedObjects(spec.name, () => informers, spec.watches);
+  };
+  return {
+    get: async (kind, key) => (await synced(kind)).get(kind, key),
+    list: async (kind, query) => (await synced(kind)).list(kind, query),
+  };
+}

@@ -1,0 +1,166 @@
+/**
+ * The objects that make the API server call the webhooks: CRDs with their conversion, and the admission configurations. The same in a
+ * cluster and on this machine, except for the address.
+ */
+import type { KubeObject } from '@k8sop/builders';
+import type { CrdVersion, CustomResourceDefinition } from '@k8sop/builders/crd';
+import {
+  CustomResourceDefinition as CrdKind,
+  MutatingWebhookConfiguration,
+  ValidatingWebhookConfiguration,
+} from '@k8sop/builders/kinds';
+import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
+import { losesData, needsRefresh, setsRemainder, specChanged } from '../admission/conversion-guard.ts';
+import { type Installation, matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
+import { hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
+import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
+import {
+  conversionPath,
+  defaultingPath,
+  guardPath,
+  refreshPath,
+  remainderGuardPath,
+  scaleGuardPath,
+  validationPath,
+} from '../webhook-paths.ts';
+
+/** Otherwise AKS adds terms to every `namespaceSelector`. The selector is atomic, so the next server-side apply would conflict. */
+const keepsSelectors = { 'admissions.enforcer/disabled': 'true' };
+
+/** The name of `own` names the admission configurations. A configuration without webhooks is left out. */
+export function webhookConfigurations(
+  specs: readonly WebhookSpec[],
+  own: Installation,
+  clientConfig: (path: string) => ClientConfig,
+): readonly KubeObject[] {
+  const endpoint = (name: string, path: string): object => ({
+    name,
+    clientConfig: clientConfig(path),
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
+  });
+  const webhook = (name: string, path: string, condition: string, rest: object): object => ({
+    ...endpoint(name, path),
+    failurePolicy: 'Fail',
+    timeoutSeconds: 10,
+    matchConditions: [{ name: 'k8sop', expression: condition }],
+    ...rest,
+  });
+  const ofRules = (type: 'mutate' | 'validate'): readonly object[] =>
+    specs
+      .flatMap(ruleWebhooks)
+      .filter((rule) => rule.type === type)
+      .map((rule) => ({ ...endpoint(rule.name, rule.path), ...matchOf(rule, own) }));
+  /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
+  const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
+    const crd = crdOf(spec.kind as DefinedKind);
+    const isScoped = spec.kind.namespaced && spec.namespaces.length > 0;
+    const within = { key: 'kubernetes.io/metadata.name', operator: 'In', values: spec.namespaces };
+    return webhook(`${verb}.${spec.name}`, path + spec.name, specChanged, {
+      matchPolicy: 'Exact',
+      rules: [ruleOf(crd, crd.spec.versions, subresources)],
+      ...(isScoped ? { namespaceSelector: { matchExpressions: [within] } } : {}),
+    });
+  };
+  /** `Equivalent`: the condition sees the object as it would be stored. */
+  const guards = (crd: CustomResourceDefinition): readonly object[] => {
+    const stored = crd.spec.versions.filter(({ storage }) => storage);
+    const rest = { matchPolicy: 'Equivalent', rules: [ruleOf(crd, stored, ['status'])] };
+    const guard = webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
+    const remainderGuard = webhook(
+      `remainder.${crd.metadata.name}`,
+      remainderGuardPath + crd.metadata.name,
+      setsRemainder,
+      {
+        matchPolicy: 'Exact',
+        rules: [ruleOf(crd, crd.spec.versions, ['status'])],
+      },
+    );
+    const scaled = convertedScales(crd);
+    if (scaled.length === 0) return [guard, remainderGuard];
+    const rules = [{ ...ruleOf(crd, scaled, []), resources: [`${crd.spec.names.plural}/scale`] }];
+    const path = scaleGuardPath + crd.metadata.name;
+    return [
+      guard,
+      remainderGuard,
+      webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules }),
+    ];
+  };
+  /** `Ignore`: after a rollback to a release without webhooks, objects still have remainders. */
+  const refresh = (crd: CustomResourceDefinition): object => {
+    const { name } = crd.metadata;
+    const condition = needsRefresh(crd.spec.versions.find(({ storage }) => storage)?.name ?? '');
+    const rules = [ruleOf(crd, crd.spec.versions, ['status'])];
+    return webhook(`refresh.${name}`, refreshPath + name, condition, {
+      failurePolicy: 'Ignore',
+      matchPolicy: 'Exact',
+      rules,
+    });
+  };
+  const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] => {
+    const hasSelector = webhooks.some((hook) => 'namespaceSelector' in hook);
+    const metadata = { name: own.name, ...(hasSelector ? { annotations: keepsSelectors } : {}) };
+    return webhooks.length === 0
+      ? []
+      : [{ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata, webhooks } as KubeObject];
+  };
+
+  const admitted = specs.filter(hasOwnAdmission);
+  const crds = convertedKinds(specs).map(crdOf);
+  const conversion = {
+    strategy: 'Webhook',
+    webhook: { conversionReviewVersions: ['v1'], clientConfig: clientConfig(conversionPath) },
+  };
+  return [
+    ...crds.map((crd) => ({ ...crd, spec: { ...crd.spec, conversion } }) as KubeObject),
+    ...configuration('MutatingWebhookConfiguration', [
+      ...crds.map(refresh),
+      ...admitted.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
+      ...ofRules('mutate'),
+    ]),
+    ...configuration('ValidatingWebhookConfiguration', [
+      ...admitted
+        .filter(({ validators }) => validators)
+        .map((spec) => admission(spec, 'validate', validationPath, ['scale'])),
+      ...ofRules('validate'),
+      ...crds.flatMap(guards),
+    ]),
+  ];
+}
+
+/** The versions in which a write to `/scale` goes through the conversion. Its guard has to read the object. */
+export function convertedScales({ spec }: CustomResourceDefinition): readonly CrdVersion[] {
+  return spec.versions.filter(
+    ({ storage, served, subresources }) => served && !storage && subresources?.scale !== undefined,
+  );
+}
+
+/**
+ * The objects whose `caBundle` the operator sets. Both configurations are among them even if this release has only one, so that
+ * running pods set the `caBundle` of a configuration that the next release adds.
+ */
+export function bundleTargets(specs: readonly WebhookSpec[], name: string): readonly BundleTarget[] {
+  return [
+    ...convertedKinds(specs).map((kind) => ({ kind: CrdKind, name: crdOf(kind).metadata.name ?? '' })),
+    { kind: MutatingWebhookConfiguration, name },
+    { kind: ValidatingWebhookConfiguration, name },
+  ];
+}
+
+export function crdOf(kind: DefinedKind): CustomResourceDefinition {
+  return kind.crd().toJSON() as CustomResourceDefinition;
+}
+
+function ruleOf(
+  { spec }: CustomResourceDefinition,
+  versions: readonly CrdVersion[],
+  subresources: readonly string[],
+): object {
+  const { plural } = spec.names;
+  return {
+    operations: ['CREATE', 'UPDATE'],
+    apiGroups: [spec.group],
+    apiVersions: versions.map(({ name }) => name),
+    resources: [plural, ...subresources.map((subresource) => `${plural}/${subresource}`)],
+  };
+}

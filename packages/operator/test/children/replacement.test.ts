@@ -1,0 +1,219 @@
+/** Children whose immutable fields have to change. */
+import {
+  Container,
+  CronJob,
+  Deployment,
+  Job,
+  type KubeObject,
+  Pod,
+  PriorityClass,
+  RoleBinding,
+  StatefulSet,
+} from '@k8sop/builders';
+import { Action, type ApplyOptions, type Context, customResource, Operator } from '@k8sop/operator';
+import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { Type } from 'typebox';
+import { expect, it } from 'vitest';
+import { webApp } from '../fixtures/web-app.ts';
+import { CapturedLog, RunningOperator } from '../running-operator.ts';
+import { Tally } from '../tally.ts';
+import { paths, type Thing } from '../test-cluster.ts';
+import { startWithWebApps, webApps } from '../web-apps.ts';
+
+const Task = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'Task',
+  spec: Type.Object({ image: Type.String() }),
+});
+
+type Ctx = Context<typeof Task>;
+const imageOf = ({ spec }: { spec?: { template: { spec?: { containers: { image?: string }[] } } } }): unknown =>
+  spec?.template.spec?.containers[0]?.image;
+const task = (image: string): KubeObject => Task.manifest('a', { spec: { image } });
+const deletions = (t: OperatorTest): number => t.writes().filter((write) => write.startsWith('delete')).length;
+
+/** An operator that applies one child for each object. */
+function making(
+  child: (ctx: Ctx) => { readonly '~missing': never; toJSON(): KubeObject },
+  onImmutable: NonNullable<ApplyOptions['onImmutable']>,
+): Operator<typeof Task, never> {
+  return new Operator(Task)
+    .reconcile(async (ctx) => {
+      await ctx.apply(child(ctx), { onImmutable });
+      return Action.awaitChange();
+    })
+    .owns(Job, StatefulSet)
+    .uses(Job, ['delete'])
+    .uses(StatefulSet, ['delete']);
+}
+
+const jobOf = (ctx: Ctx, image = ctx.resource.spec.image, name = ctx.name): Job<never> =>
+  new Job(name).container(new Container('app').image(image));
+
+it('a Job with another template is created once the old one is gone, with its finalizers', async () => {
+  await using t = await testOperator(making(jobOf, 'replace'), { rights: 'manifests', within: '40s' });
+  await t.apply(task('one'));
+  const old = await t.until(Job, 'a');
+  const held = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'a', finalizers: ['example.com/logs'] } };
+  await t.apply(held);
+  await t.apply(task('two'));
+  await t.until(Job, 'a', ({ metadata }) => metadata.deletionTimestamp);
+  await t.idle();
+  expect(imageOf(await t.until(Job, 'a'))).toBe('one');
+  await t.apply({ ...held, metadata: { name: 'a' } });
+  const fresh = await t.until(Job, 'a', (job) => imageOf(job) === 'two');
+  expect(fresh.metadata.uid).not.toBe(old.metadata.uid);
+  await t.idle();
+  expect(deletions(t)).toBe(1);
+});
+
+it('with orphan, the pods of a StatefulSet outlive it, as many as an autoscaler wants', async () => {
+  const setOf = ({ name, resource }: Ctx): StatefulSet<never> =>
+    new StatefulSet(name).serviceName(resource.spec.image).container(new Container('app').image('nginx:1'));
+  await using t = await testOperator(making(setOf, 'orphan'), { within: '40s' });
+  await t.apply(task('one'));
+  const { metadata, apiVersion, kind } = await t.until(StatefulSet, 'a');
+  const owner = { apiVersion, kind, name: 'a', uid: String(metadata.uid), controller: true };
+  const pod = new Pod('a-0').container(new Container('app').image('nginx:1')).edit((draft) => {
+    Object.assign(draft.metadata, { ownerReferences: [owner] });
+  });
+  const { uid } = (await t.apply(pod)).metadata;
+  await t.apply<KubeObject>({ apiVersion, kind, metadata: { name: 'a' }, spec: { replicas: 3 } } as KubeObject);
+  await t.apply(task('two'));
+  await t.until(StatefulSet, 'a', ({ spec }) => spec?.serviceName === 'two');
+  await t.advance('1h');
+  expect((await t.get(StatefulSet, 'a'))?.spec?.replicas).toBe(3);
+  expect((await t.get(Pod, 'a-0'))?.metadata).toMatchObject({ uid });
+});
+
+it('a StatefulSet keeps its replica count when another process finishes its replacement', async () => {
+  await using cluster = await startWithWebApps();
+  const operator = webApps(async (ctx) => {
+    const container = new Container('app').image('nginx:1');
+    await ctx.apply(new StatefulSet(ctx.name).serviceName(ctx.resource.spec.image).container(container), {
+      onImmutable: 'replace',
+    });
+  }).owns(StatefulSet);
+  const path = `${paths.statefulsets}/a`;
+  const until = async (isSo: (set: Thing) => boolean): Promise<Thing | undefined> => {
+    const sets = await cluster.until(paths.statefulsets, (byName) => [...byName.values()].some(isSo));
+    return sets.get('a');
+  };
+  await using first = await RunningOperator.start(cluster, operator);
+  await cluster.create(paths.webapps, webApp('a', 'one'));
+  await until(() => true);
+  await cluster.patch(path, { metadata: { finalizers: ['example.com/backup'] }, spec: { replicas: 3 } });
+  await cluster.patch(`${paths.webapps}/a`, { spec: { image: 'two' } });
+  await until(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  await first.stop();
+  await using second = await RunningOperator.start(cluster, operator);
+  await second.log.logged(({ msg }) => msg === 'reconcile asked for a requeue');
+  await cluster.patch(path, { metadata: { finalizers: null } });
+  const fresh = await until(({ metadata }) => metadata.deletionTimestamp === undefined);
+  expect(fresh).toMatchObject({ spec: { serviceName: 'two', replicas: 3 } });
+});
+
+it('replicas that are no longer applied keep their value, for an autoscaler', async () => {
+  const log = new CapturedLog();
+  const stated: Readonly<Record<string, number>> = { one: 3 };
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => {
+      const { image } = ctx.resource.spec;
+      await ctx.apply(new Deployment(ctx.name).replicas(stated[image]).container(new Container('app', image)));
+      return Action.awaitChange();
+    })
+    .owns(Deployment)
+    .logger(log.logger());
+  await using t = await testOperator(operator, { rights: 'manifests', within: '40s' });
+  await t.apply(task('one'));
+  await t.until(Deployment, 'a', ({ spec }) => spec?.replicas === 3);
+  await t.apply(task('two'));
+  expect((await t.until(Deployment, 'a', (deployment) => imageOf(deployment) === 'two')).spec?.replicas).toBe(3);
+  await t.apply(task('one'));
+  await t.until(Deployment, 'a', (deployment) => imageOf(deployment) === 'one');
+  expect(log.lines.filter(({ level }) => level === 'warn')).toEqual([]);
+  await t.apply(task('two'));
+  await t.until(Deployment, 'a', (deployment) => imageOf(deployment) === 'two');
+  await t.apply<KubeObject>({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'a' },
+    spec: { replicas: 5 },
+  } as KubeObject);
+  await t.apply(task('three'));
+  expect((await t.until(Deployment, 'a', (deployment) => imageOf(deployment) === 'three')).spec?.replicas).toBe(5);
+});
+
+it('a template that differs in each reconcile is replaced with exponential backoff', async () => {
+  let run = 0;
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => {
+      await ctx.apply(jobOf(ctx, `run-${run++}`), { onImmutable: 'replace' });
+      return Action.requeue('5s');
+    })
+    .owns(Job)
+    .uses(Job, ['delete']);
+  await using t = await testOperator(operator, { within: '40s' });
+  await t.apply(task('one'));
+  await t.until(Job, 'a');
+  for (let seconds = 0; seconds < 600; seconds += 10) await t.advance('10s');
+  expect(deletions(t)).toBeGreaterThan(2);
+  expect(deletions(t)).toBeLessThan(8);
+});
+
+it('a CronJob with the name of an owner that also has Jobs: the log warns that Kubernetes deletes them', async () => {
+  const log = new CapturedLog();
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => {
+      await ctx.apply(new CronJob(ctx.name, '@daily').container(new Container('app', ctx.resource.spec.image)));
+      await ctx.apply(jobOf(ctx, 'nginx:1', 'a-first'));
+    })
+    .owns(CronJob, Job)
+    .logger(log.logger());
+  await using t = await testOperator(operator, { within: '40s' });
+  await t.apply(task('one'));
+  const advice = await log.logged(({ level }) => level === 'warn');
+  expect(advice).toMatchObject({ kind: 'CronJob', msg: expect.stringContaining('a different name from its Task') });
+});
+
+it('a child is kept when the server would reject the new one too', async () => {
+  const rejections = new Tally<unknown>();
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => {
+      const { image } = ctx.resource.spec;
+      const job = jobOf(ctx)
+        .set('spec.completions', image.length - 3)
+        .unchecked();
+      await ctx.apply(job, { onImmutable: 'replace' }).catch((refusal: unknown) => {
+        rejections.add(refusal);
+        throw refusal;
+      });
+    })
+    .owns(Job)
+    .uses(Job, ['delete']);
+  await using t = await testOperator(operator, { within: '40s' });
+  await t.apply(task('one'));
+  await t.until(Job, 'a');
+  await t.apply(task('1'));
+  expect(await rejections.atLeast(1)).toMatchObject([{ code: 422 }]);
+  expect([imageOf(await t.until(Job, 'a')), deletions(t)]).toEqual(['one', 0]);
+});
+
+it.each([
+  ['RoleBinding', ({ name, resource }: Ctx) => RoleBinding.toClusterRole(name, resource.spec.image)],
+  ['PriorityClass', ({ name, resource }: Ctx) => new PriorityClass(name).value(resource.spec.image.length)],
+])('a %s that cannot be changed: the log names the option that replaces it', async (kind, child) => {
+  const log = new CapturedLog();
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => void (await ctx.apply<KubeObject>(child(ctx))))
+    .owns(RoleBinding, PriorityClass)
+    .withFinalizer()
+    .logger(log.logger());
+  await using t = await testOperator(operator, { within: '40s' });
+  await t.apply(task('view'));
+  await t.idle();
+  await t.apply(task('admin'));
+  const advice = await log.logged(({ msg }) => msg.includes("{ onImmutable: 'replace' }"));
+  expect(advice).toMatchObject({ level: 'warn', kind });
+});

@@ -1,0 +1,138 @@
+/**
+ * The StatefulSet of the manifests under the rules of its controller: it starts from nothing, and an update never
+ * breaks the quorum.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { customResource, Operator, RaftConfig } from '@k8sop/operator';
+import type { KubeClient } from '@k8sop/runtime';
+import { describe, expect, it } from 'vitest';
+import { raftReadiness } from '../../src/leader-election/raft/main-thread/raft-readiness.ts';
+import { readReplicas, type ReplicaSet } from '../../src/leader-election/raft/main-thread/wanted-replicas.ts';
+import type { NodeView } from '../../src/leader-election/raft/protocol/raft-thread-protocol.ts';
+import { nextStep, type PodState, type SetState, type Step } from './stateful-set-rules.ts';
+
+const { signal } = new AbortController();
+
+interface StatefulSetObject {
+  readonly metadata: object;
+  readonly spec: { readonly podManagementPolicy?: SetState['policy']; readonly replicas: number };
+  readonly status?: object;
+}
+
+async function read(object: StatefulSetObject): Promise<ReplicaSet> {
+  const client = { get: async () => object } as unknown as KubeClient;
+  return (await readReplicas(client, { namespace: 'n', set: 's' }, signal)) as ReplicaSet;
+}
+
+const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: { type: 'object' } });
+const operator = new Operator(Site)
+  .reconcile(async () => {})
+  .withLeaderElection(new RaftConfig('sites').serviceName('sites-raft'));
+const template = (await operator.manifests()).objects.find(
+  ({ kind }) => kind === 'StatefulSet',
+) as unknown as StatefulSetObject;
+const { replicas, podManagementPolicy: policy = 'OrderedReady' } = template.spec;
+const majority = Math.floor(replicas / 2) + 1;
+
+const view = {
+  role: 'follower',
+  term: 3,
+  caughtUp: true,
+  member: 'voter',
+  voters: 3,
+  promotionDue: false,
+  displaced: false,
+} as const;
+
+/**
+ * The pods with the results of their readiness probes: `down` fail, all others follow a leader if there is a quorum.
+ */
+async function probed(pods: SetState['pods'], down: readonly number[]): Promise<SetState['pods']> {
+  const existing = pods.filter((pod) => pod !== undefined).length;
+  const running = pods.filter((pod, ordinal) => pod !== undefined && !down.includes(ordinal)).length;
+  const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
+  const status = { observedGeneration: 1, replicas: existing };
+  const set = await read({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
+  const seen: NodeView = { ...view, leaderId: running >= majority ? 1 : 0 };
+  const around = { maxVoters: 5, doing: 'an election is in progress', outlook: undefined, set, wasReady: false };
+  const isReady = (ordinal: number): boolean =>
+    !down.includes(ordinal) && raftReadiness(seen, { ...around, ordinal }).ok;
+  return pods.map((pod, ordinal) => pod && { ...pod, ready: isReady(ordinal) });
+}
+
+/** Runs the controller until it waits. @returns the lowest number of running pods on the way, and the final pods. */
+async function play(set: SetState, down: readonly number[] = []): Promise<{ fewest: number; pods: SetState['pods'] }> {
+  let pods = await probed(set.pods, down);
+  let fewest = Number.POSITIVE_INFINITY;
+  for (let step: Step = 'waits'; (step = nextStep({ ...set, pods })) !== 'waits'; ) {
+    const changed: (PodState | undefined)[] = [...pods];
+    if ('create' in step) changed[step.create] = { revision: set.revision, ready: false };
+    else changed[step.remove] = undefined;
+    fewest = Math.min(fewest, changed.filter((pod, ordinal) => pod !== undefined && !down.includes(ordinal)).length);
+    pods = await probed(changed, down);
+  }
+  return { fewest, pods };
+}
+
+const all = (revision: string): PodState[] => Array.from({ length: replicas }, () => ({ revision, ready: true }));
+const none = Array.from({ length: replicas }, () => undefined);
+
+describe('the StatefulSet of the manifests', () => {
+  it('starts from nothing, although there is no leader before the last pod', async () => {
+    expect((await play({ replicas, policy, revision: 'a', pods: none })).pods).toEqual(all('a'));
+  });
+
+  it('is updated completely, one pod after the other', async () => {
+    expect(await play({ replicas, policy, revision: 'b', pods: all('a') })).toEqual({
+      fewest: majority,
+      pods: all('b'),
+    });
+  });
+
+  it.each([0, 1, 2])('loses no second pod to an update while pod %i is down', async (down) => {
+    const set = { replicas, revision: 'b', pods: all('a') };
+    expect((await play({ ...set, policy }, [down])).fewest).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  it('would lose the quorum in an update if it used Parallel while its first pod is down', async () => {
+    const set = { replicas, revision: 'b', pods: all('a') };
+    expect((await play({ ...set, policy: 'Parallel' }, [0])).fewest).toBeLessThan(majority);
+  });
+});
+
+const root = resolve(import.meta.dirname, '../../../..');
+const rules = resolve(root, process.env['K8SOP_RULES'] ?? '../shared/conformance/rules');
+const recorded = resolve(rules, '../kube-controller-manager-1.36.2');
+
+function recording<T>(name: string): T {
+  return (JSON.parse(readFileSync(join(recorded, `${name}.json`), 'utf8')) as { response: { body: T } }).response.body;
+}
+
+interface Pods {
+  readonly items: readonly {
+    readonly metadata: {
+      readonly labels: { readonly 'controller-revision-hash': string };
+      readonly deletionTimestamp?: string;
+    };
+  }[];
+}
+
+describe.skipIf(!existsSync(recorded))('a recorded controller', () => {
+  it('waits for the first pod before it creates the second, and its status shows that', async () => {
+    expect((await read(recording('075-statefulset-waits-for-first'))).waits).toBe(true);
+    expect((await read(recording('079-statefulset-updated'))).waits).toBe(false);
+    const pods = [{ revision: 'a', ready: false }, undefined];
+    expect(nextStep({ replicas: 2, policy: 'OrderedReady', revision: 'a', pods })).toBe('waits');
+  });
+
+  it('replaces the last pod first', () => {
+    const { items } = recording<Pods>('078-statefulset-update-last-first');
+    const removed = items.findIndex(({ metadata }) => metadata.deletionTimestamp !== undefined);
+    const pods = items.map(({ metadata }) => ({
+      revision: metadata.labels['controller-revision-hash'],
+      ready: true,
+    }));
+    expect(nextStep({ replicas: 2, policy: 'OrderedReady', revision: 'new', pods })).toEqual({ remove: removed });
+  });
+});

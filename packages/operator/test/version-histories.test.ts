@@ -1,5 +1,0 @@
-/** A short batch of the histories of `npm run sim -- versions`, and single cases, on the embedded API server. */
-import { openEmbeddedServer } from './versions/embedded-server.ts';
-import { describeVersions } from './versions/version-cases.ts';
-
-describeVersions('the embedded API server', openEmbeddedServer);

@@ -1,0 +1,5 @@
+/** A short batch of the histories of `npm run sim -- versions`, and single cases, on the embedded API server. */
+import { openEmbeddedServer } from './embedded-server.ts';
+import { describeVersions } from './version-cases.ts';
+
+describeVersions('the embedded API server', openEmbeddedServer);

@@ -1,0 +1,297 @@
+/** `.mutate()` and `.validate(kind, …)` under `testOperator`, and in the manifests. `e2e/test/admission.test.ts` has a real API server. */
+import { Container } from '@k8sop/builders';
+import {
+  ConfigMap,
+  CustomResourceDefinition,
+  Lease,
+  MutatingWebhookConfiguration,
+  Namespace,
+  Node,
+  PersistentVolume,
+  Pod,
+  Secret,
+} from '@k8sop/builders/kinds';
+import {
+  customResource,
+  type KubeObject,
+  LeaseElection,
+  Manager,
+  Operator,
+  RaftConfig,
+  type Validator,
+} from '@k8sop/operator';
+import { testOperator } from '@k8sop/operator/testing';
+import { noMetrics, silentLogger } from '@k8sop/runtime';
+import { Type } from 'typebox';
+import { describe, expect, expectTypeOf, it } from 'vitest';
+import { partsOf } from '../../src/operator-settings.ts';
+import { reviewHandler } from '../../src/webhooks/server/reviews.ts';
+import { convertedDatabase, databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
+import { CapturedLog } from '../running-operator.ts';
+
+const options = { within: '30s', rights: 'manifests' } as const;
+const Collector = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'Collector',
+  spec: Type.Object({ image: Type.String() }),
+});
+const app = { name: 'app', image: 'app:1' };
+const pod = (name: string, namespace = 'default', labels: Record<string, string> = { inject: 'true' }) =>
+  Pod.manifest(name, { metadata: { namespace, labels }, spec: { containers: [app] } });
+const namesOf = ({ spec }: ReturnType<typeof pod>) => spec?.containers.map(({ name }) => name);
+const onCreate = { on: ['CREATE'] } as const;
+const nothing = (): undefined => undefined;
+const rejectsBad: Validator<typeof Pod> = ({ object }) =>
+  object.metadata.name === 'bad' && { field: 'metadata.name', message: 'is bad' };
+const labelled = ({ object }: { readonly object: { metadata: { labels?: Record<string, string> } } }): void => {
+  object.metadata.labels = { ...object.metadata.labels, seen: 'true' };
+};
+
+describe('an operator with rules for other kinds', () => {
+  const injector = new Operator(Collector)
+    .mutate(Pod, { ...onCreate, labels: 'inject=true' }, async ({ object, cache }) => {
+      for (const { metadata, spec } of await cache.list(Collector)) {
+        object.spec.containers.push({ name: String(metadata.name), image: spec.image });
+      }
+    })
+    .validate(Namespace, { on: ['DELETE'] }, ({ previous }) =>
+      previous.metadata.labels?.['protected'] ? { message: 'is protected' } : undefined,
+    );
+
+  it.each([
+    ['with', injector.reconcile(async () => {})],
+    ['without', injector],
+  ])('injects a sidecar from its cache into selected pods, once, %s a reconcile function', async (_, operator) => {
+    await using t = await testOperator(operator, options);
+    await t.apply(Collector.builder('otel').spec({ image: 'otel:1' }));
+    await t.apply(Namespace.manifest('collector-operator'));
+    await t.idle();
+    const injected = await t.apply(pod('selected'));
+    expect(namesOf(injected)).toEqual(['app', 'otel']);
+    const copy = {
+      ...pod('copy'),
+      spec: { containers: injected.spec?.containers.map((one) => ({ ...one, volumeMounts: [] })) },
+    };
+    expect(namesOf(await t.apply(copy as typeof injected))).toEqual(['app', 'otel']);
+    const others = [pod('plain', 'default', {}), pod('system', 'kube-system'), pod('own', 'collector-operator')];
+    for (const other of others) expect(namesOf(await t.apply(other))).toEqual(['app']);
+    expect(t.rbac()).toEqual({ missing: [], unused: [] });
+  });
+
+  it('denies a deletion with the message of its validator', async () => {
+    await using t = await testOperator(injector, options);
+    await t.apply(Namespace.manifest('shop', { metadata: { labels: { protected: 'yes' } } }));
+    await expect(t.delete(Namespace, 'shop')).rejects.toThrow('denied the request: is protected');
+    await t.apply(Namespace.manifest('shop'));
+    await t.delete(Namespace, 'shop');
+    await t.untilGone(Namespace, 'shop');
+  });
+
+  it('fails in testOperator if a reinvocation would change the object again', async () => {
+    const operator = new Operator(Pod).mutate(Pod, onCreate, ({ object }) => {
+      object.spec.containers.forEach((container) => (container.args ??= []).push('--verbose'));
+    });
+    await using t = await testOperator(operator, options);
+    await expect(t.apply(pod('a'))).rejects.toThrow('a second invocation would add /spec/containers/0/args/1');
+  });
+
+  it('applies failurePolicy to a handler that throws', async () => {
+    const log = new CapturedLog();
+    const fail = (): never => {
+      throw new Error('registry is down');
+    };
+    const operator = new Operator(Pod)
+      .logger(log.logger())
+      .mutate(Pod, { ...onCreate, labels: 'a' }, fail)
+      .mutate(Pod, { ...onCreate, labels: 'b', failurePolicy: 'Fail' }, fail)
+      .validate(Pod, { ...onCreate, labels: 'c' }, fail);
+    await using t = await testOperator(operator, options);
+    await t.apply(pod('a', 'default', { a: '' }));
+    await expect(t.apply(pod('b', 'default', { b: '' }))).rejects.toThrow('registry is down');
+    await expect(t.apply(pod('c', 'default', { c: '' }))).rejects.toThrow('registry is down');
+    expect(log.lines.filter(({ msg }) => msg === 'webhook request failed')).toHaveLength(3);
+  });
+
+  it('covers a namespace that it names, even its own, but not its own pods', async () => {
+    const operator = new Operator(Pod).mutate(
+      Pod,
+      { ...onCreate, namespaces: ['kube-system', 'pod-operator'] },
+      labelled,
+    );
+    await using t = await testOperator(operator, options);
+    await t.apply(Namespace.manifest('pod-operator'));
+    const pods = [pod('a', 'kube-system'), pod('a', 'pod-operator'), pod('a'), pod('k8sop-local-0', 'pod-operator')];
+    const seen = await Promise.all(pods.map(async (one) => (await t.apply(one)).metadata.labels?.['seen']));
+    expect(seen).toEqual(['true', 'true', undefined, undefined]);
+  });
+
+  it('serves .defaults(fn) and .validate(fn) for a built-in kind, within its selector', async () => {
+    const operator = new Operator(Pod)
+      .selector('inject')
+      .reconcile(async () => {})
+      .defaults(() => ({ metadata: { labels: { team: 'none' } } }))
+      .validate(rejectsBad);
+    await using t = await testOperator(operator, options);
+    expect((await t.apply(pod('a'))).metadata.labels).toEqual({ inject: 'true', team: 'none' });
+    await expect(t.apply(pod('bad'))).rejects.toThrow('metadata.name: is bad');
+    expect((await t.apply(pod('bad', 'default', {}))).metadata.labels).toBeUndefined();
+  });
+
+  it('receives objects in the API version of the operator, whichever version was written', async () => {
+    const Database = convertedDatabase();
+    const operator = databaseOperator(Database).mutate(Database, onCreate, ({ object }) => {
+      object.spec.storage.class = 'fast';
+    });
+    await using t = await testOperator(operator, options);
+    await t.apply({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'db' }, spec: { size: '1Gi' } });
+    expect((await t.get(Database, 'db'))?.spec.storage).toEqual({ size: '1Gi', class: 'fast' });
+  });
+});
+
+describe('the patch of a mutator', () => {
+  const operator = new Operator(Pod).mutate(Pod, { ...onCreate, labels: 'a' }, ({ object }) => {
+    object.spec.containers.unshift(new Container('proxy', 'proxy:1').toJSON());
+    object.metadata.annotations = { 'example.com/injected': 'true' };
+  });
+  const patchOf = async (operation: string, label: string): Promise<unknown> => {
+    const specs = partsOf(operator).controllers.map(({ spec }) => spec);
+    const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}) };
+    const spec = '{"containers":[{"name":"z","future":9007199254740993},{"name":"a"}],"future":{}}';
+    const object = `{"apiVersion":"v1","kind":"Pod","metadata":{"labels":{"${label}":""}},"spec":${spec}}`;
+    const review = `{"request":{"uid":"1","operation":"${operation}","object":${object}}}`;
+    const { body } = await reviewHandler(specs, ports)('/default/mutate-1.pods.pods', review);
+    return JSON.parse(atob((JSON.parse(body) as { response: { patch?: string } }).response.patch ?? btoa('[]')));
+  };
+
+  it('holds only what the handler changed', async () => {
+    expect(await patchOf('CREATE', 'a')).toEqual([
+      { op: 'add', path: '/metadata/annotations', value: { 'example.com/injected': 'true' } },
+      { op: 'add', path: '/spec/containers/0', value: { name: 'proxy', image: 'proxy:1' } },
+    ]);
+  });
+
+  it('is empty for a request that only the configuration of another release selects', async () => {
+    expect([await patchOf('UPDATE', 'a'), await patchOf('CREATE', 'b')]).toEqual([[], []]);
+  });
+});
+
+describe('the manifests', () => {
+  const objectsOf = async (operator: { manifests(): Promise<{ objects: readonly KubeObject[] }> }) =>
+    new Map((await operator.manifests()).objects.map((object) => [object.kind, object]));
+  const alone = new Operator(Pod).deployAs('injector');
+
+  it('of webhooks alone have two replicas and a disruption budget, and no CRD, Lease or permission on pods', async () => {
+    const operator = alone.mutate(Pod, onCreate, nothing);
+    const objects = await objectsOf(operator);
+    expect(objects.get('Deployment')).toMatchObject({
+      spec: { replicas: 2, strategy: { rollingUpdate: { maxUnavailable: 0 } } },
+    });
+    expect(objects.has('PodDisruptionBudget')).toBe(true);
+    expect((await operator.manifests()).toYAML()).not.toMatch(/CustomResourceDefinition|leases|- pods\n +verbs|events/);
+  });
+
+  it('have the selectors, and keep AKS from editing them', async () => {
+    const rule = {
+      ...onCreate,
+      labels: 'inject=true,!skip',
+      namespaceSelector: 'team in (a,b)',
+      timeout: '3s',
+    } as const;
+    expect((await objectsOf(alone.mutate(Pod, rule, nothing))).get('MutatingWebhookConfiguration')).toMatchObject({
+      metadata: { annotations: { 'admissions.enforcer/disabled': 'true' } },
+      webhooks: [
+        {
+          failurePolicy: 'Ignore',
+          timeoutSeconds: 3,
+          rules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }],
+          objectSelector: {
+            matchExpressions: [
+              { key: 'inject', operator: 'In', values: ['true'] },
+              { key: 'skip', operator: 'DoesNotExist' },
+            ],
+          },
+          namespaceSelector: {
+            matchExpressions: [
+              { operator: 'NotIn', values: ['injector', 'kube-system', 'kube-node-lease'] },
+              { key: 'kubernetes.azure.com/managedby', operator: 'NotIn' },
+              { key: 'team', operator: 'In', values: ['a', 'b'] },
+            ],
+          },
+        },
+      ],
+    });
+  });
+
+  it('limit a rule to the .namespaces() of the operator', async () => {
+    const objects = await objectsOf(alone.namespaces('shop').validate(Secret, onCreate, nothing));
+    expect(objects.get('ValidatingWebhookConfiguration')).toMatchObject({
+      webhooks: [
+        { failurePolicy: 'Fail', namespaceSelector: { matchExpressions: [{ operator: 'In', values: ['shop'] }] } },
+      ],
+    });
+  });
+
+  const raft = databaseOperator(DatabaseV2).withLeaderElection(new RaftConfig('db').serviceName('db-peers'));
+  it.each([
+    [alone.validate(Lease, onCreate, nothing), /\.validate\(Lease\): the operator needs leases in order to start/],
+    [alone.mutate(Node, onCreate, nothing), /needs nodes/],
+    [alone.validate(Secret, { ...onCreate, namespaces: ['injector'] }, nothing), /needs its Secret in injector/],
+    [alone.validate(MutatingWebhookConfiguration, onCreate, nothing), /calls no webhook for this kind/],
+    [raft.validate(PersistentVolume, onCreate, nothing), /needs persistentvolumes.*failurePolicy: 'Ignore'/],
+    [databaseOperator(convertedDatabase()).validate(CustomResourceDefinition, onCreate, nothing), /needs custom/],
+  ])('reject a rule that could keep the operator from starting: %#', async (operator, message) => {
+    await expect(objectsOf(operator as typeof raft)).rejects.toThrow(message);
+  });
+
+  it('need a reconcile function for an operator with children', async () => {
+    await expect(alone.owns(ConfigMap).mutate(Pod, onCreate, nothing).manifests()).rejects.toThrow(
+      '.reconcile() is missing',
+    );
+  });
+});
+
+it.each([
+  [{}, /on undefined must list some of CREATE, UPDATE$/],
+  [{ on: ['DELETE'] }, /on \["DELETE"\] must list/],
+  [{ ...onCreate, label: 'a' }, /label "a" is no option; use on, labels/],
+  [{ ...onCreate, labels: 'a>1' }, /labels "a>1" must be a selector/],
+  [{ ...onCreate, labels: 'a in' }, /label selector "a in" is invalid/],
+  [{ ...onCreate, namespaces: [] }, /namespaces \[\] must list names/],
+  [{ ...onCreate, failurePolicy: 'fail' }, /failurePolicy "fail" must be 'Fail' or 'Ignore'/],
+  [{ ...onCreate, timeout: '31s' }, /timeout "31s" must be whole seconds/],
+])('.mutate() rejects the options %j', (given, message) => {
+  expect(() => new Operator(Pod).mutate(Pod, given as never, nothing)).toThrow(message);
+});
+
+it('types a request by its operations', () => {
+  const operator = new Operator(Pod)
+    .validate(Pod, { on: ['DELETE'] }, (request) => void expectTypeOf(request).not.toHaveProperty('object'))
+    .validate(Pod, { on: ['CREATE'] }, ({ previous }) => void expectTypeOf(previous).toBeUndefined())
+    .validate(Pod, { on: ['UPDATE', 'DELETE'] }, ({ object, previous }) => {
+      expectTypeOf(object).toBeNullable();
+      expectTypeOf(previous.spec).not.toBeNullable();
+    });
+  // @ts-expect-error a deletion has nothing to change
+  expect(() => operator.mutate(Pod, { on: ['DELETE'] }, nothing)).toThrow('must list');
+  // @ts-expect-error the options are missing
+  expect(() => operator.validate(Pod, nothing)).toThrow('pass a kind, options and a function');
+});
+
+it('a Manager warns about the process settings of an added operator', async () => {
+  const [log, warnings] = [new CapturedLog(), [] as string[]];
+  const operator = databaseOperator(DatabaseV2).withLeaderElection(new LeaseElection('db')).drainTimeout('1s');
+  const manager = new Manager({ name: 'all' })
+    .logger(log.logger())
+    .add(operator)
+    .add(new Operator(Collector).reconcile(async () => {}));
+  await manager.manifests({ onWarning: (warning) => warnings.push(warning) });
+  expect(warnings).toEqual([
+    expect.stringContaining('ignores .withLeaderElection(), .drainTimeout() of databases.example.com'),
+  ]);
+  await using t = await testOperator(manager, options);
+  await t.idle();
+  expect(log.lines.filter(({ msg }) => msg.includes('process settings'))).toMatchObject([
+    { level: 'warn', controller: 'databases.example.com', calls: ['.withLeaderElection()', '.drainTimeout()'] },
+  ]);
+});
