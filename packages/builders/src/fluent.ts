@@ -10,6 +10,7 @@ import { type FieldAt, type FieldPath, writeAt } from './edit/field-path.ts';
 import { applyJsonPatch, type JsonPatchOperation } from './edit/json-patch.ts';
 import { type MergePatch, mergePatch } from './edit/merge-patch.ts';
 import { attempt, guardCalls, type GuardedCalls, refusal, show } from './guard-calls.ts';
+import { isObject } from './is-object.ts';
 import { type Optional, overlay } from './overlay.ts';
 import { canonical } from './render/canonical.ts';
 
@@ -108,7 +109,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
    */
   merge(patch: MergePatch<T> | undefined): this {
     if (patch === undefined) return this;
-    if (!isPlainObject(patch)) {
+    if (!isObject(patch)) {
       throw refusal('.merge()', `${show(patch)} is not a partial object; write { field: value }`);
     }
     const copy = attempt('.merge()', () => canonical(plainCopy(patch) as object));
@@ -195,7 +196,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
 
   /** A copy that holds `object` as it is and derives nothing. */
   protected lift(object: T): this {
-    if (!isPlainObject(object))
+    if (!isObject(object))
       throw refusal('from()', `${show(object)} is not an object; pass a manifest as a plain object`);
     return this.change({ fields: structuredClone(object), lifted: true });
   }
@@ -237,10 +238,6 @@ function mustBeFunction(value: unknown, call: string): void {
 function plainCopy<T>(value: T): T {
   JSON.stringify(value);
   return structuredClone(value);
-}
-
-function isPlainObject(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isTypeProblem({ code }: Problem): boolean {

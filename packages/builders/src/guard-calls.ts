@@ -9,6 +9,7 @@
  * 3. turns whatever its body throws into a `BuilderError`.
  */
 import { BuilderError, isBuilderError } from './builder-error.ts';
+import { isObject } from './is-object.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -97,7 +98,7 @@ export function listOf<T>(values: readonly T[]): T[] {
 
 /** `options` itself. Rejects any value that is not an object, which would be spread into characters or silently ignored. */
 export function optionsOf<T extends object | undefined>(options: T, call = 'options'): T {
-  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
+  if (isObject(options)) return options;
   throw new ArgumentError(call, `${show(options)} is not an object; write { field: value }`);
 }
 

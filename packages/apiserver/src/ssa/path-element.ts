@@ -8,6 +8,7 @@
  */
 import { canonicalJson } from '../schema/item-key.ts';
 import type { JsonValue } from '../schema/schema-node.ts';
+import { isJsonObject } from '../store/kube-object.ts';
 
 export type PathElement = string;
 
@@ -35,7 +36,7 @@ export function parsePathElement(text: string): PathElement | undefined {
     }
     case 'k:': {
       const value = parseJson(text.slice(2));
-      return isObject(value) ? `k:${canonicalJson(value)}` : undefined;
+      return isJsonObject(value) ? `k:${canonicalJson(value)}` : undefined;
     }
     case 'i:':
       return /^i:-?\d+$/.test(text) ? `i:${Number(text.slice(2))}` : undefined;
@@ -54,7 +55,7 @@ export function describePathElement(element: PathElement): string {
       return `[=${rest}]`;
     case 'k': {
       const keys = parseJson(rest);
-      const parts = isObject(keys)
+      const parts = isJsonObject(keys)
         ? Object.entries(keys).map(([name, value]) => `${name}=${canonicalJson(value)}`)
         : [];
       return `[${parts.join(',')}]`;
@@ -86,8 +87,8 @@ function isPlain(element: PathElement): boolean {
 }
 
 function compareKeys(a: JsonValue, b: JsonValue): number {
-  const left = isObject(a) ? Object.entries(a) : [];
-  const right = isObject(b) ? Object.entries(b) : [];
+  const left = isJsonObject(a) ? Object.entries(a) : [];
+  const right = isJsonObject(b) ? Object.entries(b) : [];
   for (let index = 0; index < Math.min(left.length, right.length); index++) {
     const [leftName, leftValue] = left[index] ?? ['', null];
     const [rightName, rightValue] = right[index] ?? ['', null];
@@ -134,8 +135,4 @@ function parseJson(text: string): JsonValue | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isObject(value: JsonValue | undefined): value is { [key: string]: JsonValue } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

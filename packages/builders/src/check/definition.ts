@@ -6,6 +6,7 @@
  */
 import type { Problem, ProblemCode, Report } from '../builder-error.ts';
 import { show } from '../guard-calls.ts';
+import { isObject } from '../is-object.ts';
 import { definitionOf, type FieldDefinition } from '../schema/definitions.ts';
 import { base64Size } from '../values/base64.ts';
 import { parseQuantity } from '../values/quantity-value.ts';
@@ -163,7 +164,6 @@ interface Form {
 
 const isString = (value: unknown): boolean => typeof value === 'string';
 const isNumber = (value: unknown): boolean => Number.isFinite(value);
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
 const number: Form = { holds: isNumber, example: 'a number, such as 3' };
 const time: Form = { holds: isString, example: "a time, such as '2030-01-31T12:00:00Z'" };
 

@@ -1,5 +1,6 @@
 /** Makes an expression yield exactly the original: fields that no typed call sets are added as edits. */
 import { writeAt } from '../edit/field-path.ts';
+import { isObject } from '../is-object.ts';
 import { canonical } from '../render/canonical.ts';
 import type { Argument, Expression } from './expression.ts';
 import { Expression as Builder } from './expression.ts';
@@ -45,14 +46,10 @@ function differences(made: object, wanted: object, path: readonly string[] = [])
   const to = wanted as Fields;
   return [...new Set([...Object.keys(from), ...Object.keys(to)])].flatMap((key): Edit[] => {
     const [before, after, here] = [from[key], to[key], [...path, key]];
-    if (isRecord(before) && isRecord(after)) return differences(before, after, here);
+    if (isObject(before) && isObject(after)) return differences(before, after, here);
     if (after === undefined) return [{ path: here }];
     return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path: here, value: after }];
   });
-}
-
-function isRecord(value: Argument): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isRemoval({ value }: Edit): boolean {

@@ -7,6 +7,7 @@
  * @see
  * https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md
  */
+import { isObject } from '../is-object.ts';
 import { ownField, setField } from '../own-field.ts';
 import { sameJson } from '../syntax/same-json.ts';
 import type { JsonValue, MergeNode } from './merge-node.ts';
@@ -104,8 +105,8 @@ function mergeValue(
   manner: MergeManner,
 ): JsonValue | undefined {
   if (patch === null || patch === undefined) return undefined;
-  if (isJsonObject(patch)) {
-    if (!isJsonObject(target) || node?.patchStrategy === 'replace') return newValue(patch, manner);
+  if (isObject(patch)) {
+    if (!isObject(target) || node?.patchStrategy === 'replace') return newValue(patch, manner);
     return mergeMap(target, patch, node, manner) ?? (manner === 'server' ? {} : undefined);
   }
   if (!Array.isArray(patch)) return patch;
@@ -121,7 +122,7 @@ function mergeValue(
 /** The value that a patch adds, without nulls and directives. `undefined` when nothing is left. */
 function newValue(value: JsonValue, manner: MergeManner): JsonValue | undefined {
   if (Array.isArray(value)) return newItems(value, manner);
-  if (!isJsonObject(value)) return value;
+  if (!isObject(value)) return value;
   const directive = value[patchDirective];
   if (directive === 'delete' || (directive !== undefined && manner === 'server')) return undefined;
   if (directive !== undefined && directive !== 'replace' && directive !== 'merge') {
@@ -137,7 +138,7 @@ function newValue(value: JsonValue, manner: MergeManner): JsonValue | undefined 
 
 /** An item that contains only `$patch: replace` is a directive for its list, not an item. */
 function newItems(list: readonly JsonValue[], manner: MergeManner): JsonValue[] {
-  const items = list.filter((item) => !isJsonObject(item) || item[patchDirective] !== 'replace');
+  const items = list.filter((item) => !isObject(item) || item[patchDirective] !== 'replace');
   return items.map((item) => newValue(item, manner)).filter((item) => item !== undefined);
 }
 
@@ -157,8 +158,8 @@ function mergeList(
     const added = patch.filter((value, index) => !includes(target, value) && patch.indexOf(value) === index);
     return ordered([...target, ...added], patch);
   }
-  const replaces = patch.some((item) => isJsonObject(item) && item[patchDirective] === 'replace');
-  const items = patch.filter((item) => !isJsonObject(item) || item[patchDirective] !== 'replace');
+  const replaces = patch.some((item) => isObject(item) && item[patchDirective] === 'replace');
+  const items = patch.filter((item) => !isObject(item) || item[patchDirective] !== 'replace');
   if (replaces) return newItems(items, manner);
   const merged = items.reduce<readonly JsonValue[]>((list, item) => mergeItem(list, item, node, manner), target);
   return ordered(
@@ -175,18 +176,18 @@ function mergeItem(
 ): readonly JsonValue[] {
   const keys = keysOf(node);
   const [first = ''] = keys;
-  if (!isJsonObject(item)) throw new BadPatch('format', `list items must be objects with a "${first}"`);
+  if (!isObject(item)) throw new BadPatch('format', `list items must be objects with a "${first}"`);
   if (item[first] === undefined) {
     throw new BadPatch('key', `map: ${goMap(item)} does not contain declared merge key: ${first}`);
   }
   if (isDeletion(item)) {
     const setKeys = keys.filter((key) => item[key] !== undefined);
-    return list.filter((other) => !isJsonObject(other) || !setKeys.every((key) => sameJson(other[key], item[key])));
+    return list.filter((other) => !isObject(other) || !setKeys.every((key) => sameJson(other[key], item[key])));
   }
   const identity = identityIn(node);
-  const at = list.findIndex((other) => isJsonObject(other) && sameJson(identity(other), identity(item)));
+  const at = list.findIndex((other) => isObject(other) && sameJson(identity(other), identity(item)));
   const found = list[at];
-  if (!isJsonObject(found)) return [...list, newValue(item, manner) ?? {}];
+  if (!isObject(found)) return [...list, newValue(item, manner) ?? {}];
   return list.with(at, mergeMap(found, item, node.items, manner) ?? {});
 }
 
@@ -250,7 +251,7 @@ function unknownDirective(directive: JsonValue, place: string): BadPatch {
 }
 
 function isDeletion(item: JsonValue): boolean {
-  return isJsonObject(item) && item[patchDirective] === 'delete';
+  return isObject(item) && item[patchDirective] === 'delete';
 }
 
 function withoutDirective(patch: JsonObject): JsonObject {
@@ -271,16 +272,11 @@ function keysOf(node: MergeNode | undefined): readonly string[] {
 function identityIn(node: MergeNode | undefined): (item: JsonValue) => JsonValue {
   const keys = keysOf(node);
   const presets = keys.map((key) => node?.items?.properties?.get(key)?.default ?? null);
-  return (item) =>
-    keys.length > 0 && isJsonObject(item) ? keys.map((key, i) => item[key] ?? presets[i] ?? null) : item;
+  return (item) => (keys.length > 0 && isObject(item) ? keys.map((key, i) => item[key] ?? presets[i] ?? null) : item);
 }
 
 function child(node: MergeNode | undefined, name: string): MergeNode | undefined {
   return node?.properties?.get(name) ?? node?.additionalProperties;
-}
-
-function isJsonObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function includes(list: readonly JsonValue[], value: JsonValue): boolean {
@@ -295,6 +291,6 @@ function goMap(value: JsonObject): string {
 
 function goText(value: JsonValue): string {
   if (Array.isArray(value)) return `[${value.map((item) => goText(item)).join(' ')}]`;
-  if (isJsonObject(value)) return goMap(value);
+  if (isObject(value)) return goMap(value);
   return value === null ? '<nil>' : String(value);
 }

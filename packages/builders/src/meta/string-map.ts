@@ -1,5 +1,6 @@
 /** The immutable map of strings behind labels and annotations. */
 import { ArgumentError, guardCalls, type GuardedCalls, show } from '../guard-calls.ts';
+import { isObject } from '../is-object.ts';
 
 /** A map of strings as an argument: a builder or a plain record. */
 export type StringEntries = StringMap | Readonly<Record<string, string>>;
@@ -44,6 +45,6 @@ export abstract class StringMap {
 export function recordOf(entries: StringEntries | undefined): Record<string, string> {
   if (entries === undefined) return {};
   if (entries instanceof StringMap) return entries.toRecord();
-  if (typeof entries === 'object' && entries !== null && !Array.isArray(entries)) return { ...entries };
+  if (isObject(entries)) return { ...entries };
   throw new ArgumentError('labels and annotations', `${show(entries)} is not a map of strings; write { app: 'web' }`);
 }

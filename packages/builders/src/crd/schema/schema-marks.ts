@@ -3,13 +3,14 @@
  *
  * They are non-enumerable properties, so a spread or a JSON round trip loses them. Only this file touches them.
  */
+import { isObject } from '../../is-object.ts';
 
 /** A schema seen as the plain JSON object it is at run time. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** Whether the value can be a schema at all. */
 export function isJsonSchema(value: unknown): value is JsonSchema {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject(value);
 }
 
 /** The values that `const` or `enum` allow; undefined without either. */

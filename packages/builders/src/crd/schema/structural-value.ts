@@ -4,6 +4,7 @@
  * Used to check defaults and in tests. CEL rules and formats need the server's own engines and are not evaluated here.
  */
 import { join } from '../../check/join.ts';
+import { isObject } from '../../is-object.ts';
 import { noField } from '../../schema/extra-fields.ts';
 import { sameJson } from '../../syntax/same-json.ts';
 import { goPattern } from './go-pattern.ts';
@@ -15,7 +16,7 @@ export function pruneValue(value: unknown, schema: StructuralSchema): unknown {
     const { items } = schema;
     return items === undefined ? value : value.map((item) => pruneValue(item, items));
   }
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const { properties = {}, additionalProperties } = schema;
   // Deleting from a copy would make every later read of the object slower.
   const pruned: Record<string, unknown> = {};
@@ -55,7 +56,7 @@ export function defaultValue(value: unknown, schema: StructuralSchema, apply = f
     const { items } = schema;
     return items === undefined ? value : value.map((item) => defaultValue(item, items, apply));
   }
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const result: Record<string, unknown> = { ...value };
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     if (property.default === undefined) continue;
@@ -87,7 +88,7 @@ function nestedProblem(value: unknown, schema: StructuralSchema, path: string): 
   if (Array.isArray(value)) {
     const { 'x-kubernetes-list-type': listType = 'atomic', 'x-kubernetes-list-map-keys': keys = [] } = schema;
     if (listType !== 'atomic') {
-      const ids = value.map((item) => (listType === 'map' && isRecord(item) ? keys.map((key) => item[key]) : item));
+      const ids = value.map((item) => (listType === 'map' && isObject(item) ? keys.map((key) => item[key]) : item));
       const repeated = ids.findIndex((id, index) => ids.findIndex((other) => sameJson(id, other)) !== index);
       if (repeated >= 0) return `${path}[${repeated}]: repeated in a ${listType}`;
     }
@@ -95,7 +96,7 @@ function nestedProblem(value: unknown, schema: StructuralSchema, path: string): 
     if (items === undefined) return undefined;
     return first(value.map((item, index) => () => valueProblem(item, items, `${path}[${index}]`)));
   }
-  if (!isRecord(value)) return undefined;
+  if (!isObject(value)) return undefined;
   return first(
     Object.entries(value).map(([name, field]) => () => {
       const inner = schema.properties?.[name] ?? schema.additionalProperties;
@@ -153,7 +154,7 @@ function validationProblem(value: unknown, schema: ValueValidation, path: string
   if (Array.isArray(value) && items !== undefined) {
     return first(value.map((item, index) => () => validationProblem(item, items, `${path}[${index}]`)));
   }
-  if (!isRecord(value)) return undefined;
+  if (!isObject(value)) return undefined;
   return first(
     Object.entries(properties ?? {}).map(([name, inner]) => () => {
       return Object.hasOwn(value, name) ? validationProblem(value[name], inner, `${path}.${name}`) : undefined;
@@ -165,7 +166,7 @@ function scalarProblem(value: unknown, schema: ValueValidation): string | undefi
   if (typeof value === 'number') return numberProblem(value, schema);
   if (typeof value === 'string') return stringProblem(value, schema);
   if (Array.isArray(value)) return countProblem(value.length, schema.minItems, schema.maxItems, 'items');
-  if (!isRecord(value)) return undefined;
+  if (!isObject(value)) return undefined;
   const missing = schema.required?.find((name) => !Object.hasOwn(value, name));
   if (missing !== undefined) return `${missing} is required`;
   return countProblem(Object.keys(value).length, schema.minProperties, schema.maxProperties, 'properties');
@@ -205,7 +206,7 @@ function countProblem(
 function hasType(value: unknown, type: string): boolean {
   switch (type) {
     case 'object':
-      return isRecord(value);
+      return isObject(value);
     case 'array':
       return Array.isArray(value);
     case 'integer':
@@ -219,10 +220,6 @@ function hasType(value: unknown, type: string): boolean {
 function keepsField(schema: StructuralSchema, name: string): boolean {
   if (schema['x-kubernetes-preserve-unknown-fields'] === true) return true;
   return schema['x-kubernetes-embedded-resource'] === true && ['apiVersion', 'kind', 'metadata'].includes(name);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function first(checks: readonly (() => string | undefined)[]): string | undefined {
