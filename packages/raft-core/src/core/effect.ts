@@ -8,6 +8,8 @@
  * - **O8** one storage part in flight: the core issues no other until `persisted`.
  * - **O9** apply in order, up to `applyTo`, then `applied`.
  * - **O10** `snapshotInstall`: log replaced durably, state machine restored, then `snapshotReady`.
+ * - **O11** no effect waits for the transport, which may lose, duplicate, reorder or never finish what it is given.
+ * - **O12** a leader's appends and heartbeats do not wait for its own disk.
  *
  * O5 to O7 bind the core itself: which messages wait for storage (`outbox.ts`), when a candidate's own vote counts
  * (`election.ts`), and which entries a `persisted` event still confirms after a truncation (`persistence.ts`).
