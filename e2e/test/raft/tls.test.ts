@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { request } from 'undici';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Authority, writeSecret, writeTrust } from '../../../packages/operator/test/leader-election/certificates.ts';
+import { Authority, writeSecret, writeTrust } from '../../../packages/raft-grpc/test/certificates.ts';
 import { issuerSeenBy } from '../../../packages/operator/test/leader-election/secured-nodes.ts';
 import type { LogLine, Replica } from '../../harness/replica.ts';
 import type { Stage } from '../../harness/stage.ts';

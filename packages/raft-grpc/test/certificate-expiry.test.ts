@@ -11,7 +11,7 @@ import { type CertificateExpiry, certificateExpiry } from '../src/certificate-ex
 import { CertificateFiles } from '../src/certificate-files.ts';
 import { GrpcTransport } from '../src/grpc-transport.ts';
 import { TlsConfig, type TlsFiles } from '../src/tls-config.ts';
-import { newAuthority, writeNode } from './certificates.ts';
+import { Authority, writeNode } from './certificates.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'k8sop-certificate-expiry-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -35,14 +35,17 @@ function contentOf({ certFile, caFile }: TlsFiles): { cert: Buffer; ca: Buffer }
 
 describe('the expiry of the certificates in use', () => {
   it('is that of the certificate, and of the CA that issued it', async () => {
-    const [signer, other] = [await newAuthority('signer', 300 * hourMs), await newAuthority('other', 5 * hourMs)];
+    const [signer, other] = [
+      await Authority.create('signer', 300 * hourMs),
+      await Authority.create('other', 5 * hourMs),
+    ];
     const options = { signer, trusts: [other, signer], dnsName, validForMs: 100 * hourMs };
     const expiry = certificateExpiry(contentOf(await writeNode(join(directory, 'two'), options)));
     expect([inHours(expiry.certExpiresAtMs), inHours(expiry.caExpiresAtMs)]).toEqual([100, 300]);
   });
 
   it('is that of an intermediate that expires first', async () => {
-    const signer = await newAuthority('signer');
+    const signer = await Authority.create('signer');
     const files = await writeNode(join(directory, 'chain'), {
       signer,
       trusts: [signer],
@@ -60,7 +63,7 @@ describe('the expiry of the certificates in use', () => {
   });
 
   it('is reported at the start and after a change', async () => {
-    const signer = await newAuthority('signer', 300 * hourMs);
+    const signer = await Authority.create('signer', 300 * hourMs);
     const options = { signer, trusts: [signer], dnsName };
     const files = await writeNode(join(directory, 'told'), { ...options, validForMs: 10 * hourMs });
     const reported: CertificateExpiry[] = [];
@@ -83,7 +86,7 @@ describe('the expiry of the certificates in use', () => {
 
 describe('a bundle of CAs', () => {
   it('may hold one that has expired, in whatever place', async () => {
-    const [ours, old] = [await newAuthority('ours'), await newAuthority('old', -hourMs)];
+    const [ours, old] = [await Authority.create('ours'), await Authority.create('old', -hourMs)];
     for (const trusts of [
       [old, ours],
       [ours, old],
@@ -96,7 +99,7 @@ describe('a bundle of CAs', () => {
   });
 
   it('of which all have expired is rejected', async () => {
-    const old = await newAuthority('old', -hourMs);
+    const old = await Authority.create('old', -hourMs);
     const files = await writeNode(join(directory, 'old'), { signer: old, trusts: [old, old], dnsName });
     await expect(CertificateFiles.open(files, neverMs, () => {})).rejects.toMatchObject({
       code: 'RAFT_INVALID_OPTION',
@@ -105,7 +108,7 @@ describe('a bundle of CAs', () => {
   });
 
   it('with a truncated certificate is rejected, whatever precedes it', async () => {
-    const ours = await newAuthority('ours');
+    const ours = await Authority.create('ours');
     const files = await writeNode(join(directory, 'cut'), { signer: ours, trusts: [ours], dnsName });
     const whole = readFileSync(files.caFile, 'utf8');
     const broken = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

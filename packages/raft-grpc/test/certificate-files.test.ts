@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { caRotationStepMs, CertificateFiles } from '../src/certificate-files.ts';
 import type { TlsFiles } from '../src/tls-config.ts';
-import { type Authority, newAuthority, writeNode } from './certificates.ts';
+import { Authority, writeNode } from './certificates.ts';
 import { holdTimers } from './held-timers.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'k8sop-certificate-files-'));
@@ -15,7 +15,7 @@ const neverMs = 2 ** 30;
 let ours: Authority;
 
 beforeAll(async () => {
-  ours = await newAuthority('ours');
+  ours = await Authority.create('ours');
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -131,7 +131,7 @@ describe('a CA that is replaced in one step', () => {
     const timePasses = holdTimers(caRotationStepMs);
     const { files, certificates, rotated } = await opened();
     const before = certificates.current;
-    const signer = await newAuthority('theirs');
+    const signer = await Authority.create('theirs');
     await writeNode(join(files.certFile, '..'), { signer, trusts: [signer], dnsName: 'a.example' });
     const [cert, ca] = [readFileSync(files.certFile), readFileSync(files.caFile)];
     const both = Buffer.concat([ca, Buffer.from('\n'), before.ca]);

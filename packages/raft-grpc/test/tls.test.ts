@@ -7,7 +7,7 @@ import { connect } from 'node:tls';
 import type { NodeId } from '@k8sop/raft-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { TlsConfig, type TlsFiles } from '../src/tls-config.ts';
-import { type Authority, newAuthority, writeNode } from './certificates.ts';
+import { Authority, writeNode } from './certificates.ts';
 import { holdTimers } from './held-timers.ts';
 import { type AddressBook, linked, signal, TestNode } from './node.ts';
 
@@ -17,8 +17,8 @@ let ours: Authority;
 let theirs: Authority;
 
 beforeAll(async () => {
-  ours = await newAuthority('ours');
-  theirs = await newAuthority('theirs');
+  ours = await Authority.create('ours');
+  theirs = await Authority.create('theirs');
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 

@@ -8,7 +8,7 @@ import { RaftConfig, RaftNodeManager, TlsConfig } from '@k8sop/operator';
 import type { GrpcTransportOptions } from '@k8sop/raft-grpc';
 import { staticDiscovery } from '../../src/leader-election/raft/protocol/static-discovery.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
-import { type Authority, type SecretContent, writeSecret } from './certificates.ts';
+import { type Authority, type SecretContent, writeSecret } from '../../../raft-grpc/test/certificates.ts';
 
 export const signal: AbortSignal = new AbortController().signal;
 const ordinals = [0, 1, 2];

@@ -3,7 +3,7 @@
  */
 import { TlsConfig } from '@k8sop/operator';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Authority, type SecretContent, writeTrust } from './certificates.ts';
+import { Authority, type SecretContent, writeTrust } from '../../../raft-grpc/test/certificates.ts';
 import { startNodeOfVersion } from './node-of-another-version.ts';
 import { dnsName, issuerSeenBy, propose, SecuredNodes, signal } from './secured-nodes.ts';
 

@@ -2,7 +2,7 @@
 import { RaftConfig } from '@k8sop/operator';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';
-import { Authority } from '../leader-election/certificates.ts';
+import { Authority } from '../../../raft-grpc/test/certificates.ts';
 import { RunningOperator } from '../running-operator.ts';
 import { startWithWebApps, webApps } from '../web-apps.ts';
 

@@ -10,7 +10,7 @@ import { LeaseElection, Operator, RaftConfig, TlsConfig } from '@k8sop/operator'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { requireProgram } from '../../../apiserver/test/find-program.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
-import { Authority, writeSecret } from '../leader-election/certificates.ts';
+import { Authority, writeSecret } from '../../../raft-grpc/test/certificates.ts';
 import { WebApp } from '../fixtures/web-app.ts';
 import { RunningOperator } from '../running-operator.ts';
 import { paths } from '../test-cluster.ts';
