@@ -32,6 +32,8 @@ export interface ConversionCheckOptions {
 
 type Path = readonly (string | number)[];
 
+const maxTriedPaths = 40;
+
 interface Direction {
   readonly converter: Converter;
   readonly from: Version;
@@ -157,7 +159,7 @@ function* editsOf(
   object: VersionedObject,
   root: StructuralSchema,
 ): Generator<readonly [action: string, VersionedObject]> {
-  for (const path of pathsOf({ spec: object.spec })) {
+  for (const path of triedPaths({ spec: object.spec })) {
     const [value, name] = [valueAt(object, path), nameOf(path)];
     const edits = Array.isArray(value)
       ? {
@@ -198,7 +200,7 @@ function otherValue(root: StructuralSchema, path: Path): unknown {
 }
 
 function partialProblem(content: VersionContent, direction: Direction): string | undefined {
-  for (const path of pathsOf(content)) {
+  for (const path of triedPaths(content)) {
     try {
       plainly(replaced(content, path, undefined) as VersionContent, direction);
     } catch (error) {
@@ -229,6 +231,12 @@ function shrink(value: unknown, fails: (value: unknown) => boolean): unknown {
 function pathsOf(value: unknown): readonly Path[] {
   const steps = Array.isArray(value) ? [...value.keys()] : isJsonObject(value) ? Object.keys(value) : [];
   return steps.flatMap((step) => [[step], ...pathsOf(valueAt(value, [step])).map((path) => [step, ...path])]);
+}
+
+/** Each edit or removal converts the whole object again, so a large object gets them only at its outermost paths. */
+function triedPaths(value: unknown): readonly Path[] {
+  const paths = pathsOf(value);
+  return paths.length > maxTriedPaths ? paths.toSorted((a, b) => a.length - b.length).slice(0, maxTriedPaths) : paths;
 }
 
 /** The paths of strings, numbers and booleans. */

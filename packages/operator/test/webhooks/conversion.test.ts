@@ -1,6 +1,6 @@
 /** The pure conversion, and the checks of `k8sop/testing`. */
 import { randomUUID } from 'node:crypto';
-import { customResource, Quantity } from '@k8sop/operator';
+import { customResource, JobTemplate, Quantity } from '@k8sop/operator';
 import { checkConversions } from '@k8sop/operator/testing';
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
@@ -278,6 +278,33 @@ describe('checkConversions', () => {
   it('accepts three versions, and a list that is a map in the others', () => {
     const sites = kindOf('example.com', { own: 3, stored: 1, v1: 'served', maxKeepDays: 30 });
     expect(() => checkConversions(sites, { dropped: ['spec.legacy', 'spec.debug'], where, count: 2 })).not.toThrow();
+  });
+
+  const lossy = (job: Spec): Spec => ({ ...job, spec: job['spec'] && { ...job['spec'], backoffLimit: undefined } });
+  const movingTemplate = (up: (job: Spec) => Spec) =>
+    customResource({
+      group: 'example.com',
+      version: 'v2',
+      kind: 'Task',
+      spec: Type.Object({ run: Type.Object({ job: JobTemplate() }) }),
+      versions: {
+        v1: {
+          spec: Type.Object({ job: JobTemplate() }),
+          up: ({ spec }) => ({ spec: { run: { job: up(spec.job) } } }),
+          down: ({ spec }) => ({ spec: { job: spec.run.job } }),
+        },
+      },
+    });
+
+  it('converts a bounded number of fields per object of a kind with a job template', () => {
+    const sizes: number[] = [];
+    const measured = (job: Spec): Spec => (sizes.push(JSON.stringify(job).length), job);
+    checkConversions(movingTemplate(measured), { count: 20 });
+    expect(sizes.reduce((sum, size) => sum + size) / 20).toBeLessThan(200_000);
+  });
+
+  it('reports a field that up loses inside a job template', () => {
+    expect(() => checkConversions(movingTemplate(lossy))).toThrow(/lose spec\.job\.spec\.backoffLimit/);
   });
 
   it('reports a fault that shows only between two older versions', () => {

@@ -5,6 +5,11 @@ import { objectFrom } from '../json-object.ts';
 
 const attempts = 50;
 
+/** A schema with more fields than this, at any depth, is large: a pod template has over a thousand. */
+const largeSchema = 100;
+/** The most optional fields that an object with a large schema gets on average. */
+const fieldsOfLarge = 8;
+
 /** Two valid strings for each format. */
 export const byFormat: Readonly<Record<string, readonly string[]>> = {
   'date-time': ['2024-02-29T12:00:00Z', '2031-12-31T23:59:59Z'],
@@ -41,8 +46,9 @@ function guess(schema: StructuralSchema, random: Random): unknown {
         const keys = Array.from({ length: length(minProperties, maxProperties) }, (_, index) => `key${index}`);
         return objectFrom(keys, () => sampleValue(additionalProperties, random));
       }
-      const share = random.next();
-      return objectFrom(Object.keys(properties ?? {}), (name) =>
+      const names = Object.keys(properties ?? {});
+      const share = random.next() * (isLarge(schema) ? Math.min(1, fieldsOfLarge / names.length) : 1);
+      return objectFrom(names, (name) =>
         required.includes(name) || random.next() < share ? sampleValue(properties?.[name] ?? {}, random) : undefined,
       );
     }
@@ -67,6 +73,22 @@ function guess(schema: StructuralSchema, random: Random): unknown {
     case undefined:
       return pick(['a', 1, { any: ['thing'] }], random);
   }
+}
+
+const fieldCounts = new WeakMap<StructuralSchema, number>();
+
+function isLarge(schema: StructuralSchema): boolean {
+  return fieldCount(schema) > largeSchema;
+}
+
+function fieldCount(schema: StructuralSchema): number {
+  let count = fieldCounts.get(schema);
+  if (count === undefined) {
+    const inner = [Object.values(schema.properties ?? {}), schema.items ?? [], schema.additionalProperties ?? []];
+    count = inner.flat().reduce((sum, one) => sum + fieldCount(one), 1);
+    fieldCounts.set(schema, count);
+  }
+  return count;
 }
 
 const token =
