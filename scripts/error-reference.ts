@@ -16,6 +16,11 @@ const sources: readonly { title: string; file: string; text: string }[] = [
     text: "Failures of the runtime and the operator. An error response of the API server is a `StatusError` instead, with the HTTP status as `code`, and the server's `reason` and `details`.",
   },
   {
+    title: 'The command `k8sop`',
+    file: 'packages/k8sop/src/commands/command-error.ts',
+    text: 'A command that fails prints one of these codes, or that of a `RuntimeError`, in brackets at the end of its first line.',
+  },
+  {
     title: '`RaftError` (`@k8sop/raft-core` and its adapters)',
     file: 'packages/raft-core/src/errors.ts',
     text: 'Consensus, transport and storage share one class, so that a caller switches over one union.',
@@ -59,7 +64,7 @@ export function errorReference(): string {
     );
     return `## ${title}\n\n${text}\n\n| Code | Meaning |\n| --- | --- |\n${rows.join('\n')}\n`;
   });
-  return `# Errors\n\nThe errors below have a \`code\`. Codes are API and change only in major versions. Messages name the field, the value and the fix,\nand may change at any time. \`npm run fix\` generates this page from the sources.\n\nThese have no code:\n\n- \`RequeueError\` and \`TerminalError\`, which a handler throws to [schedule its next reconcile](../guide/first-operator.md#when-an-object-is-reconciled-again). \`ctx.apply\` and \`ctx.prune\` can throw a \`RequeueError\` too.\n- The \`reason\` of an aborted signal may be a plain \`Error\`, and so may a \`cause\` or an error that is only logged.\n- Commands print a message and set their exit code.\n\n${sections.join('\n')}`;
+  return `# Errors\n\nThe errors below have a \`code\`. Codes are API and change only in major versions. Messages name the field, the value and the fix,\nand may change at any time. \`npm run fix\` generates this page from the sources.\n\nThese have no code:\n\n- \`RequeueError\` and \`TerminalError\`, which a handler throws to [schedule its next reconcile](../guide/first-operator.md#when-an-object-is-reconciled-again). \`ctx.apply\` and \`ctx.prune\` can throw a \`RequeueError\` too.\n- The \`reason\` of an aborted signal may be a plain \`Error\`, and so may a \`cause\` or an error that is only logged.\n- Commands other than \`k8sop\` print a message and set their exit code.\n\n${sections.join('\n')}`;
 }
 
 if (process.argv.includes('--write')) writeFileSync(referencePath, errorReference());

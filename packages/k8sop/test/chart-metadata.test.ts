@@ -41,6 +41,19 @@ it("keeps the user's version and further fields, and warns if the image has chan
   expect(warnings).toEqual([expect.stringContaining('keeps your version 5.0.0 for the image 2.0.0')]);
 });
 
+it('keeps each key once, and the line ends, in a file from a Windows editor', () => {
+  const chart = written('shop:2.0.0', '\uFEFFapiVersion: v2\r\nname: shop\r\nversion: 3.0.0\r\n');
+  expect(parse(chart)).toMatchObject({ apiVersion: 'v2', version: '3.0.0', appVersion: '2.0.0' });
+  expect(chart).not.toMatch(/[^\r]\n/);
+});
+
+it("updates its own kubeVersion, and keeps the user's", () => {
+  const first = written('shop:1');
+  expect(parse(first).kubeVersion).toBe('>=1.26.0-0');
+  expect(parse(written('shop:2', first, { kubernetes: '1.30' })).kubeVersion).toBe('>=1.30.0-0');
+  expect(parse(written('shop:2', 'kubeVersion: ">=1.30.0-0"\n')).kubeVersion).toBe('>=1.30.0-0');
+});
+
 it("replaces the user's version with that of --chart-version", () => {
   expect(parse(written('shop:2.0.0', 'version: 5.0.0\n', { version: '6.0.0' })).version).toBe('6.0.0');
 });

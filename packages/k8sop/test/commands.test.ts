@@ -156,7 +156,7 @@ it.each([
 });
 
 it('k8sop prints its help, and names an unknown command', async () => {
-  expect(await run('--help')).toMatchObject({ code: 0, out: expect.stringContaining('manifests FILE') });
+  expect(await run('--help')).toMatchObject({ code: 0, out: expect.stringContaining('manifests [FILE]') });
   expect(await run('manifests', '--help')).toMatchObject({ code: 0, out: expect.stringContaining('--image IMAGE') });
   expect(await run('manifest')).toMatchObject({
     code: 2,

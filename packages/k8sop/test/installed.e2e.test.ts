@@ -354,7 +354,7 @@ describe('the installed package k8sop', () => {
     it("prints manifests under the project's name", async () => {
       const manifests = await mustRun(folder(), 'npm', 'run', '--silent', 'manifests');
       expect(manifests).toContain('name: shops.example.com');
-      expect(manifests).toContain('image: my-operator:latest');
+      expect(manifests).toContain('image: registry.example.com/my-operator');
       expect(manifests).toContain('name: my-operator-lease');
       expect(manifests).not.toMatch(/(webapp|shop)-operator/);
     });
@@ -420,7 +420,7 @@ describe('the installed package k8sop', () => {
   ])('rejects the module %s in one sentence', async (text, message) => {
     await project.write('stray.mjs', text);
     const outcome = await project.run('node_modules/.bin/k8sop', 'manifests', 'stray.mjs');
-    expect(outcome).toEqual({ code: 1, stdout: '', stderr: `k8sop manifests: ${message}\n` });
+    expect(outcome).toEqual({ code: 1, stdout: '', stderr: `k8sop manifests: ${message} [MODULE_INVALID]\n` });
   });
 
   it('prints in one line that Node is too old', async () => {

@@ -183,7 +183,7 @@ No changes in 10 min of simulated time.
     expect(await plan(database)).toEqual({
       code: 1,
       out: '',
-      err: 'k8sop plan: cannot list databases.example.com in cluster k8sop (forbidden); use a context with permission to list them, or --from\n',
+      err: 'k8sop plan: cannot list databases.example.com in cluster k8sop (forbidden); use a context with permission to list them, or --from [PLAN_FAILED]\n',
     });
   });
 });
@@ -200,7 +200,7 @@ describe('k8sop plan, before it loads the operator', () => {
     onTestFinished(() => fault.remove());
     const { code, err } = await run('--kubeconfig', join(folder, 'kubeconfig'), '--name=database-operator');
     expect(err).toMatch(
-      /^k8sop plan: cannot read \S+ from cluster k8sop: .*; check the kubeconfig and context, or use --from\n$/,
+      /^k8sop plan: cannot read \S+ from cluster k8sop: .*; check the kubeconfig and context, or use --from \[PLAN_FAILED\]\n$/,
     );
     expect(code).toBe(1);
   });

@@ -1,5 +1,5 @@
 /** Entry `@k8sop/builders/command`: helpers for commands that load users' modules and YAML files. */
-export { loadOperator } from './load-module.ts';
+export { loadModule, loadOperator } from './load-module.ts';
 export { type RunnableOperator, stopInterceptingRuns, stopInterceptingRuns as stopTaking } from './run-interception.ts';
 export { readDocuments } from './read-documents.ts';
 export { type ManifestsOutput, type PrintOptions, printManifests } from './print-manifests.ts';

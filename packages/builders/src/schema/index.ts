@@ -12,5 +12,6 @@ export {
   type StrategicMergeResult,
 } from '../edit/strategic-merge.ts';
 export { definitionsText, kubernetesMinor } from '../gen/definitions.ts';
+export { closest } from './closest.ts';
 export { fieldType } from './field-type.ts';
 export { unknownFields } from './unknown-fields.ts';

@@ -1,5 +1,7 @@
 /** What the commands of `k8sop` have in common: arguments, output and usage errors. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
+import { type Duration, parseDuration } from '@k8sop/runtime';
+import { CommandError } from './command-error.ts';
 
 export interface Output {
   readonly out: (text: string) => void;
@@ -14,7 +16,11 @@ export interface Command {
 }
 
 /** The command line is wrong: exit code 2. */
-export class UsageError extends Error {}
+export class UsageError extends CommandError {
+  constructor(message: string) {
+    super('USAGE', message);
+  }
+}
 
 /** Runs `work` with a signal that Ctrl-C aborts. It then prints `message`, and returns the exit code 130. */
 export async function untilInterrupted(
@@ -59,6 +65,16 @@ export function asUsage<T>(read: () => T): T {
     return read();
   } catch (error) {
     throw new UsageError((error as Error).message);
+  }
+}
+
+/** Milliseconds of `--timeout`: a duration, or a whole number of seconds. @throws UsageError */
+export function timeoutOf(value: string): number {
+  if (/^[1-9]\d{0,4}$/.test(value)) return Number(value) * 1000;
+  try {
+    return parseDuration(value as Duration, '--timeout');
+  } catch {
+    throw new UsageError(`--timeout ${value} must be a whole number of seconds, or a duration such as 90s or 5m`);
   }
 }
 

@@ -7,6 +7,7 @@ import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
 import * as builtIn from '@k8sop/builders/kinds';
 import { type AnyKind, controllerName, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
+import { CommandError } from './command-error.ts';
 
 const { CustomResourceDefinition, kindOf } = builtIn;
 const callLimitMs = 10_000;
@@ -188,7 +189,8 @@ export class DevCluster implements AsyncDisposable {
     const found = this.#kinds.get(`${apiVersion} ${kind}`) ?? kindOf(apiVersion, kind);
     if (found !== undefined) return found;
     const defined = [...this.#kinds.keys()].join(', ');
-    throw new Error(
+    throw new CommandError(
+      'DEV_FAILED',
       `no CRD defines ${apiVersion} ${kind}${defined === '' ? '' : ` (there are: ${defined})`}; edit or remove the sample`,
     );
   }

@@ -1,5 +1,6 @@
 /** `k8sop dev --once`: decides when the samples have settled. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { CommandError } from './command-error.ts';
 import type { DevCluster } from './dev-cluster.ts';
 import type { OperatorProcess } from './dev-operator.ts';
 import { readinessOf, titleOf } from './object-tree.ts';
@@ -39,7 +40,7 @@ export async function untilSettled(settling: Settling): Promise<Settled> {
     if (state === 'settled' && settledAtCount === operator.log.count) return state;
     settledAtCount = state === 'settled' ? count : undefined;
     if (state !== 'settled' && performance.now() > endMs) {
-      throw new Error(`the samples have not settled after ${limitMs / 1000} s: ${state.obstacle}`);
+      throw new CommandError('DEV_FAILED', `the samples have not settled after ${limitMs / 1000} s: ${state.obstacle}`);
     }
     await delay(pollMs, undefined, { signal });
   }

@@ -4,7 +4,8 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { type Command, messageOf, onlyOne, type Output, readArguments, UsageError } from './command.ts';
+import { CommandError } from './command-error.ts';
+import { type Command, messageOf, onlyOne, type Output, readArguments, timeoutOf } from './command.ts';
 import { DevCluster } from './dev-cluster.ts';
 import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
@@ -30,7 +31,8 @@ RBAC permissions that k8sop manifests would grant.
   --samples PATH    a YAML file or a folder of them (default: the folder samples, if it exists)
   --once            exit with 0 when the samples have settled: the queue is empty, and no Ready condition is false.
                     Exit with 1 if a sample is skipped, a reconcile fails or a request is denied
-  --timeout SECONDS with --once: how long the samples may take to settle (default: 60)
+  --timeout DURATION
+                    with --once: how long the samples may take to settle, such as 2m; a number is seconds (default: 60s)
 `,
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
@@ -38,13 +40,15 @@ RBAC permissions that k8sop manifests would grant.
       once: { type: 'boolean', default: false },
       timeout: { type: 'string', default: '60' },
     });
-    if (!/^[1-9]\d{0,4}$/.test(values.timeout)) {
-      throw new UsageError(`--timeout ${values.timeout} must be a whole number of seconds, at least 1`);
-    }
+    const limitMs = timeoutOf(values.timeout);
     const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
     const found = await stat(file).catch(() => undefined);
-    if (found === undefined) throw new Error(`${file} does not exist`);
-    if (found.isDirectory()) throw new Error(`${file} is a directory; name the module in it that exports the operator`);
+    if (found === undefined) throw new CommandError('MODULE_INVALID', `${file} does not exist`);
+    if (found.isDirectory())
+      throw new CommandError(
+        'MODULE_INVALID',
+        `${file} is a directory; name the module in it that exports the operator`,
+      );
     const samples = await Samples.find(values.samples);
     const stop = interruption();
     const stopped = once(stop, 'abort').then(() => 'stopped' as const);
@@ -91,9 +95,8 @@ RBAC permissions that k8sop manifests would grant.
       await using operator = new OperatorProcess(file, host);
       log = operator.log;
       const over = new AbortController();
-      const limitMs = Number(values.timeout) * 1000;
       const result = await Promise.race([
-        operator.ended.then((reason) => Promise.reject(new Error(reason))),
+        operator.ended.then((reason) => Promise.reject(new CommandError('DEV_FAILED', reason))),
         stopped.then(() => Promise.reject(new Error('interrupted'))),
         untilSettled({ cluster, operator, probePort: port, limitMs, signal: over.signal }),
       ]).finally(() => over.abort());
@@ -150,11 +153,15 @@ async function freePort(): Promise<number> {
 function assertSucceeded(cluster: DevCluster, result: Settled, skippedCount: number): void {
   const missing = cluster.missingPermissions();
   if (missing.length > 0) {
-    throw new Error(
+    throw new CommandError(
+      'DEV_FAILED',
       `the operator has no RBAC permission to ${missing.join(', ')}; declare it, as in .uses(Secret, ['get'])`,
     );
   }
-  if (result === 'failed') throw new Error('a reconcile failed; see the error above');
+  if (result === 'failed') throw new CommandError('DEV_FAILED', 'a reconcile failed; see the error above');
   if (skippedCount > 0)
-    throw new Error(`the operator started, but ${skippedCount} of the samples could not be applied`);
+    throw new CommandError(
+      'DEV_FAILED',
+      `the operator started, but ${skippedCount} of the samples could not be applied`,
+    );
 }

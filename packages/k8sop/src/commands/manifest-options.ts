@@ -2,8 +2,10 @@
 import type { Manifests } from '@k8sop/builders';
 import { loadOperator } from '@k8sop/builders/command';
 import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
+import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import type { DeployOptions } from '@k8sop/operator';
-import { pairsOf, type readArguments, UsageError } from './command.ts';
+import { CommandError } from './command-error.ts';
+import { messageOf, pairsOf, type readArguments, UsageError } from './command.ts';
 import { isWorkload } from './workload.ts';
 
 export const manifestFlags = {
@@ -16,17 +18,17 @@ export const manifestFlags = {
   'image-pull-secret': { type: 'string', multiple: true },
   'cluster-domain': { type: 'string' },
   'monitoring-label': { type: 'string', multiple: true },
-  'cert-manager': { type: 'boolean', default: false },
+  'cert-manager': { type: 'boolean' },
   'webhook-port': { type: 'string' },
-  'host-network': { type: 'boolean', default: false },
-  openshift: { type: 'boolean', default: false },
-  monitoring: { type: 'boolean', default: false },
+  'host-network': { type: 'boolean' },
+  openshift: { type: 'boolean' },
+  monitoring: { type: 'boolean' },
 } as const;
 
-/** @throws UsageError */
-export function manifestOptions(
-  values: ReturnType<typeof readArguments<typeof manifestFlags>>['values'],
-): DeployOptions {
+export type ManifestValues = ReturnType<typeof readArguments<typeof manifestFlags>>['values'];
+
+/** Only the options whose flag is given. @throws UsageError */
+export function manifestOptions(values: ManifestValues): DeployOptions {
   const { image, name, namespace, replicas, 'webhook-port': webhookPort, 'image-pull-secret': pullSecrets } = values;
   const { 'env-from': envFrom, 'cluster-domain': clusterDomain, 'monitoring-label': labels } = values;
   if (replicas !== undefined && !/^[1-9]\d{0,3}$/.test(replicas)) {
@@ -35,11 +37,13 @@ export function manifestOptions(
   if (webhookPort !== undefined && !/^\d+$/.test(webhookPort)) {
     throw new UsageError(`--webhook-port ${webhookPort} must be a number, such as 10250`);
   }
+  const variables = variableList(pairsOf(values.env ?? [], '--env', 'LOG_FORMAT=json'));
   return {
-    monitoring: values.monitoring || labels !== undefined,
-    env: pairsOf(values.env ?? [], '--env', 'LOG_FORMAT=json'),
-    openshift: values.openshift,
-    hostNetwork: values['host-network'],
+    // The kubelet turns `$$` into `$`.
+    env: variables.map((variable) => ({ ...variable, value: `${variable.value}`.replaceAll(/\${2,}/g, '$&$&') })),
+    ...(values.monitoring || labels !== undefined ? { monitoring: true } : {}),
+    ...(values.openshift ? { openshift: true } : {}),
+    ...(values['host-network'] ? { hostNetwork: true } : {}),
     ...(values['cert-manager'] ? { certificates: 'cert-manager' } : {}),
     ...(webhookPort === undefined ? {} : { webhookPort: Number(webhookPort) }),
     ...(labels === undefined ? {} : { monitoringLabels: pairsOf(labels, '--monitoring-label', 'release=prometheus') }),
@@ -59,11 +63,30 @@ function sourceOf(arg: string): NonNullable<DeployOptions['envFrom']>[number] {
   return kind?.toLowerCase() === 'secret' ? { secretRef: { name } } : { configMapRef: { name } };
 }
 
+export function variableList(env: DeployOptions['env'] = []): readonly V1EnvVar[] {
+  return Array.isArray(env) ? env : Object.entries(env).map(([name, value]) => ({ name, value }));
+}
+
+/** The variables that have no `valueFrom`, with `$$` replaced as by the kubelet. */
+export function literalVariables(env: DeployOptions['env']): Record<string, string> {
+  const literal = variableList(env).filter(({ valueFrom }) => valueFrom === undefined);
+  return Object.fromEntries(literal.map(({ name, value = '' }) => [name, value.replaceAll('$$', '$')]));
+}
+
+/** A reference in `--env` is not escaped, because installations rely on it, as in `--env ID='$(POD_NAME)'`. */
+export function variableWarnings({ env }: DeployOptions): readonly string[] {
+  return variableList(env)
+    .filter(({ value = '' }) => /(?<!\$)\$\(.+\)/.test(value))
+    .map(({ name }) => `--env ${name}: the kubelet replaces $(NAME) in the value if the pod has a variable NAME`);
+}
+
 /** Sets the pods' variables in this process, because the module's settings may depend on them. */
 export function loadWithEnvironment(file: string, { env }: DeployOptions): ReturnType<typeof loadOperator> {
-  Object.assign(process.env, env);
+  Object.assign(process.env, literalVariables(env));
   process.env['POD_NAME'] ??= 'operator-0'; // for modules that read their ordinal
-  return loadOperator(file);
+  return loadOperator(file).catch((cause: unknown) => {
+    throw new CommandError('MODULE_INVALID', messageOf(cause), { cause });
+  });
 }
 
 /** Warnings of lost fields, and what the user still has to provide. */

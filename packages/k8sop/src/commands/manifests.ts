@@ -1,15 +1,16 @@
 /** `k8sop manifests`: prints what deploys an operator, or writes it to files or as a Helm chart. */
 import { stat } from 'node:fs/promises';
 import { printManifests } from '@k8sop/builders/command';
-import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
+import { type Command, readArguments, UsageError } from './command.ts';
 import { withInventory } from './deploy/inventory.ts';
 import { isChartVersion } from './helm/chart-metadata.ts';
 import { releaseNamespace } from './helm/chart-template.ts';
 import { writeChart } from './helm/write-chart.ts';
-import { loadWithEnvironment, manifestFlags, manifestOptions, remindersOf } from './manifest-options.ts';
+import { loadWithEnvironment, manifestFlags, remindersOf } from './manifest-options.ts';
+import { operatorFile, resolveSettings } from './settings.ts';
 
 export const manifestsCommand: Command = {
-  usage: `Usage: k8sop manifests FILE [options]
+  usage: `Usage: k8sop manifests [FILE] [options]
 
 Prints everything that deploys an operator: its CRDs, a namespace, a service account with least-privilege RBAC, and its
 workload. For example:
@@ -19,6 +20,8 @@ workload. For example:
 FILE is a module that exports the operator or calls .run() on it. The operator is not started. Declare the permissions that
 its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
 
+  --target NAME            a target of k8sop.config.ts. That file has the defaults of FILE and of the options; flags win
+  --context NAME           accepted as in the other commands; it must be the target's. This command reads no cluster
   --image IMAGE            the pods' image (default: the operator's name, with the tag latest)
   --image-pull-secret NAME a Secret with the registry's credentials, in the pods' namespace; repeatable
   --namespace NAME         an existing namespace (default: a new one with the operator's name)
@@ -42,28 +45,32 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     const string = { type: 'string' } as const;
     const { values, positionals } = readArguments(args, {
       ...manifestFlags,
+      target: string,
+      context: string,
       'chart-version': string,
       out: string,
       helm: string,
     });
-    const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
+    const settings = await resolveSettings(values, positionals);
+    const { manifests: options } = settings;
+    const file = operatorFile(settings);
     const { out, helm, namespace, 'chart-version': version } = values;
     if (out !== undefined && helm !== undefined) throw new UsageError('--out and --helm exclude each other');
     if (helm !== undefined && namespace !== undefined) {
       throw new UsageError('--namespace and --helm exclude each other; helm install chooses the namespace');
     }
-    const options = manifestOptions(values);
     if (version !== undefined && (helm === undefined || !isChartVersion(version))) {
       throw new UsageError(`--chart-version ${version} needs --helm, and must be a version such as 1.2.0`);
     }
     const onWarning = (message: string): void => output.err(`k8sop manifests: warning: ${message}\n`);
+    for (const warning of settings.warnings) onWarning(warning);
     for (const directory of [out, helm]) await assertNoFile(directory);
     const operator = await loadWithEnvironment(file, options);
-    // A chart checks the installed election itself.
-    const bundle = await operator.manifests({
-      ...options,
-      ...(helm === undefined ? { onWarning } : { namespace: releaseNamespace }),
-    });
+    // A chart checks the installed election itself, so only the warnings about rules apply to it.
+    const ofChart = (message: string): void => void (/^\.(validate|mutate)\(/.test(message) && onWarning(message));
+    const bundle = await operator.manifests(
+      helm === undefined ? { onWarning, ...options } : { ...options, onWarning: ofChart, namespace: releaseNamespace },
+    );
     if (helm === undefined) {
       const print = { directory: out, format: 'yaml', isWhole: true } as const;
       await printManifests('k8sop manifests', withInventory(bundle), print, output);

@@ -1,10 +1,11 @@
 /** `k8sop migrate`: prepares the objects in a cluster for the removal of an old version. */
-import { loadOperator } from '@k8sop/builders/command';
 import { migrate } from '@k8sop/operator/migrate';
-import { type Command, onlyOne, readArguments } from './command.ts';
+import { type Command, readArguments } from './command.ts';
+import { loadWithEnvironment } from './manifest-options.ts';
+import { clusterFlags, openCluster, operatorFile, resolveSettings } from './settings.ts';
 
 export const migrateCommand: Command = {
-  usage: `Usage: k8sop migrate FILE [options]
+  usage: `Usage: k8sop migrate [FILE] [options]
 
 Prepares the removal of an old version of the operator's kinds. Run it before and after you deploy a release with
 served: false for that version, then remove the version. Also run it after you roll back a release that added a version.
@@ -16,17 +17,17 @@ FILE is a module that exports the operator, or that calls .run() on it. The oper
 The command uses your credentials: it gets, lists and patches the objects, lists their children, and gets and patches the
 CRD and its status.
 
+  --target NAME        a target of k8sop.config.ts, which also has the default of FILE
+  --context NAME       default: that of the target, else the current context
   --kubeconfig PATH    default: KUBECONFIG, else ~/.kube/config
 `,
   async run(args, { out }) {
-    const { values, positionals } = readArguments(args, { kubeconfig: { type: 'string' } });
-    const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
-    process.env['POD_NAME'] ??= 'operator-0'; // for modules that read their ordinal
+    const { values, positionals } = readArguments(args, clusterFlags);
+    const settings = await resolveSettings(values, positionals);
+    const file = operatorFile(settings);
+    const auth = await openCluster(settings);
     const print = (line: string): void => out(`${line}\n`);
-    await migrate(await loadOperator(file), {
-      kubeconfig: values.kubeconfig,
-      print,
-      signal: new AbortController().signal,
-    });
+    const operator = await loadWithEnvironment(file, settings.manifests);
+    await migrate(operator, { auth, print, signal: new AbortController().signal });
   },
 };

@@ -8,7 +8,7 @@ import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
 interface Sample {
-  /** An operator also gets the template's Containerfile and scripts, and its `samples` unless it has its own. */
+  /** An operator also gets the template's Containerfile, configuration and scripts, and its `samples` unless it has its own. */
   readonly start: 'operator' | { readonly script: string };
   /** The last step of the printed instructions. */
   readonly next: string;
@@ -88,7 +88,7 @@ async function writeProject(folder: string, project: Project): Promise<void> {
   await copy(from, 'src', 'test', 'README.md');
   await copy(template, 'tsconfig.json', 'vitest.config.ts');
   if (start === 'operator') {
-    await copy(template, 'Containerfile', '.dockerignore');
+    await copy(template, 'Containerfile', '.dockerignore', 'k8sop.config.ts');
     await copy(existsSync(join(root, 'apps', from, 'samples')) ? from : template, 'samples');
   }
 

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import { CommandError } from './command-error.ts';
 
 interface Manifest {
   readonly name?: string;
@@ -17,7 +18,8 @@ interface Manifest {
 
 export function packageRoot(): string {
   const root = ancestors(import.meta.dirname).find((folder) => readManifest(folder).name === 'k8sop');
-  if (root === undefined) throw new Error('the package k8sop is incomplete; install it again');
+  if (root === undefined)
+    throw new CommandError('PACKAGE_INCOMPLETE', 'the package k8sop is incomplete; install it again');
   return root;
 }
 
@@ -64,6 +66,18 @@ async function repack(root: string, folder: string): Promise<string> {
 export function ancestors(folder: string): readonly string[] {
   const above = dirname(folder);
   return above === folder ? [folder] : [folder, ...ancestors(above)];
+}
+
+/** `folder` and its ancestors, up to the root of its git repository. */
+export function foldersInRepository(folder: string): readonly string[] {
+  const all = ancestors(folder);
+  return all.slice(0, all.findIndex((one) => existsSync(join(one, '.git'))) + 1 || all.length);
+}
+
+/** `folder` and its ancestors, up to the nearest one with a `package.json`. Outside any package, only `folder`. */
+export function foldersInPackage(folder: string): readonly string[] {
+  const all = foldersInRepository(folder);
+  return all.slice(0, all.findIndex((one) => existsSync(join(one, 'package.json'))) + 1 || 1);
 }
 
 /** Empty if `folder` has no `package.json`. */

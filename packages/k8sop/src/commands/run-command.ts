@@ -1,6 +1,8 @@
 /** Runs one of the commands of `k8sop`. Exit codes: 0 done, 1 failed, 2 usage error. A failure prints its reason. */
 import { readFileSync } from 'node:fs';
-import { type Command, type Output, UsageError } from './command.ts';
+import { isRuntimeError } from '@k8sop/runtime';
+import { CommandError } from './command-error.ts';
+import { type Command, messageOf, type Output, UsageError } from './command.ts';
 
 const commands: Readonly<Record<string, () => Promise<Command>>> = {
   new: async () => (await import('./new.ts')).newCommand,
@@ -17,11 +19,12 @@ const usage = `Usage: k8sop COMMAND [options]
 
   new FOLDER        create a project from a sample, with its tests
   dev FILE          run an operator against a local API server, and restart it on each save
-  deploy FILE       build and push an operator's image, plan, apply in a safe order, and wait for the pods
-  manifests FILE    print an operator's CRDs, RBAC and workload
-  plan FILE         show what a new version of an operator would do to the cluster
-  migrate FILE      prepare the objects in a cluster for the removal of an old version
+  deploy [FILE]     build and push an operator's image, plan, apply in a safe order, and wait for the pods
+  manifests [FILE]  print an operator's CRDs, RBAC and workload
+  plan [FILE]       show what a new version of an operator would do to the cluster
+  migrate [FILE]    prepare the objects in a cluster for the removal of an old version
 
+A command with [FILE] reads its settings, and the default for FILE, from k8sop.config.ts.
 k8sop COMMAND --help explains a command; k8sop --version prints the version.
 
 The package has three more commands, each with --help:
@@ -54,10 +57,16 @@ export async function runCommand([name, ...args]: readonly string[], output: Out
     return (await command.run(args, output)) ?? 0;
   } catch (error) {
     const isUsage = error instanceof UsageError;
-    const message = (error instanceof Error ? error.message : String(error)).replace(new RegExp(`^${name}: `), '');
-    output.err(`k8sop ${name}: ${message}${isUsage ? `; see k8sop ${name} --help` : ''}\n`);
+    const message = messageOf(error).replace(new RegExp(`^${name}: `), '');
+    output.err(`k8sop ${name}: ${isUsage ? `${message}; see k8sop ${name} --help` : withCode(message, error)}\n`);
     return isUsage ? 2 : 1;
   }
+}
+
+/** The code ends the first line, because later lines may be a command to paste. */
+function withCode(message: string, error: unknown): string {
+  const hasCode = error instanceof CommandError || isRuntimeError(error);
+  return hasCode ? message.replace(/:?$/m, ` [${error.code}]$&`) : message;
 }
 
 function version(): string {

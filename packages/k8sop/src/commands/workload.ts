@@ -22,6 +22,12 @@ export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeO
   return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
 }
 
+/** Admission webhooks need `matchConditions`, and managed certificates a ValidatingAdmissionPolicy. */
+export function oldestKubernetes(objects: readonly KubeObject[]): string {
+  if (objects.some(({ kind }) => kind === 'ValidatingAdmissionPolicy')) return '1.30';
+  return objects.some(({ kind }) => kind.endsWith('WebhookConfiguration')) ? '1.28' : '1.26';
+}
+
 /** The name of the Lease or the membership ConfigMap, from the Role of a leader election. */
 export function lockOf(role: KubeObject | undefined): string | undefined {
   return (role as Role | undefined)?.rules.flatMap(({ resourceNames = [] }) => resourceNames)[0];

@@ -68,6 +68,8 @@ export interface DeployOptions {
   readonly imagePullSecrets?: readonly V1LocalObjectReference[];
   /** Annotations of the pods. */
   readonly podAnnotations?: Readonly<Record<string, string>>;
+  /** Annotations of the service account, such as `eks.amazonaws.com/role-arn` for a cloud identity. */
+  readonly serviceAccountAnnotations?: Readonly<Record<string, string>>;
   /** Volumes in addition to the generated ones. */
   readonly extraVolumes?: readonly V1Volume[];
   /** Mounts in addition to the generated ones. The root file system is read-only. */

@@ -43,7 +43,7 @@ export function operatorManifests(
   const { name, namespace } = deployment;
   if (settings.election === undefined && election !== undefined) options.onWarning?.(impliedLease(name, namespace));
   const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';
-  const account = new ServiceAccount(name).namespace(namespace);
+  const account = new ServiceAccount(name).namespace(namespace).annotations(options.serviceAccountAnnotations ?? {});
   const roles = rolesOf(specs, name);
   const bundle = manifests(
     ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity(podSecurity)] : []),

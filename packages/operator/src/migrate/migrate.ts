@@ -6,6 +6,7 @@ import type { CustomResourceDefinition } from '@k8sop/builders/crd';
 import { CustomResourceDefinition as Crd } from '@k8sop/builders/kinds';
 import {
   type AnyKind,
+  type ClusterAuth,
   type ControllerSpec,
   HttpKubeClient,
   type KubeClient,
@@ -24,6 +25,8 @@ import { unconvertedFields } from './unconverted-fields.ts';
 export interface MigrateOptions {
   /** Path of a kubeconfig. @default `KUBECONFIG`, else `~/.kube/config` */
   readonly kubeconfig?: string | undefined;
+  /** The cluster, in place of `kubeconfig`. */
+  readonly auth?: ClusterAuth;
   /** Receives one line of progress per page of objects. */
   readonly print: (line: string) => void;
   readonly signal: AbortSignal;
@@ -49,7 +52,9 @@ export async function migrate(operator: object, options: MigrateOptions): Promis
   if (kinds.length === 0) throw blocked('the operator has no kind that customResource() made');
   const { cluster } = readEnvironment();
   const { kubeconfig } = options;
-  const auth = await openClusterAuth(kubeconfig === undefined ? cluster : { kubeconfig, proxies: cluster.proxies });
+  const auth =
+    options.auth ??
+    (await openClusterAuth(kubeconfig === undefined ? cluster : { kubeconfig, proxies: cluster.proxies }));
   await using client = new HttpKubeClient({ auth, userAgent: migrationManager });
   for (const kind of kinds) await migrateKind(kind, specs, { ...options, client });
 }

@@ -1,4 +1,7 @@
-/** Entry `@k8sop/operator/plan`: the parts of the command `k8sop plan`. Tests use `planUpdate` of `@k8sop/operator/testing`. */
+/**
+ * Entry `@k8sop/operator/plan`: the parts of the command `k8sop plan`. This entry is internal: it exists for that command, and the
+ * manual does not cover it. Its released names keep working. Tests use `planUpdate` of `@k8sop/operator/testing`.
+ */
 export { openDefaultLogger } from '../default-logger.ts';
 export { readEnvironment } from '../env.ts';
 export { withoutBaseline } from './baseline.ts';

@@ -1,9 +1,9 @@
 /** `k8sop deploy`: build, plan, apply and wait, with one line of output for each. */
-import { readEnvironment } from '@k8sop/operator/plan';
-import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
+import { HttpKubeClient, systemClock } from '@k8sop/runtime';
 import { type Command, messageOf, type Output, untilInterrupted } from '../command.ts';
-import { loadWithEnvironment, remindersOf } from '../manifest-options.ts';
+import { literalVariables, loadWithEnvironment, remindersOf } from '../manifest-options.ts';
 import { printable, showProgress } from '../terminal.ts';
+import { openCluster } from '../settings.ts';
 import { Cluster, commandLine, titleOf } from './cluster.ts';
 import { type DeployArguments, deployUsage, readDeployArguments } from './deploy-arguments.ts';
 import { confirm, planDeploy, summaryOf } from './deploy-plan.ts';
@@ -25,7 +25,7 @@ import { runSteps } from './run-steps.ts';
 export const deployCommand: Command = {
   usage: deployUsage,
   async run(args, output) {
-    const options = readDeployArguments(args);
+    const options = await readDeployArguments(args);
     const interrupted = 'k8sop deploy: interrupted; run the same command to continue';
     return await untilInterrupted(output, interrupted, async (signal) => {
       await deploy(options, output, signal).finally(() => showProgress('', output));
@@ -42,15 +42,10 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   };
   // `--env` is meant for the pods and the module. A proxy or a kubeconfig in it must not reach the engine or this client.
   const env = { ...process.env };
-  const { cluster: environment } = readEnvironment();
-  const auth = await openClusterAuth({
-    ...environment,
-    context: args.context,
-    kubeconfig: args.kubeconfig ?? environment.kubeconfig,
-  });
+  const auth = await openCluster(args);
   const operator = await loadWithEnvironment(args.file, args.manifests);
   const bundle = await operator.manifests(args.manifests);
-  for (const name of Object.keys(args.manifests.env ?? {})) delete process.env[name];
+  for (const name of Object.keys(literalVariables(args.manifests.env))) delete process.env[name];
   Object.assign(process.env, env);
 
   await using client = new HttpKubeClient({ auth, userAgent: 'k8sop-deploy' });
@@ -61,6 +56,7 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
     'cluster',
     printable(`${auth.clusterName ?? 'of this pod'} (${server}), namespace ${release.workload.metadata.namespace}`),
   );
+  for (const line of args.warnings) output.err(`k8sop deploy: warning: ${line}\n`);
   for (const line of remindersOf(bundle, args.manifests)) output.err(`k8sop deploy: ${line}\n`);
   const inspect = async (): Promise<Installation> => {
     const found = await readInstallation(release, cluster);
@@ -136,7 +132,7 @@ function wayBack(
     '--image',
     previous,
     '--no-build',
-    ...flagsOf({ name, namespace }),
+    ...flagsOf({ target: args.target, name, namespace }),
     ...cluster.flags,
   ];
   return `${retry} To go back, run this with the sources and other options of the previous release:\n  ${commandLine(command)}`;

@@ -12,6 +12,8 @@ const semanticVersion =
 export interface ChartOptions {
   /** Replaces both the derived version and the user's. */
   readonly version?: string | undefined;
+  /** The oldest Kubernetes that can run the chart. @default '1.26' */
+  readonly kubernetes?: string;
   readonly onWarning?: ((message: string) => void) | undefined;
 }
 
@@ -20,7 +22,8 @@ export function isChartVersion(version: string): boolean {
 }
 
 /** Keeps every other line of `existing`, and a version that k8sop did not derive. */
-export function chartMetadata(existing: string, workload: Workload, options: ChartOptions): string {
+export function chartMetadata(file: string, workload: Workload, options: ChartOptions): string {
+  const existing = file.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
   const lineOf = (key: string): RegExp => new RegExp(`^${key}:[ \\t]*["']?([^"'\\s#]*).*$`, 'm');
   const [oldVersion, oldApp = ''] = ['version', 'appVersion'].map((key) => lineOf(key).exec(existing)?.[1]);
   const { tag, digest } = imageParts(workload);
@@ -34,10 +37,20 @@ export function chartMetadata(existing: string, workload: Workload, options: Cha
     );
   }
   const fields = { apiVersion: 'v2', name: workload.metadata.name, type: 'application', version, appVersion };
-  return Object.entries(fields).reduce((text, [key, value]) => {
+  const written = Object.entries(fields).reduce((text, [key, value]) => {
     const line = `${key}: ${JSON.stringify(value)}`;
     return lineOf(key).test(text) ? text.replace(lineOf(key), line) : `${`${text.trimEnd()}\n`.trimStart()}${line}\n`;
   }, existing);
+  const complete = withKubeVersion(written, options.kubernetes ?? '1.26');
+  return file.includes('\r\n') ? complete.replaceAll('\n', '\r\n') : complete;
+}
+
+/** `-0` admits versions with a vendor's suffix, such as `1.30.3-eks-1`. A line without the comment is the user's, and stays. */
+function withKubeVersion(chart: string, version: string): string {
+  const comment = ' # remove this comment to set your own';
+  const line = `kubeVersion: ">=${version}.0-0"${comment}`;
+  if (!/^kubeVersion:/m.test(chart)) return `${chart.trimEnd()}\n${line}\n`;
+  return chart.replace(new RegExp(`^kubeVersion:.*${comment}$`, 'm'), line);
 }
 
 /** The tag `v1.2` gives `1.2.0`. A digest, or a tag that is not a version, becomes build metadata. */

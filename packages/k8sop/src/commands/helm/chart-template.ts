@@ -79,7 +79,7 @@ function variables(workload: Workload): string {
 {{- with splitList "@" $image | first | regexFind ":[\\\\w.-]+$" | trimPrefix ":" | trunc 63 | trimAll "-_." }}
 {{- $_ := set $labels "app.kubernetes.io/version" . }}
 {{- end }}
-{{- $strings := dict "env" dict "podAnnotations" dict "monitoringLabels" dict }}
+{{- $strings := dict "env" dict "podAnnotations" dict "serviceAccountAnnotations" dict "monitoringLabels" dict }}
 {{- range $name, $map := $strings }}
 {{- if kindIs "map" (index $.Values $name) }}
 {{- range $key, $value := index $.Values $name }}
@@ -127,6 +127,10 @@ function marked(object: KubeObject, workload: Workload, mark: Mark): KubeObject 
   if (object.kind === 'CustomResourceDefinition') {
     // Uninstalling the operator must not delete all objects of its kinds.
     draft.metadata['annotations'] = { ...object.metadata.annotations, 'helm.sh/resource-policy': 'keep' };
+  }
+  if (object.kind === 'ServiceAccount') {
+    const generated = literal(object.metadata.annotations ?? {});
+    draft.metadata['annotations'] = mark(`(mergeOverwrite ${generated} $strings.serviceAccountAnnotations)`);
   }
   const [, service, domain] =
     /^\*\.([^.]+)\.[^.]+\.svc\.(.+)$/.exec(String((draft.spec?.['dnsNames'] as unknown[] | undefined)?.[0])) ?? [];

@@ -32,6 +32,7 @@ const values: Readonly<Record<string, readonly [description: string, schema: obj
   affinity: ['as in a pod', optional(['object'])],
   imagePullSecrets: ['such as [{ name: registry }]', optional(['array'], listOf())],
   podAnnotations: ['such as { example.com/team: storage }', optional(['object'], scalars)],
+  serviceAccountAnnotations: ['such as { eks.amazonaws.com/role-arn: ROLE }', optional(['object'], scalars)],
   extraVolumes: ['such as [{ name: scratch, emptyDir: {} }]', optional(['array'], listOf('name'))],
   extraVolumeMounts: ['such as [{ name: scratch, mountPath: /tmp }]', optional(['array'], listOf('name', 'mountPath'))],
   hostNetwork: ["true runs the pods in their node's network", optional(['boolean'])],

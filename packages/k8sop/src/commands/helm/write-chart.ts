@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { Manifests } from '@k8sop/builders';
 import { chartMetadata, type ChartOptions } from './chart-metadata.ts';
 import { chartTemplate } from './chart-template.ts';
-import { isWorkload, type Workload } from '../workload.ts';
+import { isWorkload, oldestKubernetes, type Workload } from '../workload.ts';
 import { valuesFile, valuesSchema } from './chart-values.ts';
 
 const templateName = 'operator.yaml';
@@ -26,9 +26,13 @@ export async function writeChart(
   const templates = join(directory, 'templates');
   await mkdir(templates, { recursive: true });
   const schema = valuesSchema(await valuesOfOwnTemplates(templates));
+  const kubernetes = oldestKubernetes(bundle.objects);
   const values = join(directory, 'values.yaml');
   const files = new Map([
-    [chart, chartMetadata(existsSync(chart) ? await readFile(chart, 'utf8') : '', workload, options)],
+    [
+      chart,
+      chartMetadata(existsSync(chart) ? await readFile(chart, 'utf8') : '', workload, { ...options, kubernetes }),
+    ],
     [join(templates, templateName), chartTemplate(bundle, workload)],
     [join(directory, 'values.schema.json'), `${JSON.stringify(schema, undefined, 2)}\n`],
   ]);

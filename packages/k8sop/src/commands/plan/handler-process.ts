@@ -8,6 +8,7 @@ import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { DryRun, OperatorNeeds, Plan, SecretMask } from '@k8sop/operator/plan';
 import type { KubeObject } from '@k8sop/runtime';
+import { CommandError } from '../command-error.ts';
 import type { LoadRequest, Progress, Reply, Request, SimulateRequest } from './handler-process-main.ts';
 import { readablePaths } from './readable-paths.ts';
 
@@ -104,7 +105,7 @@ export class HandlerProcess implements AsyncDisposable {
         silence.refresh();
         if ('progress' in reply) onProgress(reply.progress);
         else if ('secrets' in reply) for (const value of reply.secrets) mask.addValue(value);
-        else if ('failed' in reply) throw new Error(mask.text(reply.failed));
+        else if ('failed' in reply) throw new CommandError('PLAN_FAILED', mask.text(reply.failed));
         else return reply;
       }
     } finally {
@@ -112,9 +113,15 @@ export class HandlerProcess implements AsyncDisposable {
     }
     signal.throwIfAborted();
     if (isSilent)
-      throw new Error(`the operator made no progress for ${silenceLimitMs / 1000} s; look for an endless loop`);
+      throw new CommandError(
+        'PLAN_FAILED',
+        `the operator made no progress for ${silenceLimitMs / 1000} s; look for an endless loop`,
+      );
     const { exitCode, signalCode } = this.#child;
-    throw new Error(`the operator's process exited with ${signalCode ?? `code ${exitCode}`}; --logs shows its output`);
+    throw new CommandError(
+      'PLAN_FAILED',
+      `the operator's process exited with ${signalCode ?? `code ${exitCode}`}; --logs shows its output`,
+    );
   }
 
   #keep(text: string): void {

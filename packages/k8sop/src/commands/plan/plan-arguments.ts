@@ -2,9 +2,11 @@
 import type { DeployOptions } from '@k8sop/operator';
 import { assertHarmlessEntries } from '@k8sop/operator/plan';
 import { type Duration, type KubeObject, parseDuration } from '@k8sop/runtime';
-import { asUsage, onlyOne, pairsOf, readArguments, UsageError } from '../command.ts';
+import { asUsage, readArguments, UsageError } from '../command.ts';
+import { literalVariables } from '../manifest-options.ts';
+import { type ClusterChoice, clusterFlags, operatorFile, resolveSettings } from '../settings.ts';
 
-export const planUsage = `Usage: k8sop plan FILE [options]
+export const planUsage = `Usage: k8sop plan [FILE] [options]
 
 Shows what the operator in FILE would do to the cluster if you deployed it now. The command copies the objects that the
 operator reads into an embedded API server, runs the operator there, and prints what it wrote. It changes nothing in the cluster.
@@ -12,8 +14,9 @@ operator reads into an embedded API server, runs the operator there, and prints 
 The handlers run without your kubeconfig, shell environment and network. That prevents accidents; it is not a sandbox.
 
 Input
+  --target NAME       a target of k8sop.config.ts. That file has the defaults of FILE, --name, --namespace and --env
   --kubeconfig FILE   default: $KUBECONFIG, or ~/.kube/config
-  --context NAME      default: the current context
+  --context NAME      default: that of the target, else the current context
   --from FILE|DIR     read a snapshot, or the output of kubectl get -o yaml --show-managed-fields, and not a cluster
   --save FILE         also write a snapshot, without the data of Secrets
   --save-secrets      keep the data of Secrets in that snapshot
@@ -37,10 +40,8 @@ Output
 `;
 
 /** The options that affect the content of a plan. */
-export interface PlanOptions {
+export interface PlanOptions extends ClusterChoice {
   readonly file: string;
-  readonly kubeconfig: string | undefined;
-  readonly context: string | undefined;
   readonly from: string | undefined;
   readonly save: string | undefined;
   readonly saveSecrets: boolean;
@@ -63,13 +64,12 @@ export interface PlanArguments extends PlanOptions {
 }
 
 /** @throws UsageError */
-export function readPlanArguments(args: readonly string[]): PlanArguments {
+export async function readPlanArguments(args: readonly string[]): Promise<PlanArguments> {
   const string = { type: 'string' } as const;
   const flag = { type: 'boolean', default: false } as const;
   const list = { type: 'string', multiple: true } as const;
   const { values, positionals } = readArguments(args, {
-    kubeconfig: string,
-    context: string,
+    ...clusterFlags,
     from: string,
     save: string,
     'save-secrets': flag,
@@ -87,7 +87,7 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
     logs: flag,
     'exit-code': flag,
   });
-  const { kubeconfig, context, from, save, name, namespace, json, markdown, diff, logs, harmless = [] } = values;
+  const { kubeconfig, context, from, save, json, markdown, diff, logs, harmless = [] } = values;
   asUsage(() => assertHarmlessEntries(harmless, '--harmless'));
   if (json && markdown) throw new UsageError('--json and --markdown exclude each other');
   if (from !== undefined && (kubeconfig ?? context) !== undefined) {
@@ -96,15 +96,15 @@ export function readPlanArguments(args: readonly string[]): PlanArguments {
   if (from !== undefined && values['server-dry-run'])
     throw new UsageError('--server-dry-run needs a cluster; leave out --from');
   if (values['save-secrets'] && save === undefined) throw new UsageError('--save-secrets needs --save FILE');
+  const settings = await resolveSettings(values, positionals);
   return {
-    file: onlyOne(positionals, 'the FILE of the new version of the operator, such as src/operator.ts'),
-    kubeconfig,
-    context,
+    ...settings,
+    file: operatorFile(settings),
     from,
     save,
     saveSecrets: values['save-secrets'],
-    deploy: { ...(name === undefined ? {} : { name }), ...(namespace === undefined ? {} : { namespace }) },
-    env: pairsOf(values.env ?? [], '--env', 'LOG_FORMAT=json'),
+    deploy: settings.manifests,
+    env: literalVariables(settings.manifests.env),
     allowRead: values['allow-read'] ?? [],
     horizonMs: asUsage(() => parseDuration((values.for ?? '10m') as Duration, '--for')),
     baseline: values.baseline,

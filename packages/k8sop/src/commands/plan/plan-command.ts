@@ -9,7 +9,7 @@ import { planText, terminalOptions } from './plan-text.ts';
 export const planCommand: Command = {
   usage: planUsage,
   async run(args, output) {
-    const options = readPlanArguments(args);
+    const options = await readPlanArguments(args);
     return await untilInterrupted(output, 'k8sop plan: interrupted; nothing was changed', async (signal) => {
       const plan = await makePlan(options, output, signal);
       output.out(format(plan, options));

@@ -2,6 +2,8 @@
  * Makes a plan. This process holds the user's credentials and changes nothing in the cluster. The user's module is loaded in a guarded process,
  * twice if necessary: once to learn the name of the installed workload, and again with that workload's environment.
  */
+import type { KubeObject } from '@k8sop/builders';
+import type { DeployOptions } from '@k8sop/operator';
 import {
   distinct,
   environmentOf,
@@ -17,8 +19,11 @@ import {
   serverDryRun,
   withoutBaseline,
 } from '@k8sop/operator/plan';
+import { CommandError } from '../command-error.ts';
 import type { Output } from '../command.ts';
+import { variableList } from '../manifest-options.ts';
 import { readableLine } from '../readable-line.ts';
+import { isWorkload } from '../workload.ts';
 import { HandlerProcess } from './handler-process.ts';
 import type { PlanOptions } from './plan-arguments.ts';
 import { numberText } from './plan-rows.ts';
@@ -75,8 +80,8 @@ class PlanRun implements AsyncDisposable {
     const signal = this.#signal;
     const onPage = (kind: string, count: number): void => this.#show(`Reading ${kind}: ${numberText(count)}`);
     await using source = await openSource({ ...this.#options, onPage, signal });
-    const { handlers, needs, pod } = await this.#loadOperator(source);
-    const read = await source.snapshot(needsOfBoth(needs, await this.#loadBaseline(pod)));
+    const { handlers, needs, pod, installed } = await this.#loadOperator(source);
+    const read = await source.snapshot(needsOfBoth(needs, await this.#loadBaseline(installed)));
     const snapshot = { ...read, objects: [...distinct([...read.objects, ...(pod?.objects ?? [])])] };
     for (const object of snapshot.objects) this.#mask.addObject(object);
     if (save !== undefined) await saveSnapshot(save, snapshot, { secrets: saveSecrets, signal });
@@ -94,18 +99,19 @@ class PlanRun implements AsyncDisposable {
 
   async #loadOperator(
     source: PlanSource,
-  ): Promise<{ handlers: HandlerProcess; needs: OperatorNeeds; pod?: PodEnvironment }> {
+  ): Promise<{ handlers: HandlerProcess; needs: OperatorNeeds; pod?: PodEnvironment; installed?: PodEnvironment }> {
     const { name, namespace } = this.#options.deploy;
     // With --name, a module that throws without its environment is not loaded before that is known.
     const first = name === undefined ? await this.#load(undefined) : undefined;
     const workload = first?.needs.workload ?? { name: name ?? '', namespace: namespace ?? name ?? '' };
     const { workload: next } = this.#options;
-    const pod = await (next === undefined
+    const installed = await (next === undefined
       ? podEnvironment(source.find, { ...workload, anywhere: namespace === undefined })
       : environmentOf(next, source.find));
-    if (pod === undefined) return first ?? this.#load(undefined);
+    if (installed === undefined) return first ?? this.#load(undefined);
+    const pod = next === undefined ? await withConfiguredSources(installed, this.#options.deploy, source) : installed;
     for (const object of pod.objects) this.#mask.addObject(object);
-    return { ...(await this.#load(pod)), pod };
+    return { ...(await this.#load(pod)), pod, installed };
   }
 
   async #load(pod: PodEnvironment | undefined): Promise<{ handlers: HandlerProcess; needs: OperatorNeeds }> {
@@ -116,7 +122,7 @@ class PlanRun implements AsyncDisposable {
     const needs = await handlers.needs().catch((error: Error) => {
       const isThrown = pod === undefined && deploy.name === undefined && /^\S+:\d+/.test(error.message);
       const hint = isThrown ? "; if it needs its pod's environment, pass --name or --env" : '';
-      throw new Error(error.message + hint, { cause: error });
+      throw new CommandError('MODULE_INVALID', error.message + hint, { cause: error });
     });
     return { handlers, needs };
   }
@@ -129,7 +135,7 @@ class PlanRun implements AsyncDisposable {
     this.#baseline = this.#start(baseline, Object.fromEntries(unresolved), pod);
     return this.#baseline.needs().catch((error: Error) => {
       const hint = error.message.includes('this copy of') ? '; put it inside this project, without its own k8sop' : '';
-      throw new Error(`--baseline: ${error.message}${hint}`, { cause: error });
+      throw new CommandError('MODULE_INVALID', `--baseline: ${error.message}${hint}`, { cause: error });
     });
   }
 
@@ -157,4 +163,20 @@ class PlanRun implements AsyncDisposable {
   #show(progress: string): void {
     showProgress(progress, this.#output);
   }
+}
+
+/** The installed environment, with the Secrets and ConfigMaps that the configuration names for the next release. */
+async function withConfiguredSources(
+  installed: PodEnvironment,
+  { env, envFrom }: DeployOptions,
+  { find }: PlanSource,
+): Promise<PodEnvironment> {
+  const references = variableList(env).filter(({ valueFrom }) => valueFrom !== undefined);
+  const workload = structuredClone((installed.objects as readonly KubeObject[]).find(isWorkload));
+  if (workload === undefined || (references.length === 0 && envFrom === undefined)) return installed;
+  for (const container of workload.spec.template.spec.containers) {
+    Object.assign(container, { env: [...(container.env ?? []), ...references] }, envFrom && { envFrom });
+  }
+  const configured = await environmentOf(workload, find);
+  return { ...configured, objects: [...installed.objects, ...configured.objects] };
 }

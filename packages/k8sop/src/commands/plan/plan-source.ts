@@ -4,11 +4,11 @@ import {
   type Finder,
   findIn,
   type OperatorNeeds,
-  readEnvironment,
   readSnapshot,
   type Snapshot,
 } from '@k8sop/operator/plan';
-import { type ClusterAuth, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
+import { type ClusterChoice, openCluster } from '../settings.ts';
 
 export interface PlanSource extends AsyncDisposable {
   /** Absent for a snapshot. */
@@ -17,15 +17,13 @@ export interface PlanSource extends AsyncDisposable {
   snapshot(needs: OperatorNeeds): Promise<Snapshot>;
 }
 
-export interface SourceOptions {
+export interface SourceOptions extends ClusterChoice {
   readonly from?: string | undefined;
-  readonly kubeconfig?: string | undefined;
-  readonly context?: string | undefined;
   readonly onPage: (kind: string, count: number) => void;
   readonly signal: AbortSignal;
 }
 
-export async function openSource({ from, kubeconfig, context, onPage, signal }: SourceOptions): Promise<PlanSource> {
+export async function openSource({ from, onPage, signal, ...choice }: SourceOptions): Promise<PlanSource> {
   if (from !== undefined) {
     let snapshot = await readSnapshot(from);
     return {
@@ -34,8 +32,7 @@ export async function openSource({ from, kubeconfig, context, onPage, signal }: 
       [Symbol.asyncDispose]: async () => void (snapshot = { ...snapshot, objects: [] }),
     };
   }
-  const { cluster } = readEnvironment();
-  const auth = await openClusterAuth({ ...cluster, context, kubeconfig: kubeconfig ?? cluster.kubeconfig });
+  const auth = await openCluster(choice);
   const source = `cluster ${auth.clusterName ?? (await auth.credentials({ signal })).server}`;
   const client = new HttpKubeClient({ auth, userAgent: 'k8sop-plan' });
   const reader = new ClusterReader(client, { source, onPage, signal });
