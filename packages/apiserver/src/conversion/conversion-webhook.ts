@@ -11,8 +11,8 @@ import { annotationErrors } from '../schema/object-meta-validation.ts';
 import { objectAt, textAt } from '../store/read-member.ts';
 import { canonicalMetadata, isJsonObject, type JsonObject, type KubeObject } from '../store/kube-object.ts';
 
-/** The webhook sees the `resourceVersion` only of an object that the field manager converts. */
-export type Conversion = (object: KubeObject, apiVersion: string, caller?: 'field manager') => KubeObject;
+/** The webhook sees the `resourceVersion` only of an object that the field manager or a dry run converts. */
+export type Conversion = (object: KubeObject, apiVersion: string, caller?: 'field manager' | 'dry run') => KubeObject;
 
 interface Dependencies {
   readonly steps: AtomicSteps;

@@ -1,5 +1,7 @@
 /** Runs the writes of one history against the API server and the reference, and compares the two after each step. */
 import { isDeepStrictEqual } from 'node:util';
+import { withoutApplyMarks } from '../../src/webhooks/conversion/apply-marks.ts';
+import type { VersionedObject } from '../../src/webhooks/conversion/converter.ts';
 import type { Answer } from '../api-client.ts';
 import { exclusionOf } from './exclusions.ts';
 import { Reference } from './reference.ts';
@@ -108,13 +110,27 @@ export class History {
         message ?? JSON.stringify([spec, state, metadata.annotations, metadata.generation]);
       throw new Violation(`repeating the apply changes ${show(body)} to ${show(again.body)}`);
     }
+    await this.#compareDryRun(write, fields, again.body);
+  }
+
+  /** GitOps tools report drift if the dry run of an apply that changes nothing differs from the live object. */
+  async #compareDryRun(write: Write, fields: Fields, live: Answer['body']): Promise<void> {
+    const { body } = await this.#send(write, fields, '&dryRun=All');
+    if (body.message !== undefined) throw new Violation(`a dry run is rejected: ${body.message}`);
+    // Admission cannot annotate a write to `/status`, so its dry run may show marks.
+    const result = write.part === 'status' ? withoutApplyMarks(body as VersionedObject) : body;
+    const compared = write.part === 'status' ? withoutApplyMarks(live as VersionedObject) : live;
+    if (!isDeepStrictEqual(result, compared)) {
+      throw new Violation(`a dry run returns ${JSON.stringify(result)}, not the live object ${JSON.stringify(compared)}`);
+    }
+    this.#count(`dry run of ${write.part}`);
   }
 
   get #isRolledOut(): boolean {
     return this.#deployment.pods.every((release) => release === this.#deployment.crd);
   }
 
-  #send({ verb, manager, version, part, metadata }: Write, fields: Fields, force: string): Promise<Answer> {
+  #send({ verb, manager, version, part, metadata }: Write, fields: Fields, query: string): Promise<Answer> {
     const { api, group } = this.#cluster;
     const name = this.#name;
     const collection = this.#cluster.path(version);
@@ -125,7 +141,7 @@ export class History {
       kind: 'Site',
       metadata: { name, ...(metadata && { [metadata]: { [manager]: 'yes' } }) },
     };
-    if (verb === 'apply') return api.send('PATCH', path + force, { ...head, [part]: content }, 'apply');
+    if (verb === 'apply') return api.send('PATCH', path + query, { ...head, [part]: content }, 'apply');
     const live = this.#seen.get(version);
     if (live === undefined)
       return api.send('POST', `${collection}?fieldManager=${manager}`, { ...head, spec: content });

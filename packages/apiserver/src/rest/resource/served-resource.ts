@@ -31,9 +31,14 @@ export interface ServedResource {
   /** Set when this version serves stored objects in another shape. */
   readonly view: ObjectView | undefined;
   /** Set when a webhook converts between the versions of a custom resource. */
-  readonly conversion?: { readonly convert: Conversion; readonly watched: ConvertedCollection } | undefined;
+  readonly conversion?: Conversions | undefined;
   /** Set for reading `conversion.watched`. Its objects are in this version already, and get none of its defaults. */
   readonly isConverted?: boolean;
+}
+
+interface Conversions {
+  readonly convert: Conversion;
+  readonly watched: ConvertedCollection;
 }
 
 /** Two versions of one storage whose shapes differ, such as both kinds of Event. */
@@ -94,6 +99,13 @@ function inVersion({ conversion, custom }: ServedResource, object: KubeObject, a
   const converted = conversion === undefined ? { ...object, apiVersion } : conversion.convert(object, apiVersion);
   const decoded = custom?.schemas.get(apiVersion)?.decode(converted);
   return decoded?.ok === true ? (decoded.value as KubeObject) : converted;
+}
+
+/** The result of a dry-run update: Kubernetes converts it to the storage version and back, and keeps its `resourceVersion` meanwhile. */
+export function afterDryRun(served: ServedResource, conversion: Conversions, object: KubeObject): KubeObject {
+  const convert: Conversion = (given, apiVersion) => conversion.convert(given, apiVersion, 'dry run');
+  const unsaved = { ...served, conversion: { ...conversion, convert } };
+  return inServedVersion(unsaved, inStorageVersion(unsaved, object));
 }
 
 /** Converts an object for the response before anything is committed: a step can't wait for a webhook afterwards. */

@@ -18,6 +18,7 @@ import type { ApiCore } from '../api-core.ts';
 import { conflict, internalError, invalid, uidConflict, staleObject } from '../reply/status-error.ts';
 import { scalePaths, scaleView } from '../resource/scale-view.ts';
 import {
+  afterDryRun,
   prefetchConversion,
   inServedVersion,
   inStorageVersion,
@@ -74,6 +75,9 @@ export function commitUpdate(
   if (errors.length > 0) throw invalid(validationSubject(served), old.metadata.name ?? '', errors);
   if (subresource === undefined) context.warnings?.push(...objectWarnings(served, complete, old));
   const chargeQuota = admitObject(core, admissionRequestOf(served, complete, old, context), context.warnings);
+  if (context.dryRun && served.conversion !== undefined) {
+    return { ...current, object: afterDryRun(served, served.conversion, complete), json: undefined };
+  }
   const stored = inStorageVersion(served, complete);
   if (context.warnings !== undefined) prefetchConversion(served, stored);
   const isSame = context.emptied?.['metadata'] === undefined && sameJson(complete, old);
