@@ -4,16 +4,16 @@ import { memberOf, parseJson } from './json-object.ts';
 
 /** JSON: for each other version, the remainder of the spec that this version cannot express. */
 export const remainderAnnotation = 'k8sop.dev/conversion';
-/** Marks a stand-in for an object whose conversion threw. JSON with `version`, `error` and the original `spec`. */
+/** Set on a stand-in for an object whose conversion threw. JSON with `version`, `error` and the original `spec`. */
 export const failedAnnotation = 'k8sop.dev/conversion-failed';
-/** Marks an object that lacks data, because the data does not fit into annotations. Holds the version that has all of it. */
+/** Set on an object that lacks data, because the data does not fit into annotations. Holds the version that has all of it. */
 export const incompleteAnnotation = 'k8sop.dev/conversion-incomplete';
 
 /** Why `object` is a stand-in; undefined for a real object. */
 export function conversionFailureOf(object: KubeObject): string | undefined {
-  const mark = object.metadata.annotations?.[failedAnnotation];
-  if (mark === undefined || memberOf(object, 'spec') !== undefined) return undefined;
-  const failure = parseJson(mark);
+  const annotation = object.metadata.annotations?.[failedAnnotation];
+  if (annotation === undefined || memberOf(object, 'spec') !== undefined) return undefined;
+  const failure = parseJson(annotation);
   const [version, error] = ['version', 'error'].map((name) => {
     const text = memberOf(failure, name);
     return typeof text === 'string' ? text : 'unknown';

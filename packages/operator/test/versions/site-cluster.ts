@@ -114,22 +114,22 @@ export class SiteCluster implements AsyncDisposable {
       caBundle,
     }));
     const definition = objects.length > 1 ? objects[0] : installed;
-    const marker = `release${(this.#deployed += 1)}`;
-    const withMarker = (key: string, value: { properties?: object }): unknown =>
+    const probeField = `release${(this.#deployed += 1)}`;
+    const withProbeField = (key: string, value: { properties?: object }): unknown =>
       key === 'openAPIV3Schema'
-        ? { ...value, properties: { ...value.properties, [marker]: { type: 'string' } } }
+        ? { ...value, properties: { ...value.properties, [probeField]: { type: 'string' } } }
         : value;
     const applied = '?fieldManager=kubectl&force=true';
     await this.api.patch(
       `${crds}/sites.${this.group}${applied}`,
-      JSON.parse(JSON.stringify(definition, withMarker)),
+      JSON.parse(JSON.stringify(definition, withProbeField)),
       'apply',
     );
     for (const object of objects.filter(({ kind }) => kind !== 'CustomResourceDefinition')) {
       await this.api.patch(`${configurations(object.kind)}/${this.group}${applied}`, object, 'apply');
     }
     this.#stored = crd.stored;
-    await this.#untilServed(marker);
+    await this.#untilServed(probeField);
     if (migrates === true)
       await migrate(operator, { kubeconfig, print: () => {}, signal: AbortSignal.timeout(300_000) });
   }
@@ -162,12 +162,12 @@ export class SiteCluster implements AsyncDisposable {
   }
 
   /** An apply with a field that only the new CRD declares gets as far as validation, which rejects it for its missing spec. */
-  async #untilServed(marker: string): Promise<void> {
+  async #untilServed(probeField: string): Promise<void> {
     const probe = {
       apiVersion: `${this.group}/v${this.#stored}`,
       kind: 'Site',
       metadata: { name: 'probe' },
-      [marker]: '',
+      [probeField]: '',
     };
     const signal = AbortSignal.timeout(120_000);
     const path = `${this.path(this.#stored)}/probe?fieldManager=probe`;

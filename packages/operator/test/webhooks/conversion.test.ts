@@ -88,7 +88,7 @@ describe('a round trip', () => {
     expect(databases.convert(given, v2).spec).toEqual({ storage: { size: 1 }, replicas: 1, script: 'x' });
   });
 
-  it('leaves out and marks what exceeds the limit of annotations', () => {
+  it('leaves out what exceeds the limit of annotations, and names the version that has it', () => {
     const large = object(v2, { spec: { storage: { size: 1 }, replicas: 1, script: 'x'.repeat(300_000) } });
     expect(databases.convert(large, v1).metadata.annotations).toEqual({ 'k8sop.dev/conversion-incomplete': 'v2' });
   });

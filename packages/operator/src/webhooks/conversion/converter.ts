@@ -3,7 +3,7 @@
  *
  * Guarantees: a round trip returns the same spec, and the same status of the operator's version. A stored object always converts:
  * if `up` or `down` throws, the result is a stand-in that carries the original.
- * Not here: where the remainders are kept (whole-object.ts), and how server-side apply removes fields from them (apply-marks.ts).
+ * Not here: where the remainders are kept (whole-object.ts), and how server-side apply removes fields from them (apply-conversion.ts).
  */
 import {
   type CustomResourceDefinition,
@@ -35,7 +35,7 @@ export type InstalledCrd = (name: string) => CustomResourceDefinition | undefine
 
 const maxErrorLength = 500;
 
-const withoutMarks = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
+const withoutData = { [remainderAnnotation]: undefined, [failedAnnotation]: undefined };
 
 const unchanged = (content: VersionContent): VersionContent => content;
 
@@ -127,13 +127,13 @@ export class Converter implements Versions {
 
   #encode(object: VersionedObject, from: Version, to: Version, purpose: Purpose): VersionedObject {
     const encoded = encodeWhole(this, wholeOf(this, object, from, purpose), to, purpose);
-    const marks = (remainders: string | undefined) => ({
+    const annotations = (remainders: string | undefined) => ({
       [remainderAnnotation]: remainders,
       [failedAnnotation]: undefined,
     });
-    const result = assemble(object, to, encoded.content, marks(encoded.annotation('all')), from);
+    const result = assemble(object, to, encoded.content, annotations(encoded.annotation('all')), from);
     if (result.metadata.annotations?.[incompleteAnnotation] === undefined) return result;
-    return assemble(object, to, encoded.content, marks(encoded.annotation('without hints')), from);
+    return assemble(object, to, encoded.content, annotations(encoded.annotation('without hints')), from);
   }
 
   /** The object that a stand-in carries; any other object as it is. */
@@ -158,11 +158,11 @@ export class Converter implements Versions {
 }
 
 function standIn(object: VersionedObject, from: Version, to: Version, error: string): VersionedObject {
-  const mark = (spec: unknown): string => JSON.stringify({ version: from.name, error, spec });
+  const failure = (spec: unknown): string => JSON.stringify({ version: from.name, error, spec });
   const content = { status: fittingStatus(object, to) };
-  const whole = assemble(object, to, content, { [failedAnnotation]: mark(object.spec) }, from);
+  const whole = assemble(object, to, content, { [failedAnnotation]: failure(object.spec) }, from);
   if (conversionFailureOf(whole) !== undefined) return whole;
-  return assemble(whole, to, content, { [failedAnnotation]: mark(null) }, from);
+  return assemble(whole, to, content, { [failedAnnotation]: failure(null) }, from);
 }
 
 function fittingStatus({ status }: VersionContent, { schema, partial }: Version): unknown {
@@ -170,7 +170,7 @@ function fittingStatus({ status }: VersionContent, { schema, partial }: Version)
   return valueProblem(pruned, partial) === undefined ? pruned.status : undefined;
 }
 
-/** `object` in version `to`. Annotations that do not fit are left out, and a mark names `complete`, the version that has the data. */
+/** `object` in version `to`. Annotations that do not fit are left out, and `incompleteAnnotation` names `complete`, the version that has the data. */
 function assemble(
   object: KubeObject,
   to: Version,
@@ -185,7 +185,7 @@ function assemble(
     return fitsAnnotations(changed) ? changed : undefined;
   };
   const annotations =
-    fitting(changes) ?? fitting({ ...withoutMarks, [incompleteAnnotation]: complete.name }) ?? present ?? {};
+    fitting(changes) ?? fitting({ ...withoutData, [incompleteAnnotation]: complete.name }) ?? present ?? {};
   return {
     apiVersion: to.apiVersion,
     kind: object.kind,

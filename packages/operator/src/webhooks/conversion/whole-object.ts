@@ -18,6 +18,7 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
+import { attempt } from './attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { isComplete, withoutNulls } from './partial-object.ts';
@@ -68,19 +69,19 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
     content = converter.call(given, from, own);
     for (const third of thirds) {
       if (memberOf(specs[third.name], '~via') === own.name && statuses[third.name] === undefined) continue;
-      const plain = attempt(converter, content, own, third);
+      const plain = tryCall(converter, content, own, third);
       const view = restored(plain ?? {}, remainderFor(third), third);
       const gained = plain && withFieldsOf(converter, content, third, plain, view);
       if (gained === undefined) continue;
       content = gained;
-      rests[third.name] = specRemainder(view, attempt(converter, content, own, third), third);
+      rests[third.name] = specRemainder(view, tryCall(converter, content, own, third), third);
     }
     content = restored(content, remainderFor(own), own);
     content = withSchemaDefaults(content, own, isApply);
-    rests[from.name] = stamped(converter, specRemainder(given, attempt(converter, content, own, from), from));
+    rests[from.name] = stamped(converter, specRemainder(given, tryCall(converter, content, own, from), from));
   }
   for (const third of thirds) {
-    const plain = attempt(converter, content, own, third);
+    const plain = tryCall(converter, content, own, third);
     if (plain === undefined) continue;
     const view = restored(plain, { fields: { spec: rests[third.name] } }, third);
     rests[third.name] = stamped(converter, specRemainder(view, plain, third));
@@ -99,7 +100,7 @@ export function encodeWhole(converter: Versions, whole: Whole, to: Version, purp
   const specs: Record<string, unknown> = { ...whole.rests, [to.name]: held && { '~held': held } };
   let { status } = shown;
   if (to !== own) {
-    const back = attempt(converter, view, to, own);
+    const back = tryCall(converter, view, to, own);
     const [rest, split] = [partsOf(whole.content, back, own), back && splitOf(converter, whole, to, back)];
     specs[own.name] = rest.spec && { ...rest.spec, '~split': split?.spec };
     const remainder = rest.status && { ...rest.status, '~version': own.name, '~split': split?.status };
@@ -159,7 +160,7 @@ function splitOf(
   for (const third of versions.filter(
     (version) => version !== own && version !== to && !sameJson(content, whole.content),
   )) {
-    const [plain, full] = [attempt(converter, content, own, third), attempt(converter, whole.content, own, third)];
+    const [plain, full] = [tryCall(converter, content, own, third), tryCall(converter, whole.content, own, third)];
     const view = full && restored(full, { fields: { spec: whole.rests[third.name] } }, third);
     const gained = plain && view && withFieldsOf(converter, content, third, plain, view);
     if (gained === undefined || view === undefined) continue;
@@ -181,7 +182,7 @@ function withFieldsOf(
 ): VersionContent | undefined {
   const { own } = converter;
   if (sameJson(plain, view)) return undefined;
-  const [before, after] = [plain, view].map((one) => defaultValue(attempt(converter, one, third, own), own.schema));
+  const [before, after] = [plain, view].map((one) => defaultValue(tryCall(converter, one, third, own), own.schema));
   const gain = before === undefined || after === undefined ? undefined : remainderOf(after, before, own.schema);
   return gain && restored(defaultValue(content, own.schema) as VersionContent, gain, own);
 }
@@ -230,22 +231,15 @@ function partsOf(
   return { spec: specRemainder(original, back, version), status };
 }
 
-function attempt(converter: Versions, content: VersionContent, from: Version, to: Version): VersionContent | undefined {
-  try {
-    return converter.call(content, from, to);
-  } catch {
-    return undefined;
-  }
+function tryCall(converter: Versions, content: VersionContent, from: Version, to: Version): VersionContent | undefined {
+  return attempt(() => converter.call(content, from, to));
 }
 
 /** `content` with its remainder, unless that is malformed. */
 function restored(content: VersionContent, remainder: unknown, { schema }: Version): VersionContent {
   if (remainder === undefined) return content;
-  try {
-    return wellTyped(restore(content, remainder as Remainder, schema), content, schema) as VersionContent;
-  } catch {
-    return content;
-  }
+  const result = attempt(() => wellTyped(restore(content, remainder as Remainder, schema), content, schema));
+  return (result as VersionContent | undefined) ?? content;
 }
 
 /**

@@ -1,0 +1,10 @@
+/** For conversions whose result is optional: `up` and `down` may throw for any object. */
+
+/** The result of `work`; undefined if it throws. */
+export function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
