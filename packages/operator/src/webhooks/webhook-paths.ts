@@ -9,6 +9,8 @@ export const scaleGuardPath = '/guard/scale/';
 export const remainderGuardPath = '/guard/remainder/';
 /** Updates those preserved fields after a write that needs no conversion. */
 export const refreshPath = '/guard/refresh/';
+/** Tells the conversion that a write is a dry run. */
+export const dryRunPath = '/guard/dry-run';
 /** Followed by the controller's name. */
 export const validationPath = '/validate/';
 export const defaultingPath = '/default/';

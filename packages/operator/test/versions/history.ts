@@ -118,10 +118,13 @@ export class History {
     const { body } = await this.#send(write, fields, '&dryRun=All');
     if (body.message !== undefined) throw new Violation(`a dry run is rejected: ${body.message}`);
     // Admission cannot annotate a write to `/status`, so its dry run may show marks.
-    const result = write.part === 'status' ? withoutApplyMarks(body as VersionedObject) : body;
-    const compared = write.part === 'status' ? withoutApplyMarks(live as VersionedObject) : live;
+    const comparable = (object: object): VersionedObject =>
+      write.part === 'status' ? withoutApplyMarks(object as VersionedObject) : (object as VersionedObject);
+    const [result, compared] = [comparable(body), comparable(live)];
     if (!isDeepStrictEqual(result, compared)) {
-      throw new Violation(`a dry run returns ${JSON.stringify(result)}, not the live object ${JSON.stringify(compared)}`);
+      const show = ({ metadata: { managedFields: _entries, ...metadata }, ...rest }: VersionedObject): string =>
+        JSON.stringify({ metadata, ...rest });
+      throw new Violation(`a dry run returns ${show(result)}, not the live object ${show(compared)}`);
     }
     this.#count(`dry run of ${write.part}`);
   }

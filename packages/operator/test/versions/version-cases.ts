@@ -109,6 +109,18 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       ]);
     });
 
+    it('returns the live object from the dry run of an unchanged manifest, beside two managers of v1', async () => {
+      await apply(2, 'drift', 'git', { host: 'a' });
+      await apply(1, 'drift', 'team', { legacy: 'x' });
+      const path = `${cluster.path(1)}/drift?fieldManager=editor`;
+      await cluster.api.patch(path, { spec: { note: 'a' } });
+      const live = await apply(2, 'drift', 'git', { host: 'a' });
+      // Admission configurations take effect asynchronously.
+      await vi.waitFor(() => expect(apply(2, 'drift', 'git', { host: 'a' }, '&dryRun=All')).resolves.toEqual(live), {
+        timeout: 30_000,
+      });
+    });
+
     it('denies an annotation that would bypass the schema of v2, and names the field', async () => {
       const annotations = { 'k8sop.dev/conversion': '{"v2":{"fields":{"keepDays":{"value":90}}}}' };
       const write = () => apply(1, 'forged', 'git', { domain: 'a' }, '&dryRun=All', annotations);

@@ -59,6 +59,7 @@ it('keep Raft as the election, and limit admission to the namespaces of the oper
     webhooks: [
       { name: 'refresh.databases.example.com' },
       { namespaceSelector: { matchExpressions: [{ values: ['a'] }] } },
+      { name: 'dry-run.databases.example.com' },
     ],
   });
 });

@@ -4,6 +4,7 @@ import { applyDefaults, guardScale, validate } from '../admission/own-kind-verdi
 import type { AdmissionCache } from '../admission/admission-handlers.ts';
 import { admissionRoute, type Decide } from '../admission/admission-review.ts';
 import { guardConversion, guardRemainders, refreshRemainders } from '../admission/conversion-guard.ts';
+import { announceDryRun } from '../admission/dry-run.ts';
 import { conversionRoute } from '../conversion/conversion-review.ts';
 import { Converter, type InstalledCrd } from '../conversion/converter.ts';
 import { ReviewOutcomes } from '../review-outcomes.ts';
@@ -14,6 +15,7 @@ import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
 import {
   conversionPath,
   defaultingPath,
+  dryRunPath,
   guardPath,
   refreshPath,
   remainderGuardPath,
@@ -73,6 +75,7 @@ function* decisions(
 ): Generator<readonly [path: string, Decide, failurePolicy?: 'Fail' | 'Ignore']> {
   const client = async (): Promise<KubeClient> => (await operator).client;
   yield [guardPath, guardConversion];
+  yield [dryRunPath, announceDryRun, 'Ignore'];
   for (const converter of converters) {
     const { name } = converter.crd.metadata;
     yield [remainderGuardPath + name, (request) => guardRemainders(request, converter)];

@@ -11,12 +11,14 @@ import {
 } from '@k8sop/builders/kinds';
 import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
 import { losesData, needsRefresh, setsRemainder, specChanged } from '../admission/conversion-guard.ts';
+import { mayShowMarks } from '../admission/dry-run.ts';
 import { type Installation, matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
 import { hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
 import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
 import {
   conversionPath,
   defaultingPath,
+  dryRunPath,
   guardPath,
   refreshPath,
   remainderGuardPath,
@@ -97,6 +99,16 @@ export function webhookConfigurations(
       rules,
     });
   };
+  /** Last, and `IfNeeded`: a mutator of another version makes the API server convert the object, which removes the announcement. */
+  const dryRun = (crd: CustomResourceDefinition): object => {
+    const converted = crd.spec.versions.filter(({ storage }) => !storage);
+    return webhook(`dry-run.${crd.metadata.name}`, dryRunPath, mayShowMarks, {
+      failurePolicy: 'Ignore',
+      matchPolicy: 'Exact',
+      reinvocationPolicy: 'IfNeeded',
+      rules: [{ ...ruleOf(crd, converted, []), operations: ['UPDATE'] }],
+    });
+  };
   const configuration = (kind: string, webhooks: readonly object[]): readonly KubeObject[] => {
     const hasSelector = webhooks.some((hook) => 'namespaceSelector' in hook);
     const metadata = { name: own.name, ...(hasSelector ? { annotations: keepsSelectors } : {}) };
@@ -117,6 +129,7 @@ export function webhookConfigurations(
       ...crds.map(refresh),
       ...admitted.filter(({ defaulters }) => defaulters).map((spec) => admission(spec, 'default', defaultingPath, [])),
       ...ofRules('mutate'),
+      ...crds.map(dryRun),
     ]),
     ...configuration('ValidatingWebhookConfiguration', [
       ...admitted
