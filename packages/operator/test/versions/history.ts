@@ -21,7 +21,14 @@ import {
 } from './site-fields.ts';
 import { edited, type Write } from './writes.ts';
 
-export class Violation extends Error {}
+export class Violation extends Error {
+  readonly invariant: string;
+
+  constructor(invariant: string, detail: string) {
+    super(detail);
+    this.invariant = invariant;
+  }
+}
 
 export class History {
   readonly #cluster: SiteCluster;
@@ -72,7 +79,7 @@ export class History {
       const isExpected =
         after.isInvalid ||
         ((after.emptyCollections.length > 0 || after.hasEmptiedEntry(before)) && /"null"/.test(body.message ?? ''));
-      if (status !== 422 || !isExpected) throw new Violation(`a valid write is rejected: ${status} ${body.message}`);
+      if (status !== 422 || !isExpected) throw new Violation('a valid write is accepted', `${status} ${body.message}`);
       return this.#count('rejected as with one version');
     }
     this.#count(`${verb} of ${part}`);
@@ -83,13 +90,16 @@ export class History {
       where(after.fields, (path) => !empty.includes(path)),
       after.entries,
     );
-    if (this.#reference.isInvalid) throw new Violation('a write that removes a required field is accepted');
+    if (this.#reference.isInvalid) throw new Violation('an invalid write is rejected', 'a required field is missing');
     this.#seen.set(version, body);
     await this.#compare(write);
 
     const reconciled = this.#seen.get(crd.own)?.['spec'];
     if (validated !== undefined && this.#isRolledOut && !isDeepStrictEqual(validated, reconciled)) {
-      throw new Violation(`.validate() sees ${JSON.stringify(validated)}, the reconcile ${JSON.stringify(reconciled)}`);
+      throw new Violation(
+        '.validate() sees what is reconciled',
+        `it sees ${JSON.stringify(validated)}, the reconcile ${JSON.stringify(reconciled)}`,
+      );
     }
     if (verb !== 'apply') return;
     // Kubernetes stores null for the labels or annotations that an apply has emptied, and the next write removes that null.
@@ -108,7 +118,7 @@ export class History {
     if (!isDeepStrictEqual(first, second)) {
       const show = ({ spec, status: state, metadata, message }: Answer['body']): string =>
         message ?? JSON.stringify([spec, state, metadata.annotations, metadata.generation]);
-      throw new Violation(`repeating the apply changes ${show(body)} to ${show(again.body)}`);
+      throw new Violation('an apply is idempotent', `repeating it changes ${show(body)} to ${show(again.body)}`);
     }
     await this.#compareDryRun(write, fields, again.body);
   }
@@ -116,7 +126,7 @@ export class History {
   /** GitOps tools report drift if the dry run of an apply that changes nothing differs from the live object. */
   async #compareDryRun(write: Write, fields: Fields, live: Answer['body']): Promise<void> {
     const { body } = await this.#send(write, fields, '&dryRun=All');
-    if (body.message !== undefined) throw new Violation(`a dry run is rejected: ${body.message}`);
+    if (body.message !== undefined) throw new Violation('a dry run equals the live object', body.message);
     // Admission cannot annotate a write to `/status`, so its dry run may show marks.
     const comparable = (object: object): VersionedObject =>
       write.part === 'status' ? withoutApplyMarks(object as VersionedObject) : (object as VersionedObject);
@@ -124,7 +134,7 @@ export class History {
     if (!isDeepStrictEqual(result, compared)) {
       const show = ({ metadata: { managedFields: _entries, ...metadata }, ...rest }: VersionedObject): string =>
         JSON.stringify({ metadata, ...rest });
-      throw new Violation(`a dry run returns ${show(result)}, not the live object ${show(compared)}`);
+      throw new Violation('a dry run equals the live object', `it returns ${show(result)}, not ${show(compared)}`);
     }
     this.#count(`dry run of ${write.part}`);
   }
@@ -161,7 +171,8 @@ export class History {
         .filter((version) => version !== write?.version)
         .map(async (version) => {
           const { status, body } = await this.#cluster.api.send('GET', `${this.#cluster.path(version)}/${this.#name}`);
-          if (status !== 200) throw new Violation(`a read in v${version} fails: ${status} ${body.message}`);
+          if (status !== 200)
+            throw new Violation('every version can be read', `v${version}: ${status} ${body.message}`);
           this.#seen.set(version, body);
         }),
     );
@@ -180,7 +191,8 @@ export class History {
         mayLack ? new Map([['spec/retries', defaultRetries], ...actual]) : actual,
         version,
       );
-      if (difference !== undefined) throw new Violation(`in v${version}, ${difference}`);
+      if (difference !== undefined)
+        throw new Violation('every version shows the fields of the reference', `in v${version}, ${difference}`);
     }
   }
 

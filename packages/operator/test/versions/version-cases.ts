@@ -3,7 +3,7 @@ import { seededRandom } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { History } from './history.ts';
 import type { Release, VersionNumber } from './releases.ts';
-import { describeFailure, runHistories } from './run-histories.ts';
+import { cohortSize, generate, runCohort } from './run-histories.ts';
 import { type Server, SiteCluster } from './site-cluster.ts';
 import type { Write } from './writes.ts';
 
@@ -41,8 +41,11 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       (await cluster.api.get(`${cluster.path(version)}/${name}`))?.['spec'];
 
     it('matches the reference in seeded histories of writes and releases', async () => {
-      const { failures, events } = await runHistories(server, { seed: 10, runs: 10 });
-      expect(failures.map(describeFailure)).toEqual([]);
+      const events: Record<string, number> = {};
+      const scripts = Array.from({ length: cohortSize }, (_, index) => generate(cohortSize + index));
+      const failures = await runCohort(server, scripts, events);
+      expect(failures.filter(Boolean), 'repeat: npm run sim -- versions --runs 10 --seed 10').toEqual([]);
+      expect(events['dry run of spec']).toBeGreaterThan(5);
       expect(events['apply of spec']).toBeGreaterThan(10);
     });
 
