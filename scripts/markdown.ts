@@ -50,17 +50,34 @@ export function links(markdown: string): MarkdownLink[] {
   );
 }
 
-/** Anchors as renderers derive them from headings: lower case, punctuation dropped, spaces to dashes. */
+/** Calls `replace` for each relative link outside code blocks, and puts its result in the link's place. */
+export function mapLinks(
+  markdown: string,
+  replace: (link: { text: string; path: string; hash: string }) => string,
+): string {
+  const link = /\[((?:`[^`]*`|[^[\]`])*)\]\((?![a-z]+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
+  return markdown
+    .split(/(^```.*\n[^]*?^```+$)/m)
+    .map((part, index) =>
+      index % 2 === 1 ? part : part.replaceAll(link, (_, text, path, hash = '') => replace({ text, path, hash })),
+    )
+    .join('');
+}
+
 export function anchors(markdown: string): Set<string> {
-  const headings = proseLines(markdown).flatMap(({ text }) => /^#+ +(.*)$/.exec(text)?.[1] ?? []);
   return new Set(
-    headings.map((heading) =>
-      heading
-        .toLowerCase()
-        .replace(/[^\p{L}\p{N} _-]/gu, '')
-        .replaceAll(' ', '-'),
-    ),
+    proseLines(markdown)
+      .flatMap(({ text }) => /^#+ +(.*)$/.exec(text)?.[1] ?? [])
+      .map(anchorOf),
   );
+}
+
+/** The anchor that GitHub derives from a heading: lower case, punctuation dropped, spaces to dashes. */
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
 }
 
 function proseLines(markdown: string): { text: string; line: number }[] {

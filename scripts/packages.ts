@@ -1,7 +1,9 @@
 /** The packages that this repository publishes, and how to pack them. */
 import { spawnSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative, resolve } from 'node:path';
+import { mapLinks } from './markdown.ts';
 
 export const root: string = resolve(import.meta.dirname, '..');
 
@@ -40,7 +42,35 @@ export function buildPackages(): void {
 /** Packs a built package into `destination`, and returns the file's path. */
 export function pack({ name, version, folder }: Package, destination: string): string {
   runQuietly(folder, 'pnpm', 'pack', '--pack-destination', destination);
-  return join(destination, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`);
+  const file = join(destination, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`);
+  unlinkWhatIsNotPacked(file, folder);
+  return file;
+}
+
+/** In the Markdown of a packed file, a link to a file that is not packed becomes its text and its path in the repository. */
+export function unlinkWhatIsNotPacked(file: string, folder: string): void {
+  const unpacked = mkdtempSync(join(tmpdir(), 'k8sop-pack-'));
+  try {
+    runQuietly(unpacked, 'tar', '-xzf', file);
+    const entries = runQuietly(unpacked, 'tar', '-tzf', file);
+    for (const entry of entries.split('\n').filter((name) => name.endsWith('.md'))) {
+      const markdown = mapLinks(readFileSync(join(unpacked, entry), 'utf8'), ({ text, path, hash }) => {
+        const target = relative('package', join(dirname(entry), path));
+        if (!target.startsWith('..') && existsSync(join(unpacked, 'package', target)))
+          return `[${text}](${path}${hash})`;
+        const inRepository = relative(root, join(folder, target));
+        return inRepository.endsWith(text.replaceAll('`', ''))
+          ? `\`${inRepository}\``
+          : `${text} (\`${inRepository}\`)`;
+      });
+      writeFileSync(join(unpacked, entry), markdown);
+    }
+    // The same entries as before: npm rejects a file that has entries for folders.
+    writeFileSync(join(unpacked, 'entries'), entries);
+    runQuietly(unpacked, 'env', 'COPYFILE_DISABLE=1', 'tar', '--numeric-owner', '-czf', file, '-T', 'entries');
+  } finally {
+    rmSync(unpacked, { recursive: true });
+  }
 }
 
 /** Returns the program's stdout. @throws Error with all of its output if it fails */
