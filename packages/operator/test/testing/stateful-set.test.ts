@@ -118,7 +118,7 @@ interface Pods {
   }[];
 }
 
-describe.skipIf(!existsSync(recorded))('a recorded controller', () => {
+describe.skipIf(!existsSync(recorded))(`a recorded controller (skipped unless it is in ${recorded})`, () => {
   it('waits for the first pod before it creates the second, and its status shows that', async () => {
     expect((await read(recording('075-statefulset-waits-for-first'))).waits).toBe(true);
     expect((await read(recording('079-statefulset-updated'))).waits).toBe(false);

@@ -1,0 +1,39 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: '17 3 * * 1'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    name: ${{ matrix.script }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        script:
+          - sim -- raft --runs 2000
+          - sim -- raft --runs 2000 --driver
+          - sim -- runtime --runs 5000
+          - sim -- admission --runs 2000
+          - sim -- versions --runs 2000
+          - sim -- deploy --runs 1000
+          - sim -- plan --runs 100
+          - sim -- recovery
+          - sim -- papers
+          - mutants
+          - test:versions
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # tests of upgrades run earlier releases from the history
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+      - name: Allow the namespaces in which tests run control planes
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm run ${{ matrix.script }}
