@@ -26,7 +26,10 @@ interface Snippet {
   readonly run: boolean;
 }
 
-const files = globSync('**/*.md', { cwd: root, exclude: (name) => /^(node_modules|dist|\.changeset)$/.test(name) })
+const files = globSync('**/*.md', {
+  cwd: root,
+  exclude: (name) => /(^|\/)(node_modules|dist|results|site|\.changeset)$/.test(name),
+})
   .filter((file) => !/node_modules|CHANGELOG/.test(file))
   .sort();
 const snippets: Snippet[] = [];
@@ -49,6 +52,7 @@ process.exitCode = problems.length === 0 ? 0 : 1;
 
 function inspect(file: string, block: CodeBlock): void {
   const at = `${file}:${block.line}`;
+  if (block.info.includes('`')) problems.push(`${at}: a backtick on the line of a fence keeps it from opening a block`);
   if (block.file !== undefined) {
     const path = join(root, block.file);
     if (!existsSync(path)) problems.push(`${at}: names ${block.file}, which does not exist`);
