@@ -7,7 +7,7 @@ settings:
 overrides:
   k8sop: link:packages/k8sop
 
-packageExtensionsChecksum: sha256-q4U6WHnjOVoKaI9LUly+miRSxMqZ4P7rsMNZzKqEf/0=
+packageExtensionsChecksum: sha256-J06hHezjeVdManq/lG5gZ2RXmoLQytmfn8eIb6g1uO8=
 
 importers:
 
@@ -34,6 +34,9 @@ importers:
       '@k8sop/builders':
         specifier: workspace:*
         version: link:packages/builders
+      '@opentelemetry/api':
+        specifier: 1.10.0
+        version: 1.10.0
       '@types/node':
         specifier: '>=22'
         version: 24.19.2

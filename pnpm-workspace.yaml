@@ -27,6 +27,7 @@ packageExtensions:
       "@changesets/cli": 3.0.3
       "@k8sop/apiserver": "workspace:*"
       "@k8sop/builders": "workspace:*"
+      "@opentelemetry/api": 1.10.0
       "@types/node": 24.19.2
       "@vitest/coverage-v8": 5.1.1
       fast-check: 4.10.2
