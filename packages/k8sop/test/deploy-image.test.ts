@@ -1,9 +1,11 @@
 /** The calls of a container engine, recorded by a script of its name. `npm run test:cluster` runs the real buildah. */
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { buildAndPush, type ImageOptions } from '../src/commands/deploy/image.ts';
+import { chooseContainerfile } from '../src/commands/deploy/image-containerfile.ts';
+import { imageProblem } from '../src/commands/deploy/image-reference.ts';
 import { signal } from './deployer.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;
@@ -28,6 +30,13 @@ async function install(engine: string, failing = ''): Promise<void> {
     for arg; do case $arg in --digestfile=*) echo ${digest} >"\${arg#*=}" ;; esac; done
     echo '1: digest: ${digest} size: 1234'`;
   await writeFile(join(folder, engine), script, { mode: 0o755 });
+}
+
+async function write(files: Readonly<Record<string, string>>): Promise<void> {
+  for (const [path, text] of Object.entries(files)) {
+    await mkdir(dirname(join(project, path)), { recursive: true });
+    await writeFile(join(project, path), text);
+  }
 }
 
 function build(options: Partial<ImageOptions> = {}): ReturnType<typeof buildAndPush> {
@@ -55,8 +64,8 @@ async function calls(): Promise<readonly string[]> {
 }
 
 it.each([
-  ['docker', ['linux/arm64'], `--tag=${image}`, `push|${image}`],
-  ['docker', ['linux/amd64,linux/arm64'], `--tag=${image}`, `push|${image}`],
+  ['docker', ['linux/arm64'], `--tag=${image}|--load`, `push|${image}`],
+  ['docker', ['linux/amd64,linux/arm64'], `--tag=${image}|--load`, `push|${image}`],
   ['podman', ['linux/arm64'], `--layers|--tag=${image}`, `push|--digestfile=TEMPORARY|${image}|docker://${image}`],
   [
     'buildah',
@@ -112,4 +121,118 @@ it.each(['.env', '.env.local', 'prod.kubeconfig'])(
 it('names the missing Containerfile', async () => {
   await rm(join(project, 'Containerfile'));
   await expect(build()).rejects.toThrow('found no Containerfile above');
+});
+
+it('builds without --load where Docker has only its legacy builder', async () => {
+  await install('docker');
+  const script = await readFile(join(folder, 'docker'), 'utf8');
+  const legacy = `#!/bin/sh\ncase "$*" in *--load*) echo 'unknown flag: --load' >&2; exit 125 ;; esac\n${script}`;
+  await writeFile(join(folder, 'docker'), legacy);
+  expect(await build()).toEqual({ engine: 'docker', image: `${image}@${digest}` });
+});
+
+it('names the Containerfile before a build that fails', async () => {
+  await install('podman', 'build');
+  const lines: string[] = [];
+  await expect(build({ onBuild: (line) => lines.push(line) })).rejects.toMatchObject({ code: 'BUILD_FAILED' });
+  expect(lines).toEqual([expect.stringMatching(/x\/Containerfile with podman, for linux\/arm64$/)]);
+});
+
+describe('the check for secrets', () => {
+  it.each<[string, Record<string, string>]>([
+    ['docker', { '.dockerignore': '.env*\n!.env.production' }],
+    ['docker', { '.dockerignore': '*\n!.*' }],
+    ['docker', { '.dockerignore': '# .env.production' }],
+    ['docker', { '.dockerignore': '.env*', 'Containerfile.dockerignore': 'dist' }],
+    ['podman', { '.dockerignore': '.env*', 'Containerfile.containerignore': 'dist' }],
+    ['podman', { '.dockerignore': '.env*', '.containerignore': 'dist' }],
+    ['docker', { '.dockerignore': '.env*\n.kube\n!.kube/config', '.kube/config': '' }],
+    ['docker', { '.dockerignore': '.env*', 'src/package.json': '{}', 'src/.env': '' }],
+  ])('stops %s with %j', async (engine, files) => {
+    await install(engine);
+    await write({ '.env.production': '', ...files });
+    await expect(build({ containerfile: join(project, 'Containerfile') })).rejects.toMatchObject({
+      code: 'SECRET_IN_CONTEXT',
+    });
+  });
+
+  it.each<Record<string, string>>([
+    { '.dockerignore': '!.env.production\n.env*' },
+    { '.dockerignore': '.env*\n!.env.example', '.env.example': '' },
+    { 'Containerfile.dockerignore': './.env.production' },
+    { '.dockerignore': '**/.env*', 'src/package.json': '{}', 'src/.env': '' },
+  ])('passes with %j', async (files) => {
+    await install('docker');
+    await write({ '.env.production': '', ...files });
+    expect(await build({ containerfile: join(project, 'Containerfile') })).toMatchObject({ engine: 'docker' });
+  });
+});
+
+describe('a Containerfile above the package', () => {
+  const choose = async (text: string, answer = false): Promise<string> => {
+    await write({ Containerfile: text, 'apps/op/package.json': '{"name":"@shop/operator"}' });
+    return chooseContainerfile({ file: join(project, 'apps/op/src/operator.ts'), ask: async () => answer });
+  };
+
+  it.each([
+    'COPY apps/op /app',
+    'copy --chown=node \\\n ["./apps/op/src/", "/app/src"]',
+    'COPY . .\nRUN pnpm --filter=@shop/operator deploy /app',
+    'COPY apps apps\nWORKDIR /apps/op',
+  ])('is used if it has %j', async (text) => {
+    expect(await choose(text)).toBe(join(project, 'Containerfile'));
+  });
+
+  it.each([
+    'COPY . /usr/share/nginx/html',
+    '# COPY apps/op /app',
+    'COPY apps/op/package.json apps/op/\nCOPY apps/web apps/web',
+    'COPY apps/opera /app',
+  ])('needs consent if it has %j', async (text) => {
+    await expect(choose(text)).rejects.toThrow("is outside the operator's package");
+    expect(await choose(text, true)).toBe(join(project, 'Containerfile'));
+  });
+
+  it('is not found beyond the git repository', async () => {
+    await write({ 'apps/.git/HEAD': '' });
+    await expect(choose('COPY apps/op /app', true)).rejects.toMatchObject({ code: 'CONTAINERFILE_MISSING' });
+  });
+});
+
+it.each<[Record<string, string>, RegExp]>([
+  [{ 'pnpm-lock.yaml': '' }, /uses pnpm; allow pnpm-lock.yaml in .dockerignore, COPY it, and replace "npm ci"/],
+  [{ 'yarn.lock': '' }, /uses Yarn; .* yarn install/],
+  [{ '../package.json': '{"workspaces":["*"]}' }, /the workspace .* has the lock file; move the Containerfile/],
+  [{ '../pnpm-workspace.yaml': '' }, /the workspace .* has the lock file/],
+])('says what to change in a Containerfile with npm ci beside %j', async (files, message) => {
+  await install('podman');
+  await write({ Containerfile: 'RUN npm ci', ...files });
+  await expect(build()).rejects.toThrow(message);
+  await write({ 'package-lock.json': '' });
+  expect(await build()).toMatchObject({ engine: 'podman' });
+});
+
+it.each([
+  'shop',
+  'a/b__c/d--e.f:v1.2_x',
+  'localhost:5000/shop',
+  'Example.com/shop',
+  '[::1]:5000/shop:1',
+  `shop:1@${digest}`,
+])('accepts the image %s', (reference) => {
+  expect(imageProblem(reference)).toBeUndefined();
+});
+
+it.each([
+  ['https://example.com/shop', 'leave out the scheme'],
+  ['example.com/Team/shop', 'its path has lower-case'],
+  ['example.com//shop', 'its path'],
+  ['example.com/', 'its path'],
+  ['shop\n', 'its path'],
+  ['shop:', 'a tag has'],
+  ['shop:1+2', 'a tag has'],
+  ['shop@sha256:9f2c', 'a digest is'],
+  ['shop@', 'a digest is'],
+])('rejects the image %j', (reference, problem) => {
+  expect(imageProblem(reference)).toContain(problem);
 });
