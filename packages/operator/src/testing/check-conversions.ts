@@ -144,7 +144,8 @@ function roundTripLoss(given: VersionContent, direction: Direction): string | un
   const plain = plainly(plainly(content, direction), { ...direction, from: to, to: from });
   const hidden = leavesOf({ spec: content.spec }).filter((path) => valueAt(plain, path) === undefined);
   const fieldOf = (object: unknown, path: Path): string => `${nameOf(path)}=${JSON.stringify(valueAt(object, path))}`;
-  for (const [action, edited] of editsOf(view, to.schema)) {
+  const hiddenValues = new Set(hidden.map((path) => valueAt(content, path)));
+  for (const [action, edited] of editsOf(view, to.schema, hiddenValues)) {
     if (!direction.where({ apiVersion: to.apiVersion, spec: edited.spec })) continue;
     const result = convert(edited, from);
     const left = new Set(leavesOf({ spec: result.spec }).map((path) => fieldOf(result, path)));
@@ -158,16 +159,14 @@ function roundTripLoss(given: VersionContent, direction: Direction): string | un
 function* editsOf(
   object: VersionedObject,
   root: StructuralSchema,
+  hiddenValues: ReadonlySet<unknown>,
 ): Generator<readonly [action: string, VersionedObject]> {
   for (const path of triedPaths({ spec: object.spec })) {
     const [value, name] = [valueAt(object, path), nameOf(path)];
     const edits = Array.isArray(value)
       ? {
           [`reordering ${name}`]: value.toReversed(),
-          [`adding to ${name}`]: [
-            ...value,
-            sampleValue(schemaAt(root, [...path, 0]) ?? {}, seededRandom(value.length)),
-          ],
+          [`adding to ${name}`]: withNewItem(value, schemaAt(root, path), hiddenValues),
         }
       : { [`editing ${name}`]: typeof value === 'object' ? undefined : otherValue(root, path) };
     for (const [action, next] of Object.entries(edits)) {
@@ -175,6 +174,20 @@ function* editsOf(
       if (next !== undefined && isValid({ spec: edited.spec }, root)) yield [action, edited];
     }
   }
+}
+
+/** Undefined if the new item may have the key of a hidden item, which it would rightly replace. */
+function withNewItem(
+  list: readonly unknown[],
+  schema: StructuralSchema | undefined,
+  hiddenValues: ReadonlySet<unknown>,
+): unknown {
+  const item = sampleValue(schema?.items ?? {}, seededRandom(list.length));
+  return keysOf(schema).every((key) => hiddenValues.has(memberOf(item, key))) ? undefined : [...list, item];
+}
+
+function keysOf(list: StructuralSchema | undefined): readonly string[] {
+  return list?.['x-kubernetes-list-map-keys'] ?? ['name'];
 }
 
 function schemaAt(root: StructuralSchema, path: Path): StructuralSchema | undefined {
@@ -187,10 +200,7 @@ function schemaAt(root: StructuralSchema, path: Path): StructuralSchema | undefi
 /** Undefined for a list item, a list key or an enum: such an edit may rightly discard other fields. */
 function otherValue(root: StructuralSchema, path: Path): unknown {
   const schema = schemaAt(root, path);
-  const keys =
-    typeof path.at(-2) === 'number'
-      ? (schemaAt(root, path.slice(0, -2))?.['x-kubernetes-list-map-keys'] ?? ['name'])
-      : [];
+  const keys = typeof path.at(-2) === 'number' ? keysOf(schemaAt(root, path.slice(0, -2))) : [];
   const isIdentity = typeof path.at(-1) === 'number' || keys.includes(String(path.at(-1)));
   const value =
     schema === undefined || schema.enum !== undefined || isIdentity

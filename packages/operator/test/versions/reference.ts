@@ -11,8 +11,10 @@ import {
   isAtomic,
   isBelow,
   isCollection,
+  isInGrpcItem,
   isItem,
   isNamedParent,
+  parentOf,
   requiredFieldOf,
   type Value,
   where,
@@ -112,11 +114,13 @@ export class Reference {
     return [...this.fields.keys()].some((path) => isItem(path) && isEmpty(this, path) && !isEmpty(before, path));
   }
 
-  /** Hidden fields stay for as long as their parents do. Writing a map does not reorder the list that it is in v1. */
+  /** Hidden fields stay for as long as their parents do, and hidden items keep their list. Writing a map does not reorder the list that it is in v1. */
   #showing(version: VersionNumber, visible: Fields): Reference {
     const hidden = where(this.fields, (path) => !canExpress(version, this.release, path));
     const unordered = where(this.fields, (path) => version > 1 && isBelow(path, 'spec/zones') && visible.has(path));
-    return new Reference(this.release, new Map([...unordered, ...visible, ...hidden]));
+    const lists = [...hidden.keys()].filter((path) => isItem(path) && isInGrpcItem(path)).map(parentOf);
+    const kept = where(this.fields, (path) => lists.includes(path));
+    return new Reference(this.release, new Map([...unordered, ...visible, ...kept, ...hidden]));
   }
 
   /** The fields that a manager of `version` can own. An atomic list is one field. */

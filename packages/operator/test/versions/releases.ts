@@ -131,9 +131,10 @@ const v1ToV2 = ({ spec: { domain, zones, ...rest }, status }: Content): Content 
   spec: { ...rest, host: domain, zones: zones && Object.fromEntries(zones.map((zone: string) => [zone, {}])) },
   status,
 });
-const v2ToV1 = ({ spec: { host, zones, ...rest }, status }: Content): Content => ({
-  spec: { ...rest, domain: host, zones: zones && Object.keys(zones) },
-  status,
+const withoutGrpc = (items?: readonly { name: string }[]): unknown => items?.filter(({ name }) => name !== 'grpc');
+const v2ToV1 = ({ spec: { host, zones, ports, ...rest }, status }: Content): Content => ({
+  spec: { ...rest, domain: host, zones: zones && Object.keys(zones), ports: withoutGrpc(ports) },
+  status: status && { ...status, checks: withoutGrpc(status.checks) },
 });
 const v2ToV3 = ({ spec: { host, ...rest }, status }: Content): Content => ({
   spec: { ...rest, web: { host } },

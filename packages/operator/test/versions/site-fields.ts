@@ -53,7 +53,12 @@ export function canExpress(version: VersionNumber, release: Release, path: strin
   const name = nameOf(path);
   if (name === 'legacy' || name === 'debug') return version === 1;
   if (name === 'backup' || name === 'retries') return version >= (release[name] ?? Infinity);
-  return version >= (sinceV3.has(name) ? 3 : sinceV2.has(name) ? 2 : 1);
+  return version >= (sinceV3.has(name) ? 3 : sinceV2.has(name) || isInGrpcItem(path) ? 2 : 1);
+}
+
+/** v1 lacks the list items of this name. */
+export function isInGrpcItem(path: string): boolean {
+  return path.split('/').includes('grpc');
 }
 
 export function where(fields: Fields, keeps: (path: string) => boolean): Map<string, Value> {

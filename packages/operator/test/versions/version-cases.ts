@@ -147,6 +147,19 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       expect(await specOf(2, 'unmanaged')).toEqual({ host: 'a', tier: 'gold' });
     });
 
+    it('keeps a list item that v1 lacks when v1 edits another, and removes it when its applier drops it', async () => {
+      const [grpc, web] = [
+        { name: 'grpc', port: 1 },
+        { name: 'web', port: 2 },
+      ];
+      await apply(1, 'hidden', 'git', { domain: 'a', ports: [{ ...web, port: 1 }] });
+      await apply(2, 'hidden', 'team', { tier: 'gold', ports: [grpc] });
+      await apply(1, 'hidden', 'git', { domain: 'a', ports: [web] });
+      expect(await specOf(2, 'hidden')).toEqual({ host: 'a', tier: 'gold', ports: [web, grpc] });
+      await apply(2, 'hidden', 'team', { tier: 'gold' });
+      expect(await specOf(2, 'hidden')).toEqual({ host: 'a', tier: 'gold', ports: [web] });
+    });
+
     it('does not give a new list item the fields of a removed item with the same key', async () => {
       await apply(2, 'again', 'git', { host: 'a', ports: [{ name: 'web', port: 1, protocol: 'UDP' }] });
       await cluster.api.patch(`${cluster.path(1)}/again`, { spec: { ports: null } });

@@ -36,13 +36,13 @@ const choices: ReadonlyMap<string, readonly Value[]> = new Map([
   ...each('spec', ['debug', 'public', 'cdn', 'tls/strict'], { '': flags }),
   ...each('spec', ['retries'], { '': numbers }),
   ...each('spec', ['keepDays'], { '': [7, 90, 90] }),
-  ...each('spec/ports', ['web', 'admin'], { '/port': numbers, '/protocol': texts, '/mesh': flags }),
+  ...each('spec/ports', ['web', 'grpc', 'admin'], { '/port': numbers, '/protocol': texts, '/mesh': flags }),
   ...each('spec/rules', ['shop', 'news', 'help'], { '/port': numbers, '/login': flags }),
   ...each('spec/env', ['HOME', 'LANG'], { '/value': texts, '/masked': flags }),
   ...each('spec/zones', ['west', 'east', 'north'], { '': [true], '/weight': numbers }),
   ...each('status', ['phase', 'url', 'edge'], { '': texts }),
   ...each('status', ['ready'], { '': flags }),
-  ...each('status/checks', ['dns', 'http'], { '/passed': flags, '/reason': texts }),
+  ...each('status/checks', ['dns', 'grpc', 'http'], { '/passed': flags, '/reason': texts }),
 ]);
 
 /** Each history concentrates on a few fields, so that its writes meet. */

@@ -4,8 +4,10 @@ import { customResource, JobTemplate, Quantity } from '@k8sop/operator';
 import { checkConversions } from '@k8sop/operator/testing';
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
+import { refreshRemainders } from '../../src/webhooks/admission/conversion-guard.ts';
 import { conversionFailureOf } from '../../src/webhooks/conversion-annotations.ts';
 import { Converter, type VersionedObject } from '../../src/webhooks/conversion/converter.ts';
+import { withRemainder } from '../../src/webhooks/conversion/whole-object.ts';
 import type { DefinedKind } from '../../src/webhooks/defined-kind.ts';
 import { convertedDatabase } from '../fixtures/databases.ts';
 import { kindOf } from '../versions/releases.ts';
@@ -140,6 +142,73 @@ describe('list items edited in the other version', () => {
   ])('keep their own fields when %s', (_, edited, tls) => {
     const { spec } = gateways.convert({ ...view, spec: { address: 'h:1', routes: edited } }, v2);
     expect(spec).toEqual({ host: 'h', port: 1, routes: edited.map((route, index) => ({ ...route, tls: tls[index] })) });
+  });
+});
+
+describe('named list items that `down` leaves out', () => {
+  const route = { name: Type.String(), path: Type.String() };
+  const optional = Type.Optional;
+  const kindOfList = (keys: Record<string, unknown>) =>
+    customResource({
+      group: 'example.com',
+      version: 'v2',
+      kind: 'Router',
+      spec: Type.Object({
+        routes: optional(
+          Type.Array(Type.Object({ ...route, grpc: optional(Type.Boolean()), tls: optional(Type.Boolean()) }), keys),
+        ),
+      }),
+      versions: {
+        v1: {
+          spec: Type.Object({ routes: optional(Type.Array(Type.Object(route), keys)) }),
+          up: ({ spec }) => ({ spec }),
+          down: ({ spec }) => {
+            const routes = (spec.routes ?? []).filter(({ grpc }) => grpc !== true);
+            return { spec: routes.length === 0 ? {} : { routes } };
+          },
+        },
+      },
+    });
+  const routers = new Converter(kindOfList({}));
+  const named = (name: string) => ({ name, path: '/' });
+  const [a, b, added] = [named('a'), named('b'), named('added')];
+  const [first, second] = ['first', 'second'].map((name) => ({ ...named(name), grpc: true }));
+  const secure = { ...a, tls: true };
+  const afterEdit = (routes: readonly unknown[], edited: unknown): unknown => {
+    const view = routers.convert(object(v2, { spec: { routes } }), v1);
+    return routers.convert({ ...view, spec: { routes: edited } }, v2).spec;
+  };
+
+  it.each([
+    ['changes another item', [{ ...a, path: '/a' }, b], [first, { ...secure, path: '/a' }, second, b]],
+    ['inserts an item', [added, a, b], [first, added, secure, second, b]],
+    ['reorders the others', [b, a], [first, b, secure, second]],
+    ['removes another item', [b], [first, second, b]],
+    ['removes the list', undefined, [first, second]],
+  ])('stay when an edit in v1 %s', (_, edited, routes) => {
+    expect(afterEdit([first, secure, second, b], edited)).toEqual({ routes });
+  });
+
+  it('stay when v1 shows no list, and an edit adds one', () => {
+    expect(afterEdit([first, second], [a])).toEqual({ routes: [first, second, a] });
+  });
+
+  it('are replaced by a written item of the same name', () => {
+    expect(afterEdit([first, a], [a, named('first')])).toEqual({ routes: [a, named('first')] });
+  });
+
+  it('stay at the first edit of an object that an earlier release of k8sop stored as v1', () => {
+    const remainder = { v2: { fields: { routes: { base: 'FEXMWSg_6nP', value: [first, a] } } } };
+    const annotations = { 'k8sop.dev/conversion': JSON.stringify(remainder) };
+    const oldObject = object(v1, { spec: { routes: [a] } }, { annotations });
+    const edited = { ...oldObject, spec: { routes: [b] } };
+    const [{ value }] = JSON.parse(atob(String(refreshRemainders({ object: edited, oldObject }, routers).patch)));
+    expect(routers.convert(withRemainder(edited, value), v2).spec).toEqual({ routes: [first, b] });
+  });
+
+  it('pass checkConversions if the list has keys', () => {
+    const keyed = kindOfList({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] });
+    expect(() => checkConversions(keyed)).not.toThrow();
   });
 });
 

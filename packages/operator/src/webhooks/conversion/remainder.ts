@@ -14,9 +14,14 @@ export type Remainder =
   | { readonly items: readonly ItemRemainder[] }
   /**
    * `value` replaces the value with the digest `base`. A missing member stands for a missing field. `~order` is for a list that comes
-   * back in another order, and applies once the list has been edited.
+   * back in another order, and `~shown` for one that comes back without some items. Both apply once the list has been edited.
    */
-  | { readonly base?: string; readonly value?: unknown; readonly '~order'?: readonly ItemRemainder[] };
+  | {
+      readonly base?: string;
+      readonly value?: unknown;
+      readonly '~order'?: readonly ItemRemainder[];
+      readonly '~shown'?: readonly ItemRemainder[];
+    };
 
 interface ItemRemainder {
   readonly base: string;
@@ -45,18 +50,29 @@ export function remainderOf(original: unknown, back: unknown, schema: Schema): R
     );
     return { fields: fields as Record<string, Remainder> };
   }
-  if (Array.isArray(original) && Array.isArray(back) && original.length === back.length) {
-    const known = back.map((item: unknown) => identityOf(item, schema));
-    const matches = back.length > 1 ? matchItems(original, known, schema) : known;
-    const indexes = new Map(matches.map((match, index) => [match, index]));
-    const isReordered = !indexes.has(undefined) && matches.some((match, index) => match !== known[index]);
-    const items = known.map((item, index): ItemRemainder => {
-      const at = isReordered ? (indexes.get(item) ?? index) : index;
-      return { ...item, ...(isReordered && { at }), rest: remainderOf(original[at], back[index], schema?.items) };
-    });
-    return isReordered ? { base: digest(back), value: copyOf(original), '~order': items } : { items };
+  if (back === undefined) return { value: copyOf(original) };
+  const whole = (): Remainder => ({ base: digest(back), value: copyOf(original) });
+  if (!Array.isArray(original) || !Array.isArray(back)) return whole();
+  if (original.length === back.length) {
+    const items = itemRemainders(original, back, schema);
+    return items.some(({ at }) => at !== undefined) ? { ...whole(), '~order': items } : { items };
   }
-  return back === undefined ? { value: copyOf(original) } : { base: digest(back), value: copyOf(original) };
+  const keys = new Set(back.map((item) => keyOf(item, schema)));
+  const shown = original.filter((item) => keys.has(keyOf(item, schema)));
+  const hidesItems = shown.length === back.length && haveKeys(original, schema);
+  return hidesItems ? { ...whole(), '~shown': itemRemainders(shown, back, schema) } : whole();
+}
+
+/** For two lists of the same length. */
+function itemRemainders(original: readonly unknown[], back: readonly unknown[], schema: Schema): ItemRemainder[] {
+  const known = back.map((item) => identityOf(item, schema));
+  const matches = back.length > 1 ? matchItems(original, known, schema) : known;
+  const indexes = new Map(matches.map((match, index) => [match, index]));
+  const isReordered = !indexes.has(undefined) && matches.some((match, index) => match !== known[index]);
+  return known.map((item, index) => {
+    const at = isReordered ? (indexes.get(item) ?? index) : index;
+    return { ...item, ...(isReordered && { at }), rest: remainderOf(original[at], back[index], schema?.items) };
+  });
 }
 
 /** `current` with every part of the remainder whose place was not edited. @throws TypeError for a malformed remainder. */
@@ -69,9 +85,39 @@ export function restore(current: unknown, remainder: Remainder | undefined, sche
     );
   }
   if ('items' in remainder) return restoreItems(current, remainder.items, schema);
-  if (remainder.base === undefined) return withDefaults(current, remainder.value);
-  if (current !== undefined && digest(current) === remainder.base) return remainder.value;
-  return remainder['~order'] === undefined ? current : restoreItems(current, remainder['~order'], schema);
+  const { base, value, '~order': order, '~shown': shown } = remainder;
+  if (base === undefined) return withHiddenItems(withDefaults(current, value), value, [], schema);
+  if (current !== undefined && digest(current) === base) return value;
+  if (shown !== undefined) return withHiddenItems(restoreItems(current, shown, schema), value, shown, schema);
+  return order === undefined ? current : restoreItems(current, order, schema);
+}
+
+/**
+ * `current` with the items of `original` that the other version did not show, each behind the last item that preceded it. A written
+ * item replaces a hidden one with the same key.
+ */
+function withHiddenItems(
+  current: unknown,
+  original: unknown,
+  shown: readonly ItemRemainder[],
+  schema: Schema,
+): unknown {
+  const items = current ?? [];
+  if (items === original || !Array.isArray(items) || !haveKeys(original, schema)) return current;
+  const keys = original.map((item) => keyOf(item, schema));
+  const indexes = new Map(keys.map((key, index) => [key, index]));
+  const result = items.map((item: unknown) => ({ item, key: keyOf(item, schema) }));
+  const visible = new Set([...shown, ...result].map(({ key }) => key));
+  for (const [index, key] of keys.entries()) {
+    if (visible.has(key)) continue;
+    const previous = result.findLastIndex((other) => (indexes.get(other.key) ?? Infinity) <= index);
+    result.splice(previous + 1, 0, { item: original[index], key });
+  }
+  return result.map(({ item }) => item);
+}
+
+function haveKeys(list: unknown, schema: Schema): list is readonly unknown[] {
+  return Array.isArray(list) && list.every((item) => keyOf(item, schema) !== undefined);
 }
 
 /** If the order is restored, new items come last. */

@@ -45,7 +45,7 @@ interface Encoded {
   annotation(detail: 'all' | 'without hints'): string | undefined;
 }
 
-const hints = new Set(['~parts', '~order', '~split', '~via']);
+const hints = new Set(['~parts', '~order', '~shown', '~split', '~via']);
 
 /** @throws what `up` throws */
 export function wholeOf(converter: Versions, object: VersionedObject, from: Version, { isApply }: Purpose): Whole {
