@@ -68,6 +68,8 @@ export class SiteCluster implements AsyncDisposable {
   hasDifferentPods = false;
   /** Conversions to this version go to a pod whose k8sop adds no marks for server-side apply. */
   unmarkedVersion: VersionNumber | undefined;
+  /** Called with each object that the API server sends to the conversion webhook. */
+  onConversion: ((object: VersionedObject, apiVersion: string) => void) | undefined;
   readonly #server: Server;
   readonly #random: Random;
   #deployed = 0;
@@ -97,6 +99,7 @@ export class SiteCluster implements AsyncDisposable {
     });
     this.hasDifferentPods = running.length > 1;
     handlers.set(this.group, async (path, body) => {
+      if (path === '/convert') this.#report(body);
       const reply = await pick(running, this.#random)(path, body);
       return { ...reply, body: this.#asSent(reply.body) };
     });
@@ -108,7 +111,10 @@ export class SiteCluster implements AsyncDisposable {
         ),
       ),
     );
-    this.#server.inProcess?.set(this.#conversionUrl, (review) => this.#asSent(pick(routes, this.#random)(review)));
+    this.#server.inProcess?.set(this.#conversionUrl, (review) => {
+      this.#report(review);
+      return this.#asSent(pick(routes, this.#random)(review));
+    });
     const objects = webhookConfigurations(specs, { name: this.group, namespace: 'default' }, (path) => ({
       url: `${url}/${this.group}${path}`,
       caBundle,
@@ -146,6 +152,12 @@ export class SiteCluster implements AsyncDisposable {
 
   get #conversionUrl(): string {
     return `${this.#server.url}/${this.group}/convert`;
+  }
+
+  #report(review: string): void {
+    if (this.onConversion === undefined) return;
+    const { objects, desiredAPIVersion } = JSON.parse(review).request;
+    for (const object of objects) this.onConversion(object, desiredAPIVersion);
   }
 
   #asSent(response: string): string {

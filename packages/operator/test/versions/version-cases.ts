@@ -1,6 +1,8 @@
 /** The tests that run on both the embedded API server and a real control plane. */
 import { seededRandom } from '@k8sop/runtime';
+import { stringify } from 'safe-stable-stringify';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { marksOf } from '../../src/webhooks/conversion/apply-marks.ts';
 import { History } from './history.ts';
 import type { Release, VersionNumber } from './releases.ts';
 import { cohortSize, generate, runCohort } from './run-histories.ts';
@@ -10,6 +12,18 @@ import type { Write } from './writes.ts';
 const release: Release = { own: 2, stored: 1, v1: 'served', maxKeepDays: 30 };
 const withV3: Release = { ...release, own: 3 };
 const third = { crd: withV3, pods: [withV3] };
+
+interface Call {
+  readonly step: string;
+  readonly spec: unknown;
+  readonly marks: number;
+  /** The fields of the metadata by which the webhook tells the callers apart. */
+  readonly metadata: readonly string[];
+}
+
+function writeOf(verb: Write['verb'], manager: string, version: VersionNumber, fields: Write['fields']): Write {
+  return { verb, manager, version, part: 'spec', fields };
+}
 
 export function describeVersions(title: string, open: () => Promise<Server>): void {
   describe(`a kind with several versions on ${title}`, { timeout: 180_000 }, () => {
@@ -49,6 +63,74 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       expect(events['apply of spec']).toBeGreaterThan(10);
     });
 
+    /** The distinct objects that the conversion webhook receives during `work`, in order. */
+    const callsDuring = async (site: SiteCluster, work: () => Promise<unknown>): Promise<Call[]> => {
+      const calls = new Map<string, Call>();
+      site.onConversion = (object, to) => {
+        const { resourceVersion, uid, managedFields } = object.metadata ?? {};
+        const call = {
+          step: `${object.apiVersion} → ${to}`.replaceAll(`${site.group}/`, ''),
+          spec: object.spec,
+          marks: object.metadata ? marksOf(object).size : 0,
+          metadata: Object.entries({ resourceVersion, uid, managedFields }).flatMap(([name, value]) =>
+            value ? name : [],
+          ),
+        };
+        calls.set(stringify(call), call);
+      };
+      await work().finally(() => (site.onConversion = undefined));
+      return [...calls.values()];
+    };
+    const all = ['resourceVersion', 'uid', 'managedFields'];
+    const isOfFieldManager = ({ metadata }: Call): boolean => metadata.includes('resourceVersion');
+
+    describe('the API server, as docs/adr/0017 describes it', () => {
+      it('converts the merged object, the pruned copy, and the paths that it kept', async () => {
+        await apply(1, 'trace', 'git', { domain: 'a' });
+        await apply(2, 'trace', 'team', { tier: 'gold', public: true });
+        const calls = await callsDuring(cluster, () => apply(2, 'trace', 'team', { tier: 'gold' }));
+        expect(calls.filter(isOfFieldManager)).toEqual([
+          { step: 'v2 → v1', spec: { host: 'a', tier: 'gold', public: true }, marks: 0, metadata: all },
+          { step: 'v2 → v1', spec: { tier: 'gold' }, marks: 0, metadata: all },
+          { step: 'v1 → v2', spec: { domain: 'a' }, marks: 5, metadata: all },
+          { step: 'v2 → v1', spec: { host: 'a', tier: 'gold' }, marks: 0, metadata: all },
+        ]);
+      });
+
+      it('converts for storage without a resourceVersion, and for a dry run with one', async () => {
+        const write = (note: string, query: string) => () => apply(2, 'storage', 'git', { host: 'a', note }, query);
+        await write('a', '')();
+        const toStorage = { step: 'v2 → v1', spec: { host: 'a', note: 'b' }, marks: 0 };
+        const fromStorage = { step: 'v1 → v2', spec: { domain: 'a', note: 'b' } };
+        expect(await callsDuring(cluster, write('b', '&dryRun=All'))).toContainEqual(
+          expect.objectContaining({ ...fromStorage, metadata: all }),
+        );
+        expect(await callsDuring(cluster, write('b', ''))).toContainEqual({
+          ...toStorage,
+          metadata: ['uid', 'managedFields'],
+        });
+      });
+
+      it('prunes uid and managedFields together with the resourceVersion', async () => {
+        await apply(1, 'stripped', 'git', { domain: 'a' });
+        await apply(2, 'stripped', 'team', { tier: 'gold', public: true }, '', { team: 'yes' });
+        const calls = await callsDuring(cluster, () => apply(2, 'stripped', 'team', { tier: 'gold' }));
+        expect(calls).toContainEqual({ step: 'v2 → v1', spec: { tier: 'gold' }, marks: 0, metadata: [] });
+        expect(await specOf(2, 'stripped')).toEqual({ host: 'a', tier: 'gold' });
+      });
+
+      it('converts between two other versions through the version of the request', async () => {
+        const history = new History(threeVersions, 'through', () => {});
+        await history.deployed(third);
+        await history.write(writeOf('apply', 'git', 1, {}));
+        await history.write(writeOf('update', 'editor', 3, { 'spec/cdn': true }));
+        await history.write(writeOf('apply', 'team', 2, { 'spec/tier': 'a' }));
+        const calls = await callsDuring(threeVersions, () => history.write(writeOf('apply', 'team', 2, {})));
+        const steps = new Set(calls.filter(isOfFieldManager).map(({ step }) => step));
+        expect(steps).toEqual(new Set(['v2 → v1', 'v1 → v2', 'v2 → v3', 'v3 → v2']));
+      });
+    });
+
     it('removes a field and a map entry of v2 that their applier dropped, beside a manager of v1', async () => {
       await apply(1, 'drop', 'git', { domain: 'a' });
       await apply(2, 'drop', 'team', { tier: 'gold', public: true, zones: { east: {}, west: {} } });
@@ -72,19 +154,13 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       'keeps a field that an update owns in v$update, in an item of v$item, when an applier of v$last drops it in v$next',
       async ({ last, update, item, next }) => {
         const field = 'spec/env/HOME/masked';
-        const write = (
-          verb: Write['verb'],
-          manager: string,
-          version: VersionNumber,
-          fields: Write['fields'],
-        ): Write => ({ verb, manager, version, part: 'spec', fields });
         const history = new History(threeVersions, `shared-${last}${update}${item}`, () => {});
         await history.deployed(third);
-        await history.write(write('apply', 'team', last, { [field]: false }));
-        await history.write(write('update', 'editor', update, { [field]: true }));
-        await history.write(write('apply', 'team', last, { [field]: true }));
-        await history.write(write('apply', 'git', item, { 'spec/env/HOME': true }));
-        await expect(history.write(write('apply', 'team', next, {}))).resolves.toBeUndefined();
+        await history.write(writeOf('apply', 'team', last, { [field]: false }));
+        await history.write(writeOf('update', 'editor', update, { [field]: true }));
+        await history.write(writeOf('apply', 'team', last, { [field]: true }));
+        await history.write(writeOf('apply', 'git', item, { 'spec/env/HOME': true }));
+        await expect(history.write(writeOf('apply', 'team', next, {}))).resolves.toBeUndefined();
       },
     );
 
