@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { PeerDiscovery } from '@k8sop/raft-core';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { NodeAddress } from '../src/peer-addresses.ts';
 import { freePorts } from './free-ports.ts';
 import { type AddressBook, linked, TestNode } from './node.ts';
@@ -21,12 +21,11 @@ const hosts = ['127.0.0.3', ...local.filter((address) => address === '::1')];
 let former: Server;
 let formerPort = 0;
 
-beforeAll(async () => {
-  former = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.2');
-  await once(former, 'listening');
-  formerPort = (former.address() as { port: number }).port;
+/** On Linux, loopback has all of 127.0.0.0/8. On macOS it has only 127.0.0.1. */
+const hasWholeLoopback = await new Promise<boolean>((resolve) => {
+  const server = createServer().once('error', () => resolve(false));
+  server.listen(0, '127.0.0.2', () => server.close(() => resolve(true)));
 });
-afterAll(() => void former.close());
 
 /** Knows where node 1 is, and where all others were. */
 function laggingDiscovery(book: AddressBook): PeerDiscovery {
@@ -48,93 +47,102 @@ function dialled(): Promise<unknown> {
   return once(former, 'connection');
 }
 
-it.each(hosts)('reaches a peer that moved to %s', async (host) => {
-  const book: AddressBook = new Map();
-  const options = { discovery: laggingDiscovery(book), ...patient };
-  await using a = await TestNode.start(1, book, options);
-  const waits = dialled();
-  a.transport.setPeers([2]);
-  await waits;
+describe.runIf(hasWholeLoopback)('a peer at another address (needs 127.0.0.2 to 127.0.0.4 on loopback)', () => {
+  beforeAll(async () => {
+    former = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.2');
+    await once(former, 'listening');
+    formerPort = (former.address() as { port: number }).port;
+  });
+  afterAll(() => void former.close());
 
-  await using b = await TestNode.start(2, book, { ...options, host });
-  b.transport.setPeers([1]);
-  await linked(a, b);
-  expect(a.unreachable).toEqual([]);
-});
+  it.each(hosts)('reaches a peer that moved to %s', async (host) => {
+    const book: AddressBook = new Map();
+    const options = { discovery: laggingDiscovery(book), ...patient };
+    await using a = await TestNode.start(1, book, options);
+    const waits = dialled();
+    a.transport.setPeers([2]);
+    await waits;
 
-it('reaches a peer that moved at the address that a third node advertises', async () => {
-  const book: AddressBook = new Map();
-  const options = { discovery: laggingDiscovery(book), ...patient };
-  await using a = await TestNode.start(1, book, options);
-  await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
-  b.transport.setPeers([1]);
-  await linked(b, a);
+    await using b = await TestNode.start(2, book, { ...options, host });
+    b.transport.setPeers([1]);
+    await linked(a, b);
+    expect(a.unreachable).toEqual([]);
+  });
 
-  await using c = await TestNode.start(3, book, { ...options, host: '127.0.0.4' });
-  const waits = dialled();
-  c.transport.setPeers([2]);
-  await waits;
-  c.transport.setPeers([1, 2]);
-  await c.until(() => c.connected.some(({ id }) => id === 1));
-  await linked(c, b);
-  expect(c.unreachable).toEqual([]);
-});
-
-it('reaches a node that asked to join at its advertised address', async () => {
-  const book: AddressBook = new Map();
-  const options = { discovery: laggingDiscovery(book), ...patient };
-  await using a = await TestNode.start(1, book, options);
-  await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
-  a.joinAnswer = { type: 'joined', clusterId: 'c', generation: 1 };
-  await b.transport.join(
-    1,
-    { clusterId: 'c', member: { id: 2, uuid: 'uuid-2' } },
-    { signal: AbortSignal.timeout(5_000) },
-  );
-  await linked(a, b);
-  expect(a.unreachable).toEqual([]);
-});
-
-it('reaches a peer that called Identify, and advertises its address to a third node, while DNS has no record of it', async () => {
-  const book: AddressBook = new Map();
-  const discovery = negativeCache(book);
-  const wait = { signal: AbortSignal.timeout(20_000) };
-  await using a = await TestNode.start(1, book, { discovery });
-  await using b = await TestNode.start(2, book, { discovery, host: '127.0.0.3' });
-  await using c = await TestNode.start(3, book, { discovery, host: '127.0.0.4' });
-  await expect(a.transport.identify(2, wait)).rejects.toMatchObject({ code: 'RAFT_PEER_UNREACHABLE' });
-  await b.transport.identify(1, wait);
-  await c.transport.identify(1, wait);
-  expect((await a.transport.identify(2, wait)).hello.id).toBe(2);
-  expect((await c.transport.identify(2, wait)).hello.id).toBe(2);
-});
-
-it('keeps the working address of a peer when another process calls Identify with its id', async () => {
-  const book: AddressBook = new Map();
-  let known: readonly NodeAddress[] = [];
-  await using a = await TestNode.start(1, book, { onAddresses: (addresses) => (known = addresses) });
-  await using b = await TestNode.start(2, book, { host: '127.0.0.3' });
-  b.transport.setPeers([1]);
-  await linked(b, a);
-  await using twin = await TestNode.start(2, new Map(book), { host: '127.0.0.4' });
-  await twin.transport.identify(1, { signal: AbortSignal.timeout(20_000) });
-  expect(known).toMatchObject([{ id: 2, host: '127.0.0.3' }]);
-});
-
-it('after its own restart, reaches a peer at the cached address', async () => {
-  const book: AddressBook = new Map();
-  const options = { discovery: laggingDiscovery(book), ...patient };
-  let remembered: readonly NodeAddress[] = [];
-  await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
-  {
-    await using a = await TestNode.start(1, book, { ...options, onAddresses: (known) => (remembered = known) });
+  it('reaches a peer that moved at the address that a third node advertises', async () => {
+    const book: AddressBook = new Map();
+    const options = { discovery: laggingDiscovery(book), ...patient };
+    await using a = await TestNode.start(1, book, options);
+    await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
     b.transport.setPeers([1]);
     await linked(b, a);
-  }
-  await using a = await TestNode.start(1, book, { ...options, knownAddresses: remembered });
-  a.transport.setPeers([2]);
-  await linked(a, b);
-  expect(a.unreachable).toEqual([]);
+
+    await using c = await TestNode.start(3, book, { ...options, host: '127.0.0.4' });
+    const waits = dialled();
+    c.transport.setPeers([2]);
+    await waits;
+    c.transport.setPeers([1, 2]);
+    await c.until(() => c.connected.some(({ id }) => id === 1));
+    await linked(c, b);
+    expect(c.unreachable).toEqual([]);
+  });
+
+  it('reaches a node that asked to join at its advertised address', async () => {
+    const book: AddressBook = new Map();
+    const options = { discovery: laggingDiscovery(book), ...patient };
+    await using a = await TestNode.start(1, book, options);
+    await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
+    a.joinAnswer = { type: 'joined', clusterId: 'c', generation: 1 };
+    await b.transport.join(
+      1,
+      { clusterId: 'c', member: { id: 2, uuid: 'uuid-2' } },
+      { signal: AbortSignal.timeout(5_000) },
+    );
+    await linked(a, b);
+    expect(a.unreachable).toEqual([]);
+  });
+
+  it('reaches a peer that called Identify, and advertises its address to a third node, while DNS has no record of it', async () => {
+    const book: AddressBook = new Map();
+    const discovery = negativeCache(book);
+    const wait = { signal: AbortSignal.timeout(20_000) };
+    await using a = await TestNode.start(1, book, { discovery });
+    await using b = await TestNode.start(2, book, { discovery, host: '127.0.0.3' });
+    await using c = await TestNode.start(3, book, { discovery, host: '127.0.0.4' });
+    await expect(a.transport.identify(2, wait)).rejects.toMatchObject({ code: 'RAFT_PEER_UNREACHABLE' });
+    await b.transport.identify(1, wait);
+    await c.transport.identify(1, wait);
+    expect((await a.transport.identify(2, wait)).hello.id).toBe(2);
+    expect((await c.transport.identify(2, wait)).hello.id).toBe(2);
+  });
+
+  it('keeps the working address of a peer when another process calls Identify with its id', async () => {
+    const book: AddressBook = new Map();
+    let known: readonly NodeAddress[] = [];
+    await using a = await TestNode.start(1, book, { onAddresses: (addresses) => (known = addresses) });
+    await using b = await TestNode.start(2, book, { host: '127.0.0.3' });
+    b.transport.setPeers([1]);
+    await linked(b, a);
+    await using twin = await TestNode.start(2, new Map(book), { host: '127.0.0.4' });
+    await twin.transport.identify(1, { signal: AbortSignal.timeout(20_000) });
+    expect(known).toMatchObject([{ id: 2, host: '127.0.0.3' }]);
+  });
+
+  it('after its own restart, reaches a peer at the cached address', async () => {
+    const book: AddressBook = new Map();
+    const options = { discovery: laggingDiscovery(book), ...patient };
+    let remembered: readonly NodeAddress[] = [];
+    await using b = await TestNode.start(2, book, { ...options, host: '127.0.0.3' });
+    {
+      await using a = await TestNode.start(1, book, { ...options, onAddresses: (known) => (remembered = known) });
+      b.transport.setPeers([1]);
+      await linked(b, a);
+    }
+    await using a = await TestNode.start(1, book, { ...options, knownAddresses: remembered });
+    a.transport.setPeers([2]);
+    await linked(a, b);
+    expect(a.unreachable).toEqual([]);
+  });
 });
 
 it('never dials its own address, although that is cached for a peer', async () => {
