@@ -32,7 +32,7 @@ import type {
 } from './kube-client.ts';
 import { ListReader } from './list-reader.ts';
 import { RequestSender } from './request-sender.ts';
-import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
+import { isObjectMissing, isServerStatus, isStatusError, StatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
 import { assertNotRounded } from './rounded-integers.ts';
 
@@ -167,13 +167,17 @@ export class HttpKubeClient implements KubeClient {
   async apply<T extends KubeObject>(kind: ResourceKind<T>, object: T, options: ApplyOptions): Promise<WriteResult<T>> {
     const path = objectPath(kind, keyOf(object), options.subresource);
     const query = { fieldValidation: 'Strict', force: options.force === true ? true : undefined };
-    return await this.#write(kind, {
-      ...this.#mutation(path, options, query),
-      method: 'PATCH',
-      repeatability: 'repeatable',
-      contentType: 'application/apply-patch+yaml',
-      body: JSON.stringify(object),
-    });
+    try {
+      return await this.#write(kind, {
+        ...this.#mutation(path, options, query),
+        method: 'PATCH',
+        repeatability: 'repeatable',
+        contentType: 'application/apply-patch+yaml',
+        body: JSON.stringify(object),
+      });
+    } catch (error) {
+      throw withMissingCreate(error, kind);
+    }
   }
 
   async jsonPatch<T extends KubeObject>(
@@ -318,6 +322,14 @@ export class HttpKubeClient implements KubeClient {
     const response = await this.#sender.send(call);
     return { object: objectOf(kind, response), created: response.status === 201 };
   }
+}
+
+/** Up to Kubernetes 1.31, an apply that lacks the permission to create is forbidden without a reason. Later versions give this one. */
+function withMissingCreate(error: unknown, { plural, apiVersion }: ResourceKind): unknown {
+  if (!isStatusError(error, 403) || !error.message.trimEnd().endsWith(' is forbidden:')) return error;
+  const { code, reason, details } = error;
+  const missing = `the user cannot create resource "${plural}" in API group "${groupOf(apiVersion)}"`;
+  return new StatusError(`${error.message.trimEnd()} ${missing}`, { code, reason, details });
 }
 
 function acceptHeader(projection: string | undefined): string {
