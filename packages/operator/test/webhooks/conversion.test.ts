@@ -184,6 +184,8 @@ describe('named list items that `down` leaves out', () => {
     ['inserts an item', [added, a, b], [first, added, secure, second, b]],
     ['reorders the others', [b, a], [first, b, secure, second]],
     ['removes another item', [b], [first, second, b]],
+    ['renames another item', [added, b], [first, added, second, b]],
+    ['renames all other items', [added], [first, added, second]],
     ['removes the list', undefined, [first, second]],
   ])('stay when an edit in v1 %s', (_, edited, routes) => {
     expect(afterEdit([first, secure, second, b], edited)).toEqual({ routes });

@@ -93,8 +93,8 @@ export function restore(current: unknown, remainder: Remainder | undefined, sche
 }
 
 /**
- * `current` with the items of `original` that the other version did not show, each behind the last item that preceded it. A written
- * item replaces a hidden one with the same key.
+ * `current` with the items of `original` that the other version did not show. Each follows its predecessor; if that was removed or
+ * renamed, it precedes its successors. A written item replaces a hidden one with the same key.
  */
 function withHiddenItems(
   current: unknown,
@@ -110,8 +110,10 @@ function withHiddenItems(
   const visible = new Set([...shown, ...result].map(({ key }) => key));
   for (const [index, key] of keys.entries()) {
     if (visible.has(key)) continue;
-    const previous = result.findLastIndex((other) => (indexes.get(other.key) ?? Infinity) <= index);
-    result.splice(previous + 1, 0, { item: original[index], key });
+    const previous = index === 0 ? -1 : result.findLastIndex((other) => other.key === keys[index - 1]);
+    const isAnchored = index === 0 || previous >= 0;
+    const at = isAnchored ? previous + 1 : result.findIndex((other) => (indexes.get(other.key) ?? -1) > index);
+    result.splice(at < 0 ? result.length : at, 0, { item: original[index], key });
   }
   return result.map(({ item }) => item);
 }
