@@ -45,6 +45,8 @@ export interface WorkloadOptions {
    * scheduler nor kubelet: pods stay pending until the test binds them and writes their status. Integer ≥ 0. @default 1
    */
   readonly nodes?: number;
+  /** Pod IPs begin at a random address of 10.244.0.0/16. @default false: they begin at 10.244.0.1 */
+  readonly randomPodIps?: boolean;
 }
 
 const controllers: readonly Controller[] = [
@@ -76,14 +78,14 @@ export class Workloads {
   readonly #controllers: readonly Controller[];
   readonly #clusters = new Map<Controller, Cluster>();
 
-  constructor(core: ApiCore, { nodes = 1 }: WorkloadOptions, report: (error: unknown) => void) {
+  constructor(core: ApiCore, { nodes = 1, randomPodIps = false }: WorkloadOptions, report: (error: unknown) => void) {
     this.#core = core;
     this.#nodes = nodes;
     this.#queue = new ReconcileQueue(core.clock, (error) => {
       if (!(error instanceof StatusError)) report(error); // rejections, such as by a quota, are expected
     });
     this.#behaviours = new ContainerBehaviours(() => this.#enqueueAll(this.#kubelet));
-    this.#kubelet = new Kubelet(this.#behaviours);
+    this.#kubelet = new Kubelet(this.#behaviours, randomPodIps ? core.random.below(60_000) : 0);
     const simulation = nodes === 0 ? [] : [new Scheduler(), this.#kubelet, simulatedNodes];
     this.#controllers = [...controllers, new TaintEviction(), ...simulation];
     for (const controller of this.#controllers) {

@@ -69,7 +69,7 @@ export async function startTestCluster<K extends AnyKind>(
     ...server,
     auth: rights === 'all' ? 'allow' : 'rbac',
     tokens: { tester: { name: 'tester', groups: ['system:masters'] }, operator: { name: 'operator' } },
-    workloads,
+    workloads: workloads && (server.workloads ?? true),
     clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
   });
   const client = new HttpKubeClient({ auth: authOf(api, 'tester') });

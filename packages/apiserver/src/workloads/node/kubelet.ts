@@ -17,9 +17,10 @@ export class Kubelet implements Controller<'pods'> {
   readonly #behaviours: ContainerBehaviours;
   /** When the next steps of each pod are due. */
   readonly #due = new Map<string, { readonly uid: string; readonly steps: ReadonlyMap<string, number> }>();
-  #lastAddress = 0;
+  #lastAddress: number;
 
-  constructor(behaviours: ContainerBehaviours) {
+  constructor(behaviours: ContainerBehaviours, skippedAddresses: number) {
+    this.#lastAddress = skippedAddresses;
     this.#behaviours = behaviours;
   }
 
