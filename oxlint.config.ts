@@ -103,7 +103,7 @@ export default defineConfig({
     'unicorn/filename-case': ['error', { case: 'kebabCase' }],
     'vitest/expect-expect': [
       'error',
-      { assertFunctionNames: ['expect', 'expectTypeOf', 'assert', 'assertType', 'checkRecovery'] },
+      { assertFunctionNames: ['expect', 'expectTypeOf', 'assert', 'assertType', 'checkRecovery', 'checkSpecs'] },
     ],
     'vitest/no-conditional-in-test': 'error',
   },

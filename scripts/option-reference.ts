@@ -78,6 +78,12 @@ const sections: readonly { name: string; file: string; title: string; text: stri
     title: '`checkRecovery(operator, scenario, options)`',
     text: "It also accepts the options of `testOperator`; `within` is `'30s'` by default.",
   },
+  {
+    name: 'SpecsOptions',
+    file: `${operator}/testing/specs/check-specs.ts`,
+    title: '`checkSpecs(operator, example, options)`',
+    text: "It also accepts the options of `testOperator`; `within` is `'30s'` by default.",
+  },
 ];
 
 interface Option {

@@ -133,19 +133,12 @@ export const recoveryCases: readonly RecoveryCase[] = [
       users.clear();
       await t.apply(new Namespace('team'));
       await t.apply(new Secret('admin').namespace('team').data('token', 'x'));
-      for (const deletionPolicy of ['Delete', 'Retain']) {
-        await put(
-          t,
-          User,
-          { role: 'reader', credentials: 'admin', deletionPolicy },
-          deletionPolicy.toLowerCase(),
-          'team',
-        );
-      }
-      await t.until(User, 'retain', undefined, { namespace: 'team' });
-      for (const user of users.values()) user.role = 'drifted';
+      const user = (deletionPolicy: string) =>
+        put(t, User, { role: 'reader', credentials: 'admin', deletionPolicy }, deletionPolicy.toLowerCase(), 'team');
+      await user('Retain');
+      for (const retained of users.values()) retained.role = 'drifted';
       await t.advance('6m');
-      await t.until(User, 'retain', undefined, { namespace: 'team' }); // the operator corrects the drift before the deletion
+      await user('Delete');
       await t.delete(Namespace, 'team');
       await t.untilGone(Namespace, 'team');
       return users;

@@ -1,5 +1,5 @@
 import { Deployment, Service } from 'k8sop/builders';
-import { checkRecovery, testOperator } from 'k8sop/testing';
+import { checkRecovery, checkSpecs, testOperator } from 'k8sop/testing';
 import { expect, it } from 'vitest';
 import { operator, WebApp } from '../src/operator.ts';
 
@@ -30,10 +30,16 @@ it('recreates a deleted Deployment, and finalizes a deleted WebApp', async () =>
   await t.untilGone(Deployment, 'shop');
 });
 
-// Runs the scenario once for each crash, lost response and outage. Every run must end as the run without a fault does.
+// Runs the scenario once for each crash, failed request, outage and race. Every run must end as the run without a fault does.
 it('recovers from faults while a WebApp is created and scaled', async () => {
   await checkRecovery(operator, async (t) => {
     await t.apply(shop(2));
     await t.apply(shop(1));
   });
+});
+
+// Changes each field in turn. A changed WebApp must end as a new one with the same spec does.
+it('applies every change of the spec', async () => {
+  const { fieldsWithoutEffect } = await checkSpecs(operator, shop(2), options);
+  expect(fieldsWithoutEffect).toEqual([]);
 });

@@ -323,7 +323,7 @@ describe('the installed package k8sop', () => {
         '-ec',
         `${autoConfirm}\n${commands.join('\n')} -- --once`,
       );
-      expect(stdout).toMatch(/Tests.*3 passed/);
+      expect(stdout).toMatch(/Tests.*4 passed/);
       expect(stdout).toContain('patch deployments.apps default/shop');
     }, 300_000);
 

@@ -39,7 +39,7 @@ export async function check(folder: string): Promise<{ readonly compilerErrors: 
 /** The expected result of `check` for a new operator. */
 export const expectedCheck = {
   compilerErrors: expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string,
-  tests: expect.stringMatching(/Tests.*3 passed/) as string,
+  tests: expect.stringMatching(/Tests.*4 passed/) as string,
 };
 
 export interface Deployment {

@@ -26,8 +26,9 @@ export type RuntimeErrorCode =
   | 'MIGRATION_BLOCKED' // k8sop migrate left storedVersions unchanged: fix what the message lists, and run it again
   | 'WEBHOOK_FAILED' // an admission handler timed out or returned something invalid: its request is denied
   | 'WAIT_TIMEOUT' // a test's until() or untilGone() timed out: the message shows the object and what the operator logged
-  | 'RECOVERY_FAILED' // checkRecovery found a fault after which the operator ends in another state: the message names the fault and the differences
-  | 'SCENARIO_UNREPEATABLE' // two runs of checkRecovery without faults end differently: reset outside state in the scenario, or use `ignore`
+  | 'RECOVERY_FAILED' // checkRecovery found a fault after which the operator ends in another state, or an operator that fails without any: the message names the fault and the differences
+  | 'SPECS_FAILED' // checkSpecs found a change of the spec that the operator mishandles: the message names the field and the differences
+  | 'SCENARIO_UNREPEATABLE' // two equal runs of checkRecovery or checkSpecs end differently: reset outside state in the scenario, or use `ignore`
   | 'OPTION_INVALID' // the named option or manifest field cannot be used: the message says how to write it
   | 'SNAPSHOT_INVALID' // the input of a plan is missing, truncated or lacks managedFields: the message says how to write it again
   | 'PLAN_FAILED' // a plan could not read the cluster or write its snapshot, and changed nothing: the message names the fix

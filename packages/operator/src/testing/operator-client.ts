@@ -1,4 +1,5 @@
 /** The client of an operator under test. It reports its traffic, lets a test interfere with it, and sends no write after a crash. */
+import { addAbortListener } from 'node:events';
 import {
   type Clock,
   currentReconcile,
@@ -16,6 +17,12 @@ export interface Interference {
   write(name: string, send: () => Promise<unknown>): Promise<unknown>;
   /** Called for each watch. @returns how long its events are delayed */
   watch(kind: ResourceKind): number;
+  /** Called instead of each read that a reconcile sends to the API server. `name` is like `get secrets default/auth`. */
+  read?(name: string, send: () => Promise<unknown>): Promise<unknown>;
+  /** Called for each batch of watch events, which is delivered once the result has resolved. */
+  stall?(kind: ResourceKind): Promise<void> | undefined;
+  /** Called when a handler has returned or, with `failure`, has thrown. */
+  handled?(object: KubeObject, failure?: { readonly error: unknown }): void;
 }
 
 export interface Traffic {
@@ -61,8 +68,15 @@ export function operatorClient({ traffic, crashed, isDown, clock, interference }
     return new Promise(() => {});
   };
 
-  for (const method of ['listPage', 'serves', 'schemaOf'] as const) wrap(method, (send) => send());
-  wrap('get', unlessCrashed);
+  const read = (name: string, send: () => Promise<unknown>): Promise<unknown> =>
+    currentReconcile() === undefined || interference?.read === undefined ? send() : interference.read(name, send);
+
+  wrap('schemaOf', (send) => send());
+  wrap('serves', (send, [kind]: [ResourceKind]) => read(`discover ${kind.plural}`, send));
+  wrap('listPage', (send, [kind]: [ResourceKind]) => read(`list ${kind.plural}`, send));
+  wrap('get', (send, [kind, { namespace, name }]: [ResourceKind, ObjectKey]) =>
+    unlessCrashed(() => read(`get ${kind.plural} ${joined(namespace, name)}`, send)),
+  );
   for (const verb of ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const) {
     wrap(verb, (send, args) => {
       const name = nameOfWrite(verb, args);
@@ -83,6 +97,8 @@ export function operatorClient({ traffic, crashed, isDown, clock, interference }
           isDue = true; // for the batches that have arrived meanwhile
           setImmediate(() => (isDue = false));
         }
+        const stall = interference?.stall?.(kind);
+        if (stall !== undefined) await unlessAborted(stall, signal);
         traffic.total += 1;
         if (!isDown()) yield batch;
       }
@@ -98,7 +114,18 @@ function nameOfWrite(verb: Verb, args: [ResourceKind, KubeObject | ObjectKey, ..
   const { subresource, dryRun } = args.at(-1) as { readonly subresource?: string; readonly dryRun?: boolean };
   if (dryRun === true || kind.kind === 'Event' || /^auth\w+\.k8s\.io\//.test(kind.apiVersion)) return undefined;
   const { namespace, name } = 'metadata' in target ? target.metadata : target;
-  const joined = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('/');
   const action = verb === 'create' || verb === 'delete' ? verb : 'patch';
   return `${action} ${joined(kind.plural, subresource)} ${joined(namespace, name)}`;
+}
+
+function joined(...parts: (string | undefined)[]): string {
+  return parts.filter(Boolean).join('/');
+}
+
+/** @throws `signal.reason` */
+async function unlessAborted(pending: Promise<void>, signal: AbortSignal): Promise<void> {
+  const aborted = Promise.withResolvers<void>();
+  using _listener = addAbortListener(signal, () => aborted.resolve());
+  await Promise.race([pending, aborted.promise]);
+  signal.throwIfAborted();
 }

@@ -1,7 +1,7 @@
 /** One life of an operator under test, from its start to its shutdown or crash. It leads from the start, without an election. */
 import { once } from 'node:events';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
-import { type LeadershipGate, openGate, PrometheusMetrics } from '@k8sop/runtime';
+import { type ControllerSpec, type KubeObject, type LeadershipGate, openGate, PrometheusMetrics } from '@k8sop/runtime';
 import type { MetricsRegistry, ProcessParts } from '../operator-settings.ts';
 import { runControllers } from '../run-controllers.ts';
 import { reconciles } from '../webhooks/webhook-needs.ts';
@@ -51,7 +51,7 @@ export class OperatorProcess {
       webhooks,
     };
     const run = runControllers(
-      controllers.map(({ spec }) => ({ spec })),
+      controllers.map(({ spec }) => ({ spec: observed(spec, interference) })),
       { ...settings, ...ports, probes: false },
       { signal: this.#stop.signal },
       this.#clock,
@@ -116,6 +116,26 @@ export class OperatorProcess {
   #metricNames(): readonly string[] {
     return this.#registry.getMetricsAsArray().map(({ name }) => name);
   }
+}
+
+/** `spec` with handlers that report how they end. */
+function observed(spec: ControllerSpec, interference: Interference | undefined): ControllerSpec {
+  if (interference?.handled === undefined) return spec;
+  const observe =
+    (handler: ControllerSpec['reconcile']): ControllerSpec['reconcile'] =>
+    async (ctx) => {
+      const object = ctx.resource as KubeObject;
+      try {
+        const action = await handler(ctx);
+        interference.handled?.(object);
+        return action;
+      } catch (error) {
+        if (!ctx.signal.aborted) interference.handled?.(object, { error });
+        throw error;
+      }
+    };
+  const { reconcile, onDelete } = spec;
+  return { ...spec, reconcile: observe(reconcile), ...(onDelete === undefined ? {} : { onDelete: observe(onDelete) }) };
 }
 
 /** A gate that is open until `lost` aborts. */

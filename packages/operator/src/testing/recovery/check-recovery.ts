@@ -1,26 +1,52 @@
 /** Runs a scenario without faults, then once with each fault, and compares the states in which the runs settle. */
 import { isDeepStrictEqual } from 'node:util';
-import { type AnyKind, RuntimeError } from '@k8sop/runtime';
+import { type AnyKind, RequeueError, RuntimeError, TerminalError } from '@k8sop/runtime';
 import type { TestOptions } from '../test-cluster.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
+import type { Path } from './align-trees.ts';
+import { assertNames, selects } from './check-options.ts';
 import type { Outcome } from './cluster-history.ts';
-import { Expectation } from './expectation.ts';
-import { describeFault, type Fault, faultsOf, nameOf, type RunLog } from './faults.ts';
-import { type RunOptions, ScenarioRun } from './scenario-run.ts';
+import { Expectation, listed } from './expectation.ts';
+import {
+  describeFault,
+  earlyStepOf,
+  type Fault,
+  faultsOf,
+  faultTypes,
+  nameOf,
+  outageMs,
+  type RunLog,
+  sampleOf,
+} from './faults.ts';
+import { describeFailure, isProgrammingError } from './handler-errors.ts';
+import { extraDeletions, skippedReplacements } from './lifecycles.ts';
+import { type Deviation, resyncMs, type RunOptions, ScenarioRun } from './scenario-run.ts';
 
 /** Options of `checkRecovery`. */
 export interface RecoveryOptions extends TestOptions {
   /**
    * Parts of the state that may rightly differ, written as a failure names them: a field of all objects (`status.primary`), of a kind
-   * (`Pod metadata.labels.role`), whole objects (`Job`, `Job default/migrate-*`), or a part of the scenario's result (`result.calls`).
+   * (`Pod metadata.labels.role`), whole objects (`Job`, `Job default/migrate-*`), how often they are deleted and replaced (`Pod history`),
+   * or a part of the scenario's result (`result.calls`).
    * @default none
    */
   readonly ignore?: readonly string[];
   /**
-   * Runs only these faults: one by its name (`crash-after-4`), or all of a type (`crash`, `lost-response`, `down`, `missed`, `delayed`).
+   * Runs only these faults: one by its name (`crash-after-4`), or all of a type (`crash`, `lost-response`, `down`, `missed`, `delayed`,
+   * `rejected-write`, `failed-read`, `outage`, `race`, `stalled`).
    * @default all
    */
   readonly only?: string | readonly string[];
+  /** Leaves out these faults, named as in `only`. @default none */
+  readonly skip?: string | readonly string[];
+  /**
+   * The number of runs for `rejected-write`, `failed-read`, `outage`, `race` and `stalled`. If the scenario has more of these faults, a
+   * sample runs, which has each of them for each kind of request even if that exceeds the budget. `Infinity` runs all.
+   * @default 24, and `Infinity` with `only`
+   */
+  readonly budget?: number;
+  /** The same seed selects the same sample. @default 1 */
+  readonly seed?: number;
 }
 
 /** What a successful `checkRecovery` has covered. */
@@ -29,6 +55,10 @@ export interface RecoveryReport {
   readonly writes: readonly string[];
   /** The names of the faults that were injected, one in each run. */
   readonly faults: readonly string[];
+  /** Those of `faults` that showed nothing, because the scenario needs the operator between two steps that the fault moves together. */
+  readonly inconclusive: readonly string[];
+  /** The faults that exceeded `budget`. */
+  readonly omitted: readonly string[];
 }
 
 type Scenario = (t: OperatorTest) => Promise<unknown>;
@@ -42,15 +72,13 @@ interface Baseline {
 }
 
 const minuteMs = 60_000;
-/** Longer than the default requeue of five minutes with its jitter. */
-const resyncMs = 6 * minuteMs;
 const resyncCount = 8;
-const maxShownDifferences = 10;
+const defaultBudget = 24;
 
 /**
- * Checks that an operator recovers from faults. The scenario runs without faults, and then in a new cluster for each of these: a crash
- * before each write of the operator, a crash after it, a lost response to it, the operator down during each step of the scenario and
- * during each two steps, and delayed watch events of each kind. Every run must settle in the same state.
+ * Checks that an operator recovers from faults. The scenario runs without faults, and then in a new cluster for each fault: crashes,
+ * outages, failed requests, late watch events, and steps that the operator misses or that arrive during a reconcile. Every run must
+ * settle in the same state, lose no data, and skip no restart.
  *
  * The scenario resets state outside the cluster when it begins, and may return that state to have it compared. Pass a function as
  * `operator`, so that a crash also loses its variables.
@@ -62,24 +90,37 @@ export async function checkRecovery<K extends AnyKind>(
   options: RecoveryOptions = {},
 ): Promise<RecoveryReport> {
   assertArguments(scenario, options);
+  const { budget = options.only === undefined ? defaultBudget : Number.POSITIVE_INFINITY, seed = 1 } = options;
   const startMs = Math.floor(Date.now() / minuteMs) * minuteMs;
   const check = new RecoveryCheck(operator, scenario, { within: '30s', ...options, startMs });
   const planned = await check.addBaseline();
   await check.addBaseline();
-  const faults = selected(faultsOf(planned), options.only);
-  for (const fault of faults) await check.inject(fault, planned);
-  return { writes: planned.writes.map(({ name }) => name), faults: faults.map(nameOf) };
+  const wanted = selected(faultsOf(planned), options);
+  const faults = sampleOf(wanted, planned, { budget, seed });
+  const inconclusive: string[] = [];
+  for (const fault of faults)
+    if ((await check.inject(fault, planned)) === 'inconclusive') inconclusive.push(nameOf(fault));
+  const omitted = wanted.filter((fault) => !faults.includes(fault)).map(nameOf);
+  if (omitted.length > 0 && options.budget === undefined) {
+    const remedy = 'pass { budget: Infinity } to run all, or a number to accept a sample';
+    process.emitWarning(`checkRecovery injected a sample of ${faults.length} of ${wanted.length} faults; ${remedy}`);
+  }
+  return { writes: planned.writes.map(({ name }) => name), faults: faults.map(nameOf), inconclusive, omitted };
 }
 
 class RecoveryCheck<K extends AnyKind> {
-  readonly #start: (fault?: Fault) => Promise<ScenarioRun>;
+  readonly #start: (deviation?: Deviation) => Promise<ScenarioRun>;
   readonly #scenario: Scenario;
   readonly #baselines: Baseline[] = [];
+  /** By step, the outcome with objects that are new in that step. */
+  readonly #withNewObjects = new Map<number | undefined, Outcome | 'failed'>();
+  /** The kinds whose objects differ when the scenario starts later, as with a schedule. */
+  #timeDependent: readonly string[] | undefined;
   /** When the first run's scenario ended. All runs count their resyncs from here. */
   #endMs: number | undefined;
 
   constructor(operator: OperatorSource<K>, scenario: Scenario, options: RunOptions) {
-    this.#start = (fault) => ScenarioRun.start(operator, options, fault);
+    this.#start = (deviation) => ScenarioRun.start(operator, options, deviation);
     this.#scenario = scenario;
   }
 
@@ -92,50 +133,94 @@ class RecoveryCheck<K extends AnyKind> {
     });
     this.#endMs ??= run.nowMs;
     const outcomes: Outcome[] = [];
-    const writeCounts: number[] = [];
+    const logs: RunLog[] = [];
     for (let resync = 0; resync <= resyncCount; resync++) {
       outcomes.push(await this.#outcome(run, resync, result));
-      writeCounts.push(run.log.writes.length);
+      logs.push({ ...run.log, writes: [...run.log.writes], reads: [...run.log.reads] });
     }
+    assertWorks(run);
     const settledAt = outcomes.findLastIndex(({ state }) => !isDeepStrictEqual(state, outcomes.at(-1)?.state)) + 1;
     // An operator that never stops writing, as on a schedule, gets its faults during the scenario.
-    const log = { ...run.log, writes: run.log.writes.slice(0, writeCounts[settledAt < resyncCount ? settledAt : 0]) };
+    const log = logs[settledAt < resyncCount ? settledAt : 0] as RunLog;
     this.#baselines.push({ log, outcomes, settledAt });
     const differences = this.#expectation(this.#settledAt).unrepeatable;
     if (differences.length > 0) throw unrepeatable(differences);
     return log;
   }
 
-  async inject(fault: Fault, planned: RunLog): Promise<void> {
-    await using run = await this.#start(fault);
+  async inject(fault: Fault, planned: RunLog): Promise<'passed' | 'inconclusive'> {
+    await using run = await this.#start({ fault, planned });
     const failure = (what: string, cause?: unknown): RuntimeError => {
       const message = `${describeFault(fault, run.log, planned)}, ${what}\nRepeat only this run: { only: '${nameOf(fault)}' }`;
       return new RuntimeError('RECOVERY_FAILED', message, { details: { fault: nameOf(fault) }, cause });
     };
-    // An operator that never saw a state cannot create anything for it. It must still clean up.
-    const mayLack = fault.type === 'missed';
+    const errors = (): string[] => run.failures.filter(({ error }) => isProgrammingError(error)).map(describeFailure);
+    const step = earlyStepOf(fault);
+    const verdict = () => (this.#withNewObjects.get(step) === 'failed' ? 'inconclusive' : 'passed');
     const outcomes = new Map<number, Outcome>();
-    const differences = ([resync, outcome]: [number, Outcome]) =>
-      this.#expectation(resync).differences(outcome, mayLack);
+    const differences = ([resync, outcome]: [number, Outcome]) => [
+      ...errors(),
+      ...this.#differences(fault, resync, outcome),
+    ];
     try {
       const result = await this.#play(run);
-      if (run.isDown) return;
+      if (run.isInconclusive) return 'inconclusive';
       for (let resync = 0; resync <= resyncCount; resync++) {
         const outcome = await this.#outcome(run, resync, result);
         if (resync < this.#settledAt) continue;
         outcomes.set(resync, outcome);
-        if (differences([resync, outcome]).length === 0) return;
+        if (differences([resync, outcome]).length === 0) return verdict();
       }
     } catch (error) {
-      if (run.isDown) return; // the scenario needs the operator between these two steps
+      if (run.isInconclusive) return 'inconclusive';
       throw failure(`the scenario fails:\n  ${String(error)}`, error);
     }
     await run[Symbol.asyncDispose]();
+    const last = outcomes.get(resyncCount) as Outcome;
+    // The scenario has used a value that a replayed read returned.
+    if (run.hasReplayed && this.#expectation(resyncCount).hasLeakedInto(last)) return 'inconclusive';
     // Two runs may have generated the same value by chance.
     while (this.#baselines.length < 4) await this.addBaseline();
+    if (step !== undefined && !this.#withNewObjects.has(step))
+      this.#withNewObjects.set(step, await this.#lastOutcome({ fault: { type: 'new-objects', step }, planned }));
+    if (fault.type === 'outage' && this.#timeDependent === undefined) {
+      const later = await this.#lastOutcome(undefined, outageMs);
+      this.#timeDependent = later === 'failed' ? [] : this.#expectation(resyncCount).differences(later).map(kindIn);
+    }
     const found = [...outcomes].map(differences);
-    if (found.every(({ length }) => length > 0))
-      throw failure(`the cluster ends differently:${listed(found[0] ?? [])}${run.logged}`);
+    if (found.some(({ length }) => length === 0)) return verdict();
+    throw failure(`the cluster ends differently:${listed(found[0] ?? [])}${run.logged}`);
+  }
+
+  #differences(fault: Fault, resync: number, outcome: Outcome): readonly string[] {
+    const expectation = this.#expectation(resync);
+    const step = earlyStepOf(fault);
+    // An operator cannot create anything for a state that it never saw. It must still create what a new object gets, and clean up.
+    const fresh = this.#withNewObjects.get(step);
+    const optional: readonly Path[] =
+      fresh === undefined ? [] : fresh === 'failed' ? [[]] : expectation.missingIn(fresh);
+    const mayLack = (path: Path): boolean =>
+      (path.length === 1 || path[0] === 'result') &&
+      optional.some((part) => part.every((key, index) => key === path[index]));
+    const usual = this.#outcomes(resync).map(({ lifecycles }) => lifecycles);
+    return [
+      ...expectation.differences(outcome, { mayLack }),
+      ...extraDeletions(outcome.lifecycles, usual),
+      ...(step === undefined ? skippedReplacements(outcome.lifecycles, usual) : []),
+    ].filter((difference) => fault.type !== 'outage' || this.#timeDependent?.includes(kindIn(difference)) !== true);
+  }
+
+  /** The outcome of a run that explains differences of other runs. */
+  async #lastOutcome(deviation: Deviation | undefined, delayMs = 0): Promise<Outcome | 'failed'> {
+    await using run = await this.#start(deviation);
+    try {
+      await run.outcomeAt(run.nowMs + delayMs, undefined);
+      const result = await this.#scenario(run.t);
+      for (let resync = 0; resync < resyncCount; resync++) await this.#outcome(run, resync, result);
+      return await this.#outcome(run, resyncCount, result);
+    } catch {
+      return 'failed';
+    }
   }
 
   get #settledAt(): number {
@@ -151,47 +236,66 @@ class RecoveryCheck<K extends AnyKind> {
     return run.outcomeAt(resync === 0 ? 0 : (this.#endMs ?? 0) + resync * resyncMs, result);
   }
 
+  #outcomes(resync: number): readonly Outcome[] {
+    return this.#baselines.flatMap(({ outcomes }) => outcomes[resync] ?? []);
+  }
+
   #expectation(resync: number): Expectation {
-    const [first, ...others] = this.#baselines.flatMap(({ outcomes }) => outcomes[resync] ?? []);
+    const [first, ...others] = this.#outcomes(resync);
     return new Expectation(first as Outcome, others);
   }
 }
 
-function selected(faults: readonly Fault[], only: RecoveryOptions['only']): readonly Fault[] {
-  if (only === undefined) return faults;
-  const matches = (fault: Fault, name: string): boolean => `${nameOf(fault)}-`.startsWith(`${name}-`);
-  const names = [only].flat();
-  const unknown = names.find((name) => !faults.some((fault) => matches(fault, name)));
-  if (unknown === undefined && names.length > 0)
-    return faults.filter((fault) => names.some((name) => matches(fault, name)));
-  const message = `checkRecovery: only '${unknown ?? ''}' matches no fault of this scenario; choose from ${faults.map(nameOf).join(', ')}`;
-  throw new RuntimeError('OPTION_INVALID', message);
+/** An operator that does nothing would end alike in all runs. */
+function assertWorks({ failures, hasSucceeded, log, logged }: ScenarioRun): void {
+  const hasWorked = hasSucceeded || log.writes.length > 0;
+  const broken = failures.filter(
+    ({ error }) =>
+      isProgrammingError(error) || !(hasWorked || error instanceof TerminalError || error instanceof RequeueError),
+  );
+  if (broken.length === 0) return;
+  const message = `Without any fault, the operator fails:${listed(broken.map(describeFailure))}${logged}`;
+  throw new RuntimeError('RECOVERY_FAILED', message, { cause: broken[0]?.error });
 }
 
-function assertArguments(scenario: unknown, { ignore = [] }: RecoveryOptions): void {
+/** A difference begins with its kind, or with `result`. */
+function kindIn(difference: string): string {
+  return difference.split(/\W/, 1).join();
+}
+
+function selected(faults: readonly Fault[], { only, skip = [] }: RecoveryOptions): readonly Fault[] {
+  const names = faults.map(nameOf);
+  const isIn = (name: string, patterns: RecoveryOptions['skip']): boolean => selects(patterns, name, /-/);
+  const unknown = [only ?? []].flat().find((pattern) => !names.some((name) => isIn(name, pattern)));
+  if (unknown !== undefined || only?.length === 0) {
+    const message = `checkRecovery: only '${unknown ?? ''}' matches no fault of this scenario; choose from ${names.join(', ')}`;
+    throw new RuntimeError('OPTION_INVALID', message);
+  }
+  const misspelt = [skip].flat().find((pattern) => ![...faultTypes, ...names].some((name) => isIn(name, pattern)));
+  if (misspelt !== undefined) {
+    const message = `checkRecovery: skip '${misspelt}' matches no fault of this scenario; choose from ${faultTypes.join(', ')}, or name one fault`;
+    throw new RuntimeError('OPTION_INVALID', message);
+  }
+  return faults.filter((fault) => (only === undefined || isIn(nameOf(fault), only)) && !isIn(nameOf(fault), skip));
+}
+
+function assertArguments(scenario: unknown, { ignore = [], budget = 0 }: RecoveryOptions): void {
   if (typeof scenario !== 'function') {
     throw new RuntimeError(
       'OPTION_INVALID',
       `checkRecovery: the scenario is ${typeof scenario}; pass a function: async (t) => { … }`,
     );
   }
-  if (!Array.isArray(ignore) || !ignore.every((path) => typeof path === 'string' && path !== '')) {
+  assertNames('checkRecovery: ignore', ignore, 'status.primary');
+  if (typeof budget !== 'number' || !(budget >= 0))
     throw new RuntimeError(
       'OPTION_INVALID',
-      `checkRecovery: ignore is ${JSON.stringify(ignore)}; pass a list of paths, such as ['status.primary']`,
+      `checkRecovery: budget is ${String(budget)}; pass a number of runs, or Infinity`,
     );
-  }
 }
 
 function unrepeatable(differences: readonly string[], cause?: unknown): RuntimeError {
   const fix = 'Reset outside state at the beginning of the scenario, or list what may differ in `ignore`.';
   const message = `The scenario is not repeatable: two runs without faults end differently:${listed(differences)}\n${fix}`;
   return new RuntimeError('SCENARIO_UNREPEATABLE', message, { cause });
-}
-
-function listed(differences: readonly string[]): string {
-  const more = differences.length - maxShownDifferences;
-  return [...differences.slice(0, maxShownDifferences), ...(more > 0 ? [`and ${more} more`] : [])]
-    .map((line) => `\n  ${line}`)
-    .join('');
 }

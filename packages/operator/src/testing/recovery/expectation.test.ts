@@ -20,13 +20,13 @@ const secret = (name: string, password: string) => ({
 
 function differences(usual: Run, faulty: Run, ignore: readonly string[] = []): readonly string[] {
   const outcomeOf = (run: Run): Outcome => {
-    const history = new ClusterHistory(ignore, []);
+    const history = new ClusterHistory({ ignore, reconciled: [] });
     const { objects = [], result } = run();
     for (const after of objects) history.record({ before: undefined, after });
     return history.outcome(result);
   };
   const expectation = new Expectation(outcomeOf(usual), [usual, usual, usual].map(outcomeOf));
-  return [...expectation.unrepeatable, ...expectation.differences(outcomeOf(faulty), false)];
+  return [...expectation.unrepeatable, ...expectation.differences(outcomeOf(faulty))];
 }
 
 describe('the comparison of runs', () => {

@@ -6,6 +6,15 @@ import { Alignment, type Changed, minRelatedLength, type Part, type Path } from 
 import type { Leaf, Outcome, Tree } from './cluster-history.ts';
 
 const maxShownLength = 120;
+const maxShownDifferences = 10;
+
+/** Differences that do not count. */
+export interface Tolerance {
+  /** A path in the expected state. @default none may be missing */
+  readonly mayLack?: (path: Path) => boolean;
+  /** A path in the actual state. @default none may be added */
+  readonly mayAdd?: (path: Path) => boolean;
+}
 
 export class Expectation {
   /** Differences between the runs without faults that no generated value explains. */
@@ -13,8 +22,11 @@ export class Expectation {
   readonly #outcomes: readonly [Outcome, ...Outcome[]];
   /** By position, the value in each run without faults. */
   readonly #generated = new Map<string, readonly string[]>();
+  readonly #otherwise: string;
 
-  constructor(first: Outcome, others: readonly Outcome[]) {
+  /** `otherwise` describes these runs in a difference. */
+  constructor(first: Outcome, others: readonly Outcome[], otherwise = 'without the fault') {
+    this.#otherwise = otherwise;
     this.#outcomes = [first, ...others];
     const alignments = others.map(({ state }) => new Alignment(first.state, state));
     const changes = alignments.map(({ changed }) => new Map(changed.map((change) => [positionOf(change), change])));
@@ -23,36 +35,56 @@ export class Expectation {
       const samples = [expected, ...changes.map((byPosition) => byPosition.get(position)?.actual ?? expected)];
       this.#generated.set(position, samples.map(String));
     }
-    this.unrepeatable = alignments.flatMap((alignment) => this.#unexplained(alignment, 'in another run', false));
+    this.unrepeatable = alignments.flatMap((alignment) => this.#unexplained(alignment, 'in another run', {}));
   }
 
-  /** One sentence for each difference. `mayLack`: parts of the expected state may be missing. */
-  differences(outcome: Outcome, mayLack: boolean): readonly string[] {
+  /** One sentence for each difference. */
+  differences(outcome: Outcome, tolerance: Tolerance = {}): readonly string[] {
     const alignment = new Alignment(this.#outcomes[0].state, outcome.state);
-    const unexplained = this.#unexplained(alignment, 'without the fault', mayLack);
+    const unexplained = this.#unexplained(alignment, this.#otherwise, tolerance);
     return [...new Set([...unexplained, ...this.#replaced(outcome), ...this.#unrelated(alignment)])];
   }
 
-  #unexplained({ changed, missing, extra }: Alignment, otherwise: string, mayLack: boolean): readonly string[] {
+  /** The parts of the expected state that `outcome` lacks. */
+  missingIn(outcome: Outcome): readonly Path[] {
+    const paths: Path[] = [];
+    this.differences(outcome, { mayLack: (path) => paths.push(path) > 0 });
+    return paths;
+  }
+
+  /** Whether `outcome` has a value that was generated in the first run. */
+  hasLeakedInto({ state }: Outcome): boolean {
+    const text = JSON.stringify(state);
+    return [...this.#generated.values()].some(
+      ([first = '']) => first.length >= minRelatedLength && text.includes(JSON.stringify(first).slice(1, -1)),
+    );
+  }
+
+  #unexplained({ changed, missing, extra }: Alignment, otherwise: string, tolerance: Tolerance): readonly string[] {
     const wrong = changed.filter((change) => !fits(String(change.actual), this.#generated.get(positionOf(change))));
     // Parts that were paired under keys that are not generated do not correspond after all.
     const keys = wrong.filter(({ isKey }) => isKey);
     const isPaired = (path: Path, side: 'path' | 'actualPath'): boolean =>
       !keys.some((key) => key[side].length < path.length && key[side].every((name, index) => name === path[index]));
     const values = wrong.filter(({ path }) => isPaired(path, 'path'));
-    const parts = (unpaired: readonly Part[], side: 'path' | 'actualPath'): readonly string[] => [
-      ...values.filter(({ isKey }) => isKey).map((key) => placeOf(key[side])),
-      ...unpaired
-        .filter(({ path }) => isPaired(path, side))
+    const parts = (
+      unpaired: readonly Part[],
+      side: 'path' | 'actualPath',
+      isTolerated: Tolerance['mayLack'],
+    ): string[] =>
+      [
+        ...values.filter(({ isKey }) => isKey).map((key) => ({ path: key[side], value: undefined })),
+        ...unpaired.filter(({ path }) => isPaired(path, side)),
+      ]
+        .filter(({ path }) => isTolerated?.(path) !== true)
         .map(({ path, value }) =>
-          typeof path.at(-1) === 'number' || path[0] === 'result'
+          value !== undefined && (typeof path.at(-1) === 'number' || path[0] === 'result')
             ? `${placeOf(path)} ${show(value, path)}`
             : placeOf(path),
-        ),
-    ];
+        );
     return [
-      ...parts(extra, 'actualPath').map((part) => `${part} exists, and does not ${otherwise}`),
-      ...(mayLack ? [] : parts(missing, 'path')).map((part) => `${part} is missing, and exists ${otherwise}`),
+      ...parts(extra, 'actualPath', tolerance.mayAdd).map((part) => `${part} exists, and does not ${otherwise}`),
+      ...parts(missing, 'path', tolerance.mayLack).map((part) => `${part} is missing, and exists ${otherwise}`),
       ...values
         .filter(({ isKey }) => !isKey)
         .map(
@@ -74,14 +106,14 @@ export class Expectation {
           a.samples.every((x, run) => holds(x, b.samples[run] ?? ''));
         if (always((x, y) => x === y)) {
           return i < j && a.actual !== b.actual
-            ? [`${a.place} differs from ${b.place}; they are equal without the fault`]
+            ? [`${a.place} differs from ${b.place}; they are equal ${this.#otherwise}`]
             : [];
         }
         if (always((x, y) => x.includes(y)) && !a.actual.includes(b.actual)) {
-          return [`${a.place} does not contain ${b.place}, and does without the fault`];
+          return [`${a.place} does not contain ${b.place}, and does ${this.#otherwise}`];
         }
         const isDuplicate = i < j && a.actual === b.actual && always((x, y) => x !== y);
-        return isDuplicate ? [`${a.place} equals ${b.place}; they differ without the fault`] : [];
+        return isDuplicate ? [`${a.place} equals ${b.place}; they differ ${this.#otherwise}`] : [];
       }),
     );
   }
@@ -98,6 +130,14 @@ export class Expectation {
       return [`${field} was generated ${count} times, and ${Math.max(...usual)} without the fault`];
     });
   }
+}
+
+/** Differences as lines of a message. */
+export function listed(differences: readonly string[]): string {
+  const more = differences.length - maxShownDifferences;
+  return [...differences.slice(0, maxShownDifferences), ...(more > 0 ? [`and ${more} more`] : [])]
+    .map((line) => `\n  ${line}`)
+    .join('');
 }
 
 function positionOf({ path, isKey }: Changed): string {

@@ -1,20 +1,36 @@
-/** One run of a scenario in a new cluster, with at most one fault. Each step returns once the operator has settled. */
+/**
+ * One run of a scenario in a new cluster, with at most one fault. Each step returns once the operator has settled.
+ *
+ * In some faults the scenario gets ahead of the operator, which has not handled a step when the next one comes. Between these two steps
+ * the scenario cannot wait for the operator, so its reads return what they returned in the run without faults.
+ */
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
-import { type AnyKind, type KubeObject, parseDuration, RuntimeError, systemClock } from '@k8sop/runtime';
+import { type AnyKind, type KubeObject, parseDuration, RuntimeError, StatusError, systemClock } from '@k8sop/runtime';
 import { partsOf } from '../../operator-settings.ts';
 import { MovableClock } from '../movable-clock.ts';
 import type { Interference } from '../operator-client.ts';
 import { startTestCluster, type TestCluster, type TestOptions } from '../test-cluster.ts';
+import type { ObjectOptions } from '../test-objects.ts';
 import { instanceOf, type OperatorSource, type OperatorTest, runOperator } from '../test-operator.ts';
-import { ClusterHistory, type Outcome } from './cluster-history.ts';
-import type { Fault, RunLog } from './faults.ts';
+import { ClusterHistory, type HistoryOptions, idOf, type Outcome } from './cluster-history.ts';
+import { type Fault, outageMs, type Request, type RunLog, type Step } from './faults.ts';
+import type { HandlerFailure } from './handler-errors.ts';
 
-export interface RunOptions extends TestOptions {
+export interface RunOptions extends TestOptions, Pick<HistoryOptions, 'view'> {
   readonly ignore?: readonly string[];
   /** The wall time at which all runs start, so that schedules agree. */
   readonly startMs: number;
 }
 
+/** How a run deviates from `planned`, a run without faults. */
+export interface Deviation {
+  /** `new-objects`: the operator is down until after the step, and each object is created with the manifest that it has by then. */
+  readonly fault: Fault | { readonly type: 'new-objects'; readonly step: number };
+  readonly planned: RunLog;
+}
+
+/** Longer than the default requeue of five minutes with its jitter. */
+export const resyncMs = 360_000;
 /** A change has reached the operator after this many turns of the event loop, which the server and the operator share. */
 const quietTurns = 12;
 /** Longer than the first backoffs, and than the delay of watch events. */
@@ -26,72 +42,166 @@ const maxRetryTicks = 6;
 const maxTicks = 20;
 /** `t.until` waits for up to 17 minutes of virtual time. */
 const maxUntilTicks = 10;
+const outageTicks = 10;
 
 export class ScenarioRun implements AsyncDisposable {
-  readonly log: RunLog = { writes: [], steps: [], watched: new Set() };
+  readonly log: RunLog = { writes: [], reads: [], steps: [], watched: new Set() };
   /** The scenario's view of the cluster. */
   readonly t: OperatorTest;
-  /** Whether the operator is down until the next step. */
-  isDown = false;
+  readonly history: ClusterHistory;
+  /** Whether a handler has ever returned. */
+  hasSucceeded = false;
+  /** Whether a read has returned its result in the run without faults. */
+  hasReplayed = false;
   readonly #cluster: TestCluster;
-  readonly #history: ClusterHistory;
-  readonly #fault: Fault | undefined;
+  readonly #fault: Deviation['fault'] | undefined;
+  readonly #planned: readonly Step[];
   readonly #operator: ReturnType<typeof runOperator>;
+  /** The longest time for which `.queue()` holds back a reconcile. */
+  readonly #pacingMs: number;
+  /** By UID. */
+  readonly #failures = new Map<string | undefined, HandlerFailure>();
+  /** The step that the scenario makes without waiting for the operator, until that step has happened. */
+  #earlyStep: number | undefined;
+  #hasDiverged = false;
+  #stall: PromiseWithResolvers<void> | undefined;
+  #heldWrite: PromiseWithResolvers<void> | undefined;
   #restarted: Promise<void> | undefined;
   #lastStep: Promise<unknown> = Promise.resolve();
 
   static async start<K extends AnyKind>(
     source: OperatorSource<K>,
     options: RunOptions,
-    fault?: Fault,
+    deviation?: Deviation,
   ): Promise<ScenarioRun> {
     const first = instanceOf(source);
-    const history = new ClusterHistory(
-      options.ignore ?? [],
-      partsOf(first).controllers.map(({ spec }) => spec.kind.kind),
-    );
+    const specs = partsOf(first).controllers.map(({ spec }) => spec);
+    const { ignore = [], view } = options;
+    const history = new ClusterHistory({ ignore, view, reconciled: specs.map(({ kind }) => kind.kind) });
     const behindMs = Date.now() - options.startMs;
     const clock = new MovableClock({ ...systemClock, wallMs: () => Date.now() - behindMs });
     let isSetUp = false;
     // TLS would take most of a run's time.
     const cluster = await startTestCluster(first, options, clock, {
       tls: false,
+      workloads: { randomPodIps: true },
       onChange: (change) => isSetUp && history.record(change),
     });
     isSetUp = true;
-    return new ScenarioRun(cluster, history, fault, (interference) =>
+    const pacingMs = Math.max(
+      ...specs.flatMap(({ pacing }) => [pacing?.debounce?.quietMs ?? 0, pacing?.rateLimit?.perMs ?? 0]),
+    );
+    return new ScenarioRun({ cluster, history, pacingMs, deviation }, (interference) =>
       runOperator(cluster, first, source, interference),
     );
   }
 
   private constructor(
-    cluster: TestCluster,
-    history: ClusterHistory,
-    fault: Fault | undefined,
+    {
+      cluster,
+      history,
+      pacingMs,
+      deviation,
+    }: { cluster: TestCluster; history: ClusterHistory; pacingMs: number; deviation: Deviation | undefined },
     start: (interference: Interference) => ReturnType<typeof runOperator>,
   ) {
+    const fault = deviation?.fault;
     this.#cluster = cluster;
-    this.#history = history;
+    this.history = history;
+    this.#pacingMs = pacingMs;
     this.#fault = fault;
+    this.#planned = deviation?.planned.steps ?? [];
     this.#operator = start({
-      write: (name, send) => this.#write(name, send),
+      write: (name, send) => this.#request(this.log.writes, name, send),
+      read: (name, send) => this.#request(this.log.reads, name, send),
       watch: ({ plural }) => {
         this.log.watched.add(plural);
         return fault?.type === 'delayed' && fault.resource === plural ? watchDelayMs : 0;
       },
+      stall: ({ plural }) =>
+        fault?.type === 'stalled' && fault.resource !== plural ? undefined : this.#stall?.promise,
+      handled: (object, failure) => {
+        this.hasSucceeded ||= failure === undefined;
+        if (failure === undefined) this.#failures.delete(object.metadata.uid);
+        else this.#failures.set(object.metadata.uid, { id: idOf(object), ...failure });
+      },
     });
-    const { t } = this.#operator;
-    this.t = {
+    this.t = this.#scenarioView(this.#operator.t);
+  }
+
+  get nowMs(): number {
+    return this.#cluster.clock.wallMs();
+  }
+
+  /** The operator's latest warnings and errors, as lines of a message. */
+  get logged(): string {
+    return this.#cluster.log.text;
+  }
+
+  /** Whether the scenario needs the operator between two steps that the fault has moved together, so that the run shows nothing. */
+  get isInconclusive(): boolean {
+    return this.#earlyStep !== undefined || this.#hasDiverged;
+  }
+
+  /** The objects whose last reconcile has thrown. */
+  get failures(): readonly HandlerFailure[] {
+    return [...this.#failures].flatMap(([uid, failure]) =>
+      this.history.stored.get(failure.id)?.metadata.uid === uid ? [failure] : [],
+    );
+  }
+
+  /** Advances the clock to `wallMs`, and lets the operator settle. */
+  async outcomeAt(wallMs: number, result: unknown): Promise<Outcome> {
+    if (wallMs > this.nowMs) this.#cluster.clock.advance(wallMs - this.nowMs);
+    await this.settle();
+    return this.history.outcome(result);
+  }
+
+  /** Advances the clock in ticks until one causes no work, so that backoffs and debouncing pass. */
+  async settle(): Promise<void> {
+    let before = await this.#quiet();
+    for (
+      let ticks = 0, retries = 0;
+      ticks < maxTicks && retries < maxRetryTicks && this.#heldWrite === undefined;
+      ticks++
+    ) {
+      const { changeCount } = this.history;
+      this.#cluster.clock.advance(Math.max(tickMs * 2 ** retries, this.#pacingMs));
+      const after = await this.#quiet();
+      if (after === before) return;
+      before = after;
+      retries = this.history.changeCount === changeCount ? retries + 1 : 0;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#restarted?.catch(() => {}); // thrown by the step that waited for it
+    await this.#operator.current().crash();
+    await this.#operator.t[Symbol.asyncDispose]();
+  }
+
+  #scenarioView(t: OperatorTest): OperatorTest {
+    const target = (kind: Pick<AnyKind, 'kind'>, name = '', { namespace = 'default' }: ObjectOptions = {}) => ({
+      kind: kind.kind,
+      metadata: { name, namespace },
+    });
+    return {
       ...t,
       apply: async (manifest) => {
-        const { kind, metadata } = JSON.parse(JSON.stringify(manifest)) as KubeObject;
-        return this.#step(`apply ${kind} ${metadata.name}`, () => t.apply(manifest));
+        const object = JSON.parse(JSON.stringify(manifest)) as KubeObject;
+        return this.#step('apply', () => t.apply(manifest), target(object, object.metadata.name, object.metadata));
       },
-      delete: (kind, name, ...rest) => this.#step(`delete ${kind.kind} ${name}`, () => t.delete(kind, name, ...rest)),
-      setStatus: (kind, name, ...rest) =>
-        this.#step(`setStatus ${kind.kind} ${name}`, () => t.setStatus(kind, name, ...rest)),
-      advance: (by) => this.#step(`advance ${by}`, async () => cluster.clock.advance(parseDuration(by, 'advance'))),
-      restart: () => this.#step('restart', () => t.restart()),
+      delete: (kind, name, options) =>
+        this.#step('delete', () => t.delete(kind, name, options), target(kind, name, options)),
+      setStatus: (kind, name, status, options) =>
+        this.#step('setStatus', () => t.setStatus(kind, name, status, options), target(kind, name, options)),
+      advance: (by) =>
+        this.#step(`advance ${by}`, async () => this.#cluster.clock.advance(parseDuration(by, 'advance'))),
+      // An operator that is down starts after the early step.
+      restart: () =>
+        this.#step('restart', async () =>
+          this.#earlyStep !== undefined && this.#stall === undefined ? undefined : t.restart(),
+        ),
       idle: () => this.settle(),
       get: (...args) => this.#read(() => t.get(...args)),
       list: (...args) => this.#read(() => t.list(...args)),
@@ -112,108 +222,153 @@ export class ScenarioRun implements AsyncDisposable {
     };
   }
 
-  get nowMs(): number {
-    return this.#cluster.clock.wallMs();
-  }
-
-  /** The operator's latest warnings and errors, as lines of a message. */
-  get logged(): string {
-    return this.#cluster.log.text;
-  }
-
-  /** Advances the clock to `wallMs`, and lets the operator settle. */
-  async outcomeAt(wallMs: number, result: unknown): Promise<Outcome> {
-    if (wallMs > this.nowMs) this.#cluster.clock.advance(wallMs - this.nowMs);
-    await this.settle();
-    return this.#history.outcome(result);
-  }
-
-  /** Advances the clock in ticks until one causes no work, so that backoffs pass. */
-  async settle(): Promise<void> {
-    let before = await this.#quiet();
-    for (let ticks = 0, retries = 0; ticks < maxTicks && retries < maxRetryTicks; ticks++) {
-      const { changeCount } = this.#history;
-      this.#cluster.clock.advance(tickMs * 2 ** retries);
-      const after = await this.#quiet();
-      if (after === before) return;
-      before = after;
-      retries = this.#history.changeCount === changeCount ? retries + 1 : 0;
-    }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#restarted?.catch(() => {}); // thrown by the step that waited for it
-    await this.#operator.current().crash();
-    await this.#operator.t[Symbol.asyncDispose]();
-  }
-
   /** Steps run one after the other, also those of a `Promise.all`. */
-  #step<T>(name: string, change: () => Promise<T>): Promise<T> {
-    const step = this.#lastStep.then(() => this.#runStep(name, change));
-    this.#lastStep = step.catch(() => {});
-    return step;
+  #step<T>(verb: string, change: () => Promise<T>, object?: Pick<KubeObject, 'kind' | 'metadata'>): Promise<T> {
+    const done = this.#lastStep.then(() => {
+      const name = object === undefined ? verb : `${verb} ${object.kind} ${object.metadata.name}`;
+      const target = object && idOf(object);
+      const existed = [target, name.slice(verb.length + 1)].some((id = '') => this.history.stored.has(id)); // with or without namespace
+      return this.#runStep({ name, target, existed, reads: [] }, change);
+    });
+    this.#lastStep = done.catch(() => {});
+    return done;
   }
 
-  async #runStep<T>(name: string, change: () => Promise<T>): Promise<T> {
-    const number = this.log.steps.push({ name, isRead: false });
+  async #runStep<T>(step: Step, change: () => Promise<T>): Promise<T> {
+    const number = this.log.steps.push(step);
+    const planned = this.#planned[number - 1];
     const fault = this.#fault;
-    const wasDown = this.isDown;
-    const goesDown = fault !== undefined && 'step' in fault && fault.step === number;
-    if (goesDown) this.#operator.current().stepDown();
-    this.isDown ||= goesDown;
+    this.history.step = number;
+    if (fault !== undefined && 'step' in fault && number === (fault.type === 'new-objects' ? 1 : fault.step)) {
+      this.#earlyStep = fault.type === 'missed' || fault.type === 'stalled' ? number + 1 : fault.step;
+      if (fault.type === 'stalled') this.#stall = Promise.withResolvers();
+      else this.#operator.current().stepDown();
+    }
+    const earlyStep = this.#earlyStep;
     try {
-      const result = await change();
-      if (wasDown) this.isDown = false;
-      return result;
+      step.result = {
+        value: await (fault?.type === 'new-objects' && earlyStep !== undefined ? this.#asNew(change) : change()),
+      };
+      return step.result.value as T;
     } finally {
-      if (fault?.type === 'down') this.isDown = false;
-      if (!this.isDown && (goesDown || wasDown)) {
-        await this.#quiet(); // the cluster's own controllers finish their work unobserved
-        await this.#operator.t.restart();
+      if (number === earlyStep) {
+        const isAsPlanned =
+          step.existed === planned?.existed && (step.result === undefined) === (planned.result === undefined);
+        this.#hasDiverged = !isAsPlanned && fault?.type !== 'new-objects' && fault?.type !== 'down';
+        await this.#catchUp();
       }
       await this.settle();
     }
   }
 
+  /** Leaves out a manifest that a later step replaces, and a change of an object that the operator has yet to create. */
+  async #asNew(change: () => Promise<unknown>): Promise<unknown> {
+    const [planned, ...later] = this.#planned.slice(this.log.steps.length - 1, this.#earlyStep);
+    if (planned?.result === undefined) return change();
+    const isReplaced = later.some(
+      ({ name, target, result }) => name.startsWith('apply ') && target === planned.target && result !== undefined,
+    );
+    const { value } = planned.result;
+    return isReplaced ? value : change().catch(() => value);
+  }
+
+  /** Ends the fault after the early step. */
+  async #catchUp(): Promise<void> {
+    await this.#clusterQuiet(); // the cluster's own controllers finish their work unobserved
+    this.#earlyStep = undefined;
+    if (this.#stall === undefined) return this.#operator.t.restart();
+    this.#heldWrite?.resolve();
+    this.#heldWrite = undefined;
+    await (this.#fault?.type === 'race' ? this.#quiet() : this.settle());
+    this.#stall.resolve();
+    this.#stall = undefined;
+  }
+
   /** Virtual time passes until `isMet`. */
   async #read<T>(read: () => Promise<T>, isMet: () => Promise<unknown> = async () => true): Promise<T> {
-    if (this.isDown) throw new RuntimeError('SHUTTING_DOWN', 'the scenario reads while the operator is down');
-    const step = this.log.steps.at(-1);
-    if (step !== undefined) step.isRead = true;
-    for (let ticks = 0; ticks < maxUntilTicks && !(await isMet().catch(() => false)); ticks++) {
+    const { steps } = this.log;
+    const entry: Step['reads'][number] = {};
+    const index = (steps.at(-1)?.reads.push(entry) ?? 0) - 1;
+    const planned = this.#planned[steps.length - 1]?.reads[index]?.result;
+    for (
+      let ticks = 0;
+      ticks < maxUntilTicks && this.#earlyStep === undefined && !(await isMet().catch(() => false));
+      ticks++
+    ) {
       this.#cluster.clock.advance(tickMs * 2 ** ticks);
       await this.settle();
     }
-    return read();
+    if (this.#earlyStep === undefined) {
+      const value = await read();
+      entry.result = { value: structuredClone(value) };
+      return value;
+    }
+    if (planned === undefined)
+      throw new RuntimeError('WAIT_TIMEOUT', 'the scenario reads while the operator is held back');
+    this.hasReplayed = true;
+    return structuredClone(planned.value) as T;
   }
 
-  async #write(name: string, send: () => Promise<unknown>): Promise<unknown> {
-    const { steps, writes } = this.log;
-    const group = `${steps.length} ${name.split(' ', 2).join(' ')} `;
-    const id = group + writes.filter((earlier) => earlier.id.startsWith(group)).length;
-    writes.push({ name, id });
+  async #request(log: Request[], name: string, send: () => Promise<unknown>): Promise<unknown> {
+    const step = this.log.steps.length;
+    const group = `${step} ${name.split(' ', 2).join(' ')} `;
+    const id = group + log.filter((earlier) => earlier.id.startsWith(group)).length;
+    log.push({ name, id, step });
     const fault = this.#fault;
-    if (fault === undefined || !('write' in fault) || fault.id !== id) return send();
-    if (fault.type !== 'crash-before') await send().catch(() => {});
-    if (fault.type === 'lost-response') {
+    if (fault === undefined || !('request' in fault) || fault.request.id !== id) return send();
+    const { type } = fault;
+    if (type === 'rejected-write' || type === 'failed-read') {
+      throw new StatusError(`Internal error occurred: checkRecovery failed the request ${name}`, {
+        code: 500,
+        reason: 'InternalError',
+      });
+    }
+    if (type === 'race') {
+      // The reconcile finishes before the operator learns of the step.
+      this.#earlyStep = step + 1;
+      this.#stall = Promise.withResolvers();
+      this.#heldWrite = Promise.withResolvers();
+      return this.#heldWrite.promise.then(send);
+    }
+    if (type !== 'crash-before') await send().catch(() => {});
+    if (type === 'lost-response') {
       throw new RuntimeError(
         'WRITE_OUTCOME_UNKNOWN',
         `${name} may have been carried out, but checkRecovery dropped its response`,
       );
     }
-    this.#restarted = this.#operator.t.restart();
+    this.#restarted = type === 'outage' ? this.#outage() : this.#operator.t.restart();
     this.#restarted.catch(() => {}); // thrown by the next wait
     return undefined;
   }
 
+  async #outage(): Promise<void> {
+    await this.#operator.current().crash();
+    for (let ticks = 0; ticks < outageTicks; ticks++) {
+      await this.#clusterQuiet();
+      this.#cluster.clock.advance(outageMs / outageTicks);
+    }
+    await this.#clusterQuiet();
+    await this.#operator.t.restart();
+  }
+
+  /** Resolves when the cluster's controllers have no work. */
+  #clusterQuiet(): Promise<string> {
+    return this.#whenUnchanged(async () => `${this.history.changeCount}`);
+  }
+
   /** Resolves when neither the operator nor the cluster's controllers have work, with a value that changes with all their work. */
-  async #quiet(): Promise<string> {
-    const deadline = AbortSignal.timeout(this.#cluster.withinMs);
-    const activity = async (): Promise<string | undefined> => {
+  #quiet(): Promise<string> {
+    return this.#whenUnchanged(async () => {
       await this.#restarted;
+      if (this.#heldWrite !== undefined) return 'held';
       const count = await this.#operator.current().activity();
-      return count === undefined ? undefined : `${count} ${this.#history.changeCount}`;
-    };
+      return count === undefined ? undefined : `${count} ${this.history.changeCount}`;
+    });
+  }
+
+  async #whenUnchanged(activity: () => Promise<string | undefined>): Promise<string> {
+    const deadline = AbortSignal.timeout(this.#cluster.withinMs);
     while (!deadline.aborted) {
       await Promise.race([this.#operator.current().failed, delay(1)]); // timers that became due fire first
       const before = await activity();

@@ -1,0 +1,25 @@
+/** Classifies the error with which the last reconcile of an object ended. Pure. */
+import { isRuntimeError, type RuntimeErrorCode } from '@k8sop/runtime';
+
+/** The last reconcile of an object has thrown. */
+export interface HandlerFailure {
+  /** Like `Database default/shop`. */
+  readonly id: string;
+  readonly error: unknown;
+}
+
+const misuses: ReadonlySet<RuntimeErrorCode> = new Set(['OPTION_INVALID', 'CACHE_NOT_DECLARED', 'OWNER_SCOPE']);
+
+/** Whether only a change of the operator's code can end the error. `fetch` reports an unreachable server with a TypeError. */
+export function isProgrammingError(error: unknown): boolean {
+  if (typeof error !== 'object' || error === null || !('message' in error)) return true;
+  if (isRuntimeError(error)) return misuses.has(error.code);
+  const { name, code, message } = error as Error & { readonly code?: unknown };
+  return (
+    code === 'BUILDER_INVALID' || (/^(Type|Reference|Range|Syntax|URI)Error$/.test(name) && message !== 'fetch failed')
+  );
+}
+
+export function describeFailure({ id, error }: HandlerFailure): string {
+  return `the reconcile of ${id} keeps throwing ${String(error)}`;
+}

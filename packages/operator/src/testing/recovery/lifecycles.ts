@@ -1,0 +1,86 @@
+/** How often objects were deleted and replaced. Two runs can end in equal states although one lost a volume or skipped a restart. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import type { StoredChange } from '@k8sop/apiserver';
+import { kindOf } from '@k8sop/builders/kinds';
+import type { KubeObject } from '@k8sop/runtime';
+
+/** All objects that had one name. */
+export interface Lifecycle {
+  readonly creations: number;
+  readonly deletions: number;
+  /** Changes of a pod template, each of which replaces the pods. */
+  readonly rollouts: number;
+  /** The step of the scenario in which the last creation or rollout happened. */
+  readonly renewedInStep: number;
+  readonly holdsData: boolean;
+}
+
+type Lifecycles = ReadonlyMap<string, Lifecycle>;
+
+interface Workload extends KubeObject {
+  readonly spec?: {
+    readonly template?: unknown;
+    readonly persistentVolumeClaimRetentionPolicy?: { readonly whenDeleted?: string };
+  };
+}
+
+const unborn: Lifecycle = { creations: 0, deletions: 0, rollouts: 0, renewedInStep: 0, holdsData: false };
+const dataKinds = new Set(['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'CustomResourceDefinition']);
+
+/** Objects with the same `generateName`, such as the pods of a ReplicaSet, replace each other. */
+export function lifecycleIdOf(id: string, { metadata: { name = '', generateName } }: KubeObject): string {
+  const isRandom = generateName !== undefined && name.length === generateName.length + 5;
+  return isRandom ? `${id.slice(0, -5)}*` : id;
+}
+
+export function afterChange(known: Lifecycle | undefined, change: StoredChange, step: number): Lifecycle {
+  const { before, after } = change as { readonly before?: Workload; readonly after?: Workload };
+  const past = known ?? unborn;
+  if (after === undefined) return { ...past, deletions: past.deletions + 1 };
+  const now = { ...past, holdsData: holdsData(after) };
+  if (before === undefined) return { ...now, creations: past.creations + 1, renewedInStep: step };
+  const isRollout = after.apiVersion === 'apps/v1' && !isDeepStrictEqual(before.spec?.template, after.spec?.template);
+  return isRollout ? { ...now, rollouts: past.rollouts + 1, renewedInStep: step } : now;
+}
+
+/** One sentence for each object with data that was deleted more often than in all `usual` runs. */
+export function extraDeletions(actual: Lifecycles, usual: readonly Lifecycles[]): readonly string[] {
+  // Objects with generated names are counted by kind.
+  const subjectOf = (id: string): string => (usual.every((run) => run.has(id)) ? id : `${id.split(' ', 1)[0]} *`);
+  const countIn = (run: Lifecycles, subject: string): number =>
+    [...run].reduce((sum, [id, { deletions }]) => sum + (subjectOf(id) === subject ? deletions : 0), 0);
+  const deleted = [...actual].filter(([, { holdsData, deletions }]) => holdsData && deletions > 0);
+  return [...Map.groupBy(deleted, ([id]) => subjectOf(id))].flatMap(([subject, objects]) => {
+    const [count, limit] = [countIn(actual, subject), Math.max(...usual.map((run) => countIn(run, subject)))];
+    const ids = objects.map(([id]) => id).join(', ');
+    return count > limit
+      ? [`${ids} history: deleted with its data ${times(count)}, and ${times(limit)} without the fault`]
+      : [];
+  });
+}
+
+/** One sentence for each object that still exists, and lacks the last replacement that it had in all `usual` runs. */
+export function skippedReplacements(actual: Lifecycles, usual: readonly Lifecycles[]): readonly string[] {
+  const replacements = ({ deletions, rollouts }: Lifecycle): number => deletions + rollouts;
+  return [...actual].flatMap(([id, lifecycle]) => {
+    const others = usual.map((run) => run.get(id) ?? unborn);
+    const isSkipped = others.every(
+      (other) => replacements(other) > replacements(lifecycle) && other.renewedInStep > lifecycle.renewedInStep,
+    );
+    const step = Math.min(...others.map(({ renewedInStep }) => renewedInStep));
+    const exists = [lifecycle, ...others].every(({ creations, deletions }) => creations > deletions);
+    const what = others.some(({ rollouts }) => rollouts > lifecycle.rollouts) ? 'rolled out' : 'replaced';
+    return isSkipped && exists ? [`${id} history: not ${what} after step ${step}, and it is without the fault`] : [];
+  });
+}
+
+/** Any custom resource may stand for a database or a snapshot. The volume of a pod's ephemeral claim is meant to go with the pod. */
+function holdsData({ apiVersion, kind, metadata, spec }: Workload): boolean {
+  if (metadata.ownerReferences?.some((owner) => owner.kind === 'Pod') === true) return false;
+  const deletesClaims = spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete';
+  return dataKinds.has(kind) || deletesClaims || kindOf(apiVersion, kind) === undefined;
+}
+
+function times(count: number): string {
+  return count === 1 ? '1 time' : `${count} times`;
+}

@@ -1,0 +1,279 @@
+/** Changes each field of a spec, and compares the changed object with a new one that has the same spec. */
+import type { StructuralSchema } from '@k8sop/builders/crd';
+import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import {
+  type AnyKind,
+  isStatusError,
+  type KubeObject,
+  type Manifestable,
+  RuntimeError,
+  TerminalError,
+} from '@k8sop/runtime';
+import type { Path } from '../recovery/align-trees.ts';
+import { assertNames, selects } from '../recovery/check-options.ts';
+import type { Outcome } from '../recovery/cluster-history.ts';
+import { Expectation, listed } from '../recovery/expectation.ts';
+import { describeFailure, isProgrammingError } from '../recovery/handler-errors.ts';
+import { startTestCluster, type TestOptions } from '../test-cluster.ts';
+import { instanceOf, type OperatorSource, type OperatorTest } from '../test-operator.ts';
+import { managedPart } from './managed-part.ts';
+import { type SpecChange, specChanges } from './spec-changes.ts';
+import { runSpecs, type Settled, type SpecRunOptions } from './spec-run.ts';
+
+/** Options of `checkSpecs`. */
+export interface SpecsOptions extends TestOptions {
+  /**
+   * Called at the beginning of each run, to create the objects that the spec refers to and to reset outside state. It may return that
+   * state, or a function that returns it, to have it compared as `result`. @default nothing is set up
+   */
+  readonly setUp?: (t: OperatorTest) => unknown;
+  /** Parts of the state that may depend on earlier specs, written as for `checkRecovery`. @default none */
+  readonly ignore?: readonly string[];
+  /** Varies only these fields and the fields inside them: `spec.backup`, `spec.users[].role`. @default all */
+  readonly only?: string | readonly string[];
+  /** Fields that are not varied, named as in `only`. @default none */
+  readonly skip?: string | readonly string[];
+}
+
+/** What a successful `checkSpecs` has covered. */
+export interface SpecsReport {
+  /** Fields for which no value changed anything. The operator may ignore them by mistake. */
+  readonly fieldsWithoutEffect: readonly string[];
+  /** Fields for which no other value was found that the API server and the webhooks accept. */
+  readonly fieldsNotVaried: readonly string[];
+  /** The changes that were checked, like `spec.backup: true → false`. */
+  readonly changes: readonly string[];
+}
+
+const minuteMs = 60_000;
+/** Two runs may generate the same value by chance. */
+const maxSamples = 4;
+const fieldSeparator = /[.[]/;
+/** These outlive the spec that they were created for: volumes keep data, and Jobs are records. */
+const retained = /^(PersistentVolumeClaim|PersistentVolume|Job) /;
+
+/**
+ * Checks that an operator handles changes of a spec. From the valid object `example`, A, it makes objects B that differ in one field.
+ * A → B must settle like a new B, and A → B → A like a new A. No valid spec may end in a programming error, or in a child that the API
+ * server rejects; a handler declines a spec or a change with `TerminalError`.
+ * @throws RuntimeError `SPECS_FAILED` with the change and the differences; `SCENARIO_UNREPEATABLE` when two equal runs differ
+ */
+export async function checkSpecs<K extends AnyKind>(
+  operator: OperatorSource<K>,
+  example: Manifestable<KubeObject>,
+  options: SpecsOptions = {},
+): Promise<SpecsReport> {
+  const { ignore = [], only, skip } = options;
+  assertNames('checkSpecs: ignore', ignore, 'status.primary');
+  const object = JSON.parse(JSON.stringify(example) ?? '{}') as KubeObject & { readonly spec?: unknown };
+  const schema = await specSchemaOf(operator, object, options);
+  const all = specChanges(object.spec ?? {}, schema);
+  const fields = [
+    ...new Set([
+      ...Object.keys(schema.properties ?? {}).map((name) => `spec.${name}`),
+      ...all.map(({ field }) => field),
+    ]),
+  ];
+  assertFields(fields, options);
+  const isWanted = (field: string): boolean =>
+    (only === undefined || selects(only, field, fieldSeparator)) && !selects(skip, field, fieldSeparator);
+  const check = new SpecCheck(operator, object, {
+    within: '30s',
+    ...options,
+    ignore: [...ignore, `${object.kind} spec`],
+    view: managedPart,
+    startMs: Math.floor(Date.now() / minuteMs) * minuteMs,
+  });
+  await check.assertExample(object.spec ?? {});
+  const checked: (SpecChange & { readonly hasEffect: boolean })[] = [];
+  for (const change of all.filter(({ field }) => isWanted(field))) {
+    const verdict = await check.run(change);
+    if (verdict !== 'rejected') checked.push({ ...change, hasEffect: verdict === 'effect' });
+  }
+  const within = (field: string) => checked.filter((change) => selects(field, change.field, fieldSeparator));
+  const outermost = (names: readonly string[]) =>
+    names.filter(
+      (name) =>
+        !selects(
+          names.filter((other) => other !== name),
+          name,
+          fieldSeparator,
+        ),
+    );
+  const wanted = fields.filter(isWanted);
+  return {
+    fieldsWithoutEffect: outermost(
+      wanted.filter((field) => within(field).length > 0 && !within(field).some(({ hasEffect }) => hasEffect)),
+    ),
+    fieldsNotVaried: outermost(wanted.filter((field) => within(field).length === 0)),
+    changes: checked.map(({ title }) => title),
+  };
+}
+
+class SpecCheck<K extends AnyKind> {
+  readonly #play: (specs: readonly unknown[]) => Promise<readonly (Settled | Error)[]>;
+  readonly #kind: string;
+  /** The runs of new objects, by their specs. */
+  readonly #samples = new Map<string, (Settled | Error)[]>();
+
+  constructor(operator: OperatorSource<K>, example: KubeObject, options: SpecRunOptions) {
+    this.#play = (specs) => runSpecs(operator, example, specs, options);
+    this.#kind = example.kind;
+  }
+
+  /** An example that does not work would end alike after all changes. */
+  async assertExample(spec: unknown): Promise<void> {
+    const first = await this.#new(spec, 1);
+    if (first instanceof Error)
+      throw new RuntimeError('OPTION_INVALID', `checkSpecs: the example is rejected: ${first.message}`, {
+        cause: first,
+      });
+    if (first.failures.length === 0) return;
+    const fix = 'If the example refers to other objects, create them in `setUp`.';
+    const message = `The example fails without any change:${listed(first.failures.map(describeFailure))}${first.logged}\n${fix}`;
+    throw new RuntimeError('SPECS_FAILED', message, { cause: first.failures[0]?.error });
+  }
+
+  async run(change: SpecChange): Promise<'rejected' | 'effect' | 'no effect'> {
+    const { from, to, title, field } = change;
+    const fail = (what: string, differences: readonly string[], { logged }: Settled): void => {
+      if (differences.length === 0) return;
+      const message = `${title} ${what}:${listed(differences)}${logged}\nRepeat only this run: { only: '${field}' }`;
+      throw new RuntimeError('SPECS_FAILED', message, { details: { field, from, to } });
+    };
+    const [newA, newB] = [await this.#new(from, 1), await this.#new(to, 1)];
+    if (newA instanceof Error || newB instanceof Error || newA.failures.length > 0) return 'rejected';
+    fail(`fails for a new ${this.#kind}`, errorsIn(newB, change), newB);
+
+    const [, changed, undone] = await this.#play([from, to, from]);
+    // A spec that cannot run leaves in place what ran before.
+    const isBlocked =
+      newB.stuckPods.length > newA.stuckPods.length || ![undefined, newA.unreadyReason].includes(newB.unreadyReason);
+    if (isSettled(changed)) {
+      fail('fails', errorsIn(changed, change), changed);
+      if (newB.failures.length === 0 && !isDeclined(changed)) {
+        const differences = await this.#differences(changed, to, { period: 1, isBlocked });
+        fail(`ends differently from a new ${this.#kind} with ${change.value}`, differences, changed);
+      }
+    }
+    if (isSettled(undone)) {
+      fail('and back fails', errorsIn(undone, change), undone);
+      if (!isDeclined(undone))
+        fail(
+          `and back ends differently from a new ${this.#kind}`,
+          await this.#differences(undone, from, { period: 2 }),
+          undone,
+        );
+    }
+    if (newB.failures.length > 0) return 'effect';
+    return (await this.#differences(newB, from, { period: 1, isExact: true })).length > 0 ? 'effect' : 'no effect';
+  }
+
+  /** Compares with new objects that get `spec` in the same period. */
+  async #differences(
+    actual: Settled,
+    spec: unknown,
+    {
+      period,
+      isBlocked = false,
+      isExact = false,
+    }: { readonly period: number; readonly isBlocked?: boolean; readonly isExact?: boolean },
+  ): Promise<readonly string[]> {
+    const view = ({ outcome }: Settled): Outcome => (isBlocked ? withoutProgress(outcome) : outcome);
+    const mayAdd = (path: Path): boolean =>
+      !isExact && path.length === 1 && (isBlocked || retained.test(String(path[0])));
+    const first = (await this.#new(spec, period)) as Settled;
+    const stuck =
+      first.stuckPods.length > 0
+        ? []
+        : actual.stuckPods.map((pod) => `${pod} is not ready, and all pods are for a new one`);
+    const others: Outcome[] = [];
+    for (;;) {
+      const expectation = new Expectation(view(first), others, 'for a new one');
+      const differences = expectation.differences(view(actual), { mayAdd });
+      if (differences.length === 0 || others.length === (isExact ? 1 : maxSamples - 1)) {
+        if (differences.length === 0 || expectation.unrepeatable.length === 0)
+          return [...differences, ...(isBlocked ? [] : stuck)];
+        const fix = 'Reset outside state in `setUp`, or list what may differ in `ignore`.';
+        const message = `Two new objects with the same spec end differently:${listed(expectation.unrepeatable)}\n${fix}`;
+        throw new RuntimeError('SCENARIO_UNREPEATABLE', message);
+      }
+      others.push(view((await this.#new(spec, period, others.length + 1)) as Settled));
+    }
+  }
+
+  async #new(spec: unknown, period: number, sample = 0): Promise<Settled | Error> {
+    const specs = [...Array.from({ length: period }), spec];
+    const samples = this.#samples.get(JSON.stringify(specs)) ?? [];
+    this.#samples.set(JSON.stringify(specs), samples);
+    samples[sample] ??= (await this.#play(specs))[0] as Settled | Error;
+    return samples[sample];
+  }
+}
+
+function isSettled(result: Settled | Error | undefined): result is Settled {
+  return result !== undefined && !(result instanceof Error);
+}
+
+/** Without `workloads` no claim is bound, and the API server lets only a bound claim grow. */
+function isUnboundClaim(error: unknown, { hasWorkloads }: Settled): boolean {
+  return !hasWorkloads && isStatusError(error, 422) && error.message.includes('for bound claims');
+}
+
+function isDeclined(settled: Settled): boolean {
+  return settled.failures.some(({ error }) => error instanceof TerminalError || isRejection(error));
+}
+
+/** A missing object or a conflict is no fault of the manifest. */
+function isRejection(error: unknown): boolean {
+  return Object(error).code === 'BUILDER_INVALID' || (isStatusError(error) && ![404, 409].includes(error.code));
+}
+
+function errorsIn(settled: Settled, { isEmbedded }: SpecChange): readonly string[] {
+  const wrong = settled.failures.filter(({ error }) =>
+    isRejection(error) ? !isEmbedded && !isUnboundClaim(error, settled) : isProgrammingError(error),
+  );
+  const fix = 'handle the value, reject it in the schema or a webhook, or throw a TerminalError';
+  return wrong.length === 0 ? [] : [...wrong.map(describeFailure), fix];
+}
+
+/** Without the parts that tell how far a rollout has come. */
+function withoutProgress(outcome: Outcome): Outcome {
+  const objects = Object.entries(outcome.state).filter(([id]) => id !== 'result' && !id.startsWith('Pod '));
+  return {
+    ...outcome,
+    state: Object.fromEntries(objects.map(([id, object]) => [id, { ...Object(object), status: null }])),
+  };
+}
+
+async function specSchemaOf<K extends AnyKind>(
+  operator: OperatorSource<K>,
+  { apiVersion, kind }: KubeObject,
+  options: TestOptions,
+): Promise<StructuralSchema> {
+  await using cluster = await startTestCluster(instanceOf(operator), options, undefined, { tls: false });
+  const versions = (await cluster.objects.list(CustomResourceDefinition)).flatMap(({ spec }) =>
+    spec.versions.filter(({ name }) => spec.names.kind === kind && `${spec.group}/${name}` === apiVersion),
+  );
+  const schema = versions[0]?.schema?.openAPIV3Schema?.properties?.['spec'];
+  if (schema !== undefined) return schema as StructuralSchema;
+  const fix =
+    "pass a manifest of the operator's custom resource, and its CRD in `definitions` unless `customResource` made it";
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `checkSpecs: no CRD has a spec for the example's kind ${kind} in ${apiVersion}; ${fix}`,
+  );
+}
+
+function assertFields(fields: readonly string[], options: SpecsOptions): void {
+  for (const option of ['only', 'skip'] as const) {
+    const unknown = [options[option] ?? []]
+      .flat()
+      .find((name) => !fields.some((field) => selects(name, field, fieldSeparator)));
+    if (unknown !== undefined)
+      throw new RuntimeError(
+        'OPTION_INVALID',
+        `checkSpecs: ${option} '${unknown}' matches no field; choose from ${fields.join(', ')}`,
+      );
+  }
+}

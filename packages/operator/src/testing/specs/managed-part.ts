@@ -1,0 +1,39 @@
+/** Reduces an object to the fields that a client has set. The API server's defaults have no field manager. Pure. */
+import type { KubeObject } from '@k8sop/runtime';
+import { isJsonObject } from '../../webhooks/json-object.ts';
+
+/** A node of `managedFields[].fieldsV1`. */
+type FieldSet = { readonly [step: string]: FieldSet | undefined };
+
+export function managedPart(object: KubeObject): KubeObject {
+  const { apiVersion, kind, metadata } = object;
+  const { name, namespace, deletionTimestamp, managedFields = [] } = metadata;
+  if (managedFields.length === 0) return object;
+  const part = partOf(
+    object,
+    managedFields.map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet),
+  ) as Partial<KubeObject>;
+  return {
+    ...part,
+    apiVersion,
+    kind,
+    metadata: { ...part.metadata, name, namespace, deletionTimestamp },
+  } as KubeObject;
+}
+
+function partOf(value: unknown, sets: readonly FieldSet[]): unknown {
+  const members = sets.flatMap((set) => Object.entries(set)).filter(([step]) => step !== '.');
+  const select = (part: unknown, isNamed: (step: string) => boolean): unknown => {
+    const inner = members.flatMap(([step, set = {}]) => (isNamed(step) ? [set] : []));
+    return inner.length === 0 ? undefined : partOf(part, inner);
+  };
+  if (members.length === 0) return value;
+  if (Array.isArray(value)) return value.map((item) => select(item, (step) => namesItem(step, item)));
+  const fields = Object.entries(isJsonObject(value) ? value : {});
+  return Object.fromEntries(fields.map(([name, field]) => [name, select(field, (step) => step === `f:${name}`)]));
+}
+
+function namesItem(step: string, item: unknown): boolean {
+  if (!step.startsWith('k:')) return true;
+  return Object.entries(JSON.parse(step.slice(2)) as object).every(([key, value]) => Object(item)[key] === value);
+}
