@@ -1,6 +1,9 @@
-/** Shows how a CRD would treat objects that are stored already, without a server. */
+/** Shows how this server, or a CRD in it, would treat objects that are stored already, without a server. */
 import { describeFieldError } from './rest/reply/status-error.ts';
+import { defaultBuiltin } from './schema/builtin/kind-defaults.ts';
+import { builtinSchema } from './schema/bundle.ts';
 import { compileCrd } from './schema/crd-model.ts';
+import { decodeTyped } from './schema/decode-typed.ts';
 import type { JsonObject } from './store/kube-object.ts';
 
 export interface SchemaReading<T> {
@@ -27,4 +30,15 @@ export function schemaReader(
     const errors = schema.validate(object).map((error) => `${error.path}: ${describeFieldError(error)}`);
     return { object: object as unknown as typeof stored, errors };
   };
+}
+
+/**
+ * An object that another version of Kubernetes has stored, as this version reads it after an upgrade: in its serialization, and with its
+ * defaults. Returns an object that is not built in, or does not decode, unchanged.
+ */
+export function readBuiltin<T extends { readonly apiVersion: string; readonly kind: string }>(stored: T): T {
+  const [version = '', group = ''] = stored.apiVersion.split('/').reverse();
+  const node = builtinSchema(group, version, stored.kind);
+  const decoded = node && decodeTyped(stored as JsonObject, node);
+  return decoded?.ok === true ? (defaultBuiltin(decoded.value, group, stored.kind) as unknown as T) : stored;
 }

@@ -22,6 +22,7 @@ import { type Deployment, type DeployOptions, defaultName, resolveDeployment } f
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
 import { withRecommendedLabels } from './recommended-labels.ts';
+import { withScopeAnnotations } from './scope-annotations.ts';
 import { withWebhooks } from './webhooks.ts';
 import { deploymentOf, statefulSetOf } from './workload.ts';
 
@@ -59,7 +60,10 @@ export function operatorManifests(
     ...(deployment.monitoring ? monitoringOf(deployment, { by: election?.by, webhooks: hasWebhooks(specs) }) : []),
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
-  return withRecommendedLabels(withWebhooks(bundle, specs, deployment, account), deployment);
+  return withRecommendedLabels(
+    withWebhooks(withScopeAnnotations(bundle, specs), specs, deployment, account),
+    deployment,
+  );
 }
 
 /** Kubernetes scales the old ReplicaSet to two pods before it starts the update, and pods without an election ignore the Lease. */

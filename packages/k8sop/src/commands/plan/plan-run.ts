@@ -35,6 +35,11 @@ const defaultEnvironment = { NODE_ENV: 'production', POD_NAME: 'operator-0' };
 
 /** Writes only progress and logs, to `output.err`. @throws Error with one line for the user; `signal.reason` */
 export async function makePlan(options: PlanOptions, output: Output, signal: AbortSignal): Promise<Plan> {
+  if (process.versions['pnp'] !== undefined) {
+    const message =
+      "Yarn's Plug'n'Play needs a worker, which the plan's guard blocks; set nodeLinker: node-modules in .yarnrc.yml, and run yarn install";
+    throw new CommandError('PLAN_FAILED', message);
+  }
   await using run = new PlanRun(options, output, signal);
   return await run.plan();
 }

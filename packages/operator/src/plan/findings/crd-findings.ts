@@ -99,7 +99,14 @@ export function crdFindings({
   if (fields.length === 0) return findings;
   const change = harmless.judge({ action: 'changes', subject, summary: (text) => text, fields });
   const summary = 'its next write may fail, because of a change of the CRD that the plan cannot check';
-  const unknowns = change.action === 'unknown' ? objects.map((one) => note('unknown', summary, subjectOf(one))) : [];
+  // A version that is no longer served affects only its own clients.
+  const rest = fields.filter(({ path }) => !/^spec\.versions\[\w+]\.served$/.test(path));
+  const affectsAll = harmless.judge({ action: 'changes', subject, summary: '', fields: rest }).action === 'unknown';
+  const isAffected = ({ metadata: { managedFields = [] } }: KubeObject): boolean =>
+    affectsAll || managedFields.some((entry) => !served.includes(entry.apiVersion ?? ''));
+  const unknowns = (change.action === 'unknown' ? objects.filter(isAffected) : []).map((one) =>
+    note('unknown', summary, subjectOf(one)),
+  );
   return [change, ...findings, ...unknowns];
 }
 

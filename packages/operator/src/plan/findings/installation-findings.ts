@@ -10,6 +10,7 @@ import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';
 import { isAdmissionKind, isOwnConfiguration, noAdmissionSummary } from './admission-gates.ts';
+import { finalizerFindings } from './finalizer-findings.ts';
 import type { Harmless } from './harmless.ts';
 import { callsHandlers } from './next-edits.ts';
 
@@ -117,28 +118,5 @@ function electionFindings({ snapshot, manifests, workload: { name, namespace } }
     }
     const summary = `the leader election changes, so old and new pods both reconcile; before the rollout, run ${command}`;
     return [note('fails', summary, subjectOf(installed))];
-  });
-}
-
-/** A finalizer that the operator's field manager has added, and that no controller of the new release removes. */
-function finalizerFindings({ snapshot, specs }: Installation): readonly Finding[] {
-  const known = new Set(specs.flatMap(({ finalizer, earlier }) => [finalizer, ...(earlier?.finalizers ?? [])]));
-  const managers = new Set(
-    specs.flatMap(({ fieldManager, earlier }) => [fieldManager, ...(earlier?.fieldManagers ?? [])]),
-  );
-  const kinds = new Set(specs.map(({ kind }) => groupKind(kind)));
-  return snapshot.objects.flatMap((object) => {
-    const { finalizers = [], managedFields = [] } = object.metadata;
-    const isOurs = (name: string): boolean =>
-      managedFields.some(
-        ({ manager = '', fieldsV1 }) =>
-          managers.has(manager) && Object(fieldsV1)['f:metadata']?.['f:finalizers']?.[`v:"${name}"`] !== undefined,
-      );
-    return finalizers
-      .filter((name) => !known.has(name) && kinds.has(groupKind(object)) && isOurs(name))
-      .map((name) => {
-        const summary = `nothing removes the finalizer ${name}, so a deletion hangs; list it in .adoptFrom({ finalizers })`;
-        return note('fails', summary, subjectOf(object));
-      });
   });
 }

@@ -1,9 +1,11 @@
 /** Copies what an operator needs from a cluster. It can only read. */
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+import * as builtIn from '@k8sop/builders/kinds';
 import { CustomResourceDefinition, Deployment, kindOf, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
 import { isStatusError, type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
 import { gateKinds } from '../findings/admission-gates.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { allowsFinalizers, type Grant, grantKinds, installedGrants, scopeCoverage } from './installed-scope.ts';
 import { electionRoles, type NeededKind, type OperatorNeeds } from './operator-needs.ts';
 import type { Finder } from './pod-environment.ts';
 import { distinct } from './snapshot-file.ts';
@@ -78,11 +80,48 @@ export class ClusterReader {
       const names = kind === Role ? electionRoles(workload.name) : [workload.name];
       copies.push(await this.#copy(kind, { namespaces: [workload.namespace], names }));
     }
+    const scope = await this.#copyInstalledScope(kinds, workload);
+    const denied = scope.some(({ coverage }) => coverage.result === 'forbidden');
     return {
       source,
-      objects: distinct(copies.flatMap(({ objects }) => objects)),
-      coverage: copies.map(({ coverage }) => coverage),
+      objects: distinct([...copies, ...scope].flatMap(({ objects }) => objects)),
+      coverage: [
+        ...copies.map(({ coverage }) => coverage),
+        ...(denied ? [{ kind: scopeCoverage, ...everything, result: 'forbidden' } as const] : []),
+      ],
     };
+  }
+
+  /** The installed release's roles, and the objects with finalizers that only those cover. These copies are partial. */
+  async #copyInstalledScope(kinds: readonly NeededKind[], workload: OperatorNeeds['workload']): Promise<Copy[]> {
+    const copies = await Promise.all(
+      grantKinds.map((kind) => this.#copy(kind, { namespaces: [], names: [workload.name] })),
+    );
+    const isCopied = ({ resource, namespace = '' }: Grant): boolean =>
+      kinds.some(
+        (kind) =>
+          resourceName(kind) === resource &&
+          kind.names.length === 0 &&
+          (kind.namespaces.length === 0 || kind.namespaces.includes(namespace)),
+      );
+    const grants = installedGrants(
+      copies.flatMap(({ objects }) => objects),
+      workload,
+    );
+    for (const { resource, namespace } of grants.filter((grant) => allowsFinalizers(grant) && !isCopied(grant))) {
+      let kind = Object.values(builtIn).find((one) => 'plural' in one && resourceName(one) === resource) as
+        | ResourceKind
+        | undefined;
+      if (kind === undefined) {
+        const copy = await this.#copy(CustomResourceDefinition, { namespaces: [], names: [resource] });
+        copies.push(copy);
+        kind = (copy.objects as readonly V1CustomResourceDefinition[]).map(kindOfCrd)[0];
+      }
+      if (kind === undefined) continue;
+      const copy = await this.#copy(kind, { namespaces: namespace === undefined ? [] : [namespace], names: [] });
+      copies.push({ ...copy, objects: copy.objects.filter(({ metadata }) => metadata.finalizers !== undefined) });
+    }
+    return copies;
   }
 
   /** Older clusters serve MutatingAdmissionPolicies in a beta or alpha version. */
@@ -150,4 +189,11 @@ export class ClusterReader {
       cause,
     });
   }
+}
+
+/** In the storage version if that is served, so that reading needs no conversion webhook. */
+function kindOfCrd({ spec: { group, names, scope, versions } }: V1CustomResourceDefinition): ResourceKind {
+  const version = versions.find(({ served, storage }) => served && storage) ?? versions.find(({ served }) => served);
+  const { kind, plural } = names;
+  return { apiVersion: `${group}/${version?.name}`, kind, plural, namespaced: scope === 'Namespaced' };
 }

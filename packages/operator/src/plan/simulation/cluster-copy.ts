@@ -1,6 +1,6 @@
 /** An embedded API server that holds the copied objects, and in which the new version's CRDs and RBAC are installed. */
 import { randomUUID } from 'node:crypto';
-import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { type ApiServer, readBuiltin, startApiServer } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import {
@@ -139,7 +139,10 @@ function convertsByWebhook(crd: Crd | undefined): boolean {
   return crd?.spec.conversion?.strategy === 'Webhook';
 }
 
-/** Webhook configurations and policies are left out: the copy must not call other servers. */
+/**
+ * Webhook configurations and policies are left out: the copy must not call other servers. Built-in objects get the serialization and the
+ * defaults of the embedded server's version, or each write would seem to change them.
+ */
 function objectsToLoad({ objects, kinds, gaps, manifests }: ClusterCopyOptions): readonly KubeObject[] {
   const custom = kinds.filter((kind) => kindOf(kind.apiVersion, kind.kind) === undefined && !gaps.isAbsent(kind));
   const installed = new Map(objects.filter(isCrd).map((crd) => [crd.metadata.name, crd]));
@@ -152,7 +155,7 @@ function objectsToLoad({ objects, kinds, gaps, manifests }: ClusterCopyOptions):
   const copies = objects
     .filter((object) => needed.has(groupKind(object)) && !isAdmissionKind(object))
     .filter((object) => !isCrd(object) || installed.has(object.metadata.name))
-    .map((object) => (isCrd(object) ? withoutConversion(object) : withPlaceholders(object)));
+    .map((object) => (isCrd(object) ? withoutConversion(object) : withPlaceholders(readBuiltin(object))));
   const namespaces = new Set([...copies, ...manifests].flatMap(({ metadata }) => metadata.namespace ?? []));
   for (const { kind, metadata } of copies) if (kind === 'Namespace') namespaces.delete(metadata.name ?? '');
   return [...crds, ...copies, ...[...namespaces].map(standInNamespace)];
