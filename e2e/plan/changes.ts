@@ -45,6 +45,7 @@ const quota = (resource: string, hard: string) => (namespace: string) => [
 ];
 
 const claim = (size: string, name: string): Release => ({ storage: { size, class: name } });
+const backups: Release = { backups: 'watched' };
 const converted: Release = { versions: 'v2 over v1' };
 
 export const changes: readonly Change[] = [
@@ -67,6 +68,7 @@ export const changes: readonly Change[] = [
   { name: 'a new version', next: converted, harmless: true },
   { name: 'a new storage version', installed: converted, next: { versions: 'v2 and v1' }, harmless: true },
   { name: 'a volume that can grow', installed: claim('1Gi', 'growing'), next: claim('2Gi', 'growing'), harmless: true },
+  { name: 'an adopted namespace', installed: backups, next: { backups: 'adopted' }, harmless: true },
 
   { name: 'a new image', next: { image: 'shop:2' } },
   { name: 'a new image without pods', installed: { replicas: 0 }, next: { image: 'shop:2' } },
@@ -147,6 +149,9 @@ export const changes: readonly Change[] = [
     next: { validate: 'denies' },
     appliedIn: 'v2',
   },
+  { name: 'an abandoned kind', installed: backups, next: { backups: undefined as never } },
+  { name: 'an abandoned namespace', installed: backups, next: { backups: 'left' } },
+  { name: 'a namespace abandoned by a selector', installed: backups, next: { backups: 'deselected' } },
 ];
 
 export interface Pair {
@@ -163,7 +168,7 @@ export function pairOf(name: string, chosen: readonly Change[], both: Release = 
 }
 
 /**
- * Every third seed has only harmless changes. In the others, the seeds take turns through the other changes, so that a run of 60 seeds
+ * Every third seed has only harmless changes. In the others, the seeds take turns through the other changes, so that a run of 70 seeds
  * has them all. One operator in four also has a schedule.
  */
 export function drawPair(seed: number): Pair {

@@ -13,11 +13,11 @@ import {
   simulate,
   withoutBaseline,
 } from '@k8sop/operator/plan';
-import { HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
+import { type AnyKind, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
 import type { Pair } from './changes.ts';
 import { type Damage, damageBetween, failingWrites, readState, siteId, siteIn, type State } from './damage.ts';
 import { apply, type Cluster, denialOf, Installation } from './real-cluster.ts';
-import { siteOperator } from './release.ts';
+import { backupKind, operatorOf } from './release.ts';
 
 export interface Comparison {
   readonly damage: readonly Damage[];
@@ -65,13 +65,15 @@ function siteOf({ name: namespace, changes }: Pair): KubeObject {
 async function planWhileInstalled(cluster: Cluster, installation: Installation, pair: Pair, site: KubeObject) {
   const { client, signal } = cluster;
   const namespace = pair.name;
-  await apply(cluster, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
+  for (const name of [namespace, ...(pair.installed.backups ? [`${namespace}-backups`] : [])])
+    await apply(cluster, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
   await apply(cluster, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace } });
   await using installed = await installation.rollOut(pair.installed);
   const problem =
     (await denialOf(() => apply(cluster, site, { kind: siteIn(site.apiVersion) }), 60)) ??
     (await installed.reconcile())?.error;
   if (problem !== undefined) throw new Error(`the installed release of ${namespace} fails`, { cause: problem });
+  if (pair.installed.backups !== undefined) await createBackup(cluster, namespace);
   if (pair.installed.storage !== undefined) {
     const status = { phase: 'Bound', capacity: { storage: pair.installed.storage.size } };
     const options = { subresource: 'status', signal };
@@ -79,7 +81,7 @@ async function planWhileInstalled(cluster: Cluster, installation: Installation, 
   }
   await installation.add(pair.changes.flatMap((change) => change.cluster?.(namespace) ?? []));
   const before = await readState(cluster, namespace);
-  const [old, next] = [siteOperator(namespace, pair.installed), siteOperator(namespace, pair.next)];
+  const [old, next] = [operatorOf(namespace, pair.installed), operatorOf(namespace, pair.next)];
   const needs = needsOfBoth(await operatorNeeds(next), await operatorNeeds(old));
   const snapshot = await new ClusterReader(client, { source: 'real', signal }).snapshot(needs);
   const options = { horizonMs: 600_000, startMs: Date.now() };
@@ -102,7 +104,7 @@ async function planWhileInstalled(cluster: Cluster, installation: Installation, 
 async function rollOut(
   cluster: Cluster,
   installation: Installation,
-  { name, next }: Pair,
+  { name, installed, next }: Pair,
   site: KubeObject,
   before: State,
 ): Promise<readonly Damage[]> {
@@ -121,18 +123,40 @@ async function rollOut(
     const objects = [failure.writing, siteId].filter(Boolean);
     return [...damage, { objects, what: `fails in the reconcile: ${String(failure.error)}` }];
   }
-  const isStuck = (await finalizersLeft(cluster, after.sites[0] ?? site)) !== undefined;
-  return isStuck ? [...damage, { objects: [siteId], what: 'cannot be deleted' }] : damage;
+  const current = after.sites[0] ?? site;
+  if (
+    current.metadata.finalizers &&
+    (await isStuck(cluster, siteIn(current.apiVersion), { namespace: name, name: 'shop' }))
+  )
+    damage.push({ objects: [siteId], what: 'cannot be deleted' });
+  if (installed.backups && (await isStuck(cluster, backupKind(name), backupKey(name))))
+    damage.push({ objects: ['Backup nightly'], what: 'cannot be deleted' });
+  return damage;
 }
 
-/** Deletes the Site, and returns the finalizers that it still has after some seconds. */
-async function finalizersLeft({ client, signal }: Cluster, site: KubeObject): Promise<readonly string[] | undefined> {
-  if (site.metadata.finalizers === undefined) return undefined;
-  const [kind, key] = [siteIn(site.apiVersion), { namespace: site.metadata.namespace ?? '', name: 'shop' }];
+const backupKey = (namespace: string) => ({ namespace: `${namespace}-backups`, name: 'nightly' });
+
+/** Resolves when the running release has set its finalizer. */
+async function createBackup(cluster: Cluster, namespace: string): Promise<void> {
+  const [kind, metadata] = [backupKind(namespace), backupKey(namespace)];
+  const backup = { apiVersion: kind.apiVersion, kind: kind.kind, metadata, spec: {} };
+  for (let looks = 0; looks < 300; looks++) {
+    if ((await apply(cluster, backup, { kind })).metadata.finalizers !== undefined) return;
+    await delay(200, undefined, { signal: cluster.signal });
+  }
+  throw new Error(`the installed release of ${namespace} sets no finalizer on its Backup`);
+}
+
+/** Deletes the object, and returns whether it still exists after some seconds. */
+async function isStuck(
+  { client, signal }: Cluster,
+  kind: AnyKind,
+  key: { namespace: string; name: string },
+): Promise<boolean> {
   await client.delete(kind, key, { signal });
-  for (let looks = 0; ; looks++) {
-    const finalizers = (await client.get(kind, key, { signal }))?.metadata.finalizers;
-    if (finalizers === undefined || looks === 50) return finalizers;
+  for (let looks = 0; looks < 50; looks++) {
+    if ((await client.get(kind, key, { signal })) === undefined) return false;
     await delay(200, undefined, { signal });
   }
+  return true;
 }

@@ -7,7 +7,7 @@ import { partsOf } from '../../packages/operator/src/operator-settings.ts';
 import { runControllers } from '../../packages/operator/src/run-controllers.ts';
 import { serveWebhooksLocally } from '../../packages/operator/src/webhooks/server/local-webhooks.ts';
 import { hasWebhooks } from '../../packages/operator/src/webhooks/webhook-needs.ts';
-import { type OnReconcile, type Release, siteOperator } from './release.ts';
+import { type OnReconcile, operatorOf, type Release } from './release.ts';
 
 export interface Cluster {
   readonly auth: ClusterAuth;
@@ -74,7 +74,7 @@ export class Installation implements AsyncDisposable {
     const name = this.#namespace;
     const settled = Promise.withResolvers<ReconcileFailure>();
     const failures: ReconcileFailure[] = [];
-    const operator = siteOperator(name, release, (failure) => {
+    const operator = operatorOf(name, release, (failure) => {
       if (failure === undefined || failures.push(failure) === maxFailures) settled.resolve(failure);
     });
     const { controllers, settings } = partsOf(operator);
@@ -87,7 +87,9 @@ export class Installation implements AsyncDisposable {
       object.kind === CustomResourceDefinition.kind ? object : { ...object, metadata: { name } },
     );
     const manifests = (await operator.manifests()).objects.filter(
-      ({ kind }) => /Role(Binding)?$|^CustomResourceDefinition$/.test(kind) && !local.some((one) => one.kind === kind),
+      ({ kind, metadata }) =>
+        /Role(Binding)?$|^CustomResourceDefinition$/.test(kind) &&
+        !local.some((one) => one.kind === kind && one.metadata.name === metadata.name),
     );
     await this.add([...this.#atAddressOf(local), ...local, ...manifests]);
 

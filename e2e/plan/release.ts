@@ -1,6 +1,6 @@
 /** An operator of `Site`, whose releases differ by a few settings. Each pair of releases has a namespace and an API group of its own. */
 import * as kinds from '@k8sop/builders/kinds';
-import { type Action, type Context, customResource, type KubeObject, Operator } from '@k8sop/operator';
+import { type Action, type Context, customResource, type KubeObject, Manager, Operator } from '@k8sop/operator';
 import type { AnyKind } from '@k8sop/runtime';
 import { Type } from 'typebox';
 
@@ -39,6 +39,8 @@ export interface Release {
   readonly networkPolicy?: true;
   /** Replaces a report Job every five minutes. */
   readonly schedule?: true;
+  /** A second controller, with a finalizer, whose Backup is in a second namespace. All but `watched` watch only the first namespace. */
+  readonly backups?: 'watched' | 'left' | 'adopted' | 'deselected';
 }
 
 /** Receives the result of each reconcile, with the child that it was writing. */
@@ -131,7 +133,25 @@ function childrenOf(release: Release, period: number): readonly KubeObject[] {
   ].filter((object) => typeof object === 'object');
 }
 
-export function siteOperator(namespace: string, release: Release, onReconcile?: OnReconcile): Operator<AnyKind, never> {
+export function backupKind(namespace: string): AnyKind {
+  return customResource({ group: `${namespace}.example.com`, version: 'v1', kind: 'Backup', spec: Type.Object({}) });
+}
+
+export function operatorOf(namespace: string, release: Release, onReconcile?: OnReconcile): Manager {
+  const manager = new Manager({ name: namespace }).add(siteOperator(namespace, release, onReconcile));
+  if (release.backups === undefined) return manager;
+  const backups = new Operator(backupKind(namespace)).reconcile(async () => {}).withFinalizer();
+  const second = `${namespace}-backups`;
+  const scoped = {
+    watched: backups.namespaces(namespace, second),
+    left: backups.namespaces(namespace),
+    adopted: backups.namespaces(namespace).adoptFrom({ namespaces: [second] }),
+    deselected: backups.namespaceSelector(`kubernetes.io/metadata.name=${namespace}`),
+  };
+  return manager.add(scoped[release.backups]);
+}
+
+function siteOperator(namespace: string, release: Release, onReconcile?: OnReconcile): Operator<AnyKind, never> {
   const used = new Set(['Service', ...childrenOf(release, 0).map(({ kind }) => kind)]);
   const reconcile = async (ctx: Context): Promise<Action> => {
     let writing = '';
@@ -160,8 +180,7 @@ export function siteOperator(namespace: string, release: Release, onReconcile?: 
   let operator = new Operator<AnyKind>(siteKind(namespace, release))
     .reconcile(reconcile)
     .owns(...owned.map((kind) => ({ kind, deletable: deletable.has(kind.kind) })))
-    .namespaces(namespace)
-    .deployAs(namespace);
+    .namespaces(namespace);
   if (release.finalizer) operator = operator.withFinalizer();
   if (release.defaults) operator = operator.defaults(() => ({ metadata: { labels: { defaulted: 'yes' } } }));
   if (release.validate === undefined) return operator;
