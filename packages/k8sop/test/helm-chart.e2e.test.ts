@@ -98,6 +98,7 @@ describe('the values of a chart', () => {
     affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } },
     imagePullSecrets: [{ name: 'registry' }],
     podAnnotations: { 'example.com/team': 'storage' },
+    serviceAccountAnnotations: { 'example.com/role': 'shop' },
     extraVolumes: [{ name: 'scratch', emptyDir: {} }],
     extraVolumeMounts: [{ name: 'scratch', mountPath: '/tmp' }],
     monitoringLabels: { release: 'prometheus' },
@@ -128,6 +129,15 @@ describe('the values of a chart', () => {
     };
     expect(stderr).toBe('');
     expect(byName(objects)).toEqual(withHelm);
+  });
+
+  it.each([
+    ['without webhooks', leased, '1.25.9', '1.26.0-eks-1'],
+    ['with webhooks', validated, '1.29.9', '1.30.0-gke.1'],
+  ])('has the kubeVersion that an operator %s needs', async (_, operator, tooOld, oldest) => {
+    const chart = await chartOf(operator);
+    expect((await render(chart, ['--kube-version', tooOld])).stderr).toContain('chart requires kubeVersion');
+    expect((await render(chart, ['--kube-version', oldest])).stderr).toBe('');
   });
 
   it.each([

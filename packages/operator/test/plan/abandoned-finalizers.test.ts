@@ -38,9 +38,15 @@ interface Installed {
   readonly isOld?: boolean;
   /** Further manifests. */
   readonly beside?: readonly KubeObject[];
+  /** A resource that the plan may not read. */
+  readonly forbidden?: string;
 }
 
-async function findings(installed: Manager, next: Manager, { isOld, beside = [] }: Installed = {}): Promise<string[]> {
+async function findings(
+  installed: Manager,
+  next: Manager,
+  { isOld, beside = [], forbidden = 'none' }: Installed = {},
+): Promise<string[]> {
   const crds = (await all(plain(Site), plain(Backup)).manifests()).objects.filter(({ kind }) =>
     kind.endsWith('Definition'),
   );
@@ -48,9 +54,10 @@ async function findings(installed: Manager, next: Manager, { isOld, beside = [] 
     .filter(({ kind }) => !kind.endsWith('Definition'))
     .map((one) => (isOld ? { ...one, metadata: { ...one.metadata, annotations: {} } } : one));
   await using api = await startApiServer({ objects: [...crds, ...manifests, ...beside, ...objects] });
+  api.inject({ resource: forbidden }, { status: 403 });
   const plan = await planUpdate(next, { from: { api }, for: '1s' });
   return plan.findings
-    .filter(({ summary }) => /hangs|may be its/.test(summary))
+    .filter(({ summary }) => /hangs|may be its|abandon/.test(summary))
     .map(
       ({ action, subject, summary }) => `${action} ${subject?.kind} ${subject?.namespace} ${/\S+\/\w+/.exec(summary)}`,
     );
@@ -124,3 +131,12 @@ it('reports nothing in the namespace of a shard with the same name', async () =>
   );
   expect(await findings(all(sites.namespaces('a')), all(sites.namespaces('a')), { beside })).toEqual([]);
 });
+
+it.each(['roles.rbac.authorization.k8s.io', 'backups.example.com'])(
+  'gives no all-clear if it may not read %s',
+  async (forbidden) => {
+    expect(await findings(all(sites, backups.namespaces('a')), all(sites), { forbidden })).toEqual([
+      expect.stringMatching(/^unknown/),
+    ]);
+  },
+);

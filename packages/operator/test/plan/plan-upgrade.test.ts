@@ -95,6 +95,24 @@ describe("the operator's own manifests", () => {
     ]);
   });
 
+  it('reports no change in a workload that Kubernetes 1.33 or older has stored', async () => {
+    const job = new Job('shop').container(new Container('app', 'shop:1')).toJSON();
+    const labelled = (version: string) => ({
+      ...job,
+      metadata: { name: 'shop', labels: { 'app.kubernetes.io/version': version } },
+    });
+    const release = (version: string) =>
+      new Operator<AnyKind>(Site).owns(Job).reconcile(async (ctx) => void (await ctx.apply(labelled(version))));
+    await using t = await testOperator(release('1'), { within: '30s' });
+    const shop = await t.apply(Site.manifest('shop', { spec: { domain: 'shop.example' } }));
+    const old = Object(structuredClone(await t.until(Job, 'shop')));
+    old.spec.template.metadata.creationTimestamp = null;
+    delete old.spec.podReplacementPolicy;
+    expect(
+      lines(await planUpdate(release('2'), { from: [stored(Site.crd().toJSON()), shop, old], for: '1s' })),
+    ).toEqual(['changes Job shop: label app.kubernetes.io/version: 1 → 2']);
+  });
+
   it('applies .defaults() before it calls .validate() for a stored object', async () => {
     const labels: Readonly<Record<string, Record<string, string>>> = { shop: { team: 'web' }, blog: {} };
     const problems = { web: [], undefined: [{ field: 'metadata.labels', message: 'needs a team' }] };
@@ -158,6 +176,17 @@ describe('versions', () => {
     expect(found).toContainEqual(
       expect.stringMatching(/^fails ConfigMap shop: its owner reference names v1, .*k8sop migrate/),
     );
+  });
+
+  it('reports only the objects that are written in a version that is no longer served', async () => {
+    const release = (served: boolean) =>
+      idle(customResource({ ...v2({}), versions: { v1: { ...v1, served } } } as never));
+    const ofV1 = { ...inV2, spec: { host: 'shop.example' } };
+    const ofV2 = stored({ ...ofV1, metadata: { name: 'blog', namespace: 'default' } });
+    expect((await planOf(release(true), release(false), ofV1, ofV2)).map((line) => line.split(':')[0])).toEqual([
+      'unknown CustomResourceDefinition sites.example.com',
+      'unknown Site shop',
+    ]);
   });
 
   it('reports a field that the new schema prunes from the items of a list without keys', async () => {

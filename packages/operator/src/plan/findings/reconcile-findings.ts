@@ -42,9 +42,10 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
   }
   // A controller that could not start must not look like one that changes nothing.
   const active = new Set([...records.keys()].map((id) => id.split(' ', 1)[0]));
-  const idle = specs.filter(
-    ({ name, kind }) => !active.has(name) && objects.some((one) => groupKind(one) === groupKind(kind)),
-  );
+  const isWatched = ({ kind, namespaces }: ControllerSpec, object: KubeObject): boolean =>
+    groupKind(object) === groupKind(kind) &&
+    (!kind.namespaced || namespaces.length === 0 || namespaces.includes(object.metadata.namespace ?? ''));
+  const idle = specs.filter((spec) => !active.has(spec.name) && objects.some((one) => isWatched(spec, one)));
   return [
     ...findings,
     ...idle.map(({ name, kind }) =>
