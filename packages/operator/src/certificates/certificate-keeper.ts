@@ -2,6 +2,7 @@
  * Keeps a Secret with certificates valid, this replica's certificate current, and each `caBundle` in step with the Secret. Every replica
  * runs this, without an election: each write has a `resourceVersion` precondition, and the loser of a race reads again.
  */
+import { X509Certificate } from 'node:crypto';
 import { Secret } from '@k8sop/builders/kinds';
 import {
   type Clock,
@@ -19,7 +20,8 @@ import type { KeyPair, Purpose } from './issue-certificate.ts';
 import {
   type Certificates,
   expiryOf,
-  isCompleteForPeers,
+  isComplete,
+  isFor,
   parseCertificates,
   parseKeyPair,
   renew,
@@ -46,7 +48,7 @@ export interface KeeperPorts {
   readonly metrics: Metrics;
 }
 
-/** Marks a peers' Secret that k8sop created. Users create a Secret of the same name if they provide the certificates. */
+/** Marks a Secret that k8sop created. Users create a Secret of the same name if they provide the certificates. */
 const managedAnnotation = 'k8sop.dev/managed-certificates';
 const checkEveryMs = 60_000;
 const retryMs = 2_000;
@@ -131,12 +133,11 @@ export class CertificateKeeper implements AsyncDisposable {
 
   async #sync(): Promise<void> {
     const { client, clock, logger } = this.#ports;
-    const { purpose, secret, hosts, targets, isOurs, isExternal } = this.#options;
+    const { purpose, secret, hosts, isExternal } = this.#options;
     const { signal } = this.#stop;
     const found = await client.get(Secret, secret, { signal });
     const stored = parseCertificates(found?.data);
-    if (isExternal || (purpose === 'peer' && found !== undefined && isForeign(found, stored)))
-      return this.#read(found?.data);
+    if (isExternal || (found !== undefined && isForeign(found, stored, purpose))) return this.#read(found?.data);
 
     const isSame = stored !== undefined && JSON.stringify(stored) === JSON.stringify(this.#certificates);
     if (!isSame) this.#settledSinceMs = undefined;
@@ -146,8 +147,7 @@ export class CertificateKeeper implements AsyncDisposable {
     if (next !== stored) {
       // No object has version 1, so this apply only creates. Unlike a POST, RBAC can limit it to one name.
       const resourceVersion = found?.metadata.resourceVersion ?? '1';
-      const marks = purpose === 'peer' ? { annotations: { [managedAnnotation]: 'true' } } : {};
-      const metadata = { ...secret, ...marks, resourceVersion };
+      const metadata = { ...secret, annotations: { [managedAnnotation]: 'true' }, resourceVersion };
       const manifest = {
         apiVersion: 'v1',
         kind: 'Secret',
@@ -161,33 +161,45 @@ export class CertificateKeeper implements AsyncDisposable {
     }
     this.#certificates = next;
 
-    const injection = { client, caBundle: data['ca.crt'], isOurs, signal };
-    const results = await Promise.allSettled(targets.map((target) => injectCaBundle(target, injection)));
-    this.#present(next.leaf, data);
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
-    const hasChanged = next !== stored || results.some((result) => result.status === 'fulfilled' && result.value);
+    const hasChanged = (await this.#serve(next.leaf, data)) || next !== stored;
     if (hasChanged || this.#settledSinceMs === undefined) this.#settledSinceMs = clock.nowMs();
   }
 
   /** Uses a Secret that another program writes. */
-  #read(data: SecretData = {}): void {
-    const { purpose, secret } = this.#options;
+  async #read(data: SecretData = {}): Promise<void> {
+    const { purpose, secret, hosts, isExternal } = this.#options;
     const title = `Secret ${secret.namespace}/${secret.name}`;
     const leaf = parseKeyPair(data, 'tls');
     this.#certificates = undefined;
-    if (purpose === 'peer' && !isCompleteForPeers(data)) {
+    if (!isExternal && !isComplete(data)) {
       throw new Error(
         `${title} was not created by k8sop, and has no valid tls.crt, tls.key and ca.crt; correct or delete it`,
       );
     }
     if (leaf === undefined) throw new Error(`${title} has no valid tls.crt and tls.key; check its Certificate`);
-    if (purpose === 'peer' && !this.#presented?.startsWith(leaf.certificate)) {
+    if (isExternal) return this.#present(leaf, data);
+    if (purpose === 'webhook' && !hosts.some((host) => isFor(leaf, host))) {
+      throw new Error(
+        `${title} was not created by k8sop, and its tls.crt is not for ${hosts[0]}; correct or delete it`,
+      );
+    }
+    if (!this.#presented?.startsWith(leaf.certificate)) {
       this.#ports.logger.warn(
-        'using peer certificates that k8sop did not issue; renew them yourself, or delete the Secret',
+        `using ${purpose} certificates that k8sop did not issue; renew them yourself, or delete the Secret`,
         { secret: secret.name },
       );
     }
+    await this.#serve(leaf, data);
+  }
+
+  /** Sets each `caBundle`, and presents the certificate even if that fails. Resolves with whether a `caBundle` changed. */
+  async #serve(leaf: KeyPair, data: SecretData): Promise<boolean> {
+    const { targets, isOurs } = this.#options;
+    const injection = { client: this.#ports.client, caBundle: data['ca.crt'] ?? '', isOurs, signal: this.#stop.signal };
+    const results = await Promise.allSettled(targets.map((target) => injectCaBundle(target, injection)));
     this.#present(leaf, data);
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    return results.some((result) => result.status === 'fulfilled' && result.value);
   }
 
   #present(leaf: KeyPair, data: SecretData): void {
@@ -210,7 +222,13 @@ export class CertificateKeeper implements AsyncDisposable {
 function isForeign(
   { metadata, data }: KubeObject & { readonly data?: SecretData },
   stored: Certificates | undefined,
+  purpose: Purpose,
 ): boolean {
-  if (metadata.annotations?.[managedAnnotation] === undefined) return true;
-  return stored === undefined && isCompleteForPeers(data);
+  // k8sop 0.3.0 did not annotate the webhooks' Secret, and a restore from a backup replaces its field manager.
+  const isEarlier = (): boolean =>
+    stored === undefined
+      ? metadata.managedFields?.some(({ manager }) => manager === webhookFieldManager) === true
+      : new X509Certificate(stored.ca.certificate).subject.startsWith('CN=k8sop webhook CA ');
+  const isOurs = metadata.annotations?.[managedAnnotation] !== undefined || (purpose === 'webhook' && isEarlier());
+  return !isOurs || (stored === undefined && isComplete(data));
 }

@@ -52,12 +52,17 @@ export async function renew(
   const isUsable = daysLeft(leaf) > 0 && [ca.certificate, ...retiring].some(isFrom);
   const isDue = isFrom(ca.certificate) ? daysLeft(leaf) < 30 : isSettled;
   if (!isUsable || isDue) return { ca, retiring, leaf: await issueLeaf(ca) };
-  if (!hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)))) {
+  if (!hosts.every((host) => isFor(leaf, host))) {
     // The earlier names stay until the next renewal. Otherwise old and new pods of a rollout would overwrite each other in a loop.
     const earlier = certificate.subjectAltName?.match(/(?<=DNS:)[^,]+/g) ?? [];
     return { ca, retiring, leaf: await issueLeaf(ca, [...new Set([...hosts, ...earlier])]) };
   }
   return isSettled && retiring.length > 0 ? { ca, retiring: [], leaf } : stored;
+}
+
+export function isFor(leaf: KeyPair, host: string): boolean {
+  const certificate = new X509Certificate(leaf.certificate);
+  return (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
 }
 
 export function expiryOf(certificate: string): number {
@@ -91,8 +96,8 @@ export function parseCertificates(data: SecretData = {}): Certificates | undefin
   }
 }
 
-/** Whether a peer can use `data`: it has a key pair and a CA to trust. */
-export function isCompleteForPeers(data: SecretData = {}): boolean {
+/** Whether a replica can use `data`: it has a key pair and a CA to trust. */
+export function isComplete(data: SecretData = {}): boolean {
   try {
     return (
       expiryOf(Buffer.from(data['ca.crt'] ?? '', 'base64').toString()) > 0 && parseKeyPair(data, 'tls') !== undefined

@@ -1,9 +1,10 @@
 /** The renewal of the webhooks' Secret over the years. `e2e/test/webhooks.test.ts` rotates them in a cluster. */
 import { X509Certificate } from 'node:crypto';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { CertificateKeeper } from '../../src/certificates/certificate-keeper.ts';
 import { type Certificates, expiryOf, parseCertificates, renew, secretDataOf } from '../../src/certificates/renewal.ts';
+import { issueCa, issueLeaf } from '../../src/certificates/issue-certificate.ts';
 import { TestCluster } from '../test-cluster.ts';
 
 const dayMs = 86_400_000;
@@ -79,4 +80,52 @@ it('waits for a Secret that another program manages, presents each of its certif
   const { metadata } = await cluster.patch(`${path}/tls`, { data: secretDataOf(renewed) });
   await eventually(() => expect(presented).toEqual([first.leaf.certificate, renewed.leaf.certificate]));
   expect((await cluster.get(`${path}/tls`))?.metadata).toEqual(metadata);
+});
+
+describe('a Secret that exists before the operator starts', async () => {
+  const nowMs = Date.now();
+  const otherCa = await issueCa(nowMs, 'peer');
+  const foreign = async (names: readonly string[]) =>
+    secretDataOf({ ca: otherCa, retiring: [], leaf: await issueLeaf(otherCa, names, nowMs) });
+
+  /** Resolves once the keeper has presented a certificate, or has found a problem. */
+  async function startedWith(data: Readonly<Record<string, string>>, manager = 'pki') {
+    await using cluster = await TestCluster.start();
+    await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: cluster.kubeconfig }) });
+    const secret = { namespace: 'default', name: 'tls' };
+    await cluster.create(`/api/v1/namespaces/default/secrets?fieldManager=${manager}`, { metadata: secret, data });
+    await using keeper = new CertificateKeeper(
+      { secret, hosts, targets: [], isExternal: false, isOurs: () => true, present: () => {} },
+      { client, clock: systemClock, logger: silentLogger, metrics: noMetrics },
+    );
+    keeper.start();
+    await vi.waitUntil(() => keeper.waitsFor !== 'the Secret was not read yet', { timeout: 30_000 });
+    const stored = (await cluster.get('/api/v1/namespaces/default/secrets/tls'))?.['data'];
+    return { problem: keeper.waitsFor, isKept: JSON.stringify(stored) === JSON.stringify(data) };
+  }
+
+  it('is served and kept if another program created it, even with the key of its CA', async () => {
+    expect(await startedWith(await foreign(hosts))).toEqual({ problem: undefined, isKept: true });
+  });
+
+  it.each([
+    [{ password: btoa('a') }, /was not created by k8sop, and has no valid tls.crt/],
+    [await foreign(['other.svc']), /tls.crt is not for shop-webhooks.shop.svc; correct or delete it/],
+  ])(
+    'is kept, and keeps the pod unready, if another program created it for another purpose: %#',
+    async (data, problem) => {
+      expect(await startedWith(data)).toEqual({ problem: expect.stringMatching(problem), isKept: true });
+    },
+  );
+
+  it.each([
+    [
+      'restored from a backup',
+      secretDataOf(await renew(undefined, undefined, { hosts, nowMs: nowMs - 80 * dayMs, isSettled: true })),
+      'restore',
+    ],
+    ['corrupt', { 'tls.key': btoa('garbage') }, 'k8sop-webhooks'],
+  ])('is renewed if k8sop 0.3.0 created it, and it is %s', async (_, data, manager) => {
+    expect(await startedWith(data, manager)).toEqual({ problem: undefined, isKept: false });
+  });
 });
