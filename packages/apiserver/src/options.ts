@@ -58,10 +58,10 @@ export interface ApiServerOptions {
   /**
    * ServiceAccounts as in a cluster: each namespace has the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`, and pods
    * whose ServiceAccount does not exist are denied. Secrets of type `kubernetes.io/service-account-token` get their token. With
-   * `controllers: 'none'`, all of these have to be created.
+   * `controllers: 'none'`, all of these have to be created. With `'tokens'`, none is created or required, but pods get their token.
    * @default false
    */
-  readonly serviceAccounts?: boolean;
+  readonly serviceAccounts?: boolean | 'tokens';
   /**
    * Runs the workload controllers, which create pods, and simulated nodes, which report the pods' status. No container
    * runs. `api.simulate` decides what containers do.
@@ -108,7 +108,7 @@ export interface ResolvedOptions {
   readonly auth: AuthorizationMode;
   readonly tokens: Readonly<Record<string, TokenUserOptions>>;
   readonly controllers: readonly ControllerName[];
-  readonly serviceAccounts: boolean;
+  readonly serviceAccounts: boolean | 'tokens';
   readonly workloads: WorkloadOptions | undefined;
   readonly services: Readonly<Record<string, string>>;
   readonly conversionWebhooks: ApiServerOptions['conversionWebhooks'];

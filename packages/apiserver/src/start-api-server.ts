@@ -1,5 +1,6 @@
 /** The entry: starts a Kubernetes API server inside this process. */
 import { isIPv6 } from 'node:net';
+import { defaultedObject } from './admission/mutate-object.ts';
 import { WebhookClient } from './admission/webhooks/webhook-client.ts';
 import { RoleAuthorizer } from './authorization/role-authorizer.ts';
 import { accountOf } from './authorization/service-account-user.ts';
@@ -32,6 +33,7 @@ import { ResourceRegistry } from './rest/resource/resource-registry.ts';
 import { serveBuiltins } from './rest/resource/serve-builtins.ts';
 import type { ServerSnapshot } from './server-snapshot.ts';
 import type { Clock } from './store/clock.ts';
+import type { KubeObject } from './store/kube-object.ts';
 import { ObjectStore } from './store/object-store.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 import type { ContainerBehaviour, ContainerMatch, Simulation } from './workloads/node/container-behaviour.ts';
@@ -72,6 +74,11 @@ export interface ApiServer extends AsyncDisposable {
   simulate(match: ContainerMatch, behaviour: ContainerBehaviour): Simulation;
   /** Replaces the user's deny rules; `[]` removes them. */
   deny(user: string, rules: readonly DenyRule[]): void;
+  /**
+   * The object as the server decodes, prunes and defaults it; nothing is validated or stored. With `plugins`, the built-in admission
+   * plugins also extend it as on create, for example with the token of a pod's service account.
+   */
+  defaulted<T extends object>(object: T, options?: { readonly plugins?: boolean }): T;
   /** Compacts the history: older watches and continue tokens get 410. */
   compact(): void;
   /** Closes matching watches cleanly, and returns their number. */
@@ -136,7 +143,6 @@ class RunningServer implements ApiServer {
     this.#authorizer = new Authorizer(roles);
     const watches = new WatchHub(clock, () => store.revision);
     const tokens = new AccountTokens(store, clock, random);
-    const requiresAccounts = options.serviceAccounts;
     const steps = new AtomicSteps(clock, random);
     store.subscribe(() => steps.committed());
     store.subscribe((_, { type, entry, previous }) =>
@@ -148,7 +154,7 @@ class RunningServer implements ApiServer {
       watches,
       authorizer: this.#authorizer,
       tokens,
-      requiresAccounts,
+      serviceAccounts: options.serviceAccounts,
       steps,
       webhooks: new WebhookClient({
         clock,
@@ -283,6 +289,10 @@ class RunningServer implements ApiServer {
 
   deny(user: string, rules: readonly DenyRule[]): void {
     this.#authorizer.setDenials(user, rules);
+  }
+
+  defaulted<T extends object>(object: T, { plugins = false } = {}): T {
+    return defaultedObject(this.#core, object as KubeObject, plugins) as T;
   }
 
   compact(): void {

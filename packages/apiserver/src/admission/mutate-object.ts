@@ -6,6 +6,8 @@
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
+import { StatusError } from '../rest/reply/status-error.ts';
+import { withDefaults } from '../rest/write/conform-to-schema.ts';
 import type { ObjectRequest } from '../rest/write/write-context.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import { withDefaultIngressClass, withDefaultStorageClass } from './default-classes.ts';
@@ -54,7 +56,25 @@ export function mutateObject(core: ApiCore, request: ObjectRequest, warnings: st
   return runDynamicPlugins(again);
 }
 
-function runBuiltinPlugins(core: ApiCore, { served, subresource, object, old }: ObjectRequest): KubeObject {
+/** What the next webhook receives after one has returned `object`. An object that the server would reject is returned as it is. */
+export function defaultedObject(core: ApiCore, object: KubeObject, plugins: boolean): KubeObject {
+  const served = core.registry.findKind(object.apiVersion, object.kind);
+  const decoded = served?.rules?.decode(object);
+  if (served === undefined || decoded?.ok !== true) return object;
+  const whole = withDefaults(served, decoded.value);
+  try {
+    const request = { served, subresource: undefined, object: whole, old: undefined };
+    return plugins ? defaultedObject(core, runBuiltinPlugins(core, request), false) : whole;
+  } catch (error) {
+    if (error instanceof StatusError) return whole;
+    throw error;
+  }
+}
+
+function runBuiltinPlugins(
+  core: ApiCore,
+  { served, subresource, object, old }: Pick<ObjectRequest, 'served' | 'subresource' | 'object' | 'old'>,
+): KubeObject {
   const plugins = (old === undefined ? onCreate : onUpdate).get(served.qualifiedName);
   if (plugins === undefined || subresource !== undefined) return object;
   return plugins.reduce((next, plugin) => plugin(next, core, old), object);

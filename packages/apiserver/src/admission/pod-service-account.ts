@@ -19,14 +19,15 @@ const volumePrefix = 'kube-api-access-';
 const lists = ['initContainers', 'containers'];
 
 /** @throws StatusError 403 for an account that doesn't exist, where accounts are required. */
-export function withAccount(pod: KubeObject, { store, random, requiresAccounts }: ApiCore): KubeObject {
+export function withAccount(pod: KubeObject, { store, random, serviceAccounts }: ApiCore): KubeObject {
   const { namespace, annotations } = pod.metadata;
   const given = objectAt(pod, 'spec');
   const name = textAt(given, 'serviceAccountName') || 'default';
-  const account = store.collection('serviceaccounts').get(storeKey(namespace, name))?.object;
+  const stored = store.collection('serviceaccounts').get(storeKey(namespace, name))?.object;
+  const account: JsonObject | undefined = stored ?? (serviceAccounts === 'tokens' ? {} : undefined);
   if (annotations?.['kubernetes.io/config.mirror'] !== undefined) return pod;
   if (account === undefined) {
-    if (!requiresAccounts) return hasTokens(given) ? { ...pod, spec: { ...given, ...named(name) } } : pod;
+    if (!serviceAccounts) return hasTokens(given) ? { ...pod, spec: { ...given, ...named(name) } } : pod;
     const detail = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
     throw forbidden({ group: '', plural: 'pods' }, nameOrGenerateName(pod.metadata), detail);
   }

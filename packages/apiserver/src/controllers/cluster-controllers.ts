@@ -28,7 +28,7 @@ export function clusterControllers(
   authority: () => CertificateAuthority | undefined,
 ): readonly ClusterController[] {
   const wants = (name: ControllerName): boolean => options.controllers.includes(name);
-  const wantsAccounts = options.serviceAccounts && options.controllers.length > 0;
+  const wantsAccounts = options.serviceAccounts === true && options.controllers.length > 0;
   const ca = (): string => authority()?.certificate ?? '';
   return [
     new VolumeProtection(core, worker),

@@ -15,8 +15,8 @@ export interface ApiCore {
   readonly watches: WatchHub;
   readonly authorizer: Authorizer;
   readonly tokens: AccountTokens;
-  /** Pods must name a ServiceAccount that exists. */
-  readonly requiresAccounts: boolean;
+  /** `true`: pods must name a ServiceAccount that exists. `'tokens'`: they get a token whether or not it does. */
+  readonly serviceAccounts: boolean | 'tokens';
   /** Work that may call a webhook runs in one of these steps. */
   readonly steps: AtomicSteps;
   readonly webhooks: WebhookClient;
