@@ -7,15 +7,17 @@ const defaultImage = process.env['SIDECAR_IMAGE'] ?? 'docker.io/otel/opentelemet
 export const operator = new Operator(Pod).deployAs('sidecar-injector').mutate(
   Pod,
   // `Fail`: while no replica runs, a pod with this label is rejected instead of starting without its sidecar. Other pods never wait.
-  { on: ['CREATE'], labels: 'example.com/inject=true', failurePolicy: 'Fail' },
+  { on: ['CREATE'], labels: 'example.com/inject=true', failurePolicy: 'Fail', reinvocationPolicy: 'IfNeeded' },
   ({ object: { metadata, spec } }) => {
-    spec.initContainers ??= [];
-    if (spec.initContainers.some(({ name }) => name === 'sidecar')) return; // such as a copy by `kubectl debug`
+    // A pod that has a volume or a container of this name keeps its own, as after a second invocation or a copy by `kubectl debug`.
+    (spec.volumes ??= []).push({ name: 'sidecar-buffer', emptyDir: { sizeLimit: '128Mi' } });
     // A native sidecar starts before the other containers, and does not keep a Job from completing.
-    spec.initContainers.unshift({
+    (spec.initContainers ??= []).unshift({
       name: 'sidecar',
       image: metadata.annotations?.['example.com/sidecar-image'] ?? defaultImage,
       restartPolicy: 'Always',
+      ports: [{ name: 'otlp', containerPort: 4317 }],
+      volumeMounts: [{ name: 'sidecar-buffer', mountPath: '/var/lib/sidecar' }],
       resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } },
       securityContext: {
         runAsNonRoot: true,

@@ -12,9 +12,10 @@ it('starts the sidecar before the init containers of a labelled pod, with the im
     labelled.annotation('example.com/sidecar-image', 'otel:2').initContainer(new Container('migrate', 'shop:1')),
   );
   expect(spec?.initContainers).toMatchObject([
-    { name: 'sidecar', image: 'otel:2', restartPolicy: 'Always' },
+    { name: 'sidecar', image: 'otel:2', restartPolicy: 'Always', ports: [{ containerPort: 4317 }] },
     { name: 'migrate' },
   ]);
+  expect(spec?.volumes?.filter(({ name }) => name === 'sidecar-buffer')).toHaveLength(1);
 });
 
 it('keeps the sidecar that a pod already has', async () => {

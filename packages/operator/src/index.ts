@@ -91,6 +91,7 @@ export type {
   Mutator,
   Operation,
   RequestValidator,
+  Subresource,
   WebhookOptions,
   WebhookRequest,
 } from './webhooks/admission/admission-rule.ts';

@@ -15,6 +15,7 @@ import {
   type ServiceAccount,
 } from '@k8sop/builders';
 import { RuntimeError } from '@k8sop/runtime';
+import { ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import {
   bundleTargets,
   convertedScales,
@@ -30,6 +31,7 @@ import type { Deployment } from './deploy-options.ts';
 import { groupOf } from '../group-of.ts';
 import { assertCanStart } from './startup-rules.ts';
 import { servingWebhooks, webhookPortOf } from './webhook-pods.ts';
+import { webhookWarnings } from './webhook-warnings.ts';
 
 /** Returns `bundle` itself for an operator without webhooks. @throws RuntimeError `OPTION_INVALID` */
 export function withWebhooks(
@@ -37,6 +39,7 @@ export function withWebhooks(
   specs: readonly WebhookSpec[],
   deployment: Deployment,
   account: ServiceAccount,
+  onWarning: (message: string) => void = () => {},
 ): Manifests {
   if (!hasWebhooks(specs)) return bundle;
   const { name, namespace, certificates, probePort } = deployment;
@@ -45,6 +48,7 @@ export function withWebhooks(
     throw new RuntimeError('OPTION_INVALID', `manifests: ${problem}; remove .probes(false) or its loopback host`);
   }
   assertCanStart(specs, { namespace, hasVolumes: bundle.objects.some(({ kind }) => kind === 'StatefulSet') });
+  for (const warning of webhookWarnings(specs)) onWarning(warning);
   const isExternal = certificates === 'cert-manager';
   const service = webhookServiceName(name);
   const injected = (object: KubeObject): KubeObject => {
@@ -88,8 +92,10 @@ function rbacOf(
   const role = new Role(roleName)
     .namespace(namespace)
     .rule(secret.verbs(isExternal ? read : [...read, 'create', 'patch']));
+  // With rules, a pod may have to look up what a path of another release stands for.
+  const readsAll = !isExternal || specs.flatMap(ruleWebhooks).some(({ path, numberedPath }) => path !== numberedPath);
   const rules = bundleTargets(specs, name)
-    .filter(({ kind }) => !isExternal || kind.kind === 'CustomResourceDefinition')
+    .filter(({ kind }) => readsAll || kind.kind === 'CustomResourceDefinition')
     .map((target) =>
       new PolicyRule()
         .apiGroups([groupOf(target.kind)])

@@ -63,9 +63,12 @@ export async function startTestCluster<K extends AnyKind>(
   const specs = controllers.map(({ spec }) => spec);
   const withinMs = parseDuration(within, 'within');
   // Rules exclude the operator's namespace, which only its manifests know.
-  const deployed = specs.flatMap(ruleWebhooks).length === 0 ? [] : (await manifestsOf(operator)).objects;
+  const rules = specs.flatMap(ruleWebhooks);
+  const deployed = rules.length === 0 ? [] : (await manifestsOf(operator)).objects;
   const namespace = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata.namespace;
   const api = await startApiServer({
+    // In a cluster, the pods that a handler receives have the volume and the mounts of their token.
+    serviceAccounts: rules.some(({ kind }) => kind.kind === 'Pod') && 'tokens',
     ...server,
     auth: rights === 'all' ? 'allow' : 'rbac',
     tokens: { tester: { name: 'tester', groups: ['system:masters'] }, operator: { name: 'operator' } },
@@ -80,7 +83,7 @@ export async function startTestCluster<K extends AnyKind>(
     ? await (await import('../webhooks/server/local-webhooks.ts')).serveWebhooksLocally(specs, {
         logger: log.logger,
         namespace,
-        checksIdempotence: true,
+        serverResult: (object, options) => api.defaulted(object, options),
       })
     : undefined;
   const close = async (): Promise<void> => {

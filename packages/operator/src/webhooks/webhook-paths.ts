@@ -11,6 +11,8 @@ export const remainderGuardPath = '/guard/remainder/';
 export const refreshPath = '/guard/refresh/';
 /** Tells the conversion that a write is a dry run. */
 export const dryRunPath = '/guard/dry-run';
-/** Followed by the controller's name. */
+/** Followed by the controller's name, or by the name of a rule's webhook. */
 export const validationPath = '/validate/';
 export const defaultingPath = '/default/';
+/** Starts the address of a rule. Pods of k8sop 0.3.0 respond with 404, whereas they admit every request on an unknown path above. */
+export const rulePath = '/rule/';

@@ -1,5 +1,6 @@
 /** `.mutate()` and `.validate(kind, …)` under `testOperator`, and in the manifests. `e2e/test/admission.test.ts` has a real API server. */
 import { Container } from '@k8sop/builders';
+import type { V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import {
   ConfigMap,
   CustomResourceDefinition,
@@ -16,6 +17,7 @@ import {
   type KubeObject,
   LeaseElection,
   Manager,
+  type Mutator,
   Operator,
   RaftConfig,
   type Validator,
@@ -23,7 +25,7 @@ import {
 import { testOperator } from '@k8sop/operator/testing';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
 import { Type } from 'typebox';
-import { describe, expect, expectTypeOf, it } from 'vitest';
+import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { partsOf } from '../../src/operator-settings.ts';
 import { reviewHandler } from '../../src/webhooks/server/reviews.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
@@ -46,6 +48,12 @@ const rejectsBad: Validator<typeof Pod> = ({ object }) =>
   object.metadata.name === 'bad' && { field: 'metadata.name', message: 'is bad' };
 const labelled = ({ object }: { readonly object: { metadata: { labels?: Record<string, string> } } }): void => {
   object.metadata.labels = { ...object.metadata.labels, seen: 'true' };
+};
+
+/** The API server turns `0.5` into `500m`. */
+const addsUnlessHalfCpu: Mutator<typeof Pod, 'CREATE'> = ({ object: { spec } }) => {
+  if (spec.containers.some(({ resources }) => resources?.limits?.['cpu'] === '0.5')) return;
+  spec.containers.push({ ...app, name: `sidecar-${spec.containers.length}`, resources: { limits: { cpu: '0.5' } } });
 };
 
 describe('an operator with rules for other kinds', () => {
@@ -94,6 +102,54 @@ describe('an operator with rules for other kinds', () => {
     });
     await using t = await testOperator(operator, options);
     await expect(t.apply(pod('a'))).rejects.toThrow('a second invocation would add /spec/containers/0/args/1');
+  });
+
+  it('checks idempotence on the object as the API server has normalized and extended it', async () => {
+    const operator = new Operator(Pod)
+      .mutate(Pod, { ...onCreate, labels: 'quantity' }, addsUnlessHalfCpu)
+      .mutate(Pod, { ...onCreate, labels: 'token', reinvocationPolicy: 'IfNeeded' }, ({ object: { spec } }) => {
+        spec.containers = [...spec.containers.slice(0, 1), { ...app, name: 'sidecar' }];
+      })
+      .mutate(Pod, { ...onCreate, labels: 'harmless' }, ({ object: { spec } }) => {
+        for (const container of spec.containers) container.resources = { limits: { cpu: '0.5' } };
+      });
+    await using t = await testOperator(operator, options);
+    await expect(t.apply(pod('a', 'default', { quantity: '' }))).rejects.toThrow('would add /spec/containers/2');
+    await expect(t.apply(pod('b', 'default', { token: '' }))).rejects.toThrow(
+      'would remove /spec/containers/1/volumeMounts',
+    );
+    await t.apply(pod('c', 'default', { harmless: '' }));
+  });
+
+  it('fails a read from the cache in a namespace that the operator does not watch', async () => {
+    const operator = new Operator(Collector)
+      .namespaceSelector('shard=a')
+      .validate(ConfigMap, { ...onCreate, namespaces: ['default', 'shop'] }, async ({ object, cache }) => {
+        const found = await cache.list(Collector, { namespace: String(object.metadata.namespace) });
+        return found.map(() => ({ message: 'is in use' }));
+      });
+    await using t = await testOperator(operator, options);
+    await t.apply(Namespace.manifest('shop', { metadata: { labels: { shard: 'a' } } }));
+    await t.apply(Collector.builder('otel').namespace('shop').spec({ image: 'otel:1' }));
+    const create = (namespace: string) => t.apply(ConfigMap.manifest('a', { metadata: { namespace } }));
+    await expect(create('default')).rejects.toThrow('Collector is not cached in namespace default');
+    await vi.waitFor(async () => {
+      await t.delete(ConfigMap, 'a', { namespace: 'shop' }).catch(() => {});
+      await expect(create('shop')).rejects.toThrow('is in use');
+    }, 30_000);
+  });
+
+  it('calls .defaults(fn) and .validate(fn) only in the namespaces of .namespaceSelector()', async () => {
+    const operator = new Operator(Collector)
+      .namespaceSelector('shard=a')
+      .reconcile(async () => {})
+      .defaults(() => ({ metadata: { labels: { shard: 'a' } } }))
+      .validate(({ object }) => ({ message: `shard ${object.metadata.labels?.['shard']} is full` }));
+    await using t = await testOperator(operator, options);
+    await t.apply(Namespace.manifest('shop', { metadata: { labels: { shard: 'a' } } }));
+    const collector = Collector.builder('otel').spec({ image: 'otel:1' });
+    expect((await t.apply(collector)).metadata.labels).toBeUndefined();
+    await expect(t.apply(collector.namespace('shop'))).rejects.toThrow('shard a is full');
   });
 
   it('applies failurePolicy to a handler that throws', async () => {
@@ -232,6 +288,23 @@ describe('the manifests', () => {
     });
   });
 
+  const onWrite = { on: ['CREATE', 'UPDATE'] } as const;
+  it.each([
+    [alone.validate(Pod, onCreate, nothing), [/does not see the containers that `kubectl debug` adds/]],
+    [alone.validate(Pod, { ...onWrite, subresources: ['resize'] }, nothing), [/kubectl debug/]],
+    [alone.mutate(Pod, onWrite, nothing), [/\.mutate\(Pod\) on UPDATE/]],
+    [alone.validate(Pod, { ...onWrite, subresources: ['ephemeralcontainers'] }, nothing), []],
+    [alone.validate(Pod, { ...onCreate, subresources: [] }, nothing), []],
+    [alone.validate(Pod, { on: ['DELETE'] }, nothing).mutate(Pod, onCreate, nothing), []],
+  ])(
+    'warn about a pod policy without ephemeral containers, and a mutator of pod updates: %#',
+    async (operator, expected) => {
+      const warnings: string[] = [];
+      await operator.manifests({ onWarning: (warning) => warnings.push(warning) });
+      expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+    },
+  );
+
   const raft = databaseOperator(DatabaseV2).withLeaderElection(new RaftConfig('db').serviceName('db-peers'));
   it.each([
     [alone.validate(Lease, onCreate, nothing), /\.validate\(Lease\): the operator needs leases in order to start/],
@@ -254,7 +327,9 @@ describe('the manifests', () => {
 it.each([
   [{}, /on undefined must list some of CREATE, UPDATE$/],
   [{ on: ['DELETE'] }, /on \["DELETE"\] must list/],
-  [{ ...onCreate, label: 'a' }, /label "a" is no option; use on, labels/],
+  [{ ...onCreate, label: 'a' }, /label "a" is no option; use on, subresources, labels/],
+  [{ on: ['UPDATE'], subresources: ['exec'] }, /subresources \["exec"\] may list status, ephemeralcontainers, resize/],
+  [{ ...onCreate, subresources: ['status'] }, /subresources \["status"\] are only updated; add UPDATE to on/],
   [{ ...onCreate, labels: 'a>1' }, /labels "a>1" must be a selector/],
   [{ ...onCreate, labels: 'a in' }, /label selector "a in" is invalid/],
   [{ ...onCreate, namespaces: [] }, /namespaces \[\] must list names/],
@@ -268,6 +343,7 @@ it('types a request by its operations', () => {
   const operator = new Operator(Pod)
     .validate(Pod, { on: ['DELETE'] }, (request) => void expectTypeOf(request).not.toHaveProperty('object'))
     .validate(Pod, { on: ['CREATE'] }, ({ previous }) => void expectTypeOf(previous).toBeUndefined())
+    .validate(Pod, { on: ['CREATE'] }, ({ object }) => void expectTypeOf(object.spec).toExtend<V1PodSpec>())
     .validate(Pod, { on: ['UPDATE', 'DELETE'] }, ({ object, previous }) => {
       expectTypeOf(object).toBeNullable();
       expectTypeOf(previous.spec).not.toBeNullable();

@@ -23,14 +23,17 @@ export interface AdmissionRequest<K extends AnyKind> {
   readonly signal: AbortSignal;
 }
 
-/** The cached objects of the kinds that the operator reconciles, owns or watches. A read waits until that kind has synced. */
+/**
+ * The cached objects of the kinds that the operator reconciles, owns or watches. A read waits until that kind has synced. It throws for
+ * another kind, and for a namespace in which the operator does not watch the kind.
+ */
 export interface AdmissionCache {
   /** Undefined if the cache does not hold the object. @throws RuntimeError `CACHE_NOT_DECLARED` */
   get<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     key: ObjectKey,
   ): Promise<T | ObjectOf<U> | undefined>;
-  /** Lists all namespaces unless the query names one. @throws RuntimeError `CACHE_NOT_DECLARED` */
+  /** Lists all watched namespaces unless the query names one. @throws RuntimeError `CACHE_NOT_DECLARED` */
   list<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     query?: CachedListQuery,
@@ -46,7 +49,9 @@ export type RequestFinding = Finding | { readonly field?: undefined; readonly me
 export type Findings<F = Finding> = F | undefined | false | readonly (F | undefined | false)[];
 
 /** Returns nothing to accept the object. Must have no side effects: dry runs call it, too. */
-export type Validator<K extends AnyKind> = (request: AdmissionRequest<K>) => Findings | Promise<Findings>;
+export type Validator<K extends AnyKind> = (
+  request: AdmissionRequest<K>,
+) => Findings<RequestFinding> | Promise<Findings<RequestFinding>>;
 
 type DeepPartial<T> = T extends readonly unknown[]
   ? T

@@ -16,6 +16,7 @@ export interface ReviewRequest {
   readonly oldObject?: VersionedObject | null;
   readonly resource?: { readonly group?: string; readonly version?: string };
   readonly subResource?: string;
+  readonly namespace?: string;
   readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
 }
 
@@ -50,25 +51,27 @@ export function userOf({ userInfo }: ReviewRequest): AdmissionRequest<ResourceKi
   return { username: userInfo?.username ?? '', groups: userInfo?.groups ?? [] };
 }
 
-/** Without `decide`, the route allows everything. `failurePolicy` also applies if `decide` throws. */
-export function admissionRoute(
-  path: string,
-  decide: Decide | undefined,
+/** Counts the verdicts of `decide` under the label `webhook`. `failurePolicy` applies if it throws. */
+export function guarded<T extends Verdict>(
+  webhook: string,
+  decide: (request: ReviewRequest) => T | Promise<T>,
   outcomes: ReviewOutcomes,
   failurePolicy: 'Fail' | 'Ignore' = 'Fail',
-): Route {
-  const admit = async (request: ReviewRequest): Promise<Verdict> => {
-    if (decide === undefined) return allowed;
+): (request: ReviewRequest) => Promise<T | Verdict> {
+  return async (request) => {
     try {
       const verdict = await decide(request);
-      outcomes.decided(path, verdict.allowed ? 'allowed' : 'denied');
+      outcomes.decided(webhook, verdict.allowed ? 'allowed' : 'denied');
       return verdict;
     } catch (error) {
-      const message = outcomes.failed(path, error);
+      const message = outcomes.failed(webhook, error);
       if (failurePolicy === 'Fail') return denied(500, `the webhook failed: ${message}`);
-      return { ...allowed, warnings: [oneLine(`the webhook ${path} failed and was ignored: ${message}`)] };
+      return { ...allowed, warnings: [oneLine(`the webhook ${webhook} failed and was ignored: ${message}`)] };
     }
   };
+}
+
+export function admissionRoute(admit: Decide): Route {
   return async (body) => {
     const review = parseExact(body);
     if (review === undefined) return notJson;

@@ -2,11 +2,11 @@
 import { isDnsLabel, parseLabelRequirements } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
-  type DeepReadonly,
   type Duration,
   type ObjectOf,
   parseDuration,
   parseLabelSelector,
+  type ReadonlyObject,
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
@@ -15,10 +15,18 @@ import type { AdmissionRequest, Findings, RequestFinding } from './admission-han
 /** An operation on an object, as admission names it. A patch or an apply is a CREATE or an UPDATE. */
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE';
 
+/** A subresource whose requests carry the whole object. */
+export type Subresource = 'status' | 'ephemeralcontainers' | 'resize' | 'approval' | 'finalize';
+
 /** Selects the requests of a webhook. The selectors go into its configuration, so other requests never reach the operator. */
 export interface WebhookOptions<On extends Operation = Operation> {
   /** The operations to intercept. */
   readonly on: readonly On[];
+  /**
+   * Also intercepts the updates of these subresources, such as `ephemeralcontainers`, which `kubectl debug` writes. `on` must list
+   * `UPDATE`. @default none
+   */
+  readonly subresources?: readonly Subresource[];
   /** Label selector of the objects, such as `'example.com/inject=true'`. An update matches if its old or its new object does. @default all */
   readonly labels?: string;
   /**
@@ -56,14 +64,16 @@ type Writable<T> = T extends object ? { -readonly [P in keyof T]: Writable<T[P]>
 /** The object of a request to `.mutate()`: a copy to edit in place. */
 export type Draft<K extends AnyKind> = Writable<Sent<ObjectOf<K>>>;
 
-type Seen<K extends AnyKind> = DeepReadonly<Sent<ObjectOf<K>>>;
+type Seen<K extends AnyKind> = Sent<ReadonlyObject<K>>;
 
 /** The argument of a handler. A create has no `previous`, and a delete no `object`; `operation` distinguishes them. */
 export type WebhookRequest<K extends AnyKind, On extends Operation, Next = Seen<K>> = Pick<
   AdmissionRequest<K>,
   'user' | 'cache' | 'signal'
-> &
-  {
+> & {
+  /** The subresource that the client updates; undefined for a write to the object itself. */
+  readonly subresource?: Subresource | undefined;
+} & {
     CREATE: { readonly operation: 'CREATE'; readonly object: Next; readonly previous: undefined };
     UPDATE: { readonly operation: 'UPDATE'; readonly object: Next; readonly previous: Seen<K> };
     DELETE: { readonly operation: 'DELETE'; readonly previous: Seen<K> } & ([On] extends ['DELETE']
@@ -91,7 +101,14 @@ export interface AdmissionRule extends Omit<MutateOptions<Operation>, 'timeout'>
   readonly handler: (request: AdmissionRequest<ResourceKind>) => unknown;
 }
 
-const optionNames = ['on', 'labels', 'namespaces', 'namespaceSelector', 'failurePolicy', 'timeout'];
+const optionNames = ['on', 'subresources', 'labels', 'namespaces', 'namespaceSelector', 'failurePolicy', 'timeout'];
+
+/** By the kind's `apiVersion` and name, besides `status`. */
+const furtherSubresources: Readonly<Record<string, readonly Subresource[]>> = {
+  'v1/Pod': ['ephemeralcontainers', 'resize'],
+  'v1/Namespace': ['finalize'],
+  'certificates.k8s.io/v1/CertificateSigningRequest': ['approval'],
+};
 
 /** @throws RuntimeError `OPTION_INVALID` naming the option and its fix. */
 export function admissionRule(
@@ -116,13 +133,20 @@ export function admissionRule(
   for (const name of Object.keys(options)) check(name, known.includes(name), `is no option; use ${known.join(', ')}`);
 
   const { timeout = '10s', failurePolicy = isMutation ? 'Ignore' : 'Fail', ...rest } = options;
-  const { on, namespaces, reinvocationPolicy = 'Never' } = rest;
+  const { on, subresources = [], namespaces, reinvocationPolicy = 'Never' } = rest;
   const operations = isMutation ? ['CREATE', 'UPDATE'] : ['CREATE', 'UPDATE', 'DELETE'];
   check(
     'on',
     isListOf(on, (operation) => operations.includes(operation)),
     `must list some of ${operations.join(', ')}`,
   );
+  const whole = ['status', ...(furtherSubresources[`${kind.apiVersion}/${kind.kind}`] ?? [])];
+  check(
+    'subresources',
+    Array.isArray(subresources) && subresources.every((name) => whole.includes(name)),
+    `may list ${whole.join(', ')}, whose requests carry a ${kind.kind}`,
+  );
+  check('subresources', subresources.length === 0 || on.includes('UPDATE'), 'are only updated; add UPDATE to on');
   check('namespaces', namespaces === undefined || isListOf(namespaces, isDnsLabel), 'must list names of namespaces');
   for (const name of ['labels', 'namespaceSelector'] as const) {
     check(

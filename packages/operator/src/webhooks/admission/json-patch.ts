@@ -13,11 +13,8 @@ export type PatchOperation =
   | { readonly op: 'remove'; readonly path: string }
   | { readonly op: 'move'; readonly from: string; readonly path: string };
 
-/** Whether to leave a new list item out. `kept` are the items that the list had before. */
-type Skips = (item: unknown, kept: readonly unknown[]) => boolean;
-
-export function jsonPatch(before: unknown, after: unknown, skips: Skips = () => false): readonly PatchOperation[] {
-  return [...changes(before, after, '', skips)];
+export function jsonPatch(before: unknown, after: unknown): readonly PatchOperation[] {
+  return [...changes(before, after, '')];
 }
 
 /** Whether `whole` has every field of `part`, with the same value. Lists must have the same length. */
@@ -29,45 +26,38 @@ export function contains(whole: unknown, part: unknown): boolean {
   return Object.keys(part).every((name) => contains(memberOf(whole, name), part[name]));
 }
 
-function* changes(before: unknown, after: unknown, path: string, skips: Skips): Generator<PatchOperation> {
+function* changes(before: unknown, after: unknown, path: string): Generator<PatchOperation> {
   if (before === after) return;
   if (Array.isArray(before) && Array.isArray(after)) {
-    if (!sameJson(before, after)) yield* listChanges(before, after, path, skips);
+    if (!sameJson(before, after)) yield* listChanges(before, after, path);
   } else if (isJsonObject(before) && isJsonObject(after)) {
     for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
       const member = `${path}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-      yield* changes(memberOf(before, name), memberOf(after, name), member, skips);
+      yield* changes(memberOf(before, name), memberOf(after, name), member);
     }
   } else if (after === undefined) yield { op: 'remove', path };
   else yield { op: before === undefined ? 'add' : 'replace', path, value: after };
 }
 
-function* listChanges(
-  before: readonly unknown[],
-  after: readonly unknown[],
-  path: string,
-  skips: Skips,
-): Generator<PatchOperation> {
+function* listChanges(before: readonly unknown[], after: readonly unknown[], path: string): Generator<PatchOperation> {
   const origins = originsOf(before, after);
   const used = new Set(origins);
   for (let index = before.length - 1; index >= 0; index -= 1) {
     if (!used.has(index)) yield { op: 'remove', path: `${path}/${index}` };
   }
-  const kept = after.filter((_, index) => origins[index] !== undefined);
   /** The items behind `position`, by their index in `before`; the next one is last. */
   const waiting = [...before.keys()].filter((index) => used.has(index)).reverse();
   let position = 0;
   for (const [index, item] of after.entries()) {
     const [origin, here] = [origins[index], `${path}/${position}`];
     if (origin === undefined) {
-      if (skips(item, kept)) continue;
       yield { op: 'add', path: here, value: item };
     } else {
       const found = waiting.lastIndexOf(origin);
       const distance = waiting.length - 1 - found;
       if (distance > 0) yield { op: 'move', from: `${path}/${position + distance}`, path: here };
       waiting.splice(found, 1);
-      yield* changes(before[origin], item, here, skips);
+      yield* changes(before[origin], item, here);
     }
     position += 1;
   }

@@ -23,7 +23,7 @@ export interface AdmissionContext {
 
 type ScaleContext = Pick<AdmissionContext, 'converter' | 'client' | 'signalOf'>;
 
-/** `guardConversion` for a write to `/scale`, whose Scale has no marks. */
+/** `guardConversion` for a write to `/scale`, whose Scale has no annotations. */
 export async function guardScale(review: ReviewRequest, context: ScaleContext): Promise<Verdict> {
   const whole = await scaled(review, context);
   return whole.object.metadata.annotations?.[incompleteAnnotation] === undefined ? allowed : guardConversion(whole);

@@ -3,12 +3,20 @@ import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import { groupOf } from '../../group-of.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';
 import { withDefaulters } from './defaulting.ts';
+import { type Address, addressesOf, type Match } from './rule-address.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
 import { isDefinedKind } from '../defined-kind.ts';
 import { defaultingPath, validationPath } from '../webhook-paths.ts';
 
 export interface RuleWebhook extends AdmissionRule {
+  /** Such as `validate-2.pods.pods`. It counts the rules of its family, so it may name another rule in the next release. */
   readonly name: string;
+  /** The name without its number. */
+  readonly family: string;
+  /** The path that ends in the name. It labels the rule's metrics, and is the only path that pods of k8sop 0.3.0 know. */
+  readonly numberedPath: string;
+  readonly address: Address;
+  /** The path in the configuration: `numberedPath` if a pod can tell the rule from the request alone, otherwise that of `address`. */
   readonly path: string;
 }
 
@@ -22,22 +30,41 @@ const nameLabel = 'kubernetes.io/metadata.name';
 /** The namespaces that AKS would exclude itself, if the configuration did not opt out. */
 const notOfAks = { key: 'kubernetes.azure.com/managedby', operator: 'NotIn', values: ['aks'] };
 
-/** A name counts only the rules of its type and kind, so that other rules can come and go during a rolling update. */
+/** In the order of the calls that made the rules. */
 export function ruleWebhooks(spec: WebhookSpec): readonly RuleWebhook[] {
   const { namespaces, namespaceSelector } = spec;
   const inherited = {
     ...(namespaces.length === 0 ? {} : { namespaces }),
     ...(namespaceSelector === undefined ? {} : { namespaceSelector }),
   };
-  const counts = new Map<string, number>();
-  return [...rulesOfOwnHandlers(spec), ...(spec.rules ?? [])].map((rule) => {
-    const resource = [rule.kind.plural, groupOf(rule.kind)].filter(Boolean).join('.');
-    const count = (counts.get(rule.type + resource) ?? 0) + 1;
-    counts.set(rule.type + resource, count);
-    const name = `${rule.type}-${count}.${resource}.${spec.name}`;
-    const scope = (rule.namespaces ?? rule.namespaceSelector) === undefined ? inherited : {};
-    return { ...rule, ...scope, name, path: (rule.type === 'mutate' ? defaultingPath : validationPath) + name };
+  const rules = [...rulesOfOwnHandlers(spec), ...(spec.rules ?? [])].map((rule) => ({
+    ...rule,
+    ...((rule.namespaces ?? rule.namespaceSelector) === undefined && hasNamespace(rule.kind) ? inherited : {}),
+    family: [rule.type, rule.kind.plural, groupOf(rule.kind), spec.name].filter(Boolean).join('.'),
+  }));
+  return rules.map((rule) => {
+    const relatives = rules.filter(({ family }) => family === rule.family);
+    const index = relatives.indexOf(rule);
+    const name = rule.family.replace('.', `-${index + 1}.`);
+    const numberedPath = (rule.type === 'mutate' ? defaultingPath : validationPath) + name;
+    const matches = relatives.map((other) => matchOf(other, { name: '', namespace: '' }));
+    const address = addressesOf(rule.family, matches)[index] as Address;
+    const isPlain =
+      rule.namespaceSelector === undefined && relatives.every((other) => other === rule || !mayOverlap(rule, other));
+    return { ...rule, name, numberedPath, address, path: isPlain ? numberedPath : address.path };
   });
+}
+
+/** Labels never separate two rules, because an update may replace the labels of one by those of the other. */
+function mayOverlap(a: AdmissionRule, b: AdmissionRule): boolean {
+  const meet = (left?: readonly string[], right?: readonly string[]): boolean =>
+    left === undefined || right === undefined || left.some((item) => right.includes(item));
+  return meet(a.on, b.on) && meet(a.namespaces, b.namespaces);
+}
+
+/** The namespaces that a rule covers only if it names them. */
+export function excludedNamespaces(own: string): readonly string[] {
+  return [own, 'kube-system', 'kube-node-lease'];
 }
 
 /** `.defaults(fn)` and `.validate(fn)` of an operator whose kind is not its own. */
@@ -59,12 +86,20 @@ function rulesOfOwnHandlers({ kind, labelSelector, defaulters, validators }: Web
   ].filter((found) => found !== undefined);
 }
 
-/** The fields of a webhook's configuration that select its requests, and that say what happens without a response. */
-export function matchOf(rule: RuleWebhook, own: Installation): object {
-  const { kind, on, labels, namespaces, namespaceSelector = '', failurePolicy, timeoutSeconds } = rule;
+export function matchOf(rule: AdmissionRule, own: Installation): Match {
+  const {
+    kind,
+    on,
+    subresources = [],
+    labels,
+    namespaces,
+    namespaceSelector = '',
+    failurePolicy,
+    timeoutSeconds,
+  } = rule;
   const within =
     namespaces === undefined
-      ? [{ key: nameLabel, operator: 'NotIn', values: [own.namespace, 'kube-system', 'kube-node-lease'] }, notOfAks]
+      ? [{ key: nameLabel, operator: 'NotIn', values: excludedNamespaces(own.namespace) }, notOfAks]
       : [{ key: nameLabel, operator: 'In', values: namespaces }];
   const matchConditions = [
     ...(namespaces !== undefined && kind.namespaced ? [{ name: 'not-the-operator', expression: notOwn(own) }] : []),
@@ -79,8 +114,8 @@ export function matchOf(rule: RuleWebhook, own: Installation): object {
       {
         operations: [...new Set(on)],
         apiGroups: [groupOf(kind)],
-        apiVersions: [kind.apiVersion.split('/').at(-1)],
-        resources: [kind.plural],
+        apiVersions: kind.apiVersion.split('/').slice(-1),
+        resources: [kind.plural, ...new Set(subresources.map((name) => `${kind.plural}/${name}`))],
       },
     ],
     ...(labels === undefined ? {} : { objectSelector: { matchExpressions: parseLabelRequirements(labels) } }),

@@ -1,34 +1,39 @@
 /** Decides the requests of `.mutate()` and `.validate(kind, …)`. The API server sends objects in the version of the rule's kind. */
-import { sameJson } from '@k8sop/builders/syntax';
-import { type KubeObject, parseLabelSelector } from '@k8sop/runtime';
+import type { KubeObject } from '@k8sop/runtime';
+import { conversionFailureOf } from '../conversion-annotations.ts';
+import type { VersionedObject } from '../conversion/converter.ts';
+import { copyOf } from '../json-object.ts';
 import type { AdmissionCache } from './admission-handlers.ts';
 import { allowed, denied, patched, type ReviewRequest, userOf, type Verdict } from './admission-review.ts';
 import type { AdmissionRule } from './admission-rule.ts';
-import { conversionFailureOf } from '../conversion-annotations.ts';
-import { copyOf, isJsonObject } from '../json-object.ts';
 import { verdictOf } from './findings.ts';
-import { contains, jsonPatch } from './json-patch.ts';
+import { jsonPatch } from './json-patch.ts';
+import { type Shape, shapeOfKind } from './shape.ts';
+import { withoutRepeats } from './without-repeats.ts';
+
+/** An object as the API server passes it on from a mutator: with defaults, and with `plugins` also as its admission plugins extend it. */
+export type ServerResult = (object: KubeObject, options: { readonly plugins: boolean }) => KubeObject;
 
 export interface RuleContext {
   readonly cache: AdmissionCache;
   readonly signalOf: () => AbortSignal;
-  /** Calls a mutator again with its own result, and denies the request if it changes that. For tests. */
-  readonly checksIdempotence: boolean;
+  /** For tests: a mutator is called again with this result, and the request is denied if it changes that. */
+  readonly serverResult: ServerResult | undefined;
 }
 
-export function ruleDecision(rule: AdmissionRule): (review: ReviewRequest, context: RuleContext) => Promise<Verdict> {
-  const hasLabels = parseLabelSelector(rule.labels ?? '');
+/** The verdict of one rule. A mutator's has the changed object in place of a patch. */
+export type RuleVerdict = Verdict & { readonly object?: VersionedObject };
+
+export function ruleDecision(
+  rule: AdmissionRule,
+): (review: ReviewRequest, context: RuleContext) => Promise<RuleVerdict> {
   const failureOf = (object: KubeObject | undefined): string | undefined =>
     object !== undefined && 'conversions' in rule.kind ? conversionFailureOf(object) : undefined;
+  let shape: Shape | undefined;
 
-  return async (review, { cache, signalOf, checksIdempotence }) => {
+  return async (review, { cache, signalOf, serverResult }) => {
     const { object, operation } = review;
     const previous = review.oldObject ?? undefined;
-    // During a rolling update, the configuration may be that of another release.
-    const isSelected =
-      rule.on.some((wanted) => wanted === operation) &&
-      [object, previous].some((state) => state !== undefined && hasLabels(state.metadata.labels ?? {}));
-    if (!isSelected) return allowed;
     // A stand-in has no spec. One that is already stored can still be finalized and deleted.
     const failure = failureOf(object);
     if (failure !== undefined) {
@@ -37,6 +42,7 @@ export function ruleDecision(rule: AdmissionRule): (review: ReviewRequest, conte
     const call = (next: KubeObject | undefined): unknown => {
       const request = {
         operation,
+        subresource: review.subResource || undefined,
         object: next as KubeObject,
         previous,
         user: userOf(review),
@@ -49,21 +55,40 @@ export function ruleDecision(rule: AdmissionRule): (review: ReviewRequest, conte
     };
     if (rule.type === 'validate') return verdictOf([await call(operation === 'DELETE' ? undefined : object)], object);
 
-    const mutated = async (original: unknown): Promise<unknown> => {
+    const mutated = async (original: KubeObject): Promise<VersionedObject> => {
       const draft = copyOf(original) as KubeObject;
       await call(draft);
-      return copyOf(draft); // builders become JSON
+      shape ??= shapeOfKind(rule.kind);
+      return withoutRepeats(original, copyOf(draft), shape) as VersionedObject; // builders become JSON
     };
     const result = await mutated(object);
-    const [repeated] = checksIdempotence ? jsonPatch(result, await mutated(result), isRepeated) : [];
-    if (repeated === undefined) return patched(jsonPatch(object, result, isRepeated));
-    const problem = `.mutate(${rule.kind.kind}) is not idempotent: a second invocation would ${repeated.op} ${repeated.path}`;
+    if (serverResult === undefined) return { ...allowed, object: result };
+
+    const comesBack = rule.reinvocationPolicy === 'IfNeeded' || rule.on.includes('UPDATE');
+    const first = serverResult(result, { plugins: operation === 'CREATE' && comesBack });
+    const [change] = jsonPatch(first, serverResult(await mutated(first), { plugins: false }));
+    if (change === undefined) return { ...allowed, object: result };
+    const problem = `.mutate(${rule.kind.kind}) is not idempotent: a second invocation would ${change.op} ${change.path}`;
     return denied(500, `${problem}; let the handler skip a change that the object already has`);
   };
 }
 
-/** A second invocation finds its item in the list, with the defaults that the API server has added since. Strings may repeat. */
-function isRepeated(item: unknown, kept: readonly unknown[]): boolean {
-  if (!isJsonObject(item)) return false;
-  return kept.some((other) => (typeof item['name'] === 'string' ? contains(other, item) : sameJson(other, item)));
+/** One response for the rules of one call. Validators run concurrently, and each mutator gets the result of the one before. */
+export async function decideAll<Rule extends AdmissionRule>(
+  rules: readonly Rule[],
+  review: ReviewRequest,
+  decide: (rule: Rule, review: ReviewRequest) => Promise<RuleVerdict>,
+): Promise<Verdict> {
+  let { object } = review;
+  const verdicts = await Promise.all(
+    rules.filter(({ type }) => type === 'validate').map((rule) => decide(rule, review)),
+  );
+  for (const rule of rules.filter(({ type }) => type === 'mutate')) {
+    const { object: next = object, ...verdict } = await decide(rule, { ...review, object });
+    verdicts.push(verdict);
+    object = next;
+  }
+  const warnings = verdicts.flatMap((verdict) => verdict.warnings ?? []);
+  const verdict = verdicts.find((one) => !one.allowed) ?? patched(jsonPatch(review.object, object));
+  return warnings.length === 0 ? verdict : { ...verdict, warnings };
 }

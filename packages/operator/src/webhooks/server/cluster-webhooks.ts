@@ -1,7 +1,7 @@
 /** Serves the webhooks of one replica in a cluster: the listener, its certificates, readiness and shutdown. */
 import type { CustomResourceDefinition } from '@k8sop/builders/crd';
 import { CustomResourceDefinition as CrdKind } from '@k8sop/builders/kinds';
-import { SharedInformers, sleep } from '@k8sop/runtime';
+import { type AnyKind, SharedInformers, sleep } from '@k8sop/runtime';
 import type { WebhookEnvironment } from '../../env.ts';
 import { LeaseElection } from '../../leader-election/lease/lease-election.ts';
 import { CertificateKeeper, type KeeperPorts } from '../../certificates/certificate-keeper.ts';
@@ -14,6 +14,8 @@ import { convertedKinds } from '../defined-kind.ts';
 
 /** How long a stopping pod keeps serving: its endpoint must be removed everywhere first. */
 const lingerMs = 5_000;
+/** How long an admission request waits for the installed configuration. */
+const readLimitMs = 2_000;
 
 /** Resolves once the port is open. `stopping` aborts on SIGTERM. @throws RuntimeError `OPTION_INVALID` */
 export async function serveWebhooksInCluster(
@@ -26,7 +28,11 @@ export async function serveWebhooksInCluster(
   const crds = new SharedInformers({ client: ports.client, logger: ports.logger });
   const installedCrd = (crd: string) =>
     crds.locate(CrdKind, { name: crd })?.get({ name: crd }) as CustomResourceDefinition | undefined;
-  const listener = new WebhookListener(reviewHandler(specs, { ...ports, installedCrd, operator: operator.promise }));
+  const installedConfiguration = (kind: AnyKind) =>
+    ports.client.get(kind, { name }, { signal: AbortSignal.timeout(readLimitMs) });
+  const listener = new WebhookListener(
+    reviewHandler(specs, { ...ports, namespace, installedCrd, installedConfiguration, operator: operator.promise }),
+  );
   const port = await listener.listen(address ?? { port: webhookPort });
   ports.logger.info('serving webhooks', { port });
   const keeper = new CertificateKeeper(

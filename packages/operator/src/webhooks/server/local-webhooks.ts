@@ -11,7 +11,7 @@ export interface LocalWebhooks extends RunningWebhooks {
   readonly manifests: readonly KubeObject[];
 }
 
-export interface LocalOptions extends Pick<ReviewPorts, 'checksIdempotence'> {
+export interface LocalOptions extends Pick<ReviewPorts, 'serverResult'> {
   readonly logger?: Logger;
   readonly metrics?: Metrics;
   /** The namespace of the operator's pods in a cluster, which its rules exclude. */
@@ -22,14 +22,14 @@ const name = 'k8sop-local';
 
 export async function serveWebhooksLocally(
   specs: readonly WebhookSpec[],
-  { logger = silentLogger, metrics = noMetrics, namespace = name, checksIdempotence = false }: LocalOptions = {},
+  { logger = silentLogger, metrics = noMetrics, namespace = name, serverResult }: LocalOptions = {},
 ): Promise<LocalWebhooks> {
   const host = '127.0.0.1';
   const ca = await issueCa(Date.now());
   const leaf = await issueLeaf(ca, [host], Date.now());
   const operator = Promise.withResolvers<OperatorAccess>();
   const listener = new WebhookListener(
-    reviewHandler(specs, { logger, metrics, checksIdempotence, operator: operator.promise }),
+    reviewHandler(specs, { logger, metrics, namespace, serverResult, operator: operator.promise }),
   );
   listener.present(leaf.certificate, leaf.key);
   const port = await listener.listen({ host, port: 0 });

@@ -1,15 +1,17 @@
 /** Routes each URL path to its webhook. Not here: HTTP, TLS and the reviews' formats. */
-import { type AnyKind, CachedObjects, type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
+import { type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
 import { applyDefaults, guardScale, validate } from '../admission/own-kind-verdicts.ts';
-import type { AdmissionCache } from '../admission/admission-handlers.ts';
-import { admissionRoute, type Decide } from '../admission/admission-review.ts';
+import { admissionCache } from '../admission/admission-cache.ts';
+import { admissionRoute, allowed, type Decide, guarded, type ReviewRequest } from '../admission/admission-review.ts';
 import { guardConversion, guardRemainders, refreshRemainders } from '../admission/conversion-guard.ts';
 import { announceDryRun } from '../admission/dry-run.ts';
 import { conversionRoute } from '../conversion/conversion-review.ts';
 import { Converter, type InstalledCrd } from '../conversion/converter.ts';
 import { ReviewOutcomes } from '../review-outcomes.ts';
-import { ruleDecision } from '../admission/rule-decision.ts';
-import { ruleWebhooks } from '../admission/rule-configuration.ts';
+import { familyOf } from '../admission/rule-address.ts';
+import { decideAll, ruleDecision, type ServerResult } from '../admission/rule-decision.ts';
+import { type RouterPorts, RuleRouter } from '../admission/rule-router.ts';
+import { type RuleWebhook, ruleWebhooks } from '../admission/rule-configuration.ts';
 import { hasOwnAdmission, type OperatorAccess, type WebhookSpec } from '../webhook-needs.ts';
 import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
 import {
@@ -19,12 +21,13 @@ import {
   guardPath,
   refreshPath,
   remainderGuardPath,
+  rulePath,
   scaleGuardPath,
   validationPath,
 } from '../webhook-paths.ts';
-import type { Reply } from '../webhook-route.ts';
+import type { Reply, Route } from '../webhook-route.ts';
 
-export interface ReviewPorts {
+export interface ReviewPorts extends RouterPorts {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly operator: Promise<OperatorAccess>;
@@ -32,8 +35,8 @@ export interface ReviewPorts {
   readonly installedCrd?: InstalledCrd;
   /** Less than the 10 s that the API server waits, so that the client gets our message. @default 8000 */
   readonly timeoutMs?: number;
-  /** Denies a request if a second invocation of its mutator would change the object again. @default false */
-  readonly checksIdempotence?: boolean;
+  /** With it, a request is denied if a second invocation of its mutator would change the object again. */
+  readonly serverResult?: ServerResult | undefined;
 }
 
 /** Never rejects. */
@@ -47,16 +50,26 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
   const converters = convertedKinds(specs).map((kind) => new Converter(kind, ports.installedCrd));
   const routes = new Map([[conversionPath, conversionRoute(converters, outcomes)]]);
   for (const [path, decide, failurePolicy] of decisions(specs, converters, ports)) {
-    routes.set(path, admissionRoute(path, decide, outcomes, failurePolicy));
+    routes.set(path, admissionRoute(guarded(path, decide, outcomes, failurePolicy)));
   }
-  // A handler that the next release adds, or that an earlier one had: this release has no objection.
-  const ofOtherRelease = admissionRoute(unknownWebhook, undefined, outcomes);
+  const rules = specs.flatMap((spec) => ruleWebhooks(spec).map((rule) => ({ ...rule, spec })));
+  const ruleRoute = ruleRoutes(rules, outcomes, ports);
+  const labels = new Map([
+    ...[...routes.keys()].map((path) => [path, path] as const),
+    ...rules.flatMap(
+      ({ address, numberedPath }) =>
+        [
+          [address.path, numberedPath],
+          [numberedPath, numberedPath],
+        ] as const,
+    ),
+  ]);
   return async (path, body) => {
     const isAdmission = (): boolean =>
-      [guardPath, validationPath, defaultingPath].some((prefix) => path.startsWith(prefix));
-    const route = routes.get(path) ?? (isAdmission() ? ofOtherRelease : undefined);
+      [guardPath, validationPath, defaultingPath, rulePath].some((prefix) => path.startsWith(prefix));
+    const route = routes.get(path) ?? (isAdmission() ? ruleRoute(path) : undefined);
     if (route === undefined) return { code: 404, body: 'no webhook has this path' };
-    const webhook = route === ofOtherRelease ? unknownWebhook : path;
+    const webhook = labels.get(path) ?? unknownWebhook;
     const startMs = performance.now();
     try {
       return await route(body);
@@ -71,7 +84,7 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
 function* decisions(
   specs: readonly WebhookSpec[],
   converters: readonly Converter[],
-  { operator, timeoutMs = 8_000, checksIdempotence = false }: ReviewPorts,
+  { operator, timeoutMs = 8_000 }: ReviewPorts,
 ): Generator<readonly [path: string, Decide, failurePolicy?: 'Fail' | 'Ignore']> {
   const client = async (): Promise<KubeClient> => (await operator).client;
   yield [guardPath, guardConversion];
@@ -91,21 +104,42 @@ function* decisions(
       (decide: typeof validate): Decide =>
       (request) =>
         withTimeout(timeoutMs, (signalOf) =>
-          decide(request, { spec, converter, client, cache: cacheOf(spec, operator, signalOf), signalOf }),
+          decide(request, { spec, converter, client, cache: admissionCache(spec, operator, signalOf), signalOf }),
         );
     yield [validationPath + spec.name, limited(validate)];
     yield [defaultingPath + spec.name, limited(applyDefaults)];
   }
-  for (const spec of specs) {
-    for (const rule of ruleWebhooks(spec)) {
-      const decide = ruleDecision(rule);
-      const limited: Decide = (request) =>
-        withTimeout(rule.timeoutSeconds * 800, (signalOf) =>
-          decide(request, { cache: cacheOf(spec, operator, signalOf), signalOf, checksIdempotence }),
-        );
-      yield [rule.path, limited, rule.failurePolicy];
-    }
+}
+
+/** Returns the route of any path. A handler that the next release adds, or that an earlier one had, meets no objection. */
+function ruleRoutes(
+  rules: readonly (RuleWebhook & { readonly spec: WebhookSpec })[],
+  outcomes: ReviewOutcomes,
+  ports: ReviewPorts,
+): (path: string) => Route {
+  const { operator, serverResult } = ports;
+  const served = rules.map((rule) => {
+    const decide = ruleDecision(rule);
+    const limited = (request: ReviewRequest) =>
+      withTimeout(rule.timeoutSeconds * 800, (signalOf) =>
+        decide(request, { cache: admissionCache(rule.spec, operator, signalOf), signalOf, serverResult }),
+      );
+    return { ...rule, decide: guarded(rule.numberedPath, limited, outcomes, rule.failurePolicy) };
+  });
+  const routers = new Map<string | undefined, RuleRouter<(typeof served)[number]>>();
+  for (const [family, members] of Map.groupBy(served, (rule) => rule.family)) {
+    const router = new RuleRouter(members, ports);
+    routers.set(family, router);
+    if (members.some(({ path, numberedPath }) => path !== numberedPath)) void router.readConfiguration();
   }
+  return (path) => {
+    const router = routers.get(familyOf(path));
+    return admissionRoute(async (review) =>
+      router === undefined
+        ? allowed
+        : decideAll(await router.rulesFor(path, review), review, (rule, request) => rule.decide(request)),
+    );
+  };
 }
 
 /** Rejects after `timeoutMs`, even if `work` ignores its signal. The signal is made on first use: most handlers never read it. */
@@ -122,16 +156,4 @@ function withTimeout<T>(timeoutMs: number, work: (signalOf: () => AbortSignal) =
       .then(resolve, reject)
       .finally(() => clearTimeout(timer));
   });
-}
-
-function cacheOf(spec: WebhookSpec, operator: Promise<OperatorAccess>, signalOf: () => AbortSignal): AdmissionCache {
-  const synced = async (kind: AnyKind): Promise<CachedObjects> => {
-    const informers = (await operator).informers.all(kind);
-    await Promise.all(informers.map((informer) => informer.waitForSync({ signal: signalOf() })));
-    return new CachedObjects(spec.name, () => informers, spec.watches);
-  };
-  return {
-    get: async (kind, key) => (await synced(kind)).get(kind, key),
-    list: async (kind, query) => (await synced(kind)).list(kind, query),
-  };
 }

@@ -9,6 +9,7 @@ import {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
+import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
 import { losesData, needsRefresh, setsRemainder, specChanged } from '../admission/conversion-guard.ts';
 import { mayShowMarks } from '../admission/dry-run.ts';
@@ -56,12 +57,14 @@ export function webhookConfigurations(
   /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
   const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
     const crd = crdOf(spec.kind as DefinedKind);
-    const isScoped = spec.kind.namespaced && spec.namespaces.length > 0;
-    const within = { key: 'kubernetes.io/metadata.name', operator: 'In', values: spec.namespaces };
+    const { namespaces, namespaceSelector = '' } = spec;
+    const named =
+      namespaces.length === 0 ? [] : [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }];
+    const matchExpressions = spec.kind.namespaced ? [...named, ...parseLabelRequirements(namespaceSelector)] : [];
     return webhook(`${verb}.${spec.name}`, path + spec.name, specChanged, {
       matchPolicy: 'Exact',
       rules: [ruleOf(crd, crd.spec.versions, subresources)],
-      ...(isScoped ? { namespaceSelector: { matchExpressions: [within] } } : {}),
+      ...(matchExpressions.length === 0 ? {} : { namespaceSelector: { matchExpressions } }),
     });
   };
   /** `Equivalent`: the condition sees the object as it would be stored. */

@@ -1,0 +1,72 @@
+/**
+ * The address of a rule: a URL path that depends on the rule's options, and not on the other rules of its release. Installed
+ * configurations hold these paths, so the format must not change.
+ */
+import { createHash } from 'node:crypto';
+import type { Requirement } from '@k8sop/builders/syntax';
+import { rulePath } from '../webhook-paths.ts';
+
+interface Selector {
+  readonly matchExpressions?: readonly Requirement[];
+}
+
+/** The fields of a webhook's configuration that select its requests, and that say what happens without a response. */
+export interface Match {
+  readonly failurePolicy: string;
+  readonly timeoutSeconds: number;
+  readonly matchPolicy: string;
+  readonly reinvocationPolicy?: string;
+  readonly rules: readonly Readonly<
+    Record<'operations' | 'apiGroups' | 'apiVersions' | 'resources', readonly string[]>
+  >[];
+  readonly objectSelector?: Selector;
+  readonly namespaceSelector?: Selector;
+  readonly matchConditions?: readonly { readonly name: string; readonly expression: string }[];
+}
+
+export interface Address {
+  /** Equal for rules that select the same requests. */
+  readonly selection: string;
+  /** Equal for rules whose options are all equal. */
+  readonly options: string;
+  /** Such as `/rule/validate.pods.pods/1f0c2a9be4d7/fail-10s/1-of-2`, for the first of two rules with equal options. */
+  readonly path: string;
+}
+
+/** The type, the resource and the controller of a webhook's name or path, such as `validate.pods.pods`. */
+export function familyOf(nameOrPath: string): string | undefined {
+  return /(?:^|\/)(mutate|validate)(?:-\d+)?(\.[^/]+)/.exec(nameOrPath)?.slice(1).join('');
+}
+
+/** The `selection` of the address that has this path. */
+export function selectionIn(path: string): string | undefined {
+  return path.split('/')[3];
+}
+
+/** For each webhook of one family, in the order of the configuration. */
+export function addressesOf(family: string, webhooks: readonly Match[]): readonly Address[] {
+  const all = webhooks.map((webhook) => {
+    const { failurePolicy, timeoutSeconds, reinvocationPolicy } = webhook;
+    const selection = selectionOf(webhook);
+    const policy = `${failurePolicy.toLowerCase()}-${timeoutSeconds}s${reinvocationPolicy === 'IfNeeded' ? '-again' : ''}`;
+    return { selection, options: `${selection}/${policy}` };
+  });
+  return all.map((one) => {
+    const twins = all.filter(({ options }) => options === one.options);
+    return { ...one, path: `${rulePath}${family}/${one.options}/${twins.indexOf(one) + 1}-of-${twins.length}` };
+  });
+}
+
+/** The same for a webhook as it is generated and as it is read back, in whichever namespace the operator is installed. */
+function selectionOf({ rules, objectSelector, namespaceSelector, matchConditions = [] }: Match): string {
+  const termsOf = (terms: Selector['matchExpressions'] = []): readonly string[] =>
+    terms.map(({ key, operator, values = [] }) => [key, operator, ...values.toSorted()].join()).sort();
+  const [first, ...others] = namespaceSelector?.matchExpressions ?? [];
+  const selection = [
+    rules.map(({ operations, apiVersions, resources }) => [operations.toSorted(), apiVersions, resources.toSorted()]),
+    termsOf(objectSelector?.matchExpressions),
+    termsOf(first?.operator === 'In' ? [first, ...others] : others),
+    matchConditions.map(({ name }) => name),
+  ];
+  return createHash('sha256').update(JSON.stringify(selection)).digest('hex').slice(0, 12);
+}

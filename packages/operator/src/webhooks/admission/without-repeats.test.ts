@@ -1,0 +1,88 @@
+import { customResource } from '@k8sop/builders/crd';
+import { Ingress, NetworkPolicy, Pod, RoleBinding, Service, StatefulSet } from '@k8sop/builders/kinds';
+import type { AnyKind } from '@k8sop/runtime';
+import { Type } from 'typebox';
+import { expect, it } from 'vitest';
+import { shapeOfKind } from './shape.ts';
+import { withoutRepeats } from './without-repeats.ts';
+
+const Foreign = { apiVersion: 'example.org/v1', kind: 'Rollout', plural: 'rollouts', namespaced: true };
+const route = Type.Object({ host: Type.String(), weight: Type.Optional(Type.Integer({ default: 1 })) });
+const Site = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'Site',
+  spec: Type.Object({
+    routes: Type.Array(route),
+    hosts: Type.Array(route, { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['host'] }),
+  }),
+});
+
+/** The list at `path` after a mutator has pushed `item`. A `0` in the path is a list with one item. */
+function pushed(kind: AnyKind, path: string, old: unknown, item: unknown): unknown {
+  const steps = path.split('.');
+  const within = (list: unknown) =>
+    steps.reduceRight((value, step) => (step === '0' ? [value] : { [step]: value }), list);
+  const result = withoutRepeats(within([old]), within([old, item]), shapeOfKind(kind));
+  return steps.reduce((value, step) => (value as Record<string, unknown>)[step], result);
+}
+
+const [env, ports] = ['spec.containers.0.env', 'spec.containers.0.ports'];
+const proxy = { name: 'proxy', image: 'proxy:1' };
+const path = { path: '/', pathType: 'Prefix' };
+type Case = [kind: AnyKind, path: string, old: unknown, item: unknown];
+const titled = (cases: Case[]) => cases.map((one) => [one[1], one[3], one[2], one[0]] as const);
+
+it.each(
+  titled([
+    [Pod, 'spec.containers', proxy, { ...proxy, image: 'proxy:2' }],
+    [Pod, ports, { name: 'http', containerPort: 80, hostPort: 80, protocol: 'TCP' }, { containerPort: 80 }],
+    [Pod, 'spec.securityContext.sysctls', { name: 'a', value: '1' }, { name: 'a', value: '2' }],
+    [Pod, 'metadata.finalizers', 'example.com/a', 'example.com/a'],
+    [Service, 'spec.ports', { name: 'a', port: 80, protocol: 'TCP', targetPort: 80 }, { name: 'b', port: 80 }],
+    [NetworkPolicy, 'spec.ingress', { ports: [{ port: 80, protocol: 'TCP' }] }, { ports: [{ port: 80 }], from: [] }],
+    [
+      RoleBinding,
+      'subjects',
+      { apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'a' },
+      { kind: 'User', name: 'a' },
+    ],
+    [Ingress, 'spec.rules.0.http.paths', path, path],
+    [StatefulSet, 'spec.volumeClaimTemplates', { metadata: { name: 'a' }, status: {} }, { metadata: { name: 'a' } }],
+    [Site, 'spec.routes', { host: 'a', weight: 1 }, { host: 'a' }],
+    [Site, 'spec.hosts', { host: 'a', weight: 1 }, { host: 'a', weight: 2 }],
+    [Foreign, 'spec.template.spec.containers', proxy, { ...proxy, image: 'proxy:2' }],
+    [Foreign, 'spec.steps', { name: 'a', defaulted: true }, { name: 'a' }],
+  ]),
+)('does not add to %s the item %j beside %j', (at, item, old, kind) => {
+  expect(pushed(kind, at, old, item)).toEqual([old]);
+});
+
+it.each(
+  titled([
+    [Pod, env, { name: 'A', value: '1' }, { name: 'A' }],
+    [Pod, ports, { containerPort: 53, protocol: 'UDP' }, { containerPort: 53 }],
+    [Pod, ports, { name: 'http', containerPort: 80, protocol: 'TCP' }, { name: 'metrics', containerPort: 80 }],
+    [Pod, 'spec.containers.0.args', '-v', '-v'],
+    [Pod, 'spec.hostAliases', { ip: '10.0.0.1', hostnames: ['a'] }, { ip: '10.0.0.1', hostnames: ['b'] }],
+    [NetworkPolicy, 'spec.ingress.0.from', { podSelector: {} }, { podSelector: {}, namespaceSelector: {} }],
+    [Site, 'spec.routes', { host: 'a', weight: 2 }, { host: 'a' }],
+    [Foreign, 'spec.steps', { name: 'a', pause: 1 }, { name: 'a', pause: 2 }],
+  ]),
+)('adds to %s the item %j beside %j', (at, item, old, kind) => {
+  expect(pushed(kind, at, old, item)).toEqual([old, item]);
+});
+
+const inPod = (before: object, after: object) => withoutRepeats({ spec: before }, { spec: after }, shapeOfKind(Pod));
+
+it('leaves an item in its place if a mutator puts it in front again', () => {
+  const [a, b] = [{ key: 'a' }, { key: 'b' }];
+  expect(inPod({ tolerations: [b, a] }, { tolerations: [a, b, a] })).toEqual({ spec: { tolerations: [b, a] } });
+});
+
+it('lets a mutator replace a container, or move it to another list', () => {
+  const next = { ...proxy, image: 'proxy:2' };
+  for (const spec of [{ containers: [next] }, { containers: [], initContainers: [next] }]) {
+    expect(inPod({ containers: [proxy] }, spec)).toEqual({ spec });
+  }
+});

@@ -1,0 +1,113 @@
+/** The paths of rules across releases. The model of admission draws whole rollouts. */
+import { ConfigMap, Pod } from '@k8sop/builders/kinds';
+import { Operator, type WebhookOptions } from '@k8sop/operator';
+import { noMetrics, PrometheusMetrics, silentLogger } from '@k8sop/runtime';
+import { describe, expect, it } from 'vitest';
+import { partsOf } from '../../src/operator-settings.ts';
+import { ruleWebhooks } from '../../src/webhooks/admission/rule-configuration.ts';
+import { reviewHandler, type ReviewPorts } from '../../src/webhooks/server/reviews.ts';
+import { webhookConfigurations } from '../../src/webhooks/server/webhook-configurations.ts';
+
+const onCreate = { on: ['CREATE'] } as const;
+const dev = { ...onCreate, namespaceSelector: 'tier=dev' };
+const prod = { ...onCreate, namespaceSelector: 'tier=prod' };
+
+/** Each rule denies with its key. */
+function specsOf(rules: Readonly<Record<string, WebhookOptions>>) {
+  const operator = Object.entries(rules).reduce(
+    (before, [message, options]) => before.validate(ConfigMap, options, () => ({ message })),
+    new Operator<typeof Pod, never>(Pod),
+  );
+  return partsOf(operator).controllers.map(({ spec }) => spec);
+}
+
+const pathsOf = (...rules: WebhookOptions[]) =>
+  specsOf({ ...rules } as never)
+    .flatMap(ruleWebhooks)
+    .map(({ path }) => path);
+
+/** The configuration as k8sop 0.3.0 writes it. */
+function numberedConfiguration(rules: Readonly<Record<string, WebhookOptions>>): object {
+  const [configuration] = webhookConfigurations(specsOf(rules), { name: 'guard', namespace: 'ops' }, () => ({}));
+  const { webhooks } = configuration as unknown as { webhooks: { name: string }[] };
+  return {
+    webhooks: webhooks.map((one) => ({ ...one, clientConfig: { service: { path: `/validate/${one.name}` } } })),
+  };
+}
+
+function podOf(rules: Readonly<Record<string, WebhookOptions>>, ports: Partial<ReviewPorts> = {}) {
+  const handle = reviewHandler(specsOf(rules), {
+    logger: silentLogger,
+    metrics: noMetrics,
+    operator: new Promise(() => {}),
+    namespace: 'ops',
+    ...ports,
+  });
+  return async (path: string | undefined, namespace = 'shop'): Promise<string | undefined> => {
+    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace } };
+    const { body } = await handle(String(path), JSON.stringify({ request: { uid: '1', operation: 'CREATE', object } }));
+    return (JSON.parse(body) as { response: { status?: { message: string } } }).response.status?.message;
+  };
+}
+
+const numbered = (position: number): string => `/validate/validate-${position}.configmaps.pods`;
+
+describe('the path of a rule', () => {
+  it('is that of k8sop 0.3.0 if no other rule can select its requests', () => {
+    const rules = [
+      { ...onCreate, namespaces: ['a'] },
+      { ...onCreate, namespaces: ['b'] },
+      { on: ['DELETE'], labels: 'protected' } as const,
+    ];
+    expect(pathsOf(...rules)).toEqual([1, 2, 3].map(numbered));
+  });
+
+  it('otherwise follows from its options, in a format that installed configurations hold', () => {
+    expect(
+      pathsOf(dev, dev, { on: ['UPDATE', 'CREATE'], labels: 'b,a in (2,1)', namespaces: ['y', 'x'], timeout: '3s' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "/rule/validate.configmaps.pods/772151b15c3b/fail-10s/1-of-2",
+        "/rule/validate.configmaps.pods/772151b15c3b/fail-10s/2-of-2",
+        "/rule/validate.configmaps.pods/b6ad20ddada5/fail-3s/1-of-1",
+      ]
+    `);
+  });
+
+  it('does not depend on the order within an option, or on other rules', () => {
+    const [first] = pathsOf({ on: ['CREATE', 'UPDATE'], labels: 'a,b', namespaces: ['x', 'y'] }, dev);
+    expect(pathsOf(prod, { on: ['UPDATE', 'CREATE'], labels: 'b,a', namespaces: ['y', 'x'] })[1]).toBe(first);
+  });
+
+  it('does not change the label of its metrics', async () => {
+    const metrics = new PrometheusMetrics();
+    await podOf({ dev }, { metrics })(pathsOf(dev)[0]);
+    expect(await metrics.registry.metrics()).toContain(`{webhook="${numbered(1)}",result="denied"} 1`);
+  });
+});
+
+describe('a pod under the configuration of k8sop 0.3.0', () => {
+  it('follows the installed namespaceSelector, also while the API server lags behind the next configuration', async () => {
+    let installed = numberedConfiguration({ dev, prod });
+    const ask = podOf({ prod }, { installedConfiguration: async () => installed });
+    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual([undefined, 'prod']);
+    installed = { webhooks: [] };
+    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual([undefined, 'prod']);
+  });
+
+  it('follows the position if it may not read the configuration', async () => {
+    const ask = podOf({ dev, prod }, { installedConfiguration: () => Promise.reject(new Error('forbidden')) });
+    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual(['dev', 'prod']);
+  });
+
+  it('keeps the namespaces that an earlier rule named from a rule that excludes them', async () => {
+    const ask = podOf({ all: onCreate });
+    const verdicts = await Promise.all(['shop', 'ops', 'kube-system'].map((namespace) => ask(numbered(1), namespace)));
+    expect(verdicts).toEqual(['all', undefined, undefined]);
+  });
+});
+
+it('keeps a validator enforced while a release changes its labels', async () => {
+  const [next] = pathsOf({ ...onCreate, labels: '!exempt' }, dev);
+  expect(await podOf({ all: onCreate, dev })(next)).toBe('all');
+});
