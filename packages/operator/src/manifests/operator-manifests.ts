@@ -61,7 +61,7 @@ export function operatorManifests(
     ...(election?.by === 'raft' ? statefulSetOf(deployment, election, account) : deploymentOf(deployment, account)),
   );
   return withRecommendedLabels(
-    withWebhooks(withScopeAnnotations(bundle, specs), specs, deployment, account),
+    withWebhooks(withScopeAnnotations(bundle, specs), specs, deployment, account, options.onWarning),
     deployment,
   );
 }
