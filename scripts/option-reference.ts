@@ -62,7 +62,7 @@ const sections: readonly { name: string; file: string; title: string; text: stri
   },
   {
     name: 'DeployOptions',
-    file: `${operator}/deploy/deploy-options.ts`,
+    file: `${operator}/manifests/deploy-options.ts`,
     title: '`operator.manifests(options)`',
     text: '`k8sop manifests --help` lists the corresponding flags.',
   },
