@@ -31,7 +31,7 @@ export class RuleRouter<Rule extends RuleWebhook> {
   readonly #rules: readonly (readonly [Rule, (review: ReviewRequest) => boolean])[];
   readonly #first: RuleWebhook;
   readonly #ports: RouterPorts;
-  /** By the name of a webhook, the addresses that its numbered path has stood for, the latest first. The API server lags behind its own configuration. */
+  /** By webhook name, the addresses that its numbered path has stood for, the latest first. The API server uses a change late. */
   readonly #meanings = new Map<string, readonly string[]>();
   #reading: Promise<void> | undefined;
 

@@ -120,12 +120,8 @@ function keyOf(item: unknown, fields: readonly string[], shape: Shape): readonly
  */
 function has(old: unknown, item: JsonObject, shape: Shape): boolean {
   if (shape.type === undefined) return isSame(old, item, shape, typeof item['name'] === 'string');
-  return isSame(
-    old,
-    shape.type === '@core.ContainerPort' ? { protocol: 'TCP', ...item } : item,
-    shape,
-    shape.type === '@core.ContainerPort',
-  );
+  if (shape.type === '@core.ContainerPort') return isSame(old, { protocol: 'TCP', ...item }, shape, true);
+  return isSame(old, item, shape, false);
 }
 
 function isSame(old: unknown, value: unknown, shape: Shape, mayLack: boolean): boolean {
