@@ -78,6 +78,7 @@ const badLists: readonly { readonly what: string; readonly respond: Responder }[
   { what: 'null', respond: json(null) },
   { what: 'a number', respond: json(42) },
   { what: 'an empty object', respond: json({}) },
+  { what: 'a Status', respond: json({ kind: 'Status', metadata: {} }) },
   { what: 'items that are not a list', respond: json({ metadata: { resourceVersion: '10' }, items: 'many' }) },
   { what: 'an item that is null', respond: json({ metadata: { resourceVersion: '10' }, items: [null] }) },
   { what: 'an item without metadata', respond: json({ metadata: { resourceVersion: '10' }, items: [{}] }) },
@@ -144,6 +145,11 @@ describe('a response that is not a list', () => {
 });
 
 describe('a request', () => {
+  it('reads a list without `items` as empty, as Kubernetes 1.30.3 sends it for admission policies', async () => {
+    list = json({ kind: 'ConfigMapList', metadata: { resourceVersion: '10' } });
+    expect(await client.listPage(configMapKind, { signal })).toEqual({ items: [], resourceVersion: '10' });
+  });
+
   it('that gets a login page fails with a hint to check the server URL', async () => {
     list = html;
     const page = client.listPage(configMapKind, { signal });

@@ -243,14 +243,24 @@ export class HttpKubeClient implements KubeClient {
     }
   }
 
-  /** The last lines of a container's log, at most 64 KiB. While the container waits for a restart, they are those of its last run. */
+  /** The last lines of a container's log, at most 64 KiB. While the container waits for a restart, or with `previous`, they are those of its last run. */
   async podLog(
     pod: ObjectKey,
-    { signal, ...query }: CallOptions & { container: string; tailLines: number },
+    { signal, ...query }: CallOptions & { container: string; tailLines: number; previous?: boolean },
   ): Promise<string> {
     const pods = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
     const path = objectPath(pods, pod, 'log') + queryText({ ...query, limitBytes: 65_536 });
     return (await this.#sender.send(this.#read(path, signal))).body.toString();
+  }
+
+  /** Such as `v1.34.3`. Undefined if the server does not tell this user. */
+  async serverVersion({ signal }: CallOptions): Promise<string | undefined> {
+    try {
+      return parseBody<{ gitVersion?: string }>(await this.#sender.send(this.#read('/version', signal))).gitVersion;
+    } catch (error) {
+      if (isStatusError(error, 403) || isStatusError(error, 404)) return undefined;
+      throw error;
+    }
   }
 
   async serves(kind: ResourceKind, options: CallOptions): Promise<boolean> {

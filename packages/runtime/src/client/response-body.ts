@@ -9,6 +9,7 @@ import type { StatusBody } from './status-error.ts';
 import { recordRoundedIntegers } from './rounded-integers.ts';
 
 interface ListBody {
+  readonly kind?: string;
   readonly items?: KubeObject[] | null;
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
 }
@@ -39,7 +40,9 @@ export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, response: 
  * @throws RuntimeError `API_UNREACHABLE`
  */
 export function listPageOf<T extends KubeObject>(kind: ResourceKind<T>, body: unknown): ListPage<T> {
-  const { items, metadata } = Object(body) as ListBody;
+  const list = Object(body) as ListBody;
+  // Kubernetes 1.30.0 to 1.30.3 omit `items` from an empty list of admission policies.
+  const { metadata, items = list.kind === `${kind.kind}List` ? null : undefined } = list;
   if (typeof metadata !== 'object' || metadata === null || !(items === null || Array.isArray(items))) {
     throw new RuntimeError(
       'API_UNREACHABLE',
