@@ -1,11 +1,14 @@
-/** The writes of `k8sop deploy` on a real control plane. It has no pods, so the test skips the waits for them. */
+/** The writes of `k8sop deploy` and `k8sop uninstall` on a real control plane. It has no pods, so the test skips the waits for them. */
 import type { KubeObject } from '@k8sop/builders';
-import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import { CustomResourceDefinition, Lease } from '@k8sop/builders/kinds';
 import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Cluster, keyOf, titleOf } from '../../packages/k8sop/src/commands/deploy/cluster.ts';
+import { type Cluster, keyOf, titleOf } from '../../packages/k8sop/src/commands/deploy/cluster.ts';
+import { DeployLock } from '../../packages/k8sop/src/commands/deploy/deploy-lock.ts';
 import { isCrd, type Release } from '../../packages/k8sop/src/commands/deploy/installation.ts';
 import { runSteps } from '../../packages/k8sop/src/commands/deploy/run-steps.ts';
+import { uninstall } from '../../packages/k8sop/src/commands/uninstall/uninstall.ts';
+import { clusterOf } from '../../packages/k8sop/test/deploy-model/commands.ts';
 import { applyAll, release, signal, stepsFor } from '../../packages/k8sop/test/deployer.ts';
 import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-control-plane.ts';
 
@@ -14,7 +17,8 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   plane = await sharedControlPlane();
-  cluster = new Cluster(new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: plane.kubeconfig }) }), signal);
+  const client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: plane.kubeconfig }) });
+  cluster = clusterOf({ client, clock: systemClock, signal });
 });
 afterAll(async () => {
   await cluster.client[Symbol.asyncDispose]();
@@ -23,7 +27,7 @@ afterAll(async () => {
 
 async function deploy(next: Release): Promise<void> {
   const steps = (await stepsFor(next, cluster)).filter(({ action }) => !/^await-(ready|ca-bundle)/.test(action));
-  await runSteps(steps, cluster, { force: false, clock: systemClock, timeoutMs: 60_000, onProgress() {} });
+  await runSteps(steps, cluster, { force: false });
 }
 
 it('applies each release, after which a dry run finds no change', async () => {
@@ -55,4 +59,27 @@ it('removes a conversion whose caBundle cert-manager owns', async () => {
   expect(await cluster.get(crd)).toMatchObject({ spec: { conversion: { strategy: 'None' } } });
   expect(await stepsFor(next, cluster)).toHaveLength(1);
   await expect(stepsFor(converting, cluster)).resolves.toContainEqual({ action: 'apply', object: crd });
+});
+
+it('uninstalls a conversion and all but the namespace and the CRD, and installs them again', async () => {
+  const converting = await release({ NAME: 'removed', STORED: 'v2', FINALIZER: 'true' });
+  await deploy(converting);
+  await uninstall({ name: 'removed', namespace: 'removed' }, cluster, async () => {});
+  const left = await Promise.all(converting.objects.map((object) => cluster.get(object)));
+  expect(left.filter(Boolean)).toMatchObject([{ kind: 'Namespace' }, { spec: { conversion: { strategy: 'None' } } }]);
+  await deploy(converting);
+  expect(await cluster.get(converting.objects.find(isCrd) as KubeObject)).toMatchObject({
+    spec: { conversion: { strategy: 'Webhook' }, versions: [{ served: true }, { served: true }] },
+  });
+});
+
+it('notices a missing namespace, and a Lease that another command has acquired', async () => {
+  await using early = new DeployLock({ name: 'locked', namespace: 'missing' }, 'k8sop deploy', cluster);
+  expect(await early.acquire()).toBe(false);
+  await using lock = new DeployLock({ name: 'locked', namespace: 'default' }, 'k8sop deploy', cluster);
+  await lock.acquire();
+  await lock.assertHeld();
+  const key = { name: 'k8sop-deploy-locked', namespace: 'default' };
+  await cluster.client.mergePatch(Lease, key, { spec: { holderIdentity: 'another' } }, { signal });
+  await expect(lock.assertHeld()).rejects.toMatchObject({ code: 'DEPLOY_OVERTAKEN' });
 });

@@ -64,7 +64,7 @@ export const scenarios: readonly Scenario[] = [
       });
       await assert.rejects(
         given(image, { RELEASE: '0', CRASH: 'true' }),
-        /CrashLoopBackOff[^]*the variable CRASH is set/,
+        /(CrashLoopBackOff|has crashed and restarted)[^]*the variable CRASH is set/,
       );
       await given(image, { CRASH: '' });
       await traffic.verify();

@@ -53,7 +53,7 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
-    // The commands of "Uninstall" in the deploying guide, and then the first install again.
+    // An uninstall that also deletes the CRD and the namespace, and then the first install again.
     name: 'uninstall-with-kubectl',
     async run(install) {
       await prepareDatabase(install, 'lease');

@@ -1,12 +1,13 @@
-/** What `k8sop deploy` refuses, removes and explains. `deploy-order.test.ts` has the order of a rollout. */
+/** What `k8sop deploy` refuses, removes and explains. The deploy model checks the order of a rollout. */
 import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
 import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
 import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
 import { platformOfNodes } from '../src/commands/deploy/image.ts';
 import { isConfiguration, isCrd, otherInstallations, readInstallation } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
+import { assertServerVersion } from '../src/commands/server-version.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
 
 const key = { namespace: 'shop', name: 'shop' };
@@ -108,7 +109,7 @@ describe('refuses', () => {
     const next = await release({ ELECTION: 'lease' });
     await t.deploy(next);
     await t.cluster.client.mergePatch(Deployment, key, { spec: { replicas: 4 } }, { fieldManager: 'scale', signal });
-    await expect(t.deploy(next)).rejects.toThrow(/Deployment shop\/shop: .*\.spec\.replicas; --force-conflicts/);
+    await expect(t.deploy(next)).rejects.toThrow(/Deployment shop\/shop: .*\.spec\.replicas; .*--force-conflicts/);
     await t.deploy(next, true);
     expect(await t.cluster.list(Pod)).toHaveLength(2);
   });
@@ -116,7 +117,7 @@ describe('refuses', () => {
   it('a release with a kind that the cluster does not serve, or a namespace that it lacks', async () => {
     await using t = await simulatedCluster();
     await expect(t.deploy(await release({}, { monitoring: true }))).rejects.toThrow(
-      'PodMonitor shop/shop: the cluster does not serve monitoring.coreos.com/v1',
+      'PodMonitor shop/shop: the cluster does not serve this kind in monitoring.coreos.com/v1',
     );
     await expect(t.deploy(await release({}, { namespace: 'gone' }))).rejects.toThrow('namespaces "gone" not found');
     expect(await t.cluster.client.get(ClusterRole, { name: 'shop' }, { signal })).toBeUndefined();
@@ -127,14 +128,14 @@ describe('refuses', () => {
     ['patch', 'clusterroles.rbac.authorization.k8s.io', /ClusterRole shop: .*forbidden/],
   ])('a first install without the permission to %s %s', async (verb, resource, message) => {
     await using t = await simulatedCluster(withDeveloper([{ verbs: [verb], resources: [resource] }]));
-    await expect(stepsFor(await release({}), await t.connect('dev'))).rejects.toThrow(message);
+    await expect(stepsFor(await release({}), t.connect('dev'))).rejects.toThrow(message);
   });
 
   it('an update without the permission to delete what it drops', async () => {
     const deny = [{ verbs: ['delete'], resources: ['services'] }];
     await using t = await simulatedCluster(withDeveloper(deny));
     await t.deploy(await release({ VALIDATE: 'true' }));
-    await expect(stepsFor(await release({ ELECTION: 'lease' }), await t.connect('dev'))).rejects.toThrow(
+    await expect(stepsFor(await release({ ELECTION: 'lease' }), t.connect('dev'))).rejects.toThrow(
       /nothing was changed, because these writes would fail:\n {2}Service shop\/shop-webhooks: .*forbidden/,
     );
   });
@@ -174,6 +175,29 @@ it('lets a new webhook fail requests only once it has a caBundle', async () => {
   });
   await t.deploy(await release({ VALIDATE: 'true' }));
   expect([...new Set(states)]).toEqual(['Ignore false', 'Ignore true', 'Fail true']);
+});
+
+it('leaves the webhook of a rule as it is until the new pods run', async () => {
+  const events: string[] = [];
+  await using t = await simulatedCluster({
+    onChange: ({ after }) =>
+      events.push(...Array.from(`${JSON.stringify(after)}`.matchAll(/(?<="key":")team-\w|"shop:2"/g), String)),
+  });
+  await t.deploy(await release({ RULE: 'team-a' }));
+  await t.deploy(await release({ RULE: 'team-b' }, { image: 'shop:2' }));
+  expect(events.slice(events.indexOf('team-b'))).toEqual(['team-b']);
+  expect(events).toContain('"shop:2"');
+});
+
+it.each([
+  ['v1.29.4', '1.30', 'an operator needs Kubernetes 1.30 or later, and the cluster runs v1.29.4'],
+  ['v1.25.3-eks-1', '1.26', 'needs Kubernetes 1.26 or later, and the cluster runs v1.25.3-eks-1'],
+])('names both versions if the server %s is older than %s', (version, oldest, message) => {
+  expect(() => assertServerVersion(version, oldest, 'an operator')).toThrow(message);
+  expect(() => assertServerVersion('v1.100.0', oldest, 'an operator')).not.toThrow();
+  vi.stubEnv('K8SOP_SKIP_VERSION_CHECK', 'true');
+  expect(() => assertServerVersion(version, oldest, 'an operator')).not.toThrow();
+  vi.unstubAllEnvs();
 });
 
 it('adds a second replica without stopping a pod that holds the Lease', async () => {
@@ -222,8 +246,7 @@ it('builds for each architecture of the nodes, and asks for --platform without n
 });
 
 it('hashes an inventory that is too long for a label', () => {
-  const of = (namespace: string): string =>
-    inventoryOf({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { namespace, name: 'a'.repeat(52) } });
+  const of = (namespace: string): string => inventoryOf({ metadata: { namespace, name: 'a'.repeat(52) } });
   expect(of('team-number-1')).toMatch(/^[\da-f]{32}$/);
   expect(of('team-number-1')).not.toBe(of('team-number-2'));
 });

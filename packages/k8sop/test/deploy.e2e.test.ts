@@ -1,43 +1,21 @@
-/** The command `k8sop deploy`, as a process, against an embedded API server with simulated pods. */
+/** The commands `k8sop deploy` and `k8sop uninstall`, as processes, against an embedded API server with simulated pods. */
 import { type ChildProcess, execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ApiServer, startApiServer } from '@k8sop/apiserver';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { type ApiServerOptions, startApiServer } from '@k8sop/apiserver';
+import { describe, expect, it, vi } from 'vitest';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 
-const command = [process.execPath, '--conditions=@k8sop/source', join(import.meta.dirname, '../src/bin/k8sop.ts')];
+const k8sop = [process.execPath, '--conditions=@k8sop/source', join(import.meta.dirname, '../src/bin/k8sop.ts')];
 const module = join(import.meta.dirname, 'fixtures/shop-operator.ts');
 const shop = JSON.stringify({ apiVersion: 'shop.example.com/v1', kind: 'Shop', metadata: { name: 'main' }, spec: {} });
-vi.setConfig({ testTimeout: 180_000 }); // each test starts up to ten processes
-let folder = '';
-let api: ApiServer;
-let kubectl: Kubectl;
-
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'k8sop-deploy-'));
-  api = await startApiServer({ workloads: true });
-  kubectl = await Kubectl.open(api.kubeconfig());
-  await writeFile(join(folder, 'kubeconfig'), api.kubeconfig());
-});
-afterEach(async () => {
-  await kubectl[Symbol.asyncDispose]();
-  await api.stop();
-  await rm(folder, { recursive: true });
-});
+vi.setConfig({ testTimeout: 300_000 }); // the tests share the machine, and each starts up to ten processes
 
 interface Result {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
-}
-
-function start([program = '', ...args]: readonly string[]): { child: ChildProcess; ended: Promise<Result> } {
-  const ended = Promise.withResolvers<Result>();
-  const env = { ...process.env, KUBECONFIG: join(folder, 'kubeconfig') };
-  const child = execFile(program, args, { env }, (_, out, err) => ended.resolve({ code: child.exitCode, out, err }));
-  return { child, ended: ended.promise };
 }
 
 const flags = (image: string, ...more: string[]): string[] => [
@@ -48,83 +26,162 @@ const flags = (image: string, ...more: string[]): string[] => [
   ...more,
 ];
 const deploying = (image: string, ...more: string[]): string[] => [
-  ...command,
+  ...k8sop,
   'deploy',
   ...flags(image, '--no-build', ...more),
 ];
-const deploy = (image: string, ...more: string[]): Promise<Result> => start(deploying(image, ...more)).ended;
-const installedImage = async (): Promise<string> =>
-  (await kubectl.run(['get', 'deployment/shop', '-n', 'shop', '-o', 'jsonpath={..image}'])).stdout;
 
-it('alternates with kubectl apply, and writes nothing in a run without changes', async () => {
-  const manifests = await start([...command, 'manifests', ...flags('shop:1', '--env=SECRETS=true')]).ended;
-  await kubectl.run(['apply', '--server-side', '-f', '-'], manifests.out);
-  await kubectl.run(['apply', '-f', '-'], shop);
-  expect(await deploy('shop:2', '--replicas=1')).toEqual({
-    code: 0,
-    err: '',
-    out: expect.stringMatching(
-      /^cluster .*, namespace shop\nimage {4}shop:2\nplan {5}creates 1 ConfigMap; nothing disruptive\napply {4}\d+ changed, 0 unchanged, 1 removed \(PodDisruptionBudget shop\)\nready {4}1 of 1 pods after \d+ s\n$/,
-    ) as string,
-  });
-  api.trace.clear();
-  expect(await deploy('shop:2', '--replicas=1')).toMatchObject({ code: 0, out: expect.stringContaining(' 0 changed') });
-  const writes = api.trace.requests().filter(({ method }) => method !== 'GET');
-  expect(writes.filter(({ query }) => !query.includes('dryRun=All'))).toEqual([]);
-  expect(await kubectl.run(['apply', '--server-side', '-f', '-'], manifests.out)).toMatchObject({
-    code: 0,
-    stderr: '',
-  });
-});
-
-it('stops at a disruptive plan unless the user agrees on a terminal or passes --yes', async () => {
-  await deploy('shop:1');
-  await kubectl.run(['apply', '-f', '-'], shop);
-  expect(await deploy('shop:2', '--env=FAILS=true')).toEqual({
-    code: 1,
-    out: expect.stringMatching(/fails +1 Shop +.*out of stock/) as string,
-    err: 'k8sop deploy: the plan is disruptive, so nothing was changed; pass --yes to deploy anyway\n',
-  });
-  const answer = async (text: string): Promise<Result> => {
-    const line = deploying('shop:2', '--env=FAILS=true').map((arg) => `'${arg}'`);
-    const { child, ended } = start(['script', '--quiet', '--return', '--command', line.join(' '), '/dev/null']);
-    child.stdin?.write(text);
-    return await ended;
+/** kubectl acts as the first user, and the commands as `user`. */
+async function startCluster(options: ApiServerOptions = {}, user?: string) {
+  const folder = await mkdtemp(join(tmpdir(), 'k8sop-deploy-'));
+  const api = await startApiServer({ workloads: true, ...options });
+  const kubectl = await Kubectl.open(api.kubeconfig());
+  const env = { ...process.env, KUBECONFIG: join(folder, 'kubeconfig') };
+  await writeFile(env.KUBECONFIG, api.kubeconfig(user));
+  const start = ([program = '', ...args]: readonly string[]): { child: ChildProcess; ended: Promise<Result> } => {
+    const ended = Promise.withResolvers<Result>();
+    const child = execFile(program, args, { env }, (_, out, err) => ended.resolve({ code: child.exitCode, out, err }));
+    return { child, ended: ended.promise };
   };
-  expect(await answer('\n')).toMatchObject({ code: 1, out: expect.stringContaining('nothing was changed') });
-  expect(await installedImage()).toBe('shop:1');
-  expect(await answer('y\n')).toMatchObject({ code: 0 });
-  expect(await deploy('shop:3', '--env=FAILS=true', '--yes')).toMatchObject({ code: 0 });
-  expect(await installedImage()).toBe('shop:3');
-});
+  return {
+    api,
+    kubectl,
+    start,
+    run: (...args: string[]): Promise<Result> => start([...k8sop, ...args]).ended,
+    deploy: (image: string, ...more: string[]): Promise<Result> => start(deploying(image, ...more)).ended,
+    async install(...args: string[]): Promise<string> {
+      const { out } = await start([...k8sop, 'manifests', ...args]).ended;
+      await kubectl.run(['apply', '--server-side', '-f', '-'], out);
+      return out;
+    },
+    installedImage: async (): Promise<string> =>
+      (await kubectl.run(['get', 'deployment/shop', '-n', 'shop', '-o', 'jsonpath={..image}'])).stdout,
+    async [Symbol.asyncDispose]() {
+      await kubectl[Symbol.asyncDispose]();
+      await api.stop();
+      await rm(folder, { recursive: true });
+    },
+  };
+}
 
-it('continues after Ctrl-C, and prints the way back from a failed rollout', async () => {
-  const slow = api.simulate({ image: 'shop:1' }, { readyAfter: 'never' });
-  const { child, ended } = start(deploying('shop:1'));
-  await vi.waitFor(async () => expect(await installedImage()).toBe('shop:1'), { timeout: 60_000, interval: 250 });
-  child.kill('SIGINT');
-  expect(await ended).toMatchObject({
-    code: 130,
-    err: 'k8sop deploy: interrupted; run the same command to continue\n',
+// Each successful deploy waits for 10 s.
+describe.concurrent('k8sop deploy', () => {
+  it('alternates with kubectl apply, asks about lost settings, and writes only its Lease in a run without changes', async () => {
+    await using t = await startCluster();
+    const manifests = await t.install(...flags('shop:1', '--env=SECRETS=hunter2'));
+    await t.kubectl.run(['apply', '-f', '-'], shop);
+    expect(await t.deploy('shop:2', '--replicas=1', '--accept=restarts')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(
+        /nothing was changed; .*k8sop.config.ts; .* --accept lost-settings or --yes \[DEPLOY_NEEDS_CONSENT\]\n$/,
+      ),
+    });
+    const { out, ...rest } = await t.deploy('shop:2', '--replicas=1', '--accept=restarts,lost-settings');
+    expect(rest).toEqual({ code: 0, err: '' });
+    expect(out.split('\n')).toEqual([
+      expect.stringMatching(/^cluster .*, namespace shop$/),
+      'image    shop:2',
+      'workload replicas: 2 → 1 (lost setting)',
+      '         env SECRETS removed (lost setting)',
+      '         image: shop:1 → shop:2',
+      '         topologySpreadConstraints removed',
+      'plan     creates 1 ConfigMap; nothing disruptive',
+      expect.stringMatching(/^apply {4}\d+ changed, 0 unchanged, 1 removed \(PodDisruptionBudget shop\)$/),
+      expect.stringMatching(/^ready {4}1 of 1 pods after \d+ s$/),
+      'previous shop:1',
+      '',
+    ]);
+    t.api.trace.clear();
+    expect(await t.deploy('shop:2', '--replicas=1')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(' 0 changed'),
+    });
+    const writes = t.api.trace.requests().filter(({ method, query }) => !/^GET|dryRun=All/.test(`${method} ${query}`));
+    expect(writes.filter(({ path }) => !/\/leases(\/k8sop-deploy-shop)?$/.test(path))).toEqual([]);
+    expect(await t.kubectl.run(['apply', '--server-side', '-f', '-'], manifests)).toMatchObject({
+      code: 0,
+      stderr: '',
+    });
   });
-  slow.remove();
-  await kubectl.run(['delete', 'pods', '--all', '-n', 'shop']);
-  expect(await deploy('shop:1')).toMatchObject({ code: 0 });
 
-  api.simulate({ image: 'shop:2' }, { pullFails: true });
-  const { code, err } = await deploy('shop:2', '--env=PASSWORD=hunter2', '--context=k8sop');
-  expect({ code, err }).toEqual({
-    code: 1,
-    err: expect.stringMatching(/^k8sop deploy: the pod shop-\S+ cannot start: ImagePullBackOff/),
+  it('stops at a disruptive plan unless the user agrees on a terminal or passes --yes', async () => {
+    await using t = await startCluster();
+    await t.install(...flags('shop:1'));
+    await t.kubectl.run(['apply', '-f', '-'], shop);
+    expect(await t.deploy('shop:2', '--env=FAILS=true')).toEqual({
+      code: 1,
+      out: expect.stringMatching(/fails +1 Shop +.*out of stock/) as string,
+      err: 'k8sop deploy: the release is disruptive, so nothing was changed; to deploy anyway, pass --accept fails or --yes [DEPLOY_NEEDS_CONSENT]\n',
+    });
+    const answer = async (text: string): Promise<Result> => {
+      const line = deploying('shop:2', '--env=FAILS=true').map((arg) => `'${arg}'`);
+      const { child, ended } = t.start(['script', '--quiet', '--return', '--command', line.join(' '), '/dev/null']);
+      child.stdin?.write(text);
+      return await ended;
+    };
+    expect(await answer('\n')).toMatchObject({ code: 1, out: expect.stringContaining('nothing was changed') });
+    expect(await t.installedImage()).toBe('shop:1');
+    expect(await answer('y\n')).toMatchObject({ code: 0 });
+    expect(await t.deploy('shop:3', '--env=FAILS=true', '--yes')).toMatchObject({ code: 0 });
+    expect(await t.installedImage()).toBe('shop:3');
   });
-  expect(err).toContain(`\n  k8sop deploy ${module} --image shop:1 --no-build --context k8sop\n`);
-  expect(err).not.toContain('hunter2');
-});
 
-it('names the server that it cannot reach', async () => {
-  await api.stop();
-  expect(await deploy('shop:1')).toMatchObject({
-    code: 1,
-    err: expect.stringMatching(/^k8sop deploy: .*127\.0\.0\.1.*\n$/),
+  it('continues after Ctrl-C, and prints the way back from a failed rollout', async () => {
+    await using t = await startCluster();
+    const slow = t.api.simulate({ image: 'shop:1' }, { readyAfter: 'never' });
+    const { child, ended } = t.start(deploying('shop:1'));
+    await vi.waitFor(async () => expect(await t.installedImage()).toBe('shop:1'), { timeout: 120_000, interval: 500 });
+    child.kill('SIGINT');
+    expect(await ended).toMatchObject({
+      code: 130,
+      err: 'k8sop deploy: interrupted; run the same command to continue\n',
+    });
+    slow.remove();
+    await t.kubectl.run(['delete', 'pods', '--all', '-n', 'shop']);
+    expect(await t.deploy('shop:1')).toMatchObject({ code: 0, out: expect.not.stringContaining('wait') });
+
+    t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+    const { code, out, err } = await t.deploy('shop:2', '--env=PASSWORD=hunter2', '--context=k8sop');
+    expect({ code, err }).toEqual({
+      code: 1,
+      err: expect.stringMatching(/^k8sop deploy: the pod shop-\S+ cannot start: ImagePullBackOff/),
+    });
+    expect(err).toContain(`\n  k8sop deploy ${module} --image shop:1 --no-build --context k8sop\n`);
+    expect(out + err).not.toContain('hunter2');
+  });
+
+  it("installs, updates and uninstalls with the permissions of the guide's CI job, and loads the module with a Secret", async () => {
+    const tokens = { first: { name: 'admin', groups: ['system:masters'] }, second: { name: 'ci' } };
+    await using t = await startCluster({ auth: 'rbac', tokens }, 'ci');
+    const guide = await readFile(join(import.meta.dirname, '../../../docs/guide/deploying.md'), 'utf8');
+    const role = String(/^apiVersion: rbac[^`]*/m.exec(guide));
+    const adapted = `${role.replace('[example.com]', '[shop.example.com]')}  - { apiGroups: [''], resources: [secrets], verbs: [get, list] }\n`;
+    await t.kubectl.run(['apply', '-f', '-'], adapted);
+    await t.kubectl.run(['create', 'clusterrolebinding', 'ci', '--clusterrole=k8sop-deploy', '--user=ci']);
+    await t.kubectl.run(['create', 'namespace', 'shop']);
+    await t.kubectl.run(['create', 'secret', 'generic', 'api', '-n', 'shop', '--from-literal=KEY=swordfish']);
+    const needsKey = ['--env=NEEDS=KEY', '--env-from=secret/api'];
+    expect(await t.deploy('shop:1', ...needsKey)).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/KEY is not set.*\n.*--env-from.*pass --name or --namespace/),
+    });
+    expect(await t.deploy('shop:1', ...needsKey, '--name=shop')).toMatchObject({ code: 0, err: '' });
+    expect(await t.deploy('shop:2', ...needsKey, '--name=shop')).toMatchObject({ code: 0, err: '' });
+    expect(await t.run('uninstall', '--name=shop')).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('remove   Deployment shop/shop\n'),
+      err: expect.stringContaining('nothing was removed; to uninstall without a question, pass --yes'),
+    });
+    expect(await t.run('uninstall', module, '--yes')).toMatchObject({ code: 0, err: '' });
+    expect(await t.installedImage()).toBe('');
+  });
+
+  it('names the server that it cannot reach', async () => {
+    await using t = await startCluster();
+    await t.api.stop();
+    expect(await t.deploy('shop:1')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/^k8sop deploy: .*127\.0\.0\.1.*\n$/),
+    });
   });
 });

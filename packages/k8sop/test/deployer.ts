@@ -1,19 +1,17 @@
-/** Runs the steps of `k8sop deploy` for releases of `shopOperator` in the test's process, without its build and its plan. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** Runs `k8sop deploy` and `k8sop uninstall` for releases of `shopOperator` in the test's process, in simulated time. */
 import { type ApiServer, type ApiServerOptions, manualClock, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
-import { MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
+import { type Kind, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
-import { type Clock, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { type HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
 import { injectCaBundle } from '../../operator/src/certificates/ca-bundle.ts';
-import { Cluster } from '../src/commands/deploy/cluster.ts';
-import { readInstallation, type Release, releaseOf } from '../src/commands/deploy/installation.ts';
+import type { Cluster } from '../src/commands/deploy/cluster.ts';
+import { type Release, releaseOf } from '../src/commands/deploy/installation.ts';
 import { checkedRollout } from '../src/commands/deploy/preflight.ts';
-import { assertDeployable } from '../src/commands/deploy/refusals.ts';
 import type { Step } from '../src/commands/deploy/rollout-steps.ts';
-import { runSteps } from '../src/commands/deploy/run-steps.ts';
+import { clusterOf, deploy, uninstall } from './deploy-model/commands.ts';
+import { type Running, Scheduler } from './deploy-model/scheduler.ts';
+import { clientOf } from './deploy-model/world.ts';
 import { shopOperator } from './fixtures/shop-operator.ts';
 
 export const signal: AbortSignal = new AbortController().signal;
@@ -24,9 +22,7 @@ export async function release(env: Record<string, string>, options: DeployOption
 
 /** The steps that `k8sop deploy` would run now. */
 export async function stepsFor(next: Release, cluster: Cluster, force = false): Promise<readonly Step[]> {
-  const installation = await readInstallation(next, cluster);
-  await assertDeployable(next, installation, cluster);
-  return (await checkedRollout(next, installation, cluster, force)).steps;
+  return (await checkedRollout(next, cluster, force)).steps;
 }
 
 /** Like `kubectl apply --server-side`. */
@@ -36,54 +32,64 @@ export async function applyAll(objects: readonly KubeObject[], cluster: Cluster)
 
 export interface SimulatedCluster extends AsyncDisposable {
   readonly api: ApiServer;
+  /** For the test's own requests. */
   readonly cluster: Cluster;
-  connect(user: string): Promise<Cluster>;
-  run(steps: readonly Step[], force?: boolean): Promise<void>;
+  readonly scheduler: Scheduler;
+  /** The output of all commands. */
+  readonly lines: string[];
+  connect(user: string): Cluster;
+  /** Starts a deploy, which makes progress during `finish`. */
+  start(next: Release, force?: boolean): Running;
+  /** Runs all started commands to their end, and rejects with the error of this one. */
+  finish(command: Running): Promise<void>;
   deploy(next: Release, force?: boolean): Promise<void>;
+  uninstall(name?: string): Promise<void>;
 }
 
-/** An embedded API server with simulated pods. Its clock advances while a step waits. */
+/** An embedded API server with simulated pods. Its clock advances while all commands wait. They run as the first user. */
 export async function simulatedCluster(options: ApiServerOptions = {}): Promise<SimulatedCluster> {
   const clock = manualClock();
-  const api = await startApiServer({ workloads: true, clock, ...options });
-  const folder = await mkdtemp(join(tmpdir(), 'k8sop-deploy-'));
+  const api = await startApiServer({ workloads: true, tls: false, clock, ...options });
   const clients: HttpKubeClient[] = [];
-  const connect = async (user?: string): Promise<Cluster> => {
-    const kubeconfig = join(folder, `${clients.length}`);
-    await writeFile(kubeconfig, api.kubeconfig(user));
-    const client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig }) });
+  const connect = (user?: string): Cluster => {
+    const client = clientOf(api, user);
     clients.push(client);
-    return new Cluster(client, signal);
+    return clusterOf({ client, clock: systemClock, signal });
   };
-  const cluster = await connect();
-  let pending = '';
-  /** Simulated pods run no code, so this sets the `caBundle` for them. */
-  const passTime = async (): Promise<void> => {
-    const injection = { client: cluster.client, caBundle: btoa(api.ca), isOurs: () => true, signal };
-    const kinds = pending.includes('caBundle') ? [MutatingWebhookConfiguration, ValidatingWebhookConfiguration] : [];
-    for (const kind of kinds) await injectCaBundle({ kind, name: 'shop' }, injection);
-    await clock.advance('5s');
+  const cluster = connect();
+  const scheduler = new Scheduler(clock, cluster.client, seededRandom(1));
+  const lines: string[] = [];
+  const log = (line: string): void => void lines.push(line);
+  /** Simulated pods run no code, so this sets the `caBundle` for them. It fails during an outage, as theirs would. */
+  const injectAll = async (): Promise<void> => {
+    const injection = { client: cluster.client, caBundle: btoa('ca'), isOurs: () => true, signal };
+    for (const kind of [MutatingWebhookConfiguration, ValidatingWebhookConfiguration] as Kind<KubeObject>[])
+      for (const { metadata } of await cluster.client.listPage(kind, { signal }).then(
+        ({ items }) => items,
+        () => [],
+      ))
+        await injectCaBundle({ kind, name: metadata.name ?? '' }, injection);
   };
-  const waiting: Clock = {
-    nowMs: () => clock.nowMs(),
-    wallMs: () => clock.nowMs(),
-    setTimer(_, wake) {
-      void passTime().then(wake);
-      return { cancel() {} };
-    },
+  const start = (next: Release, force?: boolean): Running =>
+    scheduler.start((process) => deploy(next, process, log, force));
+  const finish = async ({ ended }: Running): Promise<void> => {
+    await scheduler.run(injectAll);
+    const error = await ended;
+    if (error !== undefined) throw error;
   };
-  const run = (steps: readonly Step[], force = false): Promise<void> =>
-    runSteps(steps, cluster, { force, clock: waiting, timeoutMs: 120_000, onProgress: (what) => (pending = what) });
   return {
     api,
     cluster,
+    scheduler,
+    lines,
     connect,
-    run,
-    deploy: async (next, force) => run(await stepsFor(next, cluster, force), force),
+    start,
+    finish,
+    deploy: (next, force) => finish(start(next, force)),
+    uninstall: (name = 'shop') => finish(scheduler.start((process) => uninstall(name, process, log))),
     async [Symbol.asyncDispose]() {
       for (const client of clients) await client[Symbol.asyncDispose]();
       await api.stop();
-      await rm(folder, { recursive: true });
     },
   };
 }

@@ -8,6 +8,17 @@ export type CommandErrorCode =
   | 'PACKAGE_INCOMPLETE' // files of the package k8sop are missing: install it again
   | 'DEV_FAILED' // k8sop dev could not apply a sample or start the operator, or the samples did not settle
   | 'PLAN_FAILED' // the plan's process failed or made no progress: nothing was changed
+  | 'KUBERNETES_TOO_OLD' // the API server is older than the operator needs: the message names both versions, and nothing was changed
+  | 'DEPLOY_REJECTED' // the installation is paused, terminating, not migrated, or another tool's: nothing was changed
+  | 'DEPLOY_NEEDS_CONSENT' // the user did not agree, or there is no terminal: nothing was changed; pass --accept or --yes
+  | 'DEPLOY_LOCKED' // another deploy or uninstall has held the installation's Lease for a minute: nothing was changed; retry after it
+  | 'DEPLOY_WRITE_FAILED' // the API server rejected a write, or its dry run: the message names the object; correct it and retry
+  | 'DEPLOY_POD_FAILED' // a new pod cannot start, or has restarted: the message has its log and the way back
+  | 'DEPLOY_TIMEOUT' // a wait exceeded --timeout: the message explains what is pending; the same command continues
+  | 'DEPLOY_UNREACHABLE' // the API server was unavailable for longer than --timeout: the same command continues
+  | 'DEPLOY_OVERTAKEN' // somebody else changed the workload or acquired the Lease during the command: check which release should run
+  | 'UNINSTALL_NOT_FOUND' // the cluster has no installation of this name and namespace: the message lists those that it has
+  | 'UNINSTALL_BLOCKED' // objects have the operator's finalizer or need its conversion: nothing was removed; the message says how to continue
   | 'CONTAINERFILE_MISSING' // no Containerfile belongs to the operator: add one, name one in k8sop.config.ts, or pass --no-build
   | 'SECRET_IN_CONTEXT' // the build would read a file that may hold credentials: list it in the named ignore file
   | 'PLATFORM_UNKNOWN' // the architecture of the cluster's nodes cannot be read: pass --platform

@@ -89,6 +89,25 @@ export function loadWithEnvironment(file: string, { env }: DeployOptions): Retur
   });
 }
 
+/**
+ * Runs `work` with the pods' variables, and then restores the environment. A proxy or a kubeconfig among them is meant for the pods, and
+ * must not reach the container engine or a credential plugin. `sourced` has the values from Secrets and ConfigMaps.
+ */
+export async function withEnvironment<T>(
+  sourced: Readonly<Record<string, string>>,
+  { env }: DeployOptions,
+  work: () => Promise<T>,
+): Promise<T> {
+  const before = { ...process.env };
+  Object.assign(process.env, { POD_NAME: 'operator-0' }, before, sourced, literalVariables(env));
+  try {
+    return await work();
+  } finally {
+    for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
+    Object.assign(process.env, before);
+  }
+}
+
 /** Warnings of lost fields, and what the user still has to provide. */
 export function* remindersOf({ objects }: Manifests, { image }: DeployOptions): Generator<string> {
   for (const crd of objects.filter(({ kind }) => kind === 'CustomResourceDefinition')) {

@@ -1,8 +1,11 @@
 /** `k8sop migrate`: prepares the objects in a cluster for the removal of an old version. */
 import { migrate } from '@k8sop/operator/migrate';
+import { HttpKubeClient } from '@k8sop/runtime';
 import { type Command, readArguments } from './command.ts';
 import { loadWithEnvironment } from './manifest-options.ts';
+import { assertServerVersion } from './server-version.ts';
 import { clusterFlags, openCluster, operatorFile, resolveSettings } from './settings.ts';
+import { oldestKubernetes } from './workload.ts';
 
 export const migrateCommand: Command = {
   usage: `Usage: k8sop migrate [FILE] [options]
@@ -28,6 +31,9 @@ CRD and its status.
     const auth = await openCluster(settings);
     const print = (line: string): void => out(`${line}\n`);
     const operator = await loadWithEnvironment(file, settings.manifests);
-    await migrate(operator, { auth, print, signal: new AbortController().signal });
+    const { signal } = new AbortController();
+    await using client = new HttpKubeClient({ auth, userAgent: 'k8sop-migrate' });
+    assertServerVersion(await client.serverVersion({ signal }), oldestKubernetes([]), 'k8sop');
+    await migrate(operator, { auth, print, signal });
   },
 };

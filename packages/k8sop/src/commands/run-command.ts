@@ -11,6 +11,7 @@ const commands: Readonly<Record<string, () => Promise<Command>>> = {
   operate: async () => (await import('./dev-operator.ts')).operateCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
   deploy: async () => (await import('./deploy/deploy-command.ts')).deployCommand,
+  uninstall: async () => (await import('./uninstall/uninstall-command.ts')).uninstallCommand,
   plan: async () => (await import('./plan/plan-command.ts')).planCommand,
   'plan-handlers': async () => (await import('./plan/handler-process-main.ts')).planHandlersCommand, // started by plan
 };
@@ -23,6 +24,7 @@ const usage = `Usage: k8sop COMMAND [options]
   manifests [FILE]  print an operator's CRDs, RBAC and workload
   plan [FILE]       show what a new version of an operator would do to the cluster
   migrate [FILE]    prepare the objects in a cluster for the removal of an old version
+  uninstall [FILE]  remove an operator, and keep its CRDs and custom resources
 
 A command with [FILE] reads its settings, and the default for FILE, from k8sop.config.ts.
 k8sop COMMAND --help explains a command; k8sop --version prints the version.

@@ -1,6 +1,7 @@
 /** Finds the operator's workload, and the Role of its leader election, among its manifests. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
+import { electionRoles } from '@k8sop/operator/plan';
 
 /** The operator's Deployment or StatefulSet. */
 export interface Workload extends KubeObject {
@@ -19,16 +20,11 @@ export interface Role extends KubeObject {
 }
 
 export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeObject): object is Role {
-  return object.kind === 'Role' && [`${name}-lease`, `${name}-raft`].includes(object.metadata.name ?? '');
+  return object.kind === 'Role' && electionRoles(name ?? '').includes(object.metadata.name ?? '');
 }
 
 /** Admission webhooks need `matchConditions`, and managed certificates a ValidatingAdmissionPolicy. */
 export function oldestKubernetes(objects: readonly KubeObject[]): string {
   if (objects.some(({ kind }) => kind === 'ValidatingAdmissionPolicy')) return '1.30';
   return objects.some(({ kind }) => kind.endsWith('WebhookConfiguration')) ? '1.28' : '1.26';
-}
-
-/** The name of the Lease or the membership ConfigMap, from the Role of a leader election. */
-export function lockOf(role: KubeObject | undefined): string | undefined {
-  return (role as Role | undefined)?.rules.flatMap(({ resourceNames = [] }) => resourceNames)[0];
 }

@@ -4,19 +4,21 @@
  */
 export { openDefaultLogger } from '../default-logger.ts';
 export { readEnvironment } from '../env.ts';
-export { finalizersAnnotation } from '../manifests/scope-annotations.ts';
+export { finalizersAnnotation, namespaceSelectorsAnnotation } from '../manifests/scope-annotations.ts';
+export { electionRoles, keepsElection, lockOf } from '../manifests/election-role.ts';
 export { withoutBaseline } from './baseline.ts';
-export { describeFields } from './findings/field-changes.ts';
+export { describeFields, fieldChanges } from './findings/field-changes.ts';
 export { assertHarmlessEntries } from './findings/harmless.ts';
 export { SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';
-export { installedGrants } from './input/installed-scope.ts';
+export { allowsFinalizers, type Grant, installedGrants } from './input/installed-scope.ts';
 export { needsOfBoth, type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
 export { environmentOf, type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
 export { type DryRun, type DryRunResult, serverDryRun, type WriteRequest } from './input/server-dry-run.ts';
 export { distinct, readSnapshot, saveSnapshot } from './input/snapshot-file.ts';
 export type { Snapshot } from './input/snapshot.ts';
 export {
+  disruptiveActions,
   type FieldChange,
   type Finding,
   isDisruptive,

@@ -75,7 +75,7 @@ export interface Plan {
   readonly inBaseline?: number;
 }
 
-const disruptiveActions: readonly PlanAction[] = [
+export const disruptiveActions: readonly PlanAction[] = [
   'restarts',
   'replaces',
   'deletes',

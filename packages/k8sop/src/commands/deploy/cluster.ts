@@ -1,34 +1,86 @@
-/** The requests of `k8sop deploy`, addressed by manifest. */
+/** The requests of `k8sop deploy` and `k8sop uninstall`, addressed by manifest. They wait through an outage of the API server. */
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
-import { type HttpKubeClient, isStatusError } from '@k8sop/runtime';
+import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, sleep } from '@k8sop/runtime';
+import { CommandError } from '../command-error.ts';
+import { messageOf } from '../command.ts';
+import { printable } from '../terminal.ts';
 import { isWorkload } from '../workload.ts';
-import { inventoryKinds } from './inventory.ts';
+import { type InstallationName, inventoryKinds } from './inventory.ts';
 
 type Query = Omit<Parameters<HttpKubeClient['listPage']>[1], 'signal'>;
+
+/** What one run of a command has besides its client. */
+export interface Session {
+  readonly clock: Clock;
+  /** For each wait, and for each outage of the API server. */
+  readonly timeoutMs: number;
+  /** The flags that make a printed command reach this cluster. */
+  readonly flags: readonly string[];
+  readonly target: string | undefined;
+  /** One line of the result, such as `apply    2 changed`. */
+  readonly print: (step: string, text: string) => void;
+  readonly warn: (text: string) => void;
+  /** What the command waits for; shown only on a terminal. */
+  readonly progress: (text: string) => void;
+}
+
+const outagePollMs = 1_000;
 
 export class Cluster {
   readonly client: HttpKubeClient;
   readonly signal: AbortSignal;
-  /** The flags that make a printed command reach this cluster. */
-  readonly flags: readonly string[];
+  readonly session: Session;
+  /** Whatever is observed over time must be observed again when this changes. */
+  outageCount = 0;
+  #state: 'unknown' | 'up' | 'down' = 'unknown';
 
-  constructor(client: HttpKubeClient, signal: AbortSignal, flags: readonly string[] = []) {
+  constructor(client: HttpKubeClient, signal: AbortSignal, session: Session) {
     this.client = client;
     this.signal = signal;
-    this.flags = flags;
+    this.session = session;
+  }
+
+  /**
+   * Retries an idempotent request until the timeout. A server that has never responded is a wrong address, and no outage.
+   * @throws CommandError `DEPLOY_UNREACHABLE`
+   */
+  async request<T>(
+    send: (options: { signal: AbortSignal }) => Promise<T>,
+    signal: AbortSignal = this.signal,
+  ): Promise<T> {
+    const { clock, timeoutMs } = this.session;
+    const endMs = clock.nowMs() + timeoutMs;
+    for (;;) {
+      try {
+        const response = await send({ signal });
+        this.#state = 'up';
+        return response;
+      } catch (cause) {
+        if (this.#state === 'unknown' || !isOutage(cause)) throw cause;
+        const problem = `the API server is unavailable: ${printable(messageOf(cause))}`;
+        if (clock.nowMs() >= endMs) {
+          const message = `after ${timeoutMs / 1000} s (--timeout), ${problem}; run the same command to continue`;
+          throw new CommandError('DEPLOY_UNREACHABLE', message, { cause });
+        }
+        if (this.#state === 'up') this.session.warn(`${problem}; waiting for it`);
+        this.#state = 'down';
+        this.outageCount++;
+        await sleep(clock, outagePollMs, { signal });
+      }
+    }
   }
 
   /** Reads the installed counterpart of a manifest. */
   async get<T extends KubeObject>(object: T): Promise<T | undefined> {
-    const found = this.client.get(resourceOf(object), keyOf(object), { signal: this.signal });
+    const found = this.request((options) => this.client.get(resourceOf(object), keyOf(object), options));
     return (await found.catch(ignoring(404))) as T | undefined;
   }
 
   /** A kind that the cluster does not serve has no objects. */
   async list<T extends KubeObject>(kind: Kind<T>, query: Query = {}): Promise<readonly T[]> {
-    const options = { ...query, limit: 500, signal: this.signal };
-    const page = await this.client.listPage(kind, options).catch(ignoring(404));
+    const read = this.request((options) => this.client.listPage(kind, { ...query, limit: 500, ...options }));
+    const page = await read.catch(ignoring(404));
     if (page?.continue === undefined) return page?.items ?? [];
     return [...page.items, ...(await this.list(kind, { ...query, continue: page.continue }))];
   }
@@ -36,25 +88,41 @@ export class Cluster {
   /** Uses the field manager of `kubectl apply --server-side`. */
   async apply(object: KubeObject, options: { force: boolean; dryRun?: boolean }): Promise<KubeObject> {
     const all = { ...options, fieldManager: 'kubectl', signal: this.signal };
-    return (await this.client.apply(resourceOf(object), object, all)).object;
+    return (await this.request(() => this.client.apply(resourceOf(object), object, all))).object;
   }
 
   /** Deletes only the object that was read, and not a successor of its name. A workload stays until its pods are gone. */
   async delete(object: KubeObject, dryRun = false): Promise<void> {
     const propagationPolicy = isWorkload(object) ? 'Foreground' : 'Background';
     const options = { uid: object.metadata.uid ?? '', propagationPolicy, dryRun, signal: this.signal } as const;
-    await this.client.delete(resourceOf(object), keyOf(object), options);
+    await this.request(() => this.client.delete(resourceOf(object), keyOf(object), options));
   }
 
-  deleteCommand({ kind, metadata: { name = '', namespace } }: KubeObject): string {
-    const where = namespace === undefined ? [] : ['--namespace', namespace, '--cascade=foreground'];
-    return commandLine(['kubectl', 'delete', kind.toLowerCase(), name, ...where, ...this.flags]);
+  /** A command line for the user, such as `kubectl delete role shop --namespace shop`. */
+  kubectl(verb: string, { kind, metadata: { name = '', namespace } }: KubeObject, ...more: string[]): string {
+    const where = namespace === undefined ? [] : ['--namespace', namespace];
+    const words = ['kubectl', ...verb.split(' '), kind.toLowerCase(), name, ...where, ...more];
+    return commandLine([...words, ...this.session.flags]);
   }
+
+  /** A command line for the user that has this run's target and cluster. */
+  k8sop(words: readonly string[], { name, namespace }: Partial<InstallationName>): string {
+    const { target, flags } = this.session;
+    return commandLine(['k8sop', ...words, ...flagsOf({ target, name, namespace }), ...flags]);
+  }
+}
+
+/** A webhook that fails is reported with 500 too, but the API server works. */
+function isOutage(error: unknown): boolean {
+  if (!isStatusError(error))
+    return isRuntimeError(error, 'API_UNREACHABLE') || isRuntimeError(error, 'WRITE_OUTCOME_UNKNOWN');
+  return (error.code >= 500 || error.code === 429) && !/webhook/i.test(error.message);
 }
 
 export function resourceOf({ apiVersion, kind }: KubeObject): Kind<KubeObject> {
   const found = kindOf(apiVersion, kind) ?? inventoryKinds.find((known) => known.kind === kind);
-  if (found === undefined) throw new Error(`cannot apply the kind ${kind}; use k8sop manifests and kubectl`);
+  if (found === undefined)
+    throw new CommandError('DEPLOY_REJECTED', `cannot apply the kind ${kind}; use k8sop manifests and kubectl`);
   return found;
 }
 
@@ -67,8 +135,12 @@ export function titleOf({ kind, metadata: { name, namespace } }: KubeObject): st
   return `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 }
 
+export function flagsOf(values: Readonly<Record<string, string | undefined>>): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+}
+
 /** For pasting into a shell. */
-export function commandLine(words: readonly string[]): string {
+function commandLine(words: readonly string[]): string {
   return words.map((word) => (/^[\w@:=./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 

@@ -1,6 +1,6 @@
 /** The command line of `k8sop deploy`. */
 import type { DeployOptions } from '@k8sop/operator';
-import { assertHarmlessEntries } from '@k8sop/operator/plan';
+import { assertHarmlessEntries, disruptiveActions } from '@k8sop/operator/plan';
 import { asUsage, readArguments, timeoutOf, UsageError } from '../command.ts';
 import { manifestFlags } from '../manifest-options.ts';
 import { clusterFlags, operatorFile, resolveSettings, type Settings } from '../settings.ts';
@@ -11,7 +11,7 @@ export const deployUsage = `Usage: k8sop deploy [FILE] [options]
 
 Builds the project's Containerfile, pushes the image, and deploys the operator in FILE by the image's digest. If the operator
 is installed, the command plans first. It applies the manifests in a safe order, waits for the pods, and removes what the
-release dropped. If you interrupt it, the next run continues.
+release dropped. It exits with 0 once all new pods have stayed ready for 10 s. If you interrupt it, the next run continues.
 
 The settings come from k8sop.config.ts. The options of k8sop manifests override them, except those that write files.
 
@@ -22,12 +22,16 @@ The settings come from k8sop.config.ts. The options of k8sop manifests override 
   --platform LIST       such as linux/amd64,linux/arm64 (default: that of the cluster's nodes)
   --kubeconfig FILE     default: $KUBECONFIG, or ~/.kube/config
   --context NAME        default: that of the target, else the current context
-  --yes                 continue after a disruptive or unknown plan, without asking
+  --accept KINDS        do not ask about these kinds of findings, such as restarts,scales-down; repeatable. The kinds are
+                        lost-settings, restarts, replaces, deletes, scales-down, rejects, drops, fails, loops and unknown
+  --yes                 do not ask about any finding
   --harmless ENTRY      as in k8sop plan; repeatable
   --allow-read PATH     as in k8sop plan; repeatable
   --force-conflicts     take over fields that another field manager has changed, as with kubectl scale
   --timeout DURATION    limit for each wait, such as that for the pods (default: 5m); a number is seconds
 `;
+
+const acceptableKinds: readonly string[] = ['lost-settings', ...disruptiveActions, 'unknown'];
 
 export interface DeployArguments extends Settings {
   readonly file: string;
@@ -35,6 +39,7 @@ export interface DeployArguments extends Settings {
   /** Undefined if the image exists already. */
   readonly build: { readonly engine: string | undefined; readonly platform: string | undefined } | undefined;
   readonly yes: boolean;
+  readonly accept: readonly string[];
   readonly harmless: readonly string[];
   readonly allowRead: readonly string[];
   readonly force: boolean;
@@ -53,6 +58,7 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
     engine: string,
     platform: string,
     yes: flag,
+    accept: list,
     harmless: list,
     'allow-read': list,
     'force-conflicts': flag,
@@ -77,6 +83,10 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
   if (platform?.split(',').some((one) => !/^linux(\/\w+){1,2}$/.test(one))) {
     throw new UsageError(`--platform ${platform} must be a list such as linux/amd64,linux/arm64`);
   }
+  const accept = (values.accept ?? []).flatMap((kinds) => kinds.split(','));
+  const wrong = accept.find((kind) => !acceptableKinds.includes(kind));
+  if (wrong !== undefined)
+    throw new UsageError(`--accept ${JSON.stringify(wrong)} must be one of ${acceptableKinds.join(', ')}`);
   asUsage(() => assertHarmlessEntries(harmless, '--harmless'));
   return {
     ...settings,
@@ -84,6 +94,7 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
     manifests: { ...settings.manifests, image },
     build: values['no-build'] || image.includes('@') ? undefined : { engine, platform },
     yes,
+    accept,
     harmless,
     allowRead: values['allow-read'] ?? [],
     force: values['force-conflicts'],

@@ -1,25 +1,60 @@
-/** The plan of a deploy, and the user's consent to it. */
-import { createInterface } from 'node:readline/promises';
+/** What a deploy shows before it writes, and the user's consent to it. */
 import type { KubeObject } from '@k8sop/builders';
-import { note, type Plan, planOf } from '@k8sop/operator/plan';
+import { isDisruptive, note, type Plan, planOf } from '@k8sop/operator/plan';
+import { CommandError } from '../command-error.ts';
 import { messageOf, type Output } from '../command.ts';
 import { actionWords, numberText, planRows } from '../plan/plan-rows.ts';
 import { makePlan } from '../plan/plan-run.ts';
-import { planText, terminalOptions } from '../plan/plan-text.ts';
+import { planTable, terminalOptions } from '../plan/plan-text.ts';
+import { ask } from '../terminal.ts';
 import { type Cluster, keyOf, titleOf } from './cluster.ts';
 import type { DeployArguments } from './deploy-arguments.ts';
-import { type Installation, isConfiguration, type Release } from './installation.ts';
+import { isConfiguration, isCrd, nameOf, otherInstallations } from './installation.ts';
+import type { Rollout } from './preflight.ts';
+import { workloadChanges } from './workload-changes.ts';
+
+/** Resolves with whether it made a plan or asked, either of which may take long. @throws CommandError `DEPLOY_NEEDS_CONSENT` */
+export async function reviewRollout(
+  rollout: Rollout,
+  args: DeployArguments,
+  cluster: Cluster,
+  output: Output,
+): Promise<boolean> {
+  const { release, installation, changed } = rollout;
+  const { print } = cluster.session;
+  const changes = workloadChanges(rollout);
+  const lines = new Set(changes.map(({ text, isLoss }) => (isLoss ? `${text} (lost setting)` : text)));
+  for (const [index, line] of [...lines].entries()) print(index === 0 ? 'workload' : '', line);
+
+  const others = await otherInstallations(release, installation, cluster);
+  const installed = [...installation.workloads, ...others, ...[...installation.current.values()].filter(isCrd)];
+  const plan =
+    installed.length > 0 && changed.size > 0 ? await planDeploy(args, rollout, others, cluster, output) : undefined;
+  if (plan !== undefined) print('plan', summaryOf(plan));
+
+  const kinds = [
+    ...(changes.some(({ isLoss }) => isLoss) ? ['lost-settings'] : []),
+    ...(plan?.findings ?? [])
+      .map(({ action }) => action)
+      .filter((action) => isDisruptive(action) || action === 'unknown'),
+  ];
+  const open = [...new Set(kinds)].filter((kind) => !args.yes && !args.accept.includes(kind));
+  if (open.length === 0) return plan !== undefined;
+  if (await ask('Deploy anyway?', cluster.signal)) return true;
+  const what = open.every((kind) => kind === 'unknown') ? 'the plan is partly unknown' : 'the release is disruptive';
+  const keep = open.includes('lost-settings') ? 'to keep a lost setting, put it into k8sop.config.ts; ' : '';
+  const message = `${what}, so nothing was changed; ${keep}to deploy anyway, pass --accept ${open.join()} or --yes`;
+  throw new CommandError('DEPLOY_NEEDS_CONSENT', message);
+}
 
 /** Omits the findings that the order of the rollout avoids. `others` are further installations of the operator. */
-export async function planDeploy(
+async function planDeploy(
   args: DeployArguments,
-  release: Release,
-  installation: Installation,
+  { release: { workload }, installation }: Rollout,
   others: readonly KubeObject[],
   cluster: Cluster,
   output: Output,
 ): Promise<Plan> {
-  const { workload } = release;
   const deploy = { ...args.manifests, ...keyOf(workload) };
   const unused = { from: undefined, save: undefined, saveSecrets: false, baseline: undefined, serverDryRun: false };
   const options = { ...args, ...unused, deploy, workload, env: {}, horizonMs: 600_000, logs: false };
@@ -27,7 +62,7 @@ export async function planDeploy(
   const plan = await makePlan(options, output, cluster.signal).catch((error: unknown) => {
     cluster.signal.throwIfAborted();
     const facts = { source: 'the cluster', read: { primaries: {}, children: 0, others: 0 }, horizonMs: 0 };
-    return planOf(facts, [note('unknown', `no plan: ${messageOf(error).replace('--logs', 'k8sop plan --logs')}`)]);
+    return planOf(facts, [note('unknown', `no plan: ${messageOf(error)}`)]);
   });
   const handled = new Set([...installation.dropped, ...installation.workloads].map(titleOf));
   const findings = plan.findings.filter(({ action, subject }) => {
@@ -38,34 +73,21 @@ export async function planDeploy(
   const beside = others.map((other) =>
     note(
       'unknown',
-      `${titleOf(other)} would run beside this operator; unless they split the objects, as shards do, delete it first`,
+      `${titleOf(other)} would run beside this operator; unless it is a shard, remove it with ${cluster.k8sop(['uninstall'], nameOf(other))}`,
     ),
   );
   return planOf(plan, [...findings, ...beside]);
 }
 
 /** Such as `changes 12 ConfigMaps; nothing disruptive`. */
-export function summaryOf(plan: Plan): string {
+function summaryOf(plan: Plan): string {
   if (plan.disruptive || plan.unknown) {
-    const [, ...table] = planText(plan, terminalOptions(false))
-      .replace('Details: ', 'Details: k8sop plan ')
-      .split('\n');
-    return ['needs your consent', ...table].join('\n');
+    const title = `${plan.disruptive ? 'disruptive' : 'partly unknown'}; k8sop plan --diff has the details`;
+    return [title, ...planTable(plan, terminalOptions(false))].join('\n');
   }
   const rows = planRows({ ...plan, findings: plan.findings.map((finding) => ({ ...finding, summary: '' })) });
   const parts = rows.map(({ action, count = 0, kind }) => `${actionWords[action]} ${numberText(count)} ${kind}`);
-  return parts.length === 0 ? 'no changes' : `${parts.join(', ')}; nothing disruptive`;
-}
-
-/** @throws Error unless the user agrees on a terminal */
-export async function confirm(plan: Plan, signal: AbortSignal): Promise<void> {
-  const what = `the plan is ${plan.disruptive ? 'disruptive' : 'partly unknown'}`;
-  if (!process.stdin.isTTY || !process.stderr.isTTY)
-    throw new Error(`${what}, so nothing was changed; pass --yes to deploy anyway`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
-  const closed = new Promise<string>((resolve) => terminal.once('close', () => resolve('')));
-  const answer = await Promise.race([terminal.question('Deploy anyway? [y/N] ', { signal }), closed]).finally(() =>
-    terminal.close(),
-  );
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Error(`${what}; nothing was changed`);
+  return parts.length === 0
+    ? 'no changes to the objects that the operator manages'
+    : `${parts.join(', ')}; nothing disruptive`;
 }

@@ -1,37 +1,59 @@
 /** Reads what is installed of an operator, for comparison with its next release. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
+import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import * as kinds from '@k8sop/builders/kinds';
-import { isElectionRole, lockOf } from '../workload.ts';
-import { isWorkload } from '../workload.ts';
+import { lockOf } from '@k8sop/operator/plan';
+import { CommandError } from '../command-error.ts';
+import { isElectionRole, isWorkload, type Workload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
-import { inventoryKinds, inventoryLabel, inventoryOf, withInventory } from './inventory.ts';
+import {
+  type InstallationName,
+  inventoryKinds,
+  inventoryLabel,
+  inventoryOf,
+  isOfRelease,
+  withInventory,
+} from './inventory.ts';
 import { type Pod, podsOf } from './pods.ts';
 
 export interface Release {
   /** In installation order. */
   readonly objects: readonly KubeObject[];
-  readonly workload: KubeObject;
+  readonly workload: Workload;
 }
 
-export interface Installation {
+export interface Inventory {
+  readonly installation: InstallationName;
+  /** What releases have applied, in the order of deletion. A workload or webhook configuration counts even without the label. */
+  readonly applied: readonly KubeObject[];
+  /** Other people's objects with the label. */
+  readonly copies: readonly KubeObject[];
+  /** The Deployment and the StatefulSet of the operator's name. */
+  readonly workloads: readonly Workload[];
+}
+
+export interface Installation extends Pick<Inventory, 'workloads'> {
   /** The installed counterparts of the release's objects, by title. */
   readonly current: ReadonlyMap<string, KubeObject>;
-  /** What the release drops: objects with the inventory label, and a workload or webhook configuration even without it. */
+  /** The objects of the inventory that the release lacks. */
   readonly dropped: readonly KubeObject[];
-  /** The Deployment and the StatefulSet of the operator's name. */
-  readonly workloads: readonly KubeObject[];
   readonly pods: readonly Pod[];
   /** The pod that holds the release's Lease. */
   readonly leader: string | undefined;
 }
 
-const workloadKinds: readonly kinds.Kind<KubeObject>[] = [kinds.Deployment, kinds.StatefulSet];
+export const workloadKinds: readonly kinds.Kind<KubeObject>[] = [kinds.Deployment, kinds.StatefulSet];
+const configurationKinds = inventoryKinds.filter(isConfiguration);
 
 export function releaseOf(bundle: Manifests): Release {
   const { objects } = withInventory(bundle);
   const workload = objects.find(isWorkload);
-  if (workload === undefined) throw new Error('the manifests have no Deployment or StatefulSet');
-  return { objects, workload };
+  if (workload !== undefined) return { objects, workload };
+  throw new CommandError('MODULE_INVALID', 'the manifests have no Deployment or StatefulSet');
+}
+
+export function nameOf({ metadata: { name = '', namespace = '' } }: KubeObject): InstallationName {
+  return { name, namespace };
 }
 
 export function isConfiguration({ kind }: Pick<KubeObject, 'kind'>): boolean {
@@ -42,44 +64,65 @@ export function isCrd({ kind }: KubeObject): boolean {
   return kind === 'CustomResourceDefinition';
 }
 
-export async function readInstallation({ objects, workload }: Release, cluster: Cluster): Promise<Installation> {
-  const { name = '', namespace = '' } = workload.metadata;
-  const read = async (wanted: readonly KubeObject[]): Promise<KubeObject[]> =>
-    (await Promise.all(wanted.map((object) => cluster.get(object)))).filter((found) => found !== undefined);
+export async function readInventory({ name, namespace }: InstallationName, cluster: Cluster): Promise<Inventory> {
   const named = ({ apiVersion, kind, namespaced }: kinds.Kind<KubeObject>): KubeObject => ({
     apiVersion,
     kind,
     metadata: namespaced ? { name, namespace } : { name },
   });
-  const workloads = await read(workloadKinds.map(named));
+  const workloads = (await read(workloadKinds.map(named), cluster)).filter(isWorkload);
   const servesWebhooks = JSON.stringify(workloads).includes('"K8SOP_WEBHOOK_NAME"');
-  const configurations = servesWebhooks ? await read(inventoryKinds.filter(isConfiguration).map(named)) : [];
+  const configurations = servesWebhooks ? await read(configurationKinds.map(named), cluster) : [];
   // A user without cluster-wide permissions can have applied only what is in the operator's namespace.
-  const labelSelector = `${inventoryLabel}=${inventoryOf(workload)}`;
-  const labelled = inventoryKinds.map(async (kind) => {
+  const labelSelector = `${inventoryLabel}=${inventoryOf({ metadata: { name, namespace } })}`;
+  const lists = inventoryKinds.map(async (kind) => {
     const list = (scope: object) => cluster.list(kind, { labelSelector, ...scope }).catch(ignoring(403));
     return (await list({})) ?? (await list({ namespace })) ?? [];
   });
-  const found = [...configurations, ...workloads, ...(await Promise.all(labelled)).flat()];
-  const kept = new Set(objects.map(titleOf));
-  // Controllers copy labels to the objects that they own.
-  const dropped = found.filter((one) => !kept.has(titleOf(one)) && one.metadata.ownerReferences === undefined);
+  const labelled = (await Promise.all(lists)).flat();
+  const applied = byTitle([
+    ...[...configurations, ...workloads].filter(({ metadata }) => metadata.ownerReferences === undefined),
+    ...labelled.filter((object) => isOfRelease(object, name)),
+  ]);
+  const rankOf = (object: KubeObject): number => inventoryKinds.findIndex(({ kind }) => kind === object.kind);
+  return {
+    installation: { name, namespace },
+    applied: [...applied.values()].sort((a, b) => rankOf(a) - rankOf(b)),
+    copies: labelled.filter((object) => !applied.has(titleOf(object)) && !object.metadata.ownerReferences),
+    workloads,
+  };
+}
+
+export async function readInstallation(release: Release, cluster: Cluster): Promise<Installation> {
+  const { objects, workload } = release;
+  const { applied, workloads } = await readInventory(nameOf(workload), cluster);
   const pods = await podsOf(workload, cluster);
   // The wait for a Deployment needs this permission.
-  if (workload.kind === 'Deployment') await cluster.list(kinds.ReplicaSet, { namespace, labelSelector });
-  const lock = lockOf(objects.find((object) => isElectionRole(object, workload)));
-  const lease = lock === undefined ? undefined : kinds.Lease.manifest(lock, { metadata: { namespace } });
-  const holder = (lease && (await cluster.get(lease).catch(ignoring(403))))?.spec?.holderIdentity?.split('_')[0];
+  const query = { namespace: nameOf(workload).namespace, labelSelector: `${inventoryLabel}=${inventoryOf(workload)}` };
+  if (workload.kind === 'Deployment') await cluster.list(kinds.ReplicaSet, query);
+  const holder = (await electionLease(release, cluster))?.spec?.holderIdentity?.split('_')[0];
+  const kept = new Set(objects.map(titleOf));
   return {
-    current: byTitle(await read(objects)),
-    dropped: [...byTitle(dropped).values()],
+    current: byTitle(await read(objects, cluster)),
+    dropped: applied.filter((object) => !kept.has(titleOf(object))),
     workloads,
     pods,
     leader: pods.some(({ metadata }) => metadata.name === holder) ? holder : undefined,
   };
 }
 
-/** Workloads of another name or namespace that have installed this release's CRDs: other shards, or this operator before a rename. */
+/** The Lease through which the release's pods elect their leader, if it exists and the user may read it. */
+export async function electionLease(
+  { objects, workload }: Release,
+  cluster: Cluster,
+): Promise<ReturnType<typeof kinds.Lease.manifest> | undefined> {
+  const lock = workload.kind === 'Deployment' && lockOf(objects.find((object) => isElectionRole(object, workload)));
+  if (!lock) return undefined;
+  const metadata = { namespace: nameOf(workload).namespace };
+  return await cluster.get(kinds.Lease.manifest(lock, { metadata })).catch(ignoring(403));
+}
+
+/** Before a first install: the workloads that have installed this release's CRDs. They are shards, or this operator before a rename. */
 export async function otherInstallations(
   { workload }: Release,
   { current, workloads }: Installation,
@@ -90,7 +133,30 @@ export async function otherInstallations(
   const names = [workload, ...current.values()].flatMap(({ metadata }) => metadata.labels?.[instance] ?? []);
   const labelSelector = `app.kubernetes.io/component=operator,${instance} in (${[...new Set(names)].join()})`;
   const lists = workloadKinds.map((kind) => cluster.list(kind, { labelSelector }).catch(ignoring(403)));
-  return (await Promise.all(lists)).flatMap((found) => found ?? []);
+  const found = (await Promise.all(lists)).flatMap((list) => list ?? []);
+  return found.filter(({ metadata }) => metadata.name === metadata.labels?.[instance]);
+}
+
+/** The webhook configurations of other installations that have a webhook of this release, as those from before a rename do. */
+export async function formerWebhooks(
+  { objects, workload }: Release,
+  cluster: Cluster,
+): Promise<readonly { configuration: KubeObject; installation: InstallationName }[]> {
+  const hooksOf = (object: KubeObject) => (object as Configuration).webhooks ?? [];
+  const crds = objects.filter(isCrd).map(({ metadata }) => `.${metadata.name}`);
+  const labelSelector = `${inventoryLabel},${inventoryLabel}!=${inventoryOf(workload)}`;
+  const lists = configurationKinds.map((kind) => cluster.list(kind, { labelSelector }).catch(ignoring(403)));
+  return (await Promise.all(lists)).flatMap((list = []) =>
+    list.flatMap((configuration) => {
+      const isOfOwnKind = (name: string): boolean => crds.includes(name.replace(/^[a-z]+/, ''));
+      const namespace = hooksOf(configuration).find(({ name }) => isOfOwnKind(name))?.clientConfig.service?.namespace;
+      return namespace === undefined ? [] : [{ configuration, installation: { ...nameOf(configuration), namespace } }];
+    }),
+  );
+}
+
+async function read(wanted: readonly KubeObject[], cluster: Cluster): Promise<KubeObject[]> {
+  return (await Promise.all(wanted.map((object) => cluster.get(object)))).filter((found) => found !== undefined);
 }
 
 function byTitle(objects: readonly KubeObject[]): ReadonlyMap<string, KubeObject> {

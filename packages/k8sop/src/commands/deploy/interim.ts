@@ -1,10 +1,14 @@
 /** The form of an object during a rollout, which serves the old and the new pods. A failed rollout thus leaves the old pods working. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
+import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type {
   V1CustomResourceDefinition as Crd,
   V1JSONSchemaProps as Schema,
 } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+import { isConfiguration } from './installation.ts';
+
+type Webhook = NonNullable<Configuration['webhooks']>[number];
 
 /** The lists that allow something, and so keep their installed entries. */
 const allowances: Readonly<Record<string, readonly string[]>> = {
@@ -16,6 +20,7 @@ const allowances: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function interimOf(wanted: KubeObject, installed: KubeObject | undefined): KubeObject {
+  if (isConfiguration(wanted)) return { ...wanted, webhooks: interimWebhooks(wanted, installed) } as KubeObject;
   if (installed === undefined) return wanted;
   if (wanted.kind === 'CustomResourceDefinition') return interimCrd(wanted as Crd, installed as Crd) as KubeObject;
   const path = allowances[wanted.kind];
@@ -63,4 +68,41 @@ function withFieldsOf(before: Schema | undefined, after: Schema): Schema {
     withFieldsOf(before.properties?.[name], field),
   ]);
   return { ...merged, properties: { ...before.properties, ...Object.fromEntries(kept) } };
+}
+
+export function webhooksOf(configuration: KubeObject | undefined): readonly Webhook[] {
+  return (configuration as Configuration | undefined)?.webhooks ?? [];
+}
+
+/** Whether a configuration has a webhook of `.validate(kind, …)` or `.mutate(kind, …)`. */
+export function hasRules(configuration: KubeObject): boolean {
+  return webhooksOf(configuration).some(isRule);
+}
+
+function isRule({ name }: Webhook): boolean {
+  return /^(mutate|validate)-\d+\./.test(name);
+}
+
+/**
+ * The installed webhooks that the release keeps, without those that still wait for their `caBundle`. Rules stay exactly as installed: their
+ * names are positions, which may mean another rule in this release, and the old pods do not serve its paths.
+ */
+function interimWebhooks(wanted: KubeObject, installed: KubeObject | undefined): Webhook[] {
+  return webhooksOf(installed)
+    .filter(({ clientConfig, failurePolicy }) => clientConfig.caBundle || failurePolicy === 'Fail')
+    .flatMap((hook) => {
+      // An applied `caBundle` would be removed by the next apply.
+      const { caBundle: _, ...clientConfig } = hook.clientConfig;
+      return isRule(hook) ? [{ ...hook, clientConfig }] : webhooksOf(wanted).filter(({ name }) => name === hook.name);
+    });
+}
+
+/** Adds the release's new webhooks, in a form that cannot fail a request. */
+export function withNewWebhooks(interim: KubeObject, wanted: KubeObject): KubeObject {
+  const kept = webhooksOf(interim);
+  const added = webhooksOf(wanted).filter((hook) => !kept.some(({ name }) => name === hook.name));
+  return {
+    ...wanted,
+    webhooks: [...kept, ...added.map((hook) => ({ ...hook, failurePolicy: 'Ignore' }))],
+  } as KubeObject;
 }

@@ -1,10 +1,22 @@
-/** The label by which `k8sop deploy` finds the objects of earlier releases. `k8sop manifests` sets it too, so the two can alternate. */
+/**
+ * The label by which `k8sop deploy` and `k8sop uninstall` find the objects of earlier releases, and the annotation that distinguishes these
+ * from copies. `k8sop manifests` sets both too, so the commands can alternate.
+ */
 import { createHash } from 'node:crypto';
 import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
+import type { V1Service } from '@k8sop/builders/k8s/core/v1';
 import * as kinds from '@k8sop/builders/kinds';
 import { isWorkload } from '../workload.ts';
 
 export const inventoryLabel = 'k8sop.dev/inventory';
+/** Names the object that has it, so it is wrong in a copy. */
+const identityAnnotation = 'k8sop.dev/applied-as';
+
+/** The name and the namespace of an operator's workload. */
+export interface InstallationName {
+  readonly name: string;
+  readonly namespace: string;
+}
 
 const custom = (apiVersion: string, kind: string): kinds.Kind<KubeObject> => ({
   apiVersion,
@@ -37,7 +49,7 @@ export const inventoryKinds: readonly kinds.Kind<KubeObject>[] = [
 ];
 
 /** Returns `NAMESPACE.NAME` of the workload, or a hash if that is too long for a label. */
-export function inventoryOf({ metadata: { namespace, name } }: KubeObject): string {
+export function inventoryOf({ metadata: { namespace, name } }: Pick<KubeObject, 'metadata'>): string {
   const id = `${namespace}.${name}`;
   return id.length <= 63 ? id : createHash('sha256').update(id).digest('hex').slice(0, 32);
 }
@@ -46,12 +58,43 @@ export function inventoryOf({ metadata: { namespace, name } }: KubeObject): stri
 export function withInventory(bundle: Manifests): Manifests {
   const workload = bundle.objects.find(isWorkload);
   if (workload === undefined) return bundle;
-  const label = { [inventoryLabel]: inventoryOf(workload) };
+  const marked = (object: KubeObject): KubeObject => {
+    const labels = { ...object.metadata.labels, [inventoryLabel]: inventoryOf(workload) };
+    const annotations = { ...object.metadata.annotations, [identityAnnotation]: identityOf(object) };
+    return { ...object, metadata: { ...object.metadata, labels, annotations } };
+  };
   return manifests(
-    bundle.objects.map((object) =>
-      inventoryKinds.some(({ kind }) => kind === object.kind)
-        ? { ...object, metadata: { ...object.metadata, labels: { ...object.metadata.labels, ...label } } }
-        : object,
-    ),
+    bundle.objects.map((object) => (inventoryKinds.some(({ kind }) => kind === object.kind) ? marked(object) : object)),
   );
+}
+
+/** What follows the operator's name in the names that k8sop 0.3 generates. */
+const generatedSuffixes: Readonly<Record<string, RegExp>> = {
+  Role: /^(-lease|-raft|-webhooks)?$/,
+  RoleBinding: /^(-lease|-raft|-webhooks)?$/,
+  Service: /^-webhooks$/,
+  ConfigMap: /^-dashboard$/,
+  Issuer: /^(-webhooks)?-(root|peers)$/,
+  Certificate: /^(-webhooks)?-(ca|tls)$/,
+};
+
+/**
+ * Whether a release of the operator `name` applied this object, which has its label. Controllers, `kubectl expose` and people copy labels.
+ * k8sop 0.3 wrote no annotation, so its objects are known by their field manager and their name.
+ */
+export function isOfRelease(object: KubeObject, name: string): boolean {
+  const { annotations, managedFields = [], ownerReferences, name: own = '' } = object.metadata;
+  if (ownerReferences !== undefined) return false;
+  const identity = annotations?.[identityAnnotation];
+  if (identity !== undefined) return identity === identityOf(object);
+  const applied = managedFields.find(({ manager, operation }) => manager === 'kubectl' && operation === 'Apply');
+  const { clusterIP, ports } = (object as V1Service).spec ?? {};
+  const isPeerService = clusterIP === 'None' && ports?.[0]?.name === 'raft'; // the user names it
+  const suffixes = generatedSuffixes[object.kind] ?? /^(-webhooks)?$/;
+  const isGenerated = isPeerService || (own.startsWith(name) && suffixes.test(own.slice(name.length)));
+  return isGenerated && JSON.stringify(applied?.fieldsV1 ?? {}).includes(`"f:${inventoryLabel}"`);
+}
+
+function identityOf({ kind, metadata: { namespace, name } }: KubeObject): string {
+  return [kind, namespace, name].filter(Boolean).join('/');
 }

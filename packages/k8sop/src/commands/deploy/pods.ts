@@ -1,103 +1,110 @@
-/** The operator's pods during a rollout: whether they are ready, and why not. */
+/** The operator's pods: which they are, whether they are ready, and why not. */
 import type { KubeObject } from '@k8sop/builders';
-import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { Event, Pod as PodKind, ReplicaSet } from '@k8sop/builders/kinds';
+import { Event, Node, Pod as PodKind } from '@k8sop/builders/kinds';
 import { messageOf } from '../command.ts';
-import { printable } from '../terminal.ts';
 import { readableLine } from '../readable-line.ts';
+import { printable } from '../terminal.ts';
 import { type Cluster, ignoring, keyOf } from './cluster.ts';
 
 export type Pod = V1Pod & KubeObject;
-type Workload = (V1Deployment | V1StatefulSet) & KubeObject;
 
 /** The reasons of a waiting container that do not pass with time. */
 const lastingReason =
   /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName|CrashLoopBackOff|(Create|Run)Container\w*Error)$/;
 
-function scopeOf({ metadata: { name, namespace = '' } }: KubeObject): { namespace: string; labelSelector: string } {
+export function scopeOf({ metadata: { name, namespace = '' } }: Pick<KubeObject, 'metadata'>): {
+  namespace: string;
+  labelSelector: string;
+} {
   return { namespace, labelSelector: `app=${name},app.kubernetes.io/component=operator` };
 }
 
-/** The pods that may still run, including terminating ones. */
-export async function podsOf(workload: KubeObject, cluster: Cluster): Promise<readonly Pod[]> {
+/** The pods that may still run, including terminating ones. The pods of a copied workload have the same labels, but another name. */
+export async function podsOf(workload: Pick<KubeObject, 'metadata'>, cluster: Cluster): Promise<readonly Pod[]> {
   const pods = await cluster.list(PodKind, scopeOf(workload));
-  return pods.filter(({ status }) => status?.phase !== 'Failed' && status?.phase !== 'Succeeded');
+  return pods.filter(({ metadata: { name = '', generateName, labels }, status }) => {
+    const prefix = [workload.metadata.name, labels?.['pod-template-hash'], ''].filter((part) => part !== undefined);
+    const isOwn = (generateName ?? name.replace(/\d+$/, '')) === prefix.join('-');
+    return isOwn && status?.phase !== 'Failed' && status?.phase !== 'Succeeded';
+  });
 }
 
-export function isReady({ metadata, status }: Pod): boolean {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
+export function readinessOf({
+  status,
+}: Pod): { readonly status: string; readonly lastTransitionTime?: string } | undefined {
+  return status?.conditions?.find(({ type }) => type === 'Ready');
+}
+
+export function isReady(pod: Pod): boolean {
+  return readinessOf(pod)?.status === 'True' && pod.metadata.deletionTimestamp === undefined;
+}
+
+export function restartsOf({ status }: Pod): number {
+  return (status?.containerStatuses ?? []).reduce((sum, { restartCount }) => sum + restartCount, 0);
 }
 
 /** Why the pod cannot start, such as `ImagePullBackOff: …`. */
 export function problemOf({ metadata, status }: Pod): string | undefined {
-  const waiting = status?.containerStatuses
-    ?.map(({ state }) => state?.waiting)
+  const waiting = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
+    .map(({ state }) => state?.waiting)
     .find((one) => lastingReason.test(one?.reason ?? ''));
   if (waiting === undefined || metadata.deletionTimestamp !== undefined) return undefined;
   return [waiting.reason, waiting.message].filter(Boolean).join(': ');
 }
 
-/** What the rollout waits for; undefined once all pods are new and ready. @throws Error if a new pod cannot start */
-export async function pendingRollout(manifest: KubeObject, cluster: Cluster): Promise<string | undefined> {
-  const workload = await cluster.get(manifest as Workload);
-  if (workload === undefined) throw new Error(`the ${manifest.kind} was deleted meanwhile`);
-  const { metadata, spec, status } = workload;
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0))
-    return `the ${manifest.kind} controller has not started the rollout`;
-  const revision = await revisionOf(workload, cluster);
-  const pods = await podsOf(workload, cluster);
-  const fresh = pods.filter(
-    ({ metadata: { labels = {} } }) => (labels['pod-template-hash'] ?? labels['controller-revision-hash']) === revision,
-  );
-  const failed = fresh.find((pod) => problemOf(pod) !== undefined);
-  if (failed !== undefined)
-    throw new Error(
-      `the pod ${failed.metadata.name} cannot start: ${printable(problemOf(failed) ?? '')}${await logOf(failed, cluster)}`,
-    );
-  const ready = fresh.filter(isReady).length;
-  if ([ready, pods.length, status?.availableReplicas].every((count) => count === spec?.replicas)) return undefined;
-  const old = pods.length - fresh.length;
-  return `${ready} of ${spec?.replicas} new pods are ready${old === 0 ? '' : `, and ${old} old ${old === 1 ? 'pod remains' : 'pods remain'}`}`;
+/** Whether the kubelet of the pod's node has stopped reporting. False if the user may not read nodes. */
+export async function isOnLostNode({ spec }: Pod, cluster: Cluster): Promise<boolean> {
+  const node = spec?.nodeName ? await cluster.get(Node.manifest(spec.nodeName)).catch(ignoring(403)) : undefined;
+  return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'Unknown') === true;
 }
 
-/** The hash by which the pods of the newest template are labelled. */
-async function revisionOf(workload: Workload, cluster: Cluster): Promise<string | undefined> {
-  if (workload.kind === 'StatefulSet') return (workload as V1StatefulSet).status?.updateRevision;
-  // With `Recreate`, the Deployment names the old revision until the old pods are gone.
-  if (!workload.status?.updatedReplicas) return undefined;
-  const numberOf = ({ metadata }: KubeObject): unknown => metadata.annotations?.['deployment.kubernetes.io/revision'];
-  const sets = await cluster.list(ReplicaSet, { ...scopeOf(workload), metadataOnly: true });
-  const own = sets.filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === workload.metadata.uid);
-  return own.find((set) => numberOf(set) === numberOf(workload))?.metadata.labels?.['pod-template-hash'];
+/** Lines that say why a command waits for this pod. */
+export async function explainPod(pod: Pod, cluster: Cluster): Promise<string> {
+  const { metadata, spec, status } = pod;
+  const isTerminating = metadata.deletionTimestamp !== undefined;
+  const unscheduled = status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
+  const state = isTerminating ? 'terminating' : status?.phase === 'Running' ? 'not ready' : 'pending';
+  const node = spec?.nodeName === undefined ? '' : ` on the node ${spec.nodeName}`;
+  const reason = (await isOnLostNode(pod, cluster))
+    ? `, which is unreachable; if it is powered off, run ${cluster.kubectl('delete', pod, '--force')}`
+    : isTerminating && metadata.finalizers !== undefined
+      ? `, and has the finalizers ${metadata.finalizers.join(', ')}`
+      : unscheduled?.message && `: ${unscheduled.message}`;
+  const line = `\n${printable(`the pod ${metadata.name} is ${state}${node}${reason ?? ''}`)}`;
+  return reason || isTerminating ? line : line + (await lastWarning([pod], cluster)) + (await logOf(pod, cluster));
 }
 
-/** Lines for a timeout: the latest warning event of the workload or its pods, and the log of an unready pod. */
-export async function cluesOf(workload: KubeObject, cluster: Cluster): Promise<string> {
-  const { name, namespace = '' } = workload.metadata;
-  const events = (await cluster.list(Event, { namespace, fieldSelector: 'type=Warning' }).catch(ignoring(403))) ?? [];
-  const event = events
-    .filter(({ involvedObject }) => `${involvedObject.name}-`.startsWith(`${name}-`))
+/** A line with the latest warning event of these objects, which share a namespace. */
+export async function lastWarning(objects: readonly KubeObject[], cluster: Cluster): Promise<string> {
+  const query = { namespace: objects[0]?.metadata.namespace ?? '', fieldSelector: 'type=Warning' };
+  const event = ((await cluster.list(Event, query).catch(ignoring(403))) ?? [])
+    .filter(({ involvedObject: { kind, name, uid } }) =>
+      objects.some(
+        (one) => one.kind === kind && one.metadata.name === name && (uid ?? one.metadata.uid) === one.metadata.uid,
+      ),
+    )
     .toSorted((a, b) => (a.lastTimestamp ?? a.eventTime ?? '').localeCompare(b.lastTimestamp ?? b.eventTime ?? ''))
     .at(-1);
-  const warning =
-    event && `\nthe last warning of ${event.involvedObject.name}: ${printable(`${event.reason}: ${event.message}`)}`;
-  const unready = (await podsOf(workload, cluster)).find((pod) => !isReady(pod) && pod.status?.phase === 'Running');
-  return (warning ?? '') + (unready === undefined ? '' : await logOf(unready, cluster));
+  if (event === undefined) return '';
+  return `\nthe last warning of ${event.involvedObject.name}: ${printable(`${event.reason}: ${event.message}`)}`;
 }
 
-async function logOf(pod: Pod, { client, signal }: Cluster): Promise<string> {
-  const container = pod.status?.containerStatuses?.find(({ ready }) => !ready);
+/** Lines with the end of the log of a container that has restarted or is not ready. */
+export async function logOf(pod: Pod, { client, signal }: Cluster): Promise<string> {
+  const containers = pod.status?.containerStatuses ?? [];
+  const container = containers.find(({ restartCount }) => restartCount > 0) ?? containers.find(({ ready }) => !ready);
   if (container === undefined || (container.state?.waiting !== undefined && container.restartCount === 0)) return '';
+  const exit = container.state?.terminated ?? container.lastState?.terminated;
+  const previous = exit !== undefined && container.state?.running !== undefined;
   const log = await client
-    .podLog(keyOf(pod), { container: container.name, tailLines: 15, signal })
+    .podLog(keyOf(pod), { container: container.name, tailLines: 15, previous, signal })
     .catch((error: unknown) => `(${messageOf(error)})`);
   const lines = log
     .split('\n')
     .filter(Boolean)
     .flatMap((line) => readableLine(line).split('\n'));
-  const code = container.lastState?.terminated?.exitCode;
-  const title = `the log of ${pod.metadata.name}${code === undefined ? '' : `, which exited with code ${code},`} ends with:`;
-  return `\n${title}${lines.map((line) => `\n  ${printable(line)}`).join('')}`;
+  const exited =
+    exit && `, which exited with code ${exit.exitCode}${exit.reason === 'OOMKilled' ? ' (OOMKilled)' : ''},`;
+  return `\nthe log of ${pod.metadata.name}${exited ?? ''} ends with:${lines.map((line) => `\n  ${printable(line)}`).join('')}`;
 }

@@ -4,10 +4,14 @@ import type { KubeObject } from '@k8sop/builders';
 import type { V1SelfSubjectAccessReview } from '@k8sop/builders/k8s/authorization.k8s.io/v1';
 import type { Kind } from '@k8sop/builders/kinds';
 import { isStatusError } from '@k8sop/runtime';
+import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
+import { isWorkload } from '../workload.ts';
 import { type Cluster, resourceOf, titleOf } from './cluster.ts';
-import type { Installation, Release } from './installation.ts';
-import { inventoryLabel, inventoryOf } from './inventory.ts';
+import { type Installation, nameOf, readInstallation, type Release } from './installation.ts';
+import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
+import { withPreviousImage } from './previous-image.ts';
+import { assertDeployable } from './refusals.ts';
 import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
 
 const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
@@ -18,27 +22,24 @@ const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
 };
 
 export interface Rollout {
+  /** With the record of the previous image. */
+  readonly release: Release;
+  readonly installation: Installation;
   readonly steps: readonly Step[];
   /** Titles of the release's objects that differ from the installed ones. */
   readonly changed: ReadonlySet<string>;
+  /** By title, the release's objects as the API server would store them. */
+  readonly results: ReadonlyMap<string, KubeObject | undefined>;
 }
 
-/** Sends each write as a dry run. @throws Error that lists every write that would fail */
-export async function checkedRollout(
-  release: Release,
-  installation: Installation,
-  cluster: Cluster,
-  force: boolean,
-): Promise<Rollout> {
-  const problems: string[] = [];
-  const attempt = (object: KubeObject, check: () => Promise<unknown>): Promise<unknown> =>
-    check().catch((error: unknown) => {
-      cluster.signal.throwIfAborted();
-      const fix = isStatusError(error, 409) ? '; --force-conflicts takes these fields over' : '';
-      problems.push(`${titleOf(object)}: ${messageOf(error)}${fix}`);
-    });
+/** Reads the installation, and sends each write as a dry run. @throws CommandError `DEPLOY_REJECTED`, `DEPLOY_WRITE_FAILED` */
+export async function checkedRollout(wanted: Release, cluster: Cluster, force: boolean): Promise<Rollout> {
+  const installation = await readInstallation(wanted, cluster);
+  await assertDeployable(wanted, installation, cluster);
+  const release = withPreviousImage(wanted, installation);
   const isReplaced = stoppedWorkloads(release, installation).some(({ kind }) => kind === release.workload.kind);
   const changed = new Set<string>();
+  const results = new Map<string, KubeObject | undefined>();
   const compare = async (object: KubeObject): Promise<void> => {
     // A replaced workload is created again, so its immutable fields and its field managers do not matter.
     const isRenamed = isReplaced && object === release.workload;
@@ -47,17 +48,50 @@ export async function checkedRollout(
       : object;
     const installed = installation.current.get(titleOf(object));
     const result = leavesCaBundle(object, installed) ? undefined : await dryRun(tried, release, cluster, force);
+    results.set(titleOf(object), result);
     if (!isDeepStrictEqual(contentOf(result), contentOf(installed)) || installed === undefined)
       changed.add(titleOf(object));
   };
-  await Promise.all(release.objects.map((object) => attempt(object, () => compare(object))));
-
+  const problems = await problemsOf(release.objects, compare, cluster);
   const steps = rolloutSteps(release, installation, changed);
-  for (const { object } of steps.filter(({ action }) => action === 'delete')) {
-    await attempt(object, () => checkDeletion(object, release, cluster));
-  }
-  if (problems.length === 0) return { steps, changed };
-  throw new Error(`nothing was changed, because these writes would fail:\n  ${problems.sort().join('\n  ')}`);
+  await assertDeletable(steps, nameOf(release.workload), cluster, problems);
+  return { release, installation, steps, changed, results };
+}
+
+/** Sends the deletions as dry runs. @throws CommandError `DEPLOY_WRITE_FAILED`, which lists those that would fail, and `problems` */
+export async function assertDeletable(
+  steps: readonly Step[],
+  installation: InstallationName,
+  cluster: Cluster,
+  problems: readonly string[] = [],
+): Promise<void> {
+  const deleted = steps.flatMap(({ action, object }) => (action === 'delete' ? [object] : []));
+  const all = [
+    ...problems,
+    ...(await problemsOf(deleted, (one) => checkDeletion(one, installation, cluster), cluster)),
+  ];
+  if (all.length === 0) return;
+  const message = `nothing was changed, because these writes would fail:\n  ${all.sort().join('\n  ')}`;
+  throw new CommandError('DEPLOY_WRITE_FAILED', message);
+}
+
+export async function problemsOf(
+  objects: readonly KubeObject[],
+  check: (object: KubeObject) => Promise<unknown>,
+  { signal }: Cluster,
+): Promise<string[]> {
+  const problems: string[] = [];
+  const attempt = (object: KubeObject): Promise<unknown> =>
+    check(object).catch((error: unknown) => {
+      signal.throwIfAborted();
+      if (error instanceof CommandError && error.code === 'DEPLOY_UNREACHABLE') throw error;
+      const fix = isStatusError(error, 409)
+        ? '; put the value into k8sop.config.ts, or take the field over with --force-conflicts'
+        : '';
+      problems.push(`${titleOf(object)}: ${messageOf(error)}${fix}`);
+    });
+  await Promise.all(objects.map(attempt));
+  return problems;
 }
 
 /** Returns undefined if the dry run needs a namespace or a role that the release has yet to create. */
@@ -67,14 +101,16 @@ async function dryRun(
   cluster: Cluster,
   force: boolean,
 ): Promise<KubeObject | undefined> {
-  const { client, signal } = cluster;
+  const { client } = cluster;
   const resource = resourceOf(object);
   try {
     return await cluster.apply(object, { force, dryRun: true });
   } catch (error) {
     if (!isStatusError(error, 404)) throw error;
-    if (!(await client.serves(resource, { signal })))
-      throw new Error(`the cluster does not serve ${object.apiVersion}`, { cause: error });
+    if (!(await cluster.request((options) => client.serves(resource, options))))
+      throw new CommandError('DEPLOY_WRITE_FAILED', `the cluster does not serve this kind in ${object.apiVersion}`, {
+        cause: error,
+      });
     const { kind, name } = error.details;
     const isMissing = (one: KubeObject): boolean => resourceOf(one).plural === kind && one.metadata.name === name;
     if (kind === 'namespaces' && !objects.some(isMissing)) throw error;
@@ -92,18 +128,22 @@ async function dryRun(
     metadata: {},
     spec: { resourceAttributes },
   } as const;
-  const { status } = (await client.create(accessReview, review, { signal })).object;
-  if (status?.allowed !== true) throw new Error(`you lack the permission to create ${resource.plural}`);
+  const { status } = (await cluster.request((options) => client.create(accessReview, review, options))).object;
+  if (status?.allowed !== true)
+    throw new CommandError('DEPLOY_WRITE_FAILED', `you lack the permission to create ${resource.plural}`);
   return undefined;
 }
 
-async function checkDeletion(object: KubeObject, { workload }: Release, cluster: Cluster): Promise<void> {
+async function checkDeletion(object: KubeObject, installation: InstallationName, cluster: Cluster): Promise<void> {
   const { labels } = object.metadata;
   // The workload replaces a deleted pod.
-  if (object.kind === 'Pod' || labels?.[inventoryLabel] === inventoryOf(workload))
+  if (object.kind === 'Pod' || labels?.[inventoryLabel] === inventoryOf({ metadata: installation }))
     return await cluster.delete(object, true);
-  const fix = `deploy the installed release unchanged to label it, or run ${cluster.deleteCommand(object)}`;
-  throw new Error(`it must go before the rollout, but lacks this operator's label ${inventoryLabel}; ${fix}`);
+  const fix = `deploy the installed release unchanged to label it, or run ${cluster.kubectl('delete', object, ...(isWorkload(object) ? ['--cascade=foreground'] : []))}`;
+  throw new CommandError(
+    'DEPLOY_WRITE_FAILED',
+    `it must be deleted, but lacks this operator's label ${inventoryLabel}; ${fix}`,
+  );
 }
 
 /** The object without what the server and controllers maintain, but with the fields that the applier owns. */

@@ -4,70 +4,106 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
-import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { isElectionRole, lockOf } from '../workload.ts';
+import { keepsElection } from '@k8sop/operator/plan';
+import { isElectionRole, isWorkload } from '../workload.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
-import { interimOf } from './interim.ts';
+import { hasRules, interimOf, webhooksOf, withNewWebhooks } from './interim.ts';
 import { isReady, type Pod, problemOf } from './pods.ts';
+import { isUnverified } from './previous-image.ts';
 
 export interface Step {
-  readonly action: 'apply' | 'disown-ca-bundle' | 'delete' | 'await-no-pods' | 'await-ready' | 'await-ca-bundle';
+  readonly action:
+    | 'apply'
+    | 'disown-ca-bundle'
+    | 'mark-verified'
+    | 'delete'
+    | 'await-no-pods'
+    | 'await-ready'
+    | 'await-ca-bundle';
   readonly object: KubeObject;
 }
 
-/** `changed` has the titles of the release's objects that differ from the installed ones. */
-export function rolloutSteps(release: Release, installation: Installation, changed: ReadonlySet<string>): Step[] {
-  const { workload } = release;
-  const { current, dropped, workloads } = installation;
-  const step = (action: Step['action']) => (object: KubeObject) => ({ action, object });
-  const [apply, remove] = [step('apply'), step('delete')];
-  const installed = (object: KubeObject): KubeObject | undefined => current.get(titleOf(object));
-  const wanted = release.objects.filter((object) => object !== workload && changed.has(titleOf(object)));
-  const configurations = wanted.filter(isConfiguration);
-  const others = wanted.filter((object) => !isConfiguration(object));
-  const stopped = stoppedWorkloads(release, installation);
-  const startsAnew = stopped.length > 0 || workloads.length === 0;
-  const leftovers = dropped.filter((one) => !isConfiguration(one) && !stopped.some(({ kind }) => kind === one.kind));
+/** An object that the release changes, in its three forms. */
+interface Change {
+  readonly installed: KubeObject | undefined;
+  readonly interim: KubeObject;
+  readonly wanted: KubeObject;
+}
 
-  const before = [
-    ...dropped.filter(isConfiguration).map(remove),
-    ...configurations.flatMap((configuration) => {
-      const found = installed(configuration);
-      const kept = withWebhooks(configuration, found, () => []);
-      return found === undefined ? [] : [kept.webhooks?.length === 0 ? remove(found) : apply(kept as KubeObject)];
-    }),
-    // An election is known by its Role. So the old Role goes right after the old pods, and the new Role comes only then.
+export const step =
+  (action: Step['action']) =>
+  (object: KubeObject): Step => ({ action, object });
+const [apply, remove] = [step('apply'), step('delete')];
+
+/** `changed` has the titles of the release's objects that differ from the installed ones. The names are those of the deploying guide. */
+export function rolloutSteps(release: Release, installation: Installation, changed: ReadonlySet<string>): Step[] {
+  const { objects, workload } = release;
+  const { current, dropped, workloads } = installation;
+  const changes = objects
+    .filter((object) => object !== workload && changed.has(titleOf(object)))
+    .map((wanted): Change => {
+      const installed = current.get(titleOf(wanted));
+      return { installed, interim: interimOf(wanted, installed), wanted };
+    });
+  const configurations = changes.filter(({ wanted }) => isConfiguration(wanted));
+  const others = changes.filter(({ wanted }) => !isConfiguration(wanted));
+  const stopped = stoppedWorkloads(release, installation);
+  const isFreshStart = stopped.length > 0 || workloads.length === 0;
+  const isChanged = changed.has(titleOf(workload));
+  // A rule may have moved to the other configuration, and new pods admit the requests of a rule that they lack.
+  const lateWebhooks = objects.some(isConfiguration) ? dropped.filter(hasRules) : [];
+  const leftovers = dropped.filter(
+    (one) => !isConfiguration(one) && !(isWorkload(one) && stopped.some(({ kind }) => kind === one.kind)),
+  );
+
+  const removeDroppedWebhooks = [
+    ...dropped.filter((one) => isConfiguration(one) && !lateWebhooks.includes(one)).map(remove),
+    ...configurations.flatMap(({ installed, interim }) =>
+      installed === undefined ? [] : [webhooksOf(interim).length === 0 ? remove(installed) : apply(interim)],
+    ),
+  ];
+  // An election is known by its Role. So the old Role goes right after the old pods, and the new Role comes only then.
+  const stopOldElection = [
     ...stopped.map(remove),
-    ...(startsAnew
-      ? [...(stopped.length > 0 ? stopped : [workload]).map(step('await-no-pods')), ...leftovers.map(remove)]
-      : []),
-    ...others.filter((object) => leavesCaBundle(object, installed(object))).map(step('disown-ca-bundle')),
-    ...others.map((object) => apply(interimOf(object, installed(object)))),
-    ...(startsAnew || changed.has(titleOf(workload)) ? [apply(workload)] : []),
-    ...(startsAnew ? [] : stuckPods(installation, changed.has(titleOf(workload))).map(remove)),
+    ...(stopped.length > 0 ? stopped : [workload]).map(step('await-no-pods')),
+    ...leftovers.map(remove),
   ];
-  const after = [
-    ...others.filter((object) => !isDeepStrictEqual(object, interimOf(object, installed(object)))).map(apply),
-    // A new webhook must not fail requests before the pods have set its caBundle.
-    ...configurations.flatMap((configuration) => {
-      if (
-        isDeepStrictEqual(
-          withWebhooks(configuration, installed(configuration), () => []),
-          configuration,
-        )
-      )
-        return [];
-      const staged = withWebhooks(configuration, installed(configuration), (hook) => [
-        { ...hook, failurePolicy: 'Ignore' },
-      ]);
-      return [apply(staged as KubeObject), step('await-ca-bundle')(configuration), apply(configuration)];
-    }),
-    ...(startsAnew ? [] : leftovers.map(remove)),
+  const widenCrdsAndRbac = [
+    ...others.flatMap(({ wanted, installed }) =>
+      leavesCaBundle(wanted, installed) ? [step('disown-ca-bundle')(wanted)] : [],
+    ),
+    ...others.map(({ interim }) => apply(interim)),
   ];
-  return [...before, step('await-ready')(workload), ...after];
+  const replacePods = [
+    ...(isFreshStart || isChanged ? [apply(workload)] : []),
+    ...(isFreshStart ? [] : stuckPods(installation, isChanged).map(remove)),
+    step('await-ready')(workload),
+    ...(isUnverified(workload) ? [step('mark-verified')(workload)] : []),
+  ];
+  const narrowCrdsAndRbac = others.flatMap(({ interim, wanted }) =>
+    isDeepStrictEqual(interim, wanted) ? [] : [apply(wanted)],
+  );
+  const addWebhooks = configurations.flatMap(webhookSteps);
+  const removeDroppedObjects = [...lateWebhooks, ...(isFreshStart ? [] : leftovers)].map(remove);
+
+  return [
+    ...removeDroppedWebhooks,
+    ...(isFreshStart ? stopOldElection : []),
+    ...widenCrdsAndRbac,
+    ...replacePods,
+    ...narrowCrdsAndRbac,
+    ...addWebhooks,
+    ...removeDroppedObjects,
+  ];
+}
+
+/** A new webhook must not fail requests before the pods have set its caBundle. */
+function webhookSteps({ interim, wanted }: Change): Step[] {
+  if (isDeepStrictEqual(interim, wanted)) return [];
+  return [apply(withNewWebhooks(interim, wanted)), step('await-ca-bundle')(wanted), apply(wanted)];
 }
 
 /** The installed workloads whose pods would reconcile beside the new ones, and those that are being deleted. */
@@ -76,13 +112,13 @@ export function stoppedWorkloads(
   { current, workloads, pods, leader }: Installation,
 ): KubeObject[] {
   const role = objects.find((object) => isElectionRole(object, workload));
+  const installedRole = role && current.get(titleOf(role));
   const isRecreated = (object: KubeObject): boolean => (object as V1Deployment).spec?.strategy?.type === 'Recreate';
-  const keepsLock = role !== undefined && lockOf(role) === lockOf(current.get(titleOf(role)));
-  // A release without an election stops the old pods through the strategy `Recreate`. An installed `Recreate` may likewise have no
-  // election, because `kubectl apply` leaves the Role of an earlier one behind; only a holder of the Lease proves it.
+  // An installed `Recreate` may have no election, because `kubectl apply` leaves the Role of an earlier one behind; only a holder of the
+  // Lease proves it.
   const isSafe = (installed: KubeObject): boolean =>
-    installed.kind === workload.kind &&
-    (role === undefined || (keepsLock && (isRecreated(workload) || !isRecreated(installed) || leader !== undefined)));
+    keepsElection({ workload: installed, role: installedRole }, { workload, role }) &&
+    (role === undefined || isRecreated(workload) || !isRecreated(installed) || leader !== undefined);
   // A Deployment with `Recreate` never gets past a change of `replicas` while two ReplicaSets have pods, as after a failed rollout.
   const hashes = pods.flatMap(({ metadata }) =>
     metadata.deletionTimestamp ? [] : metadata.labels?.['pod-template-hash'],
@@ -115,22 +151,4 @@ export function leavesCaBundle(wanted: KubeObject, installed: KubeObject | undef
 
 export function ownsCaBundle({ fieldsV1 = {} }: { readonly fieldsV1?: unknown }): boolean {
   return JSON.stringify(fieldsV1).includes('"f:caBundle"');
-}
-
-type Webhook = NonNullable<Configuration['webhooks']>[number];
-
-/** Replaces the webhooks that are not installed yet, or still wait for their `caBundle`. */
-function withWebhooks(
-  wanted: KubeObject,
-  installed: KubeObject | undefined,
-  ifNew: (hook: Webhook) => Webhook[],
-): Configuration {
-  const names = (installed as Configuration | undefined)?.webhooks
-    ?.filter(({ clientConfig, failurePolicy }) => clientConfig.caBundle || failurePolicy === 'Fail')
-    .map(({ name }) => name);
-  const { webhooks = [] } = wanted as Configuration;
-  return {
-    ...(wanted as Configuration),
-    webhooks: webhooks.flatMap((hook) => (names?.includes(hook.name) ? [hook] : ifNew(hook))),
-  };
 }

@@ -1,58 +1,84 @@
-/** Executes the steps of a rollout. */
+/** Executes the steps of a rollout or of an uninstall. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
-import { type Clock, sleep } from '@k8sop/runtime';
-import { type Cluster, keyOf, resourceOf, titleOf } from './cluster.ts';
-import { cluesOf, pendingRollout, podsOf } from './pods.ts';
+import { sleep } from '@k8sop/runtime';
+import { CommandError } from '../command-error.ts';
+import { isWorkload, type Workload } from '../workload.ts';
+import { type Cluster, ignoring, keyOf, resourceOf, titleOf } from './cluster.ts';
+import type { DeployLock } from './deploy-lock.ts';
+import { explainPod, podsOf } from './pods.ts';
+import { verifiedPatch } from './previous-image.ts';
 import { ownsCaBundle, type Step } from './rollout-steps.ts';
+import type { Pending, RolloutWatch } from './rollout-watch.ts';
 
 export interface StepOptions {
   readonly force: boolean;
-  readonly clock: Clock;
-  /** For each wait. */
-  readonly timeoutMs: number;
-  /** Receives what a step waits for. */
-  readonly onProgress: (pending: string) => void;
+  readonly lock?: DeployLock;
+  /** For the step `await-ready`. */
+  readonly watch?: RolloutWatch;
 }
 
 const pollMs = 500;
 
-/** @throws Error for the user; `signal.reason` */
-export async function runSteps(steps: readonly Step[], cluster: Cluster, options: StepOptions): Promise<void> {
-  const { force, clock, timeoutMs, onProgress } = options;
+/** @throws CommandError; StatusError; `signal.reason` */
+export async function runSteps(
+  steps: readonly Step[],
+  cluster: Cluster,
+  { force, lock, watch }: StepOptions,
+): Promise<void> {
+  const actions: Record<Step['action'], (object: KubeObject) => Promise<unknown>> = {
+    async apply(object) {
+      const applied = await cluster.apply(object, { force });
+      if (isWorkload(object)) watch?.expect(applied);
+    },
+    delete: (object) => cluster.delete(object),
+    'disown-ca-bundle': (crd) => disownCaBundle(crd, cluster),
+    'mark-verified': (workload) => patch(workload, verifiedPatch(workload as Workload), cluster),
+    'await-ready': () => waitFor(async () => await watch?.pending(), cluster),
+    'await-no-pods': (workload) => waitFor(() => remainsOf(workload, cluster), cluster),
+    'await-ca-bundle': (configuration) => waitFor(() => missingCaBundle(configuration, cluster), cluster),
+  };
   for (const { action, object } of steps) {
-    if (action === 'apply') await cluster.apply(object, { force });
-    else if (action === 'disown-ca-bundle') await disownCaBundle(object, cluster);
-    else if (action === 'delete') await cluster.delete(object);
-    else {
-      const endMs = clock.nowMs() + timeoutMs;
-      for (let pending; (pending = await waits[action](object, cluster)) !== undefined; ) {
-        if (clock.nowMs() >= endMs)
-          throw new Error(`after ${timeoutMs / 1000} s (--timeout), ${pending}${await cluesOf(object, cluster)}`);
-        onProgress(pending);
-        await sleep(clock, pollMs, { signal: cluster.signal });
-      }
-    }
+    await lock?.assertHeld();
+    await actions[action](object);
+  }
+  await lock?.assertHeld();
+}
+
+async function waitFor(check: () => Promise<Pending | undefined>, { session, signal }: Cluster): Promise<void> {
+  const { clock, timeoutMs } = session;
+  const endMs = clock.nowMs() + timeoutMs;
+  for (let pending; (pending = await check()) !== undefined; await sleep(clock, pollMs, { signal })) {
+    session.progress(pending.text);
+    if (clock.nowMs() < endMs || pending.isSettling === true) continue;
+    const message = `after ${timeoutMs / 1000} s (--timeout), ${pending.text}${(await pending.explain?.()) ?? ''}`;
+    throw new CommandError('DEPLOY_TIMEOUT', message);
   }
 }
 
-async function disownCaBundle(crd: KubeObject, cluster: Cluster): Promise<void> {
-  const { resourceVersion, managedFields = [] } = (await cluster.get(crd))?.metadata ?? {};
-  const metadata = { resourceVersion, managedFields: managedFields.filter((entry) => !ownsCaBundle(entry)) };
-  await cluster.client.mergePatch(resourceOf(crd), keyOf(crd), { metadata }, { signal: cluster.signal });
+function patch(object: KubeObject, change: object, cluster: Cluster): Promise<unknown> {
+  return cluster.request((options) => cluster.client.mergePatch(resourceOf(object), keyOf(object), change, options));
 }
 
-/** Each returns what it still waits for. */
-const waits = {
-  'await-ready': pendingRollout,
-  async 'await-no-pods'(workload: KubeObject, cluster: Cluster): Promise<string | undefined> {
-    const [left] = [await cluster.get(workload), ...(await podsOf(workload, cluster))].filter(Boolean);
-    return left && `${titleOf(left)} of the previous release still exists`;
-  },
-  async 'await-ca-bundle'(configuration: KubeObject, cluster: Cluster): Promise<string | undefined> {
-    const found = await cluster.get(configuration as Configuration & KubeObject);
-    return found?.webhooks?.every(({ clientConfig }) => clientConfig.caBundle)
-      ? undefined
-      : `${titleOf(configuration)} has no caBundle`;
-  },
-};
+/** The precondition fails if the CRD has changed, as after an attempt whose response was lost. */
+async function disownCaBundle(crd: KubeObject, cluster: Cluster): Promise<void> {
+  for (;;) {
+    const { resourceVersion, managedFields = [] } = (await cluster.get(crd))?.metadata ?? {};
+    const metadata = { resourceVersion, managedFields: managedFields.filter((entry) => !ownsCaBundle(entry)) };
+    if ((await patch(crd, { metadata }, cluster).catch(ignoring(409))) !== undefined) return;
+  }
+}
+
+async function remainsOf(workload: KubeObject, cluster: Cluster): Promise<Pending | undefined> {
+  const [found, [pod]] = [await cluster.get(workload), await podsOf(workload, cluster)];
+  const left = found ?? pod;
+  return (
+    left && { text: `${titleOf(left)} still exists`, explain: async () => (pod ? await explainPod(pod, cluster) : '') }
+  );
+}
+
+async function missingCaBundle(configuration: KubeObject, cluster: Cluster): Promise<Pending | undefined> {
+  const found = await cluster.get(configuration as Configuration & KubeObject);
+  const isTrusted = found?.webhooks?.every(({ clientConfig }) => clientConfig.caBundle);
+  return isTrusted ? undefined : { text: `${titleOf(configuration)} has no caBundle` };
+}

@@ -1,6 +1,7 @@
 /** The part of a chart's template that makes Helm fail before it changes anything, for example if two pods would reconcile concurrently. */
 import type { KubeObject } from '@k8sop/builders';
-import { isElectionRole, lockOf, type Role } from '../workload.ts';
+import { lockOf } from '@k8sop/operator/plan';
+import { isElectionRole, type Role } from '../workload.ts';
 
 export function chartGuards(objects: readonly KubeObject[], workload: KubeObject): string {
   const { name } = workload.metadata;

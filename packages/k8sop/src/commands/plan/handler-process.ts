@@ -120,7 +120,7 @@ export class HandlerProcess implements AsyncDisposable {
     const { exitCode, signalCode } = this.#child;
     throw new CommandError(
       'PLAN_FAILED',
-      `the operator's process exited with ${signalCode ?? `code ${exitCode}`}; --logs shows its output`,
+      `the operator's process exited with ${signalCode ?? `code ${exitCode}`}; k8sop plan --logs shows its output`,
     );
   }
 

@@ -22,9 +22,26 @@ export function terminalOptions(diff: boolean): TextOptions {
   return { diff, colour: isTTY && process.stdout.hasColors(), columns: columns || 120 };
 }
 
-export function planText(plan: Plan, { diff, colour, columns }: TextOptions): string {
-  const paint = (style: Style, text: string): string =>
-    colour ? styleText(style, text, { validateStream: false }) : text;
+export function planText(plan: Plan, options: TextOptions): string {
+  const { diff } = options;
+  const paint = painter(options);
+  const table = planTable(plan, options);
+  const styles: Readonly<Record<string, Style>> = { '#': 'bold', '+': 'green', '-': 'red' };
+  const details = diff ? diffLines(plan).map((line) => paint(styles[line.charAt(0)] ?? 'reset', printable(line))) : [];
+  const hint = plan.findings.length === 0 || diff ? '' : paint('dim', ' Details: --diff, --json');
+  return [
+    headline(plan, printable),
+    ...details,
+    ...(table.length === 0 ? [] : ['', ...table]),
+    '',
+    paint('bold', verdict(plan)) + hint,
+    '',
+  ].join('\n');
+}
+
+export function planTable(plan: Plan, options: TextOptions): readonly string[] {
+  const { columns } = options;
+  const paint = painter(options);
   const rows = planRows(plan).map((row) => ({
     ...row,
     words: actionWords[row.action],
@@ -41,7 +58,7 @@ export function planText(plan: Plan, { diff, colour, columns }: TextOptions): st
       .flatMap(({ count, summary }) => (count === undefined ? [] : [summary]))
       .filter(({ length }) => length <= maxSummaryWidth),
   );
-  const table = rows.flatMap((row) => {
+  return rows.flatMap((row) => {
     const action = `  ${paint(styleOf(row.action), row.words.padEnd(words ?? 0))}  `;
     if (row.count === undefined) return [action + row.summary];
     const subject = `${row.number.padStart(number ?? 0)} ${row.kind.padEnd(kind ?? 0)}  `;
@@ -55,17 +72,10 @@ export function planText(plan: Plan, { diff, colour, columns }: TextOptions): st
       return [`${action}${subject}${row.summary.padEnd(summaryWidth)}  ${paint('dim', fitting)}`];
     return [action + subject + row.summary, ' '.repeat(indent) + paint('dim', names)];
   });
-  const styles: Readonly<Record<string, Style>> = { '#': 'bold', '+': 'green', '-': 'red' };
-  const details = diff ? diffLines(plan).map((line) => paint(styles[line.charAt(0)] ?? 'reset', printable(line))) : [];
-  const hint = plan.findings.length === 0 || diff ? '' : paint('dim', ' Details: --diff, --json');
-  return [
-    headline(plan, printable),
-    ...details,
-    ...(table.length === 0 ? [] : ['', ...table]),
-    '',
-    paint('bold', verdict(plan)) + hint,
-    '',
-  ].join('\n');
+}
+
+function painter({ colour }: TextOptions): (style: Style, text: string) => string {
+  return (style, text) => (colour ? styleText(style, text, { validateStream: false }) : text);
 }
 
 function styleOf(action: PlanAction): Style {

@@ -1,11 +1,11 @@
 /** What the operator's own manifests leave behind or break. `kubectl apply` deletes nothing. Each summary ends with the step that avoids it. */
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
-import type { V1Role } from '@k8sop/builders/k8s/rbac.authorization.k8s.io/v1';
 import { Role } from '@k8sop/builders/kinds';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
 import { ruleWebhooks } from '../../webhooks/admission/rule-configuration.ts';
+import { electionRoles, keepsElection } from '../../manifests/election-role.ts';
 import { groupKind } from '../identity.ts';
-import { electionRoles, type OperatorNeeds } from '../input/operator-needs.ts';
+import type { OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';
@@ -92,7 +92,6 @@ function webhookFindings(
   return [...left, ...unread, ...added];
 }
 
-/** An election is known by its Role, which names the Lease or the membership ConfigMap. */
 function electionFindings({ snapshot, manifests, workload: { name, namespace } }: Installation): readonly Finding[] {
   const named = (objects: readonly KubeObject[], kinds: RegExp, names: readonly string[]): readonly KubeObject[] =>
     objects.filter(
@@ -103,14 +102,9 @@ function electionFindings({ snapshot, manifests, workload: { name, namespace } }
   const [wanted] = named(manifests, workloads, [name]);
   const [role] = named(manifests, /^Role\.rbac/, electionRoles(name));
   const [installedRole] = named(snapshot.objects, /^Role\.rbac/, [role?.metadata.name ?? '']);
-  const lockOf = (granted: KubeObject | undefined): string | undefined =>
-    (granted as V1Role | undefined)?.rules?.find(
-      ({ resources = [], resourceNames }) => resourceNames && /leases|configmaps/.test(resources.join()),
-    )?.resourceNames?.[0];
   const isCovered = snapshot.coverage?.some(({ kind, result }) => kind === groupKind(Role) && result === 'copied');
   return named(snapshot.objects, workloads, [name]).flatMap((installed) => {
-    // Without an election, the strategy is `Recreate`, which stops the old pods first.
-    if (installed.kind === wanted?.kind && (role === undefined || lockOf(role) === lockOf(installedRole))) return [];
+    if (keepsElection({ workload: installed, role: installedRole }, { workload: wanted, role })) return [];
     const command = `kubectl delete ${installed.kind.toLowerCase()} ${name} --namespace ${namespace} --cascade=foreground`;
     if (installed.kind === wanted?.kind && installedRole === undefined && isCovered !== true) {
       const summary = `the input lacks Role ${role?.metadata.name}; if the leader election changes, first run ${command}`;

@@ -49,7 +49,7 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
   return [
     ...findings,
     ...idle.map(({ name, kind }) =>
-      note('unknown', `${name} reconciled none of the ${pluralOf(kind.kind)}; see --logs`),
+      note('unknown', `${name} reconciled none of the ${pluralOf(kind.kind)}; see k8sop plan --logs`),
     ),
   ];
 }

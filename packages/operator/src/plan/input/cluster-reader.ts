@@ -6,7 +6,8 @@ import { isStatusError, type KubeClient, type KubeObject, type ResourceKind, Run
 import { gateKinds } from '../findings/admission-gates.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, grantKinds, installedGrants, scopeCoverage } from './installed-scope.ts';
-import { electionRoles, type NeededKind, type OperatorNeeds } from './operator-needs.ts';
+import { electionRoles } from '../../manifests/election-role.ts';
+import type { NeededKind, OperatorNeeds } from './operator-needs.ts';
 import type { Finder } from './pod-environment.ts';
 import { distinct } from './snapshot-file.ts';
 import type { Coverage, Snapshot } from './snapshot.ts';

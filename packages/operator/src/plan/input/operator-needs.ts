@@ -33,11 +33,6 @@ export interface OperatorNeeds {
   readonly workload: { readonly name: string; readonly namespace: string };
 }
 
-/** The names that the Role of a workload's leader election can have. */
-export function electionRoles(workload: string): readonly string[] {
-  return [`${workload}-lease`, `${workload}-raft`];
-}
-
 /** Requests that look like objects, but are not stored. Events are stored, but do not affect a plan. */
 const neverCopied = /^Event$|Review$|^Binding$|^Eviction$|^TokenRequest$/;
 

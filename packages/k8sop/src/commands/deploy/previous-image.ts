@@ -1,0 +1,51 @@
+/** Records on the workload which image ran before its own, so that the way back is known after a failed rollout and after a successful one. */
+import type { KubeObject } from '@k8sop/builders';
+import type { Workload } from '../workload.ts';
+import type { Installation, Release } from './installation.ts';
+import { isReady } from './pods.ts';
+
+const previousAnnotation = 'k8sop.dev/previous-image';
+/** Present until the pods of the workload's image have stayed ready. Such an image never becomes the previous one. */
+const unverifiedAnnotation = 'k8sop.dev/unverified-image';
+
+export function imageOf({ spec }: Workload): string | undefined {
+  return spec.template.spec.containers.find(({ name }) => name === 'operator')?.image;
+}
+
+export function previousImageOf({ metadata }: KubeObject): string | undefined {
+  return metadata.annotations?.[previousAnnotation];
+}
+
+/** The image of the last release that ran. kubectl and k8sop 0.3 record nothing, so ready pods count for more than their workload. */
+export function workingImage({ workloads: [installed], pods }: Installation): string | undefined {
+  if (installed === undefined) return undefined;
+  if (isUnverified(installed)) return previousImageOf(installed);
+  const ready = pods.filter(isReady).map(({ spec }) => spec?.containers.find(({ name }) => name === 'operator')?.image);
+  return ready.includes(imageOf(installed)) ? imageOf(installed) : (ready[0] ?? imageOf(installed));
+}
+
+/** The annotations are part of the workload's manifest, so they change in the same write as its image. */
+export function withPreviousImage({ objects, workload }: Release, installation: Installation): Release {
+  const [installed] = installation.workloads;
+  const isSame = installed !== undefined && imageOf(installed) === imageOf(workload);
+  const previous = isSame ? previousImageOf(installed) : workingImage(installation);
+  const annotations = {
+    ...workload.metadata.annotations,
+    ...(previous === undefined ? {} : { [previousAnnotation]: previous }),
+    ...(isSame && !isUnverified(installed) ? {} : { [unverifiedAnnotation]: 'true' }),
+  };
+  const recorded = { ...workload, metadata: { ...workload.metadata, annotations } };
+  return { objects: objects.map((object) => (object === workload ? recorded : object)), workload: recorded };
+}
+
+export function isUnverified({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[unverifiedAnnotation] !== undefined;
+}
+
+/** The merge patch for a workload whose pods have stayed ready. After a rollback, the previous image is its own. */
+export function verifiedPatch(workload: Workload): object {
+  const isRollback = previousImageOf(workload) === imageOf(workload);
+  return {
+    metadata: { annotations: { [unverifiedAnnotation]: null, ...(isRollback && { [previousAnnotation]: null }) } },
+  };
+}

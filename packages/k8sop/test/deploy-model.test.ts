@@ -1,0 +1,15 @@
+/** A few histories of the deploy model. `npm run sim -- deploy` runs many. */
+import { expect, it } from 'vitest';
+import { generateHistory } from './deploy-model/history.ts';
+import { runHistory } from './deploy-model/run-history.ts';
+
+it.each([
+  [10, 'a second deploy'],
+  [6, 'an outage'],
+  [24, 'a kill, and a Service with copied labels'],
+  [29, 'a release that crashes as soon as it leads'],
+  [18, 'a rename'],
+  [20, 'a killed uninstall'],
+])('keeps invariant 13 in history %i, which has %s', async (seed) => {
+  expect(await runHistory(generateHistory(seed))).toEqual([]);
+});
