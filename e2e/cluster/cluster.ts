@@ -80,24 +80,19 @@ export class Cluster implements AsyncDisposable {
     return JSON.parse(await text(await this.send(method, path, body))) as T;
   }
 
-  /** Adds local PersistentVolumes, which stand in for a provisioner. */
+  /** Adds PersistentVolumes that every node can mount. They stand in for a provisioner of network storage. */
   async addVolumes(prefix: string, count: number): Promise<void> {
-    const { node } = this.options;
-    if (node === undefined) return;
     const names = Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
-    const anyNode = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] }];
-    await node.asRoot('mkdir', '-p', ...names.map((name) => `/var/lib/volumes/${name}`));
-    await this.apply(
-      names.map((name) => ({
-        apiVersion: 'v1',
-        kind: 'PersistentVolume',
-        metadata: { name },
-        spec: {
-          capacity: { storage: '1Gi' },
-          accessModes: ['ReadWriteOnce'],
-          local: { path: `/var/lib/volumes/${name}` },
-          nodeAffinity: { required: { nodeSelectorTerms: anyNode } },
-        },
+    await this.#addVolumes(names.map((name) => ({ name, nodes: { operator: 'Exists' } })));
+  }
+
+  /** Reserves a PersistentVolume for each claim, which only that node can mount. */
+  async addLocalDisks(namespace: string, claims: readonly { name: string; node: string }[]): Promise<void> {
+    await this.#addVolumes(
+      claims.map(({ name, node }) => ({
+        name,
+        nodes: { operator: 'In', values: [node] },
+        claimRef: { namespace, name },
       })),
     );
   }
@@ -105,6 +100,28 @@ export class Cluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#proxy.kill();
     await rm(this.scratch, { recursive: true, force: true });
+  }
+
+  async #addVolumes(volumes: readonly { name: string; nodes: object; claimRef?: object }[]): Promise<void> {
+    const { node } = this.options;
+    if (node === undefined) return;
+    await node.asRoot('mkdir', '-p', ...volumes.map(({ name }) => `/var/lib/volumes/${name}`));
+    await this.apply(
+      volumes.map(({ name, nodes, claimRef }) => ({
+        apiVersion: 'v1',
+        kind: 'PersistentVolume',
+        metadata: { name },
+        spec: {
+          capacity: { storage: '1Gi' },
+          accessModes: ['ReadWriteOnce'],
+          local: { path: `/var/lib/volumes/${name}` },
+          claimRef,
+          nodeAffinity: {
+            required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', ...nodes }] }] },
+          },
+        },
+      })),
+    );
   }
 
   #command(command: readonly string[]): readonly string[] {

@@ -1,9 +1,11 @@
 /** Installs `operators/database.ts` with both webhooks and three replicas. */
 import assert from 'node:assert/strict';
 import type { Install } from './install.ts';
-import { createPeerCertificate, votersSeenBy } from './raft.ts';
+import { createPeerCertificate, votersRecorded, votersSeenBy } from './raft.ts';
+import { Traffic } from './traffic.ts';
 
 export type Election = 'lease' | 'raft';
+export type Tool = 'kubectl' | 'helm' | 'deploy';
 
 /** Prepares the environment and, for Raft, volumes. The peers' certificates are managed, as in a project of `k8sop new --ha`. */
 export async function prepareDatabase(install: Install, election: Election): Promise<void> {
@@ -31,13 +33,28 @@ export async function firstRollout(install: Install): Promise<void> {
   if (install.env['ELECTION'] === 'raft') assert.equal(await votersSeenBy(install, 2), 3, 'voters after the rollout');
 }
 
-export async function installDatabase(
-  install: Install,
-  election: Election,
-  tool: 'kubectl' | 'helm' = 'kubectl',
-): Promise<void> {
+export async function installDatabase(install: Install, election: Election, tool: Tool = 'kubectl'): Promise<void> {
   await prepareDatabase(install, election);
   if (tool === 'helm') await install.helm('install', await install.chart());
+  else if (tool === 'deploy') await install.deploy();
   else await install.apply();
   await firstRollout(install);
+}
+
+type Event = (install: Install, traffic: Traffic, election: Election) => Promise<void>;
+
+/** Installs the operator, lets `event` happen under traffic, and verifies the traffic. */
+export function during(event: Event, tool: Tool = 'kubectl', env: Readonly<Record<string, string>> = {}) {
+  return async (install: Install, election: Election): Promise<void> => {
+    Object.assign(install.env, env);
+    await installDatabase(install, election, tool);
+    await using traffic = await Traffic.start(install);
+    const before = election === 'raft' ? await votersRecorded(install, 3) : undefined;
+    await event(install, traffic, election);
+    await install.settled(3);
+    await traffic.verify();
+    if (before === undefined) return;
+    const after = await votersRecorded(install, 3);
+    assert.deepEqual([after.clusterId, after.generation], [before.clusterId, 1]);
+  };
 }

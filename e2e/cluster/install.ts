@@ -11,6 +11,7 @@ import { limitSeconds, until } from './shell.ts';
 
 export interface Pod {
   readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
+  readonly spec: { readonly nodeName?: string };
   readonly status: {
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     readonly containerStatuses?: readonly { readonly containerID?: string; readonly restartCount: number }[];
@@ -23,6 +24,10 @@ export interface Figures {
   installSeconds?: number;
   /** The longest time between one leader's last write and the next leader's first. */
   failoverMs?: number;
+  /** From the loss of a node until Kubernetes marks it as unreachable. */
+  noticedMs?: number;
+  /** From the fault until the last failed webhook request was sent. */
+  webhooksFailMs?: number;
 }
 
 export function isReady({ metadata, status }: Pod): boolean {
@@ -72,10 +77,12 @@ export class Install implements AsyncDisposable {
   }
 
   async manifests(...flags: readonly string[]): Promise<string> {
-    const env = Object.entries(this.env).map(([name, value]) => `--env=${name}=${value}`);
-    return withLowCpuRequest(
-      await this.k8sop('manifests', '--image', this.build.image, ...env, ...this.flags, ...flags),
-    );
+    return withLowCpuRequest(await this.k8sop('manifests', ...this.#options(), ...flags));
+  }
+
+  /** Runs `k8sop deploy` with the image that the nodes have. `--yes`, because a plan cannot predict `ctx.replicated`. */
+  deploy(...flags: readonly string[]): Promise<string> {
+    return this.k8sop('deploy', ...this.#options(), '--no-build', '--yes', ...flags);
   }
 
   /** Adds `env` to the environment, and applies the manifests with kubectl. */
@@ -148,7 +155,7 @@ export class Install implements AsyncDisposable {
   /** The pods, their last log lines and the warning events, for the report of a failure. */
   async describe(): Promise<string> {
     const commands = [
-      ['get', 'pods,persistentvolumeclaims'],
+      ['get', 'pods,persistentvolumeclaims', '--output=wide'],
       ['get', 'events', '--field-selector=type=Warning'],
       ['logs', `--selector=app=${this.name}`, '--prefix', '--tail=15', '--max-log-requests=10'],
     ];
@@ -184,5 +191,10 @@ export class Install implements AsyncDisposable {
       }
     }
     if (own.length > 0) await kubectl('delete', '--wait=false', '--ignore-not-found', ...own);
+  }
+
+  #options(): readonly string[] {
+    const env = Object.entries(this.env).map(([name, value]) => `--env=${name}=${value}`);
+    return ['--image', this.build.image, ...env, ...this.flags];
   }
 }

@@ -1,4 +1,4 @@
-/** The one-node cluster of `node/cluster.sh`. All of its files are in one folder, which the node's unprivileged root can read. */
+/** The cluster of `node/cluster.sh`. All of its files are in one folder, which the nodes' unprivileged root can read. */
 import { existsSync } from 'node:fs';
 import { copyFile, cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ export class OwnNode {
     await run(this.#script('image.sh', 'base'), { signal });
   }
 
-  /** Builds the project's unchanged Containerfile, and loads the image into the node as `localhost/TAG`. */
+  /** Builds the project's unchanged Containerfile, and loads the image into the nodes as `localhost/TAG`. */
   async build(project: string, tag: string, signal: AbortSignal): Promise<void> {
     await run(this.#script('image.sh', 'build', project, tag), { signal });
   }
@@ -45,6 +45,11 @@ export class OwnNode {
   /** Runs the command as the node's root, who can use buildah and the registry `localhost:5000`. */
   asRoot(...command: readonly string[]): Promise<string> {
     return run(this.#script('cluster.sh', 'node', ...command));
+  }
+
+  /** Runs a command of `node/worker.sh`. */
+  worker(name: string, ...args: readonly string[]): Promise<string> {
+    return this.asRoot(join(this.#folder, 'node/worker.sh'), name, ...args);
   }
 
   /** Stops every process of the cluster, and deletes its state. */

@@ -4,11 +4,14 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import type { Cluster } from './cluster.ts';
 import { type Figures, Install } from './install.ts';
+import { Workers } from './workers.ts';
 
 export interface Scenario {
   /** A DNS label of at most 30 characters. */
   readonly name: string;
   readonly needsPreviousRelease?: boolean;
+  /** It opens the `Workers`, and so runs alone. All other scenarios share one node. */
+  readonly needsAllNodes?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
   run(install: Install): Promise<void>;
 }
@@ -19,14 +22,19 @@ export interface Results {
   readonly failed: string[];
 }
 
-/** The scenarios whose name contains one of the words, or all of them. @throws Error for a word that selects none */
-export async function selectScenarios(words: readonly string[]): Promise<readonly Scenario[]> {
+/**
+ * The scenarios whose name contains one of the words, or all of them. An existing cluster's nodes are never drained or lost.
+ * @throws Error for a word that selects none
+ */
+export async function selectScenarios(words: readonly string[], hasOwnNodes: boolean): Promise<readonly Scenario[]> {
   const folder = join(import.meta.dirname, 'scenarios');
   const files = (await readdir(folder)).sort();
   const modules = await Promise.all(
     files.map((file) => import(join(folder, file)) as Promise<{ scenarios: readonly Scenario[] }>),
   );
-  const all = modules.flatMap(({ scenarios }) => scenarios);
+  const all = modules
+    .flatMap(({ scenarios }) => scenarios)
+    .filter(({ needsAllNodes }) => hasOwnNodes || !needsAllNodes);
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);
   return all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
@@ -38,9 +46,8 @@ export async function runScenarios(
   scenarios: readonly Scenario[],
   concurrency: number,
 ): Promise<Results> {
-  const waiting = [...scenarios];
   const results: Results = { passed: {}, failed: [] };
-  const work = async (): Promise<void> => {
+  const work = async (waiting: Scenario[]): Promise<void> => {
     for (let next; (next = waiting.shift()) !== undefined && !cluster.options.signal.aborted; ) {
       const { name } = next;
       const figures = await runScenario(cluster, next).catch((error: Error) =>
@@ -50,7 +57,10 @@ export async function runScenarios(
       else results.passed[name] = figures;
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, work));
+  if (cluster.options.node !== undefined) await Workers.reset(cluster);
+  const onOneNode = scenarios.filter(({ needsAllNodes }) => !needsAllNodes);
+  await Promise.all(Array.from({ length: concurrency }, () => work(onOneNode)));
+  await work(scenarios.filter(({ needsAllNodes }) => needsAllNodes));
   return results;
 }
 

@@ -42,6 +42,8 @@ export class Traffic implements AsyncDisposable {
   #successes = 0;
   #lastFailure: unknown;
   #isDisrupted = false;
+  /** The gaps after this write are reported. */
+  #firstMeasured = 0;
 
   private constructor(install: Install, versions: readonly string[]) {
     this.#install = install;
@@ -90,6 +92,11 @@ export class Traffic implements AsyncDisposable {
     this.#isDisrupted = false;
   }
 
+  /** Leaves the changes of leader so far out of the figures. */
+  forgetGaps(): void {
+    this.#firstMeasured = this.#writes.length;
+  }
+
   /**
    * Asserts one writer at a time, no failed request, and that the operator still reconciles. A value of `ctx.replicated` must have
    * been lost if the scenario has discarded that map, and none otherwise.
@@ -103,7 +110,7 @@ export class Traffic implements AsyncDisposable {
     );
     assert.deepEqual(this.#problems.slice(0, 10), []);
     const pauses = this.#writes.flatMap((write, index) => {
-      const before = this.#writes[index - 1];
+      const before = index < this.#firstMeasured ? undefined : this.#writes[index - 1];
       return before === undefined || before.writer === write.writer ? [] : [Math.round(write.atMs - before.atMs)];
     });
     if (pauses.length > 0) this.#install.figures.failoverMs = Math.max(...pauses);

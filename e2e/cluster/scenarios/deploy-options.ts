@@ -62,7 +62,7 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
-    // One replica, because the cluster has one node.
+    // One replica, because the scenario has one node.
     name: 'host-network',
     async run(install) {
       install.flags = ['--host-network', '--webhook-port=9444', '--replicas=1'];

@@ -1,28 +1,10 @@
 /** What happens to the pods of an operator with webhooks, with a Lease and with Raft. */
 import assert from 'node:assert/strict';
-import { type Election, firstRollout, installDatabase, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
+import { during, type Election, firstRollout, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
 import { createPeerSecret, loseVolumes, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
-
-type Event = (install: Install, traffic: Traffic, election: Election) => Promise<void>;
-
-/** Installs the operator, lets `event` happen under traffic, and verifies the traffic. */
-function during(event: Event, tool: 'kubectl' | 'helm' = 'kubectl', env: Readonly<Record<string, string>> = {}) {
-  return async (install: Install, election: Election): Promise<void> => {
-    Object.assign(install.env, env);
-    await installDatabase(install, election, tool);
-    await using traffic = await Traffic.start(install);
-    const before = election === 'raft' ? await votersRecorded(install, 3) : undefined;
-    await event(install, traffic, election);
-    await install.settled(3);
-    await traffic.verify();
-    if (before === undefined) return;
-    const after = await votersRecorded(install, 3);
-    assert.deepEqual([after.clusterId, after.generation], [before.clusterId, 1]);
-  };
-}
 
 /** Without a leader, Raft pods are ready only while the StatefulSet creates the others. So their readiness counts once one leads. */
 async function restarted(install: Install, traffic: Traffic): Promise<void> {
