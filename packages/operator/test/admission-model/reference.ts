@@ -89,9 +89,9 @@ export function problemOf(seen: Observation): Problem | undefined {
 function selectionProblem(seen: Observation): Problem | undefined {
   const stray = seen.calls.find((rule) => !selects(rule, seen));
   if (stray !== undefined) return ['a handler gets only the requests that its rule selects', stray.id];
-  // kube-apiserver validates the deletion of a pod twice.
-  const limit = ({ options }: Rule): number =>
-    options.reinvocationPolicy === 'IfNeeded' || seen.request.do === 'delete' ? 2 : 1;
+  // kube-apiserver validates the deletion of a pod at each of its steps.
+  if (seen.request.do === 'delete') return undefined;
+  const limit = ({ options }: Rule): number => (options.reinvocationPolicy === 'IfNeeded' ? 2 : 1);
   const repeated = seen.calls.find((rule) => seen.calls.filter(({ id }) => id === rule.id).length > limit(rule));
   if (repeated === undefined || seen.releases.length > 1 || seen.releases[0]?.isNumbered) return undefined;
   return ['outside a rollout, only reinvocation calls a handler again', repeated.id];

@@ -70,6 +70,9 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
     [request, calls] = [before === undefined ? { ...step, do: 'create' } : step, []];
     const name = before?.metadata.name ?? `${cluster.id}-${observations.length}`;
     const { status, body } = await send(server.api, request, { name, history: cluster.id, turn: observations.length });
+    // kube-apiserver starts an update on the object in its cache, and calls the webhooks again if that was stale.
+    if (server.lags && status < 400 && request.do !== 'delete')
+      await server.api.get(`${collectionOf(request)}/${name}?resourceVersion=${body.metadata.resourceVersion}`);
     const [after, rejection] = status < 400 ? [body, undefined] : [undefined, String(body.message)];
     const place = { tier: tiers[step.namespace], isOwnNamespace: step.namespace === ownNamespace };
     const seen = { request, ...place, releases, calls, before, applied, after, rejection };
@@ -121,12 +124,17 @@ const contents = {
   ConfigMap: { data: { level: 'info' } },
 };
 
+function collectionOf({ kind, namespace }: Request): string {
+  return `${kind === 'Deployment' ? '/apis/apps' : '/api'}/v1/namespaces/${namespace}/${kind.toLowerCase()}s`;
+}
+
 function send(
   api: ApiClient,
-  { do: action, kind, namespace, team }: Request,
+  request: Request,
   { name, history, turn }: { readonly name: string; readonly history: string; readonly turn: number },
 ): Promise<Answer> {
-  const collection = `${kind === 'Deployment' ? '/apis/apps' : '/api'}/v1/namespaces/${namespace}/${kind.toLowerCase()}s`;
+  const { do: action, kind, team } = request;
+  const collection = collectionOf(request);
   const metadata = { name, labels: { history, team, turn: String(turn) } };
   const path = `${collection}/${name}`;
   if (action === 'create') return api.send('POST', collection, { metadata, ...contents[kind] });

@@ -80,6 +80,11 @@ it('leaves an item in its place if a mutator puts it in front again', () => {
   expect(inPod({ tolerations: [b, a] }, { tolerations: [a, b, a] })).toEqual({ spec: { tolerations: [b, a] } });
 });
 
+it('keeps a quantity that a mutator only spells differently', () => {
+  const spec = { overhead: { cpu: '500m', memory: '1Gi' } };
+  expect(inPod(spec, { overhead: { cpu: '0.5', memory: '1024Mi' } })).toEqual({ spec });
+});
+
 it('lets a mutator replace a container, or move it to another list', () => {
   const next = { ...proxy, image: 'proxy:2' };
   for (const spec of [{ containers: [next] }, { containers: [], initContainers: [next] }]) {

@@ -13,6 +13,8 @@ const containerLists = ['initContainers', 'containers', 'ephemeralContainers'];
 
 /** `after` without its new items that have the unique key of another item, or that equal an item of `before`. */
 export function withoutRepeats(before: unknown, after: unknown, given: Shape): unknown {
+  // An empty patch spares the other webhooks a reinvocation.
+  if (given.type === 'q' && sameQuantity(before, after)) return before;
   if (typeof after !== 'object' || sameJson(before, after)) return after;
   if (Array.isArray(after)) return listWithoutRepeats(listOf(before), after, given);
   if (!isJsonObject(after)) return after;
