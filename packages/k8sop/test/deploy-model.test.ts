@@ -8,7 +8,7 @@ it.each([
   [6, 'an outage'],
   [24, 'a kill, and a Service with copied labels'],
   [29, 'a release that crashes as soon as it leads'],
-  [18, 'a rename'],
+  [18, 'a rename of an operator with a conversion'],
   [20, 'a killed uninstall'],
 ])('keeps invariant 13 in history %i, which has %s', async (seed) => {
   expect(await runHistory(generateHistory(seed))).toEqual([]);

@@ -72,6 +72,17 @@ it('records the last image that ran as the previous one, and never that of a fai
   });
 });
 
+it('waits through an outage, and through the denials of an API server that has just started', async () => {
+  await using t = await installed();
+  const command = t.start(await release(lease, { image: 'shop:2' }));
+  command.at(afterFirstWrite, () => {
+    t.api.inject({ resource: 'deployments.apps' }, { status: 403, times: 2 });
+    t.api.inject({ resource: 'deployments.apps' }, { drop: 'before', times: 20 });
+  });
+  await t.finish(command);
+  expect(t.lines[0]).toMatch(/^warning: the API server is unavailable .*; waiting for it$/);
+});
+
 describe('at the timeout', () => {
   it('explains the pod that is pending, and not the warning of a healthy pod', async () => {
     await using t = await installed();
@@ -92,7 +103,7 @@ describe('at the timeout', () => {
     command.at(afterFirstWrite, () => t.api.inject({ resource: 'deployments.apps' }, { status: 503 }));
     await expect(t.finish(command)).rejects.toMatchObject({
       code: 'DEPLOY_UNREACHABLE',
-      message: expect.stringMatching(/^after 120 s \(--timeout\), the API server is unavailable: .*to continue$/),
+      message: expect.stringMatching(/^after 120 s \(--timeout\), the API server is unavailable .*to continue$/),
     });
   });
 });

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { titleOf } from '../src/commands/deploy/cluster.ts';
 import type { Release } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel } from '../src/commands/deploy/inventory.ts';
+import { uninstall } from './deploy-model/commands.ts';
 import { applyAll, release, signal, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 
 const shops = { apiVersion: 'shop.example.com/v1', kind: 'Shop', plural: 'shops', namespaced: true };
@@ -77,6 +78,18 @@ it.each([
     message: expect.stringContaining(`nothing would remove the finalizer ${name} from Shop default/main`),
   });
   expect(await existing(t, installed.objects)).toEqual(installed.objects.map(titleOf));
+});
+
+it('warns about an object that gets the finalizer while the pods stop', async () => {
+  await using t = await simulatedCluster();
+  t.api.simulate({}, { stopsAfter: '20s' });
+  await t.deploy(await release(finalizing));
+  const command = t.scheduler.start((process) => uninstall('shop', process, (line) => t.lines.push(line)));
+  const created = new Promise((resolve) =>
+    command.at({ writes: 1, seconds: 0 }, () => resolve(createShop(t, [finalizer]))),
+  );
+  await Promise.all([t.finish(command), created]);
+  expect(t.lines.at(-1)).toContain(`remove the finalizer ${finalizer} from Shop default/main with kubectl edit`);
 });
 
 it("continues if the only finalizer is somebody else's", async () => {

@@ -45,7 +45,7 @@ it.each([
     { tolerations: undefined, podAnnotations: undefined },
     ['loses pod annotation example.com/key removed', 'loses tolerations[dedicated] removed'],
   ],
-  [{ serviceAccountAnnotations: undefined }, ['loses service account annotation example.com/role removed']],
+  [{ serviceAccountAnnotations: undefined }, ['loses ServiceAccount annotation example.com/role removed']],
   [{ resources: { limits: { memory: '512Mi' } } }, ['loses resources.limits.memory: 2Gi → 512Mi']],
 ])('shows %o as %j', async (options, lines) => {
   expect(await linesFor(options)).toEqual(lines);

@@ -1,6 +1,6 @@
 /** Runs one of the commands of `k8sop`. Exit codes: 0 done, 1 failed, 2 usage error. A failure prints its reason. */
 import { readFileSync } from 'node:fs';
-import { isRuntimeError } from '@k8sop/runtime';
+import { isRuntimeError, isStatusError } from '@k8sop/runtime';
 import { CommandError } from './command-error.ts';
 import { type Command, messageOf, type Output, UsageError } from './command.ts';
 
@@ -67,8 +67,9 @@ export async function runCommand([name, ...args]: readonly string[], output: Out
 
 /** The code ends the first line, because later lines may be a command to paste. */
 function withCode(message: string, error: unknown): string {
-  const hasCode = error instanceof CommandError || isRuntimeError(error);
-  return hasCode ? message.replace(/:?$/m, ` [${error.code}]$&`) : message;
+  const isCoded = error instanceof CommandError || isRuntimeError(error);
+  const code = isStatusError(error) ? `HTTP ${error.code}` : isCoded && error.code;
+  return code ? message.replace(/:?$/m, ` [${code}]$&`) : message;
 }
 
 function version(): string {

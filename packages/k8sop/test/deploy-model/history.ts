@@ -74,7 +74,10 @@ export function generateHistory(seed: number): History {
     () => [deploy(pick('crashes', 'crashes-as-leader'))],
     () => [{ type: 'copy', what: pick('exposed-service', 'applied-labels', 'role', 'deployment') }],
     () => [{ type: 'shop' }],
-    () => [{ type: 'rename' }],
+    () => {
+      isConverted ||= random.next() < 0.3;
+      return [deploy('good'), { type: 'rename' }];
+    },
     () => [{ type: 'uninstall', fault: pick(stop, outage, secondDeploy)() }],
   ];
   const first = pick(

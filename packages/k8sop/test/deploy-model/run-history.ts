@@ -53,6 +53,10 @@ class HistoryRun {
         (isKept || this.#foreign.has(titleOf(before)))
       )
         this.#violate('others', `${titleOf(before)} was deleted`);
+      const [from, to] = [before, after].map((crd) => names.find((name) => crd && isConvertedBy([crd], name)));
+      const serves = (name: string): boolean => podsIn(world.objects, name).some((pod) => world.stableMs(pod) >= 0);
+      if (from && to && serves(from) && !serves(to))
+        this.#violate('needs', `the conversion moved to ${to}, which has no ready pod`);
       if (!/^Pod$|Role|Webhook|^Custom/.test(kind)) return;
       for (const name of names)
         for (const need of unmetNeeds(world.objects, name, this.#releases)) this.#violate('needs', need);

@@ -1,7 +1,7 @@
 /** The requests of `k8sop deploy` and `k8sop uninstall`, addressed by manifest. They wait through an outage of the API server. */
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
-import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, sleep } from '@k8sop/runtime';
+import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, RuntimeError, sleep } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { printable } from '../terminal.ts';
@@ -26,6 +26,10 @@ export interface Session {
 }
 
 const outagePollMs = 1_000;
+/** An API server that has just started forbids requests until it has read the roles. */
+const warmUpMs = 5_000;
+/** The API server's own limit for a write, which a short `--timeout` must not undercut. */
+const minRequestMs = 35_000;
 
 export class Cluster {
   readonly client: HttpKubeClient;
@@ -34,6 +38,7 @@ export class Cluster {
   /** Whatever is observed over time must be observed again when this changes. */
   outageCount = 0;
   #state: 'unknown' | 'up' | 'down' = 'unknown';
+  #downAtMs = -Infinity;
 
   constructor(client: HttpKubeClient, signal: AbortSignal, session: Session) {
     this.client = client;
@@ -51,24 +56,39 @@ export class Cluster {
   ): Promise<T> {
     const { clock, timeoutMs } = this.session;
     const endMs = clock.nowMs() + timeoutMs;
-    for (;;) {
-      try {
-        const response = await send({ signal });
-        this.#state = 'up';
-        return response;
-      } catch (cause) {
-        if (this.#state === 'unknown' || !isOutage(cause)) throw cause;
-        const problem = `the API server is unavailable: ${printable(messageOf(cause))}`;
-        if (clock.nowMs() >= endMs) {
-          const message = `after ${timeoutMs / 1000} s (--timeout), ${problem}; run the same command to continue`;
-          throw new CommandError('DEPLOY_UNREACHABLE', message, { cause });
+    const silence = new AbortController();
+    const timer = clock.setTimer(Math.max(timeoutMs, minRequestMs), () =>
+      silence.abort(new RuntimeError('API_UNREACHABLE', 'the API server does not respond')),
+    );
+    try {
+      for (; ; await sleep(clock, outagePollMs, { signal })) {
+        try {
+          const response = await send({ signal: AbortSignal.any([signal, silence.signal]) });
+          this.#state = 'up';
+          return response;
+        } catch (error) {
+          this.#bear(error, endMs);
         }
-        if (this.#state === 'up') this.session.warn(`${problem}; waiting for it`);
-        this.#state = 'down';
-        this.outageCount++;
-        await sleep(clock, outagePollMs, { signal });
       }
+    } finally {
+      timer.cancel();
     }
+  }
+
+  /** Returns if the request is worth another attempt. */
+  #bear(cause: unknown, endMs: number): void {
+    const { clock, timeoutMs, warn } = this.session;
+    if (isStatusError(cause, 403) && clock.nowMs() < this.#downAtMs + warmUpMs) return;
+    if (this.#state === 'unknown' || !isOutage(cause)) throw cause;
+    const problem = `the API server is unavailable (${printable(messageOf(cause))})`;
+    if (clock.nowMs() >= endMs) {
+      const message = `after ${timeoutMs / 1000} s (--timeout), ${problem}; run the same command to continue`;
+      throw new CommandError('DEPLOY_UNREACHABLE', message, { cause });
+    }
+    if (this.#state === 'up') warn(`${problem}; waiting for it`);
+    this.#state = 'down';
+    this.#downAtMs = clock.nowMs();
+    this.outageCount++;
   }
 
   /** Reads the installed counterpart of a manifest. */
@@ -87,15 +107,15 @@ export class Cluster {
 
   /** Uses the field manager of `kubectl apply --server-side`. */
   async apply(object: KubeObject, options: { force: boolean; dryRun?: boolean }): Promise<KubeObject> {
-    const all = { ...options, fieldManager: 'kubectl', signal: this.signal };
-    return (await this.request(() => this.client.apply(resourceOf(object), object, all))).object;
+    const all = { ...options, fieldManager: 'kubectl' };
+    return (await this.request((call) => this.client.apply(resourceOf(object), object, { ...all, ...call }))).object;
   }
 
   /** Deletes only the object that was read, and not a successor of its name. A workload stays until its pods are gone. */
   async delete(object: KubeObject, dryRun = false): Promise<void> {
     const propagationPolicy = isWorkload(object) ? 'Foreground' : 'Background';
-    const options = { uid: object.metadata.uid ?? '', propagationPolicy, dryRun, signal: this.signal } as const;
-    await this.request(() => this.client.delete(resourceOf(object), keyOf(object), options));
+    const options = { uid: object.metadata.uid ?? '', propagationPolicy, dryRun } as const;
+    await this.request((call) => this.client.delete(resourceOf(object), keyOf(object), { ...options, ...call }));
   }
 
   /** A command line for the user, such as `kubectl delete role shop --namespace shop`. */

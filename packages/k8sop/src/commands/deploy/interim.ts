@@ -10,6 +10,9 @@ import { isConfiguration } from './installation.ts';
 
 type Webhook = NonNullable<Configuration['webhooks']>[number];
 
+/** Makes cert-manager set the `caBundle`. */
+export const caSourceAnnotation = 'cert-manager.io/inject-ca-from';
+
 /** The lists that allow something, and so keep their installed entries. */
 const allowances: Readonly<Record<string, readonly string[]>> = {
   Role: ['rules'],
@@ -51,7 +54,22 @@ function interimCrd(wanted: Crd, installed: Crd): Crd {
       schema: { openAPIV3Schema: withFieldsOf(before, version.schema?.openAPIV3Schema ?? {}) },
     };
   });
-  return { ...wanted, spec: { ...wanted.spec, versions: interim } };
+  return withInstalledConversion({ ...wanted, spec: { ...wanted.spec, versions: interim } }, installed);
+}
+
+/** After a rename, the pods of the old name convert until the new pods run. */
+function withInstalledConversion(wanted: Crd, { metadata, spec }: Crd): Crd {
+  const [from, to] = [spec, wanted.spec].map(({ conversion }) => conversion?.webhook?.clientConfig?.service);
+  if (from === undefined || to === undefined || (from.name === to.name && from.namespace === to.namespace))
+    return wanted;
+  const webhook = { conversionReviewVersions: ['v1'], clientConfig: { service: from } };
+  const { [caSourceAnnotation]: _, ...annotations } = wanted.metadata.annotations ?? {};
+  const source = metadata.annotations?.[caSourceAnnotation];
+  return {
+    ...wanted,
+    metadata: { ...wanted.metadata, annotations: { ...annotations, ...(source && { [caSourceAnnotation]: source }) } },
+    spec: { ...wanted.spec, conversion: { strategy: 'Webhook', webhook } },
+  };
 }
 
 function withFieldsOf(before: Schema | undefined, after: Schema): Schema {

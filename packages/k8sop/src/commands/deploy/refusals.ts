@@ -70,7 +70,7 @@ export function assertOurs(object: KubeObject, installation: InstallationName, v
 
 /** The CRDs whose conversion the installation serves. */
 export async function convertedCrds({ name, namespace }: InstallationName, cluster: Cluster): Promise<Crd[]> {
-  const query = { labelSelector: `app.kubernetes.io/instance=${name}` };
+  const query = { labelSelector: 'app.kubernetes.io/component=operator' };
   return ((await cluster.list(CustomResourceDefinition, query).catch(ignoring(403))) ?? []).filter(({ spec }) => {
     const service = spec.conversion?.webhook?.clientConfig?.service;
     return service?.name === `${name}-webhooks` && service.namespace === namespace;

@@ -48,7 +48,7 @@ export class RolloutWatch {
   /** By uid, the restarts from before this command. */
   readonly #restarts: ReadonlyMap<string | undefined, number>;
   #expected: KubeObject | undefined;
-  #stable = { state: '', sinceMs: 0 };
+  #stable = { state: '', outageCount: 0, sinceMs: 0 };
 
   constructor(release: Release, { pods, current }: Installation, cluster: Cluster) {
     this.#release = release;
@@ -65,9 +65,10 @@ export class RolloutWatch {
   /** Resolves with undefined once the release runs. @throws CommandError `DEPLOY_POD_FAILED`, `DEPLOY_OVERTAKEN` */
   async pending(): Promise<Pending | undefined> {
     const [observed, nowMs] = [await this.#observe(), this.#cluster.session.clock.nowMs()];
-    const state = typeof observed === 'string' ? `${observed} ${this.#cluster.outageCount}` : '';
+    const [state, { outageCount }] = [typeof observed === 'string' ? observed : '', this.#cluster];
     const isFlapping = state !== this.#stable.state && this.#stable.state !== '';
-    if (state !== this.#stable.state) this.#stable = { state, sinceMs: nowMs };
+    if (state !== this.#stable.state || outageCount !== this.#stable.outageCount)
+      this.#stable = { state, outageCount, sinceMs: nowMs };
     if (typeof observed !== 'string') return observed;
     if (nowMs - this.#stable.sinceMs >= stableMs) return undefined;
     return {

@@ -1,5 +1,4 @@
 /** What a release changes in the operator's own workload, and which of its settings the workload would lose. */
-import type { KubeObject } from '@k8sop/builders';
 import type { V1Container } from '@k8sop/builders/k8s/core/v1';
 import { compareQuantities, parseQuantity } from '@k8sop/builders/quantity';
 import { describeFields, type FieldChange, fieldChanges } from '@k8sop/operator/plan';
@@ -21,26 +20,32 @@ const derivedField =
 const ignoredField =
   /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/applied-as)"\]$/;
 const shownValue = /\.(replicas|resources\..*|nodeSelector.*|terminationGracePeriodSeconds|containerPort)$/;
+/** The settings that add objects. */
+const settingOfKind: Readonly<Record<string, string>> = { PodMonitor: 'monitoring', Certificate: 'cert-manager' };
 
 export function workloadChanges({ release, installation, results }: Rollout): readonly WorkloadChange[] {
   const [installed] = installation.workloads;
   const next = results.get(titleOf(release.workload));
   if (installed === undefined || next === undefined || !isWorkload(next)) return [];
-  const account = titleOf({ ...installed, kind: 'ServiceAccount' });
-  const ofAccount = (object: KubeObject | undefined): object => ({
-    metadata: { annotations: object?.metadata.annotations },
-  });
-  const isShown = ({ path }: FieldChange): boolean => !ignoredField.test(path);
+  const compare = (before: object, after: object, prefix = ''): WorkloadChange[] =>
+    fieldChanges(before, after)
+      .filter(({ path }) => !ignoredField.test(path))
+      .map((field) => changeOf(field, prefix));
+  const compareMetadata = (kind: string, field: 'labels' | 'annotations'): WorkloadChange[] => {
+    const [before, after] = [installation.current, results].map(
+      (all) => all.get(titleOf({ ...installed, kind }))?.metadata,
+    );
+    return before && after
+      ? compare({ metadata: { [field]: before[field] } }, { metadata: { [field]: after[field] } }, `${kind} `)
+      : [];
+  };
   return [
-    ...fieldChanges(settingsOf(installed), settingsOf(next))
-      .filter(isShown)
-      .map((field) => changeOf(field, '')),
-    ...fieldChanges(ofAccount(installation.current.get(account)), ofAccount(results.get(account)))
-      .filter(isShown)
-      .map((field) => changeOf(field, 'service account ')),
-    ...installation.dropped
-      .filter(({ kind }) => kind === 'PodMonitor')
-      .map(() => ({ text: 'monitoring removed', isLoss: true })),
+    ...compare(settingsOf(installed), settingsOf(next)),
+    ...compareMetadata('ServiceAccount', 'annotations'),
+    ...compareMetadata('PodMonitor', 'labels'),
+    ...installation.dropped.flatMap(({ kind }) =>
+      kind in settingOfKind ? [{ text: `${settingOfKind[kind]} removed`, isLoss: true }] : [],
+    ),
   ];
 }
 

@@ -50,10 +50,22 @@ export async function assertNothingAbandoned(
     throw blocked(`the operator converts ${namesText(objects.map(titleOf), printable)}`, [deleteThem, keepThem]);
   }
 
+  const abandoned = await abandonedFinalizers(inventory, cluster);
+  if (abandoned === undefined) return;
+  const stop = inventory.workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
+  throw blocked(`nothing would remove ${abandoned}`, [
+    deleteThem,
+    'deploy the operator under its new name, or move their namespaces to another shard',
+    `to keep the objects without their cleanup, ${stop.join('')}remove that finalizer from each with kubectl edit`,
+  ]);
+}
+
+/** Such as `the finalizer example.com/dns from Site shop/web`, for the objects that no other installation serves. */
+export async function abandonedFinalizers(inventory: Inventory, cluster: Cluster): Promise<string | undefined> {
   const held = await heldObjects(inventory, cluster);
-  const others = held.length === 0 ? [] : await runningOthers(inventory.installation, cluster);
-  const namespaces =
-    held.length === 0 ? [] : await cluster.list(kinds.Namespace, { metadataOnly: true }).catch(ignoring(403));
+  if (held.length === 0) return undefined;
+  const others = await runningOthers(inventory.installation, cluster);
+  const namespaces = await cluster.list(kinds.Namespace, { metadataOnly: true }).catch(ignoring(403));
   const labels = new Map(namespaces?.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
   const selects = ({ workloads: [workload] }: Inventory, { object }: Held): boolean => {
     const selectors = workload?.metadata.annotations?.[namespaceSelectorsAnnotation]?.split(';');
@@ -63,15 +75,9 @@ export async function assertNothingAbandoned(
   const left = held.filter(
     (one) => selects(inventory, one) && !others.some((other) => serves(other, one) && selects(other, one)),
   );
-  if (left.length === 0) return;
+  if (left.length === 0) return undefined;
   const finalizers = [...new Set(left.map(({ finalizer }) => printable(finalizer)))].join(', ');
-  const titles = [...new Set(left.map(({ object }) => titleOf(object)))];
-  const stop = inventory.workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
-  throw blocked(`nothing would remove the finalizer ${finalizers} from ${namesText(titles, printable)}`, [
-    deleteThem,
-    'deploy the operator under its new name, or move their namespaces to another shard',
-    `to keep the objects without their clean-up, ${stop.join('')}remove that finalizer from each with kubectl edit`,
-  ]);
+  return `the finalizer ${finalizers} from ${namesText([...new Set(left.map(({ object }) => titleOf(object)))], printable)}`;
 }
 
 function grantsOf({ installation, applied }: Inventory): readonly Grant[] {

@@ -5,6 +5,7 @@ import { CommandError } from '../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
 import { DeployLock } from '../deploy/deploy-lock.ts';
 import { type Inventory, isConfiguration, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
+import { caSourceAnnotation } from '../deploy/interim.ts';
 import type { InstallationName } from '../deploy/inventory.ts';
 import { assertDeletable, problemsOf } from '../deploy/preflight.ts';
 import { assertOurs, type Crd, convertedCrds } from '../deploy/refusals.ts';
@@ -12,7 +13,7 @@ import { leavesCaBundle, type Step, step } from '../deploy/rollout-steps.ts';
 import { runSteps } from '../deploy/run-steps.ts';
 import { printable } from '../terminal.ts';
 import { isWorkload } from '../workload.ts';
-import { assertNothingAbandoned } from './abandoned-objects.ts';
+import { abandonedFinalizers, assertNothingAbandoned } from './abandoned-objects.ts';
 
 /** `confirm` throws to stop the command. @throws CommandError `UNINSTALL_…`, `DEPLOY_…`; `signal.reason` */
 export async function uninstall(
@@ -20,7 +21,7 @@ export async function uninstall(
   cluster: Cluster,
   confirm: () => Promise<void>,
 ): Promise<void> {
-  const { print } = cluster.session;
+  const { print, warn } = cluster.session;
   await using lock = new DeployLock(installation, 'k8sop uninstall', cluster);
   await lock.acquire();
   const inventory = await readInventory(installation, cluster);
@@ -50,6 +51,8 @@ export async function uninstall(
   await assertNothingAbandoned(inventory, crds, cluster); // the question may have been open for long
   await runSteps(steps, cluster, { force: true, lock });
   print('removed', `${applied.length} objects`);
+  const late = await abandonedFinalizers(inventory, cluster);
+  if (late !== undefined) warn(`the operator has set a finalizer while it stopped; remove ${late} with kubectl edit`);
 }
 
 function uninstallSteps({ installation, applied }: Inventory, crds: readonly Crd[]): Step[] {
@@ -72,7 +75,7 @@ function uninstallSteps({ installation, applied }: Inventory, crds: readonly Crd
 
 /** Without a conversion, the API server would store an object of another version unconverted. The next deploy restores both. */
 function withoutConversion({ apiVersion, kind, metadata: { name, labels, annotations }, spec }: Crd): KubeObject {
-  const { 'cert-manager.io/inject-ca-from': _, ...kept } = annotations ?? {};
+  const { [caSourceAnnotation]: _, ...kept } = annotations ?? {};
   const { conversion: __, versions, ...rest } = spec;
   const metadata = { name, labels, annotations: kept };
   return {
