@@ -1,4 +1,4 @@
-/** The writes for which k8sop cannot keep the invariants. The guide, "Changing a kind", states each of them. */
+/** The writes for which k8sop cannot keep the invariants. docs/reference/conversion.md states each of them. */
 import type { Reference } from './reference.ts';
 import { childrenOf, isBelow } from './site-fields.ts';
 import type { Write } from './writes.ts';

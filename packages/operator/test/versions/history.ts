@@ -15,7 +15,9 @@ import {
   isAtomic,
   isBelow,
   isCollection,
+  isInGrpcItem,
   nameOf,
+  parentOf,
   toJson,
   where,
 } from './site-fields.ts';
@@ -29,6 +31,9 @@ export class Violation extends Error {
     this.invariant = invariant;
   }
 }
+
+const conflictOnRemainder =
+  /with 1 conflict: conflict with "editor" .*: \.metadata\.annotations\.k8sop\.dev\/conversion$/;
 
 export class History {
   readonly #cluster: SiteCluster;
@@ -55,7 +60,7 @@ export class History {
     const { crd, migrates } = deployment;
     const { fields, entries } = this.#reference;
     const exists = (path: string): boolean => versionsOf(crd).some((version) => canExpress(version, crd, path));
-    for (const path of fields.keys()) if (!exists(path)) this.#lapsed.add(nameOf(path));
+    for (const path of fields.keys()) if (!exists(path)) this.#lapsed.add(lapsedName(path));
     const kept = entries.filter(({ version }) => migrates !== true || usableVersions(deployment).includes(version));
     this.#reference = new Reference(crd, where(fields, exists), kept);
     await this.#compare();
@@ -105,6 +110,9 @@ export class History {
     // Kubernetes stores null for the labels or annotations that an apply has emptied, and the next write removes that null.
     const dropsMetadata = ![undefined, write.metadata].includes(before.lastApply(write)?.metadata);
     const again = await this.#send(write, fields, '');
+    if (this.#cluster.hasDifferentPods && conflictOnRemainder.test(again.body.message ?? '')) {
+      return this.#count('excluded: an update during a rollout became the manager of the remainder');
+    }
     if (again.status === 200 && this.#cluster.hasDifferentPods) {
       // Pods of two releases store the same data in different remainders, and only the new ones add new defaults.
       this.#seen.set(version, again.body);
@@ -199,8 +207,11 @@ export class History {
   /** Copies into the reference what no rule determines: lapsed fields, and the order of a list that was last written as a map. */
   #adopt(actual: Fields, version: VersionNumber, write: Write | undefined): void {
     const { release, fields, entries } = this.#reference as Reference;
-    const isLapsed = (path: string): boolean => this.#lapsed.has(nameOf(path)) && canExpress(version, release, path);
-    let next = new Map([...fields, ...where(actual, isLapsed)]);
+    const isLapsed = (path: string): boolean =>
+      this.#lapsed.has(lapsedName(path)) && canExpress(version, release, path);
+    const returned = where(actual, isLapsed);
+    const lists = [...returned.keys()].filter((path) => nameOf(path) === 'grpc').map(parentOf);
+    let next = new Map([...fields, ...where(actual, (path) => lists.includes(path)), ...returned]);
     for (const name of this.#lapsed) if (this.#isRolledOut && isLapsed(name)) this.#lapsed.delete(name);
     if (version === 1 && write?.version !== 1 && !this.#hasZones(actual)) {
       next = new Map([...where(actual, (path) => isBelow(path, 'spec/zones') && next.has(path)), ...next]);
@@ -212,6 +223,11 @@ export class History {
   #hasZones(actual: Fields): boolean {
     return isDeepStrictEqual(childrenOf(actual, 'spec/zones').sort(), this.#zones.toSorted());
   }
+}
+
+/** A list item that v1 lacks lapses with all fields that it has in v2. */
+function lapsedName(path: string): string {
+  return isInGrpcItem(path) && nameOf(path) !== 'mesh' ? 'grpc' : nameOf(path);
 }
 
 function differenceOf(expected: Fields, actual: Fields, version: VersionNumber): string | undefined {

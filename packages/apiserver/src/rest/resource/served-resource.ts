@@ -68,8 +68,12 @@ export function validationSubject(served: ServedResource): { readonly group: str
   return { group: storageGroup(served), kind: served.info.kind };
 }
 
+/** These were read from storage already, so they get no defaults of the served version. */
+const dryRunResults = new WeakSet<KubeObject>();
+
 /** The stored object in the version that this resource serves. */
 export function inServedVersion(served: ServedResource, object: KubeObject): KubeObject {
+  if (dryRunResults.has(object) && object.apiVersion === served.groupVersion) return object;
   if (served.view !== undefined) return served.view.fromStorage(object) as KubeObject;
   if (served.custom !== undefined && served.isConverted !== true) return customInVersion(served, object);
   if (object.apiVersion === served.groupVersion) return object;
@@ -105,7 +109,9 @@ function inVersion({ conversion, custom }: ServedResource, object: KubeObject, a
 export function afterDryRun(served: ServedResource, conversion: Conversions, object: KubeObject): KubeObject {
   const convert: Conversion = (given, apiVersion) => conversion.convert(given, apiVersion, 'dry run');
   const unsaved = { ...served, conversion: { ...conversion, convert } };
-  return inServedVersion(unsaved, inStorageVersion(unsaved, object));
+  const result = inServedVersion(unsaved, inStorageVersion(unsaved, object));
+  dryRunResults.add(result);
+  return result;
 }
 
 /** Converts an object for the response before anything is committed: a step can't wait for a webhook afterwards. */
