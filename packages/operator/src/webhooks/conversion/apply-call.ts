@@ -1,4 +1,4 @@
-/** Step 1 of a conversion for server-side apply: works out, from the object alone, which call of the apply this is. */
+/** Step 1 of a conversion for server-side apply: works out, from the object alone, whether the API server has pruned it. */
 import { applyStateOf, type ApplyState, type Marked, marksOf, withoutApplyMarks } from './apply-marks.ts';
 import type { Converter, Version, VersionedObject } from './converter.ts';
 import { needsMarksInOrigin } from './foreign-owners.ts';

@@ -25,7 +25,7 @@ export function convertForFieldManager(
   const call = readCall(converter, given);
   const to = converter.version(apiVersion);
   const result = prunedView(call, to);
-  return needsMarks(call, to) ? marked(call, result, to) : result;
+  return needsMarks(call, to) ? addMarks(call, result, to) : result;
 }
 
 /** Step 3: whether the API server may go on to prune the result, or to compare paths with it. */
@@ -35,24 +35,28 @@ function needsMarks(call: ApplyCall, to: Version): boolean {
   return call.converter.versions.some((version) => hasApplier(call, version));
 }
 
-/** Step 4: adds a mark for each path that `result` has in other versions. Without room for marks, dropped fields stay. */
-function marked(call: ApplyCall, result: VersionedObject, to: Version): VersionedObject {
+/**
+ * Step 4: adds a mark for each path that `result` has in other versions, and where needed for its paths in `to`. Without room for marks,
+ * dropped fields stay.
+ */
+function addMarks(call: ApplyCall, result: VersionedObject, to: Version): VersionedObject {
   const { converter, object, request } = call;
   const marksFor = (paths: readonly string[]): string[] => paths.map((path) => markOf(to, path));
   const others = versionsToMark(call, to);
   const owned = ownedPaths(call, to);
   // Marks of the paths of `to` tell a field that was in the pruned copy from one that the API server added back.
-  const marksOwnPaths = others.length > 0 && (call.isPrunedCopy || owned !== undefined);
+  const marksTargetPaths = others.length > 0 && (call.isPrunedCopy || owned !== undefined);
   const marks = marksFor([
     ...others.flatMap((version) => attempt(() => pathsOf(prunedView(call, version), version)) ?? []),
-    ...(marksOwnPaths ? pathsOf(result, to) : []),
+    ...(marksTargetPaths ? pathsOf(result, to) : []),
   ]);
   const updated = entriesOf(call).flatMap(
     (entry) => attempt(() => updatedPaths(converter, object, entry, others)) ?? [],
   );
   const before: Marked = {
     apiVersion: to.apiVersion,
-    // The API server converts through `origin` without pruning there, so a pruned object has to stay recognizable.
+    // The API server converts through `origin` without pruning there. One extra mark is counted for a pruned object, so that the next
+    // `readCall` still finds marks missing.
     count: new Set(marks).size + Number(call.beforePruning !== undefined),
     content: { spec: result.spec, status: result.status },
     owned: owned && marksFor(owned),
@@ -72,7 +76,8 @@ function versionsToMark(call: ApplyCall, to: Version): readonly Version[] {
 
 /** The paths that the managers of `to` own; undefined where the applier's new manifest may add to them. */
 function ownedPaths(call: ApplyCall, to: Version): readonly string[] | undefined {
-  // If a pod without marks made the first conversion, `origin` is wrong. A version without managers can only be the applier's.
+  // `origin` is wrong if a release that predates marks served the first call. So a version without managers counts as the origin, too:
+  // the API server visits no other such version.
   const entries = to.name === call.request.origin ? [] : entriesOf(call, to);
   return entries.length === 0 ? undefined : entries.flatMap((entry) => pathsOfEntry(entry, to));
 }

@@ -14,7 +14,7 @@ export function child(path: string, element: string): string {
   return hash('sha256', `${path} ${element}`).slice(0, 12);
 }
 
-/** A stand-in has none. */
+/** The digests of the object's paths; none if its conversion failed. */
 export function pathsOf(object: VersionedObject, version: Version): readonly string[] {
   if (conversionFailureOf(object) !== undefined) return [];
   const paths = [version.name];

@@ -22,6 +22,7 @@ export function prunedView(call: ApplyCall, version: Version): VersionedObject {
   if (!hasMark(call, version.name)) return merged;
   const addedBack = new Set(pathsOf({ ...merged, ...ownedContent(call, beforePruning, version) }, version));
   const updated = new Set(beforePruning.updated);
+  // `PATH[]` stands for the items of a list. If only the list itself has a mark, its items never had any, and it stays whole.
   const isKept = (path: string): boolean =>
     hasMark(call, path) ||
     (path.endsWith('[]') ? !hasMark(call, path.slice(0, -2)) : addedBack.has(path) || updated.has(markOf(from, path)));
@@ -39,11 +40,9 @@ function ownedContent(call: ApplyCall, beforePruning: Marked, version: Version):
   const { object, from } = call;
   const owned = beforePruning.owned && new Set(beforePruning.owned);
   // A path without its own mark was not in the pruned copy, so the API server has added it for a manager.
-  const ownedPart = select(
-    object,
-    from,
-    (path, isLeaf) => !isLeaf || !hasMark(call, path) || owned?.has(markOf(from, path)) !== false,
-  );
+  const wasAddedBack = (path: string): boolean => !hasMark(call, path);
+  const mayBeOwned = (path: string): boolean => owned === undefined || owned.has(markOf(from, path));
+  const ownedPart = select(object, from, (path, isLeaf) => !isLeaf || wasAddedBack(path) || mayBeOwned(path));
   const plain = (content: VersionContent): VersionedObject =>
     convert(call, withoutRemainders({ ...object, ...content }), version);
   // `up` and `down` may return some fields for any object. No manager owns those.
