@@ -93,6 +93,8 @@ export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
   readonly uses?: readonly Use[];
   /** For a warning: the calls of an operator that have no effect, because a `Manager` runs it. */
   readonly ignoredCalls?: readonly string[];
+  /** For a warning: the calls whose handler a later call has replaced. */
+  readonly replacedCalls?: readonly string[];
 }
 
 /** The names under which the cluster knows a controller. An absent one is derived from the name, or from the kind. */

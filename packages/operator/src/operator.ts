@@ -104,21 +104,19 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     keepSettings(this, settings);
   }
 
-  /** The reconcile function, which moves the cluster toward an object's spec. It must be idempotent: it is called again whenever something changes. */
+  /** The reconcile function, which moves the cluster toward an object's spec. It must be idempotent: it is called again whenever something changes. A second call replaces the first, with a warning. */
   reconcile(fn: (ctx: HandlerContext<K>) => Promise<Action | void>): Operator<K, Exclude<M, '.reconcile()'>> {
-    return this.#with({ reconcile: fn as unknown as Handler<AnyKind> }) as unknown as Operator<
-      K,
-      Exclude<M, '.reconcile()'>
-    >;
+    return this.#withHandler('reconcile', fn) as unknown as Operator<K, Exclude<M, '.reconcile()'>>;
   }
 
   /**
    * Called when an object is deleted, before it is gone; implies `.withFinalizer()`. `Action.requeue` keeps the object
-   * and calls again, a throw keeps it and backs off; otherwise the finalizer is removed.
+   * and calls again, a throw keeps it and backs off; otherwise the finalizer is removed. A second call replaces the first, with
+   * a warning.
    */
   onDelete(fn: (ctx: HandlerContext<K>) => Promise<Action | void>): this {
     const { finalizer = true } = this.#settings.identity;
-    return this.#with({ onDelete: fn as unknown as Handler<AnyKind> }).#withIdentity({ finalizer });
+    return this.#withHandler('onDelete', fn).#withIdentity({ finalizer });
   }
 
   /**
@@ -427,6 +425,12 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   #with(change: Partial<OperatorSettings['spec']>): this {
     const { spec } = this.#settings;
     return this.#changed({ spec: { ...spec, ...change } });
+  }
+
+  #withHandler(name: 'reconcile' | 'onDelete', fn: unknown): this {
+    const { [name]: before = fn, replacedCalls = [] } = this.#settings.spec;
+    const replaced = before === fn ? {} : { replacedCalls: [...replacedCalls, `.${name}()`] };
+    return this.#with({ [name]: fn as Handler<AnyKind>, ...replaced });
   }
 
   #withRule(rule: AdmissionRule): Operator<K, Exclude<M, '.reconcile()'>> {

@@ -42,6 +42,7 @@ exitOnUnhandledSignals(process); // on import: a program may take long to reach 
 export interface Connection {
   readonly auth: ClusterAuth;
   readonly Client: typeof HttpKubeClient;
+  readonly random?: typeof systemRandom | undefined;
 }
 
 interface RunSettings extends ManagerSettings {
@@ -65,13 +66,7 @@ export async function runControllers(
     throw new RuntimeError('OPTION_INVALID', `manager ${settings.name} has nothing to run; call .add(operator)`);
   }
   const logger = unfailingLogger(settings.logger ?? openDefaultLogger(environment.logLevel));
-  for (const { name: controller, ignoredCalls: calls = [] } of controllers.map(({ spec }): DeployedSpec => spec)) {
-    if (calls.length === 0) continue;
-    logger.warn("a Manager ignores an operator's process settings; configure the Manager instead", {
-      controller,
-      calls,
-    });
-  }
+  for (const { spec } of controllers) warnOfIneffectiveCalls(spec, logger);
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(signal?.reason);
   using _signals = stopOnSignals({
@@ -87,7 +82,7 @@ export async function runControllers(
   if (signal?.aborted === true) onAbort();
   try {
     const metrics = new PrometheusMetrics(settings.metrics);
-    const shared = { auth, clock: systemClock, random: systemRandom, logger, metrics };
+    const shared = { auth, clock: systemClock, random: connection?.random ?? systemRandom, logger, metrics };
     const { name: userAgent, writeTimeoutMs } = settings;
     const limits = writeTimeoutMs === undefined ? {} : { mutationTimeoutMs: writeTimeoutMs };
     const client = new (connection?.Client ?? HttpKubeClient)({ ...shared, ...limits, userAgent });
@@ -107,6 +102,18 @@ export async function runControllers(
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }
+}
+
+function warnOfIneffectiveCalls(
+  { name: controller, ignoredCalls = [], replacedCalls = [] }: DeployedSpec,
+  logger: Logger,
+): void {
+  if (ignoredCalls.length > 0) {
+    const message = "a Manager ignores an operator's process settings; configure the Manager instead";
+    logger.warn(message, { controller, calls: ignoredCalls });
+  }
+  for (const call of new Set(replacedCalls))
+    logger.warn(`only the last ${call} runs; call it once, with a handler that does all the steps`, { controller });
 }
 
 interface SharedPorts {

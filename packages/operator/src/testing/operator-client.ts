@@ -6,7 +6,9 @@ import {
   HttpKubeClient,
   type KubeClient,
   type KubeObject,
+  type LeadershipGate,
   type ObjectKey,
+  type Random,
   type ResourceKind,
   sleep,
 } from '@k8sop/runtime';
@@ -17,6 +19,10 @@ export interface Interference {
   write(name: string, send: () => Promise<unknown>): Promise<unknown>;
   /** Called for each watch. @returns how long its events are delayed */
   watch(kind: ResourceKind): number;
+  /** @default always open */
+  readonly gate?: LeadershipGate;
+  /** The source of jitter. @default the system's */
+  readonly random?: Random;
   /** Called instead of each read that a reconcile sends to the API server. `name` is like `get secrets default/auth`. */
   read?(name: string, send: () => Promise<unknown>): Promise<unknown>;
   /** Called for each batch of watch events, which is delivered once the result has resolved. */

@@ -33,7 +33,11 @@ export class OperatorProcess {
   #isStarted = false;
   #hasEnded = false;
 
-  constructor(cluster: TestCluster, { controllers, settings }: ProcessParts, interference?: Interference) {
+  constructor(
+    cluster: Pick<TestCluster, 'log' | 'auth' | 'webhooks' | 'withinMs' | 'clock'>,
+    { controllers, settings }: ProcessParts,
+    interference?: Interference,
+  ) {
     const { log, auth, webhooks } = cluster;
     const leadingBefore = log.leadingCount;
     this.#isLeading = () =>
@@ -45,7 +49,7 @@ export class OperatorProcess {
     const crashed = this.#crash.signal;
     const isDown = (): boolean => this.#leadership.signal.aborted && webhooks === undefined;
     const ports = {
-      election: gateUntil(this.#leadership.signal),
+      election: gateUntil(this.#leadership.signal, interference?.gate),
       logger: log.loggerUntil(crashed),
       metrics: this.#registry,
       webhooks,
@@ -55,7 +59,11 @@ export class OperatorProcess {
       { ...settings, ...ports, probes: false },
       { signal: this.#stop.signal },
       this.#clock,
-      { auth, Client: operatorClient({ traffic: this.#traffic, crashed, isDown, clock: this.#clock, interference }) },
+      {
+        auth,
+        random: interference?.random,
+        Client: operatorClient({ traffic: this.#traffic, crashed, isDown, clock: this.#clock, interference }),
+      },
     );
     this.failed = run.then(() => new Promise<never>(() => {}));
     this.failed.catch(() => {});
@@ -139,11 +147,11 @@ function observed(spec: ControllerSpec, interference: Interference | undefined):
 }
 
 /** A gate that is open until `lost` aborts. */
-function gateUntil(lost: AbortSignal): LeadershipGate {
+function gateUntil(lost: AbortSignal, gate: LeadershipGate = openGate): LeadershipGate {
   return {
-    ...openGate,
+    ...gate,
     async run(lead, { signal }) {
-      await openGate.run(lead, { signal: AbortSignal.any([signal, lost]) });
+      await gate.run(lead, { signal: AbortSignal.any([signal, lost]) });
       if (lost.aborted && !signal.aborted) await once(signal, 'abort');
     },
   };
