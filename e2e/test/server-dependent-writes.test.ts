@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { ConfigMap } from '@k8sop/builders/kinds';
-import { type AnyKind, type Context, type KubeObject, Operator } from '@k8sop/operator';
+import { type AnyKind, Condition, type Context, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
@@ -100,13 +100,16 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     afterAll(() => resources.disposeAsync(), 60_000);
 
     /** Runs `steps` as one reconcile of the Thing `owner`. */
-    async function inReconcile(steps: (ctx: Context<AnyKind>) => Promise<void>): Promise<void> {
+    async function inReconcile(steps: (ctx: Context<AnyKind>) => Promise<void>, ...owned: AnyKind[]): Promise<void> {
       const ended = Promise.withResolvers<void>();
       let first: Promise<void> | undefined;
       const operator = new Operator(Thing).reconcile((ctx) => (first ??= steps(ctx).then(ended.resolve, ended.reject)));
       await using _running = RunningOperator.launch(
         kubeconfig,
-        operator.selector('', 'metadata.name=owner').owns(Thing).probes(false),
+        operator
+          .selector('', 'metadata.name=owner')
+          .owns(Thing, ...owned)
+          .probes(false),
       );
       await ended.promise;
     }
@@ -130,12 +133,31 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         const created = await ctx.apply(thing(`new-${name}`, empty));
         for (const value of [full, empty]) {
           await ctx.apply(thing(`emptied-${name}`, value));
-          await ctx.setStatus(value);
+          await ctx.setStatus(value as never);
         }
         const { spec } = created;
         expect([await specOf(`emptied-${name}`), (await api.get(`${things}/owner`))?.['status']]).toEqual([spec, spec]);
       }),
     );
+
+    it('counts a custom resource as ready when its schema has no status, and waits for any other', async () => {
+      const Rule = { ...Thing, kind: 'Rule', plural: 'rules' };
+      const [version] = crd.spec.versions;
+      const openAPIV3Schema = { type: 'object', properties: { spec: fields } };
+      const versions = [{ ...version, subresources: {}, schema: { openAPIV3Schema } }];
+      const spec = { ...crd.spec, names: { kind: Rule.kind, plural: Rule.plural }, versions };
+      await api.create(crds, { ...crd, metadata: { name: 'rules.example.com' }, spec });
+      const published = async (): Promise<string> =>
+        JSON.stringify((await api.send('GET', '/openapi/v3/apis/example.com/v1')).body);
+      await vi.waitFor(async () => expect(await published()).toContain('RuleList'), { timeout: 60_000 });
+      await inReconcile(async (ctx) => {
+        const children = [
+          await ctx.apply({ ...thing('rule', {}), kind: Rule.kind }),
+          await ctx.apply(thing('silent', {})),
+        ];
+        expect(children.map(Condition.readyAs).map(({ status }) => status)).toEqual(['True', 'False']);
+      }, Rule);
+    });
 
     it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>
       inReconcile(async (ctx) => {

@@ -109,7 +109,6 @@ describe('StatusWriter', () => {
       fieldManager,
       write: { controller: 'site', signal },
       onTaken: (conflicts) => taken.push(...conflicts.map(({ field, manager }) => `${field} of ${manager}`)),
-      onUndone: () => {},
     });
   /** Another controller applies its whole part of the status. */
   const other = async (status: Site['status'] & object): Promise<void> => {

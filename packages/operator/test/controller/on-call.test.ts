@@ -208,7 +208,7 @@ describe('Condition.readyAs', () => {
   });
 
   it('reports a child that still has no Ready condition after a minute', async () => {
-    const Monitor = customResource({ ...names, kind: 'Monitor' });
+    const Monitor = customResource({ ...names, kind: 'Monitor', status: Type.Object({}) });
     const log = new CapturedLog();
     const operator = new Operator(Site)
       .reconcile(async (ctx) => {

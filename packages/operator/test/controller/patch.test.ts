@@ -67,6 +67,32 @@ describe('ctx.patch', () => {
       expect((await t.get(ConfigMap, 'theirs'))?.data).toBeUndefined();
     }));
 
+  it('does not patch the status of a successor', () =>
+    inReconcile(async (ctx, t) => {
+      const paused = Note.manifest('b', {
+        metadata: { annotations: { 'k8sop.dev/paused': 'yes' } },
+        spec: { tags: [] },
+      });
+      const old = await t.apply(paused);
+      await t.delete(Note, 'b');
+      await t.apply(paused);
+      const late = ctx.patch(old, { status: { seen: 1 } }, { subresource: 'status' });
+      await expect(late).rejects.toThrow(/Note default\/b was deleted since it was read/);
+      expect((await t.get(Note, 'b'))?.status?.seen).toBeUndefined();
+    }));
+
+  it('sends nothing that the object just read has already, unless the handler has only edited its copy', () =>
+    inReconcile(async (ctx, t) => {
+      await t.apply(new ConfigMap('theirs').data('a', '1'));
+      const map = await read(ctx, 'theirs');
+      for (const patch of [{}, { data: { a: '1', absent: null } }]) await ctx.patch(map, patch);
+      expect(t.writes()).toEqual([]);
+      await ctx.patch(map, { data: Object.assign(Object(map.data), { a: '2' }) });
+      expect((await t.get(ConfigMap, 'theirs'))?.data).toEqual({ a: '2' });
+      await ctx.patch(map, { data: { a: '1' } });
+      expect((await t.get(ConfigMap, 'theirs'))?.data).toEqual({ a: '1' });
+    }));
+
   it('rejects a manifest as the object, and a JSON patch as the patch', () =>
     inReconcile(async (ctx) => {
       await expect(ctx.patch(note(), {})).rejects.toThrow(/has no uid or resourceVersion; pass ctx.resource/);

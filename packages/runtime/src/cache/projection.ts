@@ -34,6 +34,12 @@ export function project<T extends KubeObject>(object: T, projection: Projection)
   return projection.freeze ? freezeDeep(projected) : projected;
 }
 
+/** Whether a cache of whole objects has the stored value at this path. */
+export function isCachedPath([top, field, name]: readonly string[]): boolean {
+  if (top !== 'metadata') return true;
+  return field === 'annotations' ? name !== undefined && name !== lastApplied : field !== 'managedFields';
+}
+
 function projectMetadata(metadata: ObjectMeta, projection: Projection): ObjectMeta {
   const { managedFields = [], annotations } = metadata;
   const annotated = annotations?.[lastApplied] !== undefined;

@@ -24,7 +24,7 @@ export interface OwnedKind {
    * it. @default false
    */
   readonly deletable?: boolean;
-  /** Label selector of the children to watch. @default all */
+  /** Label selector of the children to watch. Give every child these labels: others are neither watched nor pruned. @default all */
   readonly labels?: string;
   /** Which changes of a child reconcile its owner. @default all */
   readonly where?: Pick<Predicate, 'test'>;
@@ -152,6 +152,11 @@ export function requiresKind({ kind: own, owns, watches }: ControllerSpec, kind:
 /** Whether `kind` is declared, and only as one that a cluster may lack. */
 export function isOptionalKind(spec: ControllerSpec, kind: ResourceKind): boolean {
   return [...spec.owns, ...spec.watches].some((one) => isSameKind(one.kind, kind)) && !requiresKind(spec, kind);
+}
+
+/** Whether the controller has declared `verb` for `kind` in `.uses()`. */
+export function declaresUse({ extraRequests = [] }: ControllerSpec, kind: ResourceKind, verb: string): boolean {
+  return extraRequests.some((used) => isSameKind(used.kind, kind) && used.verbs.includes(verb));
 }
 
 /** Whether objects that the controller does not watch may hold its finalizer. */

@@ -22,6 +22,8 @@ import type { ObjectWriter } from '../write/object-writer.ts';
 import type { OwnWrites } from '../write/own-writes.ts';
 import { Advice } from './diagnostics/advice.ts';
 import { ChildReplacement } from './children/child-replacement.ts';
+import { SharedApplies } from './children/shared-applies.ts';
+import { StatuslessKinds } from './children/statusless-kinds.ts';
 import { controllerMetrics } from './diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from './controller-spec.ts';
 import { EventRecorder } from './events/event-recorder.ts';
@@ -118,6 +120,8 @@ export class Controller {
       reader: new ObjectReader({ ...parts, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
       replacement: new ChildReplacement(ports),
+      sharedApplies: new SharedApplies(),
+      statusless: new StatuslessKinds(ports),
       cleanedUp: new Set<string>(),
       orphans: this.#orphans,
     };

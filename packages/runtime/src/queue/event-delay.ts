@@ -1,6 +1,6 @@
 /**
- * How long changes of children and watched objects are delayed before they trigger a reconcile of a key; changes of its
- * own object never are.
+ * How long changes of children and watched objects are delayed before they trigger a reconcile of a key; updates of its
+ * own object are delayed only by a fight over that object.
  *
  * A reconcile may request such a delay. And when another client keeps reverting what reconciles restore, the delay
  * doubles each round, so that the two do not fight in a hot loop.
@@ -17,6 +17,8 @@ export interface EventDelay {
   readonly undone: number;
   /** The objects that reconciles restored recently. One edit of each is not a fight. */
   readonly restored: ReadonlySet<string>;
+  /** Whether the fight is over the key's own object, and its updates drive the fight. */
+  readonly isOverOwn?: boolean;
 }
 
 const none: ReadonlySet<string> = new Set();
@@ -33,7 +35,7 @@ export function delayUntil(untilMs: number): EventDelay {
 export function afterRestoring(
   eventDelay: EventDelay | undefined,
   object: string,
-  { nowMs, capMs }: { readonly nowMs: number; readonly capMs: number },
+  { nowMs, capMs, isOverOwn }: { readonly nowMs: number; readonly capMs: number; readonly isOverOwn: boolean },
 ): { readonly eventDelay: EventDelay; readonly delayMs: number | undefined } {
   const recent = isOver(eventDelay, nowMs) ? undefined : eventDelay;
   const { undone: before = 0, restored = none } = recent ?? {};
@@ -41,7 +43,12 @@ export function afterRestoring(
   const undone = isRepeated ? before + 1 : before;
   const delayMs = Math.min(capMs, baseBackoffMs * 2 ** Math.min(undone, 40));
   return {
-    eventDelay: { untilMs: nowMs + delayMs, undone, restored: isRepeated ? restored : new Set([...restored, object]) },
+    eventDelay: {
+      untilMs: nowMs + delayMs,
+      undone,
+      restored: isRepeated ? restored : new Set([...restored, object]),
+      isOverOwn: isOverOwn && isRepeated,
+    },
     delayMs: isRepeated ? delayMs : undefined,
   };
 }
@@ -56,9 +63,16 @@ export function isOfOthers({ reason }: Trigger): boolean {
   return reason === 'owned' || reason === 'watched';
 }
 
+/** Whether the delay applies to this trigger. */
+export function isDelayed({ isOverOwn }: EventDelay, trigger: Trigger): boolean {
+  return isOfOthers(trigger) || (isOverOwn === true && trigger.reason === 'updated');
+}
+
 /** When an event that could trigger a reconcile at `readyAtMs` may do so. */
 export function allowedAtMs(eventDelay: EventDelay | undefined, trigger: Trigger, readyAtMs: number): number {
-  return eventDelay === undefined || !isOfOthers(trigger) ? readyAtMs : Math.max(readyAtMs, eventDelay.untilMs);
+  return eventDelay === undefined || !isDelayed(eventDelay, trigger)
+    ? readyAtMs
+    : Math.max(readyAtMs, eventDelay.untilMs);
 }
 
 /** A fight with another client also delays the requeues that the handler returns. */

@@ -25,6 +25,7 @@ import {
   afterRestoring,
   allowedAtMs,
   fightDelayUntilMs,
+  isDelayed,
   isOfOthers,
   isOver,
   type EventDelay,
@@ -211,15 +212,20 @@ export class WorkQueue {
   /**
    * Before `done`: the reconcile has restored `object`, which another client had changed. When that happens to the same one again soon, further
    * changes of other objects wait, each time twice as long, up to the longest backoff. Returns that delay, undefined for the first time.
+   * `isOverOwn`: updates of the key's own object wait, too.
    */
-  restored(key: string, object: string): number | undefined {
+  restored(key: string, object: string, isOverOwn = false): number | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;
     const nowMs = this.#clock.nowMs();
-    const { eventDelay, delayMs } = afterRestoring(entry.eventDelay, object, { nowMs, capMs: this.#backoffCapMs });
+    const { eventDelay, delayMs } = afterRestoring(entry.eventDelay, object, {
+      nowMs,
+      capMs: this.#backoffCapMs,
+      isOverOwn,
+    });
     entry.eventDelay = eventDelay;
     const { request } = entry;
-    if (request?.triggers.every(isOfOthers) === true)
+    if (request?.triggers.every((trigger) => isDelayed(eventDelay, trigger)) === true)
       request.readyAtMs = Math.max(request.readyAtMs, eventDelay.untilMs);
     return delayMs;
   }

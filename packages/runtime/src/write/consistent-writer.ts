@@ -9,29 +9,32 @@ import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
 import { delaysDeletion } from '../object/delays-deletion.ts';
-import { asJson, type JsonObject, type KubeObject } from '../object/kube-object.ts';
-import { keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key.ts';
+import { type JsonObject, type KubeObject } from '../object/kube-object.ts';
+import { formatKey, keyOf, keyTextOf, objectId, type ObjectKey } from '../object/object-key.ts';
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
-import { isComparableVersion } from '../object/resource-version.ts';
-import { learnForms, matchesDesired } from './desired-match.ts';
+import { isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
+import { isObject, learnForms, matchesDesired } from './desired-match.ts';
 import { maySetNull, setExplicitNulls } from './explicit-nulls.ts';
 import { applyEntry } from './field-set.ts';
 import { isExposed } from '../cache/exposed-objects.ts';
 import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
+import { isCachedPath } from '../cache/projection.ts';
 import { keepReplicas } from './kept-replicas.ts';
-import { KnownAbsences } from './known-absences.ts';
-import { isPatched, patchedFields } from './merge-patch.ts';
+import { patchedFields } from './merge-patch.ts';
 import type {
   ApplyOutcome,
   ApplyRequest,
   ApplyResult,
   FieldConflict,
+  MergePatchOptions,
   ObjectWriter,
   WriteOptions,
 } from './object-writer.ts';
 import { changedOnlyWithin, isOwnApply } from './own-change.ts';
 import type { OwnWrites, WriteProof } from './own-writes.ts';
+import { PastDeletions } from './past-deletions.ts';
+import { type Current, PatchedValues } from './patched-values.ts';
 import { readLive, type SeenObject, sendApply } from './send-apply.ts';
 import { type Configuration, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
 import { StoredForms } from './stored-forms.ts';
@@ -66,7 +69,8 @@ export class ConsistentWriter implements ObjectWriter {
   readonly #configurations = new AppliedConfigurations((kind, key) => this.#mayExist(kind, key));
   readonly #forms = new StoredForms();
   readonly #locks = new KeyedMutex();
-  readonly #absences = new KnownAbsences();
+  readonly #patched = new PatchedValues();
+  readonly #deletions = new PastDeletions();
 
   constructor(options: ConsistentWriterOptions) {
     this.#client = options.client;
@@ -188,14 +192,41 @@ export class ConsistentWriter implements ObjectWriter {
     kind: ResourceKind<T>,
     key: ObjectKey,
     patch: object,
-    options: WriteOptions,
+    options: MergePatchOptions<T>,
   ): Promise<T> {
-    const { live, isCurrent, metadataOnly } = this.#cachedAt(kind, key);
-    const isKnown = live !== undefined && isCurrent && !metadataOnly && !isExposed(live);
-    if (isKnown && isPatched(asJson(live), patch as JsonObject)) return live;
-    const written = patchedFields(patch as JsonObject).map(({ path }) => path);
+    const fields = patchedFields(patch as JsonObject);
+    const current = this.#current(kind, key, options);
+    const { uid = current?.object.metadata.uid } = (patch as Partial<KubeObject>).metadata ?? {};
+    if (current !== undefined && current.object.metadata.uid === uid && this.#patched.isNoOp(fields, current, options))
+      return current.object;
+    const written = fields.filter(({ value }) => !isObject(value)).map(({ path }) => path);
     const send = () => this.#client.mergePatch(kind, key, patch, options);
-    return this.#patch(kind, key, options, send, (before, after) => changedOnlyWithin(before, after, written));
+    const object = await this.#patch(kind, key, options, send, (before, after) =>
+      changedOnlyWithin(before, after, written),
+    );
+    // An object that the handler may have edited is good enough to notice a fight.
+    const before =
+      options.read === undefined ? current : { object: current?.object ?? options.read, shows: isCachedPath };
+    if (isStoredObject(options)) reportUndone(kind, key, options, this.#patched.note(fields, before, object, options));
+    return object;
+  }
+
+  /** The newest state that is known to be current: from the cache, or from a live read that no cache contradicts. */
+  #current<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    { read, liveRead }: MergePatchOptions<T>,
+  ): Current<T> | undefined {
+    const { live, isCurrent, metadataOnly } = this.#cachedAt(kind, key);
+    const isBefore = (a: T | undefined, b: T | undefined): boolean =>
+      isNewerVersion(b?.metadata.resourceVersion, a?.metadata.resourceVersion);
+    const cached = isCurrent && !isBefore(live, read) && !isBefore(live, liveRead?.object) ? live : undefined;
+    if (liveRead !== undefined && ![live, read].some((other) => isBefore(liveRead.object, other))) {
+      return liveRead.isFresh || cached !== undefined ? { object: liveRead.object, shows: () => true } : undefined;
+    }
+    if (cached === undefined) return undefined;
+    if (!metadataOnly) return { object: cached, shows: (path) => !isExposed(cached) && isCachedPath(path) };
+    return read === undefined || isBefore(read, cached) ? undefined : { object: read, shows: () => false };
   }
 
   async #patch<T extends KubeObject>(
@@ -238,7 +269,7 @@ export class ConsistentWriter implements ObjectWriter {
     options: WriteOptions & DeleteOptions,
   ): Promise<DeleteResult<T>> {
     const isPlain = options.dryRun !== true && options.uid === undefined; // a delete with a UID precondition is always sent
-    if (isPlain && this.#absences.has(kind, key) && this.#isAbsent(kind, key)) return { outcome: 'absent' };
+    if (isPlain && this.#deletions.isAbsent(kind, key) && this.#isAbsent(kind, key)) return { outcome: 'absent' };
     this.#configurations.forget(subjectOf(kind as ResourceKind, key, options));
     const propagationPolicy = options.propagationPolicy ?? 'Background';
     const known = this.#informers.locate(kind, key)?.get(key)?.metadata.uid;
@@ -247,7 +278,10 @@ export class ConsistentWriter implements ObjectWriter {
     });
     const { outcome, object, uid = options.uid ?? (result.outcome === 'absent' ? known : undefined) } = result;
     if (options.dryRun === true) return result;
-    if (outcome !== 'terminating') this.#absences.note(kind, key);
+    if (outcome !== 'terminating') this.#deletions.noteAbsent(kind, key);
+    const deleted = outcome === 'absent' ? undefined : (uid ?? object?.metadata.uid);
+    if (deleted !== undefined && this.#deletions.noteDeleted(kind, key, deleted, options))
+      reportUndone(kind, key, options, 'unknown');
     if (outcome === 'terminating' && object !== undefined) {
       this.#show(kind, object);
     } else {
@@ -280,7 +314,10 @@ export class ConsistentWriter implements ObjectWriter {
       if (!isDeepStrictEqual(conflicts, reported)) request.onConflicts?.(conflicts, action);
       reported = conflicts;
     };
-    if (isStoredObject(request)) this.#configurations.forget(configuration.subject);
+    if (isStoredObject(request)) {
+      this.#configurations.forget(configuration.subject);
+      this.#deletions.noteApplied(kind, keyOf(desired), request);
+    }
     try {
       const sent = { ...request, onConflicts };
       const { result, guarded } = await sendApply(this.#client, sent, { live, metadataOnly, isCovered });
@@ -310,6 +347,7 @@ export class ConsistentWriter implements ObjectWriter {
       if (outcome === 'noop' && conflicting === undefined) learnForms(desired, object, request, this.#forms);
       this.#count(controller, kind, outcome);
       const undoneBy = undoer !== undefined && moved ? (conflicting ?? undoer) : undefined;
+      reportUndone(kind, keyOf(desired), request, undoneBy);
       return { object, outcome, undoneBy };
     } finally {
       write.settle(proof);
@@ -357,6 +395,16 @@ export class ConsistentWriter implements ObjectWriter {
   ): void {
     this.#applies.inc({ controller, kind: kind.kind, result });
   }
+}
+
+/** Every kind of write reports a fight here. `manager`: the other writer, if there is one. */
+function reportUndone(
+  { kind }: Pick<ResourceKind, 'kind'>,
+  key: ObjectKey,
+  { onUndone }: WriteOptions,
+  manager: string | undefined,
+): void {
+  if (manager !== undefined) onUndone?.({ kind, object: formatKey(key), manager });
 }
 
 function isWatched<T extends KubeObject>(informer: Informer<T> | undefined, namespace: string | undefined): boolean {

@@ -114,7 +114,7 @@ function valueMatches(
   owned: FieldSet | undefined,
   at: Place,
 ): boolean {
-  if (owned === undefined) return isYielded(desired, live, otherManagersAt(at));
+  if (owned === undefined) return isStoredEmptyList(desired, live) || isYielded(desired, live, otherManagersAt(at));
   if (isEmpty(owned)) {
     return (
       sameJson(desired, live) ||
@@ -127,6 +127,13 @@ function valueMatches(
     return Array.isArray(live) && listMatches(desired as JsonArray, live as JsonArray, owned, at);
   }
   return isObject(desired) && isObject(live) && objectMatches(desired, live, owned, at);
+}
+
+/** No manager owns a keyed list or a set without items, nor a map that holds only those. */
+function isStoredEmptyList(desired: JsonValue | undefined, live: JsonValue | undefined): boolean {
+  if (Array.isArray(desired)) return desired.length === 0 && sameJson(desired, live);
+  if (!isObject(desired) || !isObject(live) || isEmpty(desired)) return false;
+  return Object.keys(desired).every((name) => isStoredEmptyList(desired[name], live[name]));
 }
 
 /**

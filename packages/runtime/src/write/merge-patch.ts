@@ -1,19 +1,28 @@
-/** JSON merge patches (RFC 7386): the fields that a patch writes, and whether it would change an object. Pure. */
+/** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonObject, JsonValue } from '../object/kube-object.ts';
 import { isObject } from './desired-match.ts';
 
-/** A value that a patch sets as a whole. `null` removes the field. */
+/** A value that a patch sets as a whole. `null` removes the field, and `{}` creates an absent map. */
 export interface PatchedField {
   readonly path: readonly string[];
   readonly value: JsonValue;
 }
 
+const preconditions: ReadonlySet<string> = new Set(['metadata.uid', 'metadata.resourceVersion']);
+
+/** Without the preconditions. */
 export function patchedFields(patch: JsonObject): readonly PatchedField[] {
+  return fieldsOf(patch).filter(({ path }) => !preconditions.has(path.join('.')));
+}
+
+function fieldsOf(patch: JsonObject): readonly PatchedField[] {
   return Object.entries(patch).flatMap(([name, value]) => {
     if (value === undefined) return [];
-    if (!isObject(value)) return [{ path: [name], value }];
-    return patchedFields(value).map((field) => ({ ...field, path: [name, ...field.path] }));
+    const below = isObject(value) ? fieldsOf(value) : [];
+    return below.length === 0
+      ? [{ path: [name], value }]
+      : below.map((field) => ({ ...field, path: [name, ...field.path] }));
   });
 }
 
@@ -24,14 +33,9 @@ export function valueAt(object: JsonValue | undefined, path: readonly string[]):
   );
 }
 
-/** Whether `patch` would leave `value` as it is. */
-export function isPatched(value: JsonValue | undefined, patch: JsonValue | undefined): boolean {
-  if (patch === undefined) return true;
-  if (patch === null) return value === undefined;
-  if (!isObject(patch)) return sameJson(value, patch);
-  const isUnchanged = ([name, part]: [string, JsonValue | undefined]): boolean =>
-    isPatched(valueAt(value, [name]), part);
-  // A patch that only removes keys of an absent map is not worth the empty map that it would create.
-  const onlyRemoves = value === undefined && patchedFields(patch).length > 0;
-  return (isObject(value) || onlyRemoves) && Object.entries(patch).every(isUnchanged);
+/** Whether patching the field would leave `object` as it is. */
+export function isPatched(object: JsonObject, { path, value }: PatchedField): boolean {
+  const stored = valueAt(object, path);
+  if (value === null) return stored === undefined;
+  return isObject(value) ? isObject(stored) : sameJson(stored, value);
 }

@@ -28,6 +28,30 @@ export interface WriteOptions extends MutationOptions {
   readonly controller: string;
   /** Key of the object whose reconcile writes, if any. The write's watch event requeues other affected objects, but not this one. */
   readonly runOf?: string;
+  /** Called when the write has restored what another writer had undone. */
+  readonly onUndone?: (undone: Undone) => void;
+}
+
+/** An object on which a write has reverted another writer's change. */
+export interface Undone {
+  readonly kind: string;
+  /** Its key. */
+  readonly object: string;
+  /** The other writer's field manager; empty when it deleted the object, `unknown` if managedFields does not record it. */
+  readonly manager: string;
+}
+
+/** An unchanged copy of what the API server has returned. */
+export interface LiveRead<T> {
+  readonly object: T;
+  /** Whether it is recent enough to count as current without a watch. */
+  readonly isFresh: boolean;
+}
+
+export interface MergePatchOptions<T> extends WriteOptions {
+  /** The state on which the patch is based. An older cached state cannot show that the patch is a no-op. */
+  readonly read?: T;
+  readonly liveRead?: LiveRead<T> | undefined;
 }
 
 export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
@@ -85,12 +109,12 @@ export interface ObjectWriter {
     operations: readonly JsonPatchOperation[],
     options: WriteOptions,
   ): Promise<T>;
-  /** JSON merge patch, unless the cached object already matches. Without this method, `ctx.patch` writes through the client. */
+  /** JSON merge patch, unless the object is known to match already. Without this method, `ctx.patch` writes through the client. */
   mergePatch?<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     patch: object,
-    options: WriteOptions,
+    options: MergePatchOptions<T>,
   ): Promise<T>;
   /**
    * Deletes the object, and hides it from reads immediately. A missing object is a result, not an error. Dependents are deleted too,

@@ -3,7 +3,6 @@
  * `onConflict`. `consistent-writer.ts` decides whether the apply is needed at all.
  */
 import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
-import { readListed } from '../client/live-list.ts';
 import { isServerStatus, isStatusError, type StatusError } from '../client/status-error.ts';
 import { RuntimeError } from '../errors.ts';
 import type { KubeObject } from '../object/kube-object.ts';
@@ -16,6 +15,7 @@ import { describeConflicts, fieldConflicts, withoutFields } from './field-confli
 import { replicasManager } from './kept-replicas.ts';
 import { claimConflictingDefaults } from './conflicting-defaults.ts';
 import type { ApplyRequest, FieldConflict } from './object-writer.ts';
+import { readCurrent, writeToSameObject } from './same-object.ts';
 
 /** The object as the cache showed it before the apply. */
 export interface SeenObject<T extends KubeObject> {
@@ -45,8 +45,6 @@ const mustNotExist: Lock = { resourceVersion: '9007199254740991' };
  * changing is still written.
  */
 const admittedAttempts = 3;
-/** Attempts to write the status of an object that keeps changing. */
-const statusAttempts = 10;
 
 /** Applies once more where the API server has rejected or dropped a map or a list that the apply empties. */
 export async function sendApply<T extends KubeObject>(
@@ -61,7 +59,7 @@ export async function sendApply<T extends KubeObject>(
     if (!isRepeatable || sent.result.created || !hasLostContainer(request, sent.result.object)) return sent;
     live = sent.result.object;
   } catch (error) {
-    live = isRepeatable ? await withEmptiedContainers(client, request, error) : undefined;
+    live = isRepeatable ? await withEmptiedContainers(client, request, seen, error) : undefined;
     if (live === undefined) throw error;
   }
   const { result } = await sendOverDefaults(client, request, { live, metadataOnly: false, isCovered: true });
@@ -72,15 +70,16 @@ export async function sendApply<T extends KubeObject>(
 async function withEmptiedContainers<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
+  { isCovered }: SeenObject<T>,
   rejection: unknown,
 ): Promise<T | undefined> {
   const { kind, desired, subresource, signal } = request;
   const fields = vanishedFields(rejection);
   if (fields.length === 0) return undefined;
-  const live =
-    subresource === 'status'
-      ? await readListed(client, kind, keyOf(desired), signal)
-      : (await readLive(client, request))?.live;
+  const address = { kind, key: keyOf(desired), signal, isWatched: isCovered || subresource === 'status' };
+  const live = await readCurrent(client, address).catch((error: unknown) => {
+    throw isStatusError(error, 403) ? rejection : error;
+  });
   if (live === undefined || (desired.metadata.uid ?? live.metadata.uid) !== live.metadata.uid) return undefined;
   await request.admit?.(live);
   return emptyContainers(client, request, live, fields);
@@ -104,34 +103,32 @@ async function sendOverDefaults<T extends KubeObject>(
   }
 }
 
-/**
- * The API server ignores the UID in a write to the status of a custom resource. So every attempt has as its
- * precondition a resourceVersion that was seen together with the right UID.
- * @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated.
- */
-async function sendStatus<T extends KubeObject>(
+/** @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated. */
+function sendStatus<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
   seen: SeenObject<T>,
 ): Promise<Sent<T>> {
   const { kind, desired, signal } = request;
-  const { uid } = desired.metadata;
-  for (let attempt = 1; ; attempt++) {
-    const guarded = attempt === 1 && seen.live?.metadata.uid === uid;
-    const live = guarded ? seen.live : await readListed(client, kind, keyOf(desired), signal);
-    if (live === undefined || live.metadata.uid !== uid) {
-      throw new RuntimeError(
+  const { uid, resourceVersion } = desired.metadata;
+  return writeToSameObject(client, {
+    kind,
+    key: keyOf(desired),
+    signal,
+    isWatched: true,
+    uid,
+    seen: seen.live,
+    isPinned: resourceVersion !== undefined,
+    send: async (live) => ({
+      result: await applyResolving(client, locked(request, lockOn(live)), live),
+      guarded: live === seen.live,
+    }),
+    gone: () =>
+      new RuntimeError(
         'OBJECT_DELETED',
         `${kind.kind} ${keyTextOf(desired)} was deleted during its reconcile, so its status is not written`,
-      );
-    }
-    try {
-      return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded };
-    } catch (error) {
-      const isPinned = desired.metadata.resourceVersion !== undefined;
-      if (!isServerStatus(error, 409) || isPinned || attempt === statusAttempts) throw error;
-    }
-  }
+      ),
+  });
 }
 
 /**

@@ -21,6 +21,10 @@ const builtIn = (apiVersion: string, kind: string, body: object = {}): KubeObjec
   ...body,
 });
 const job = (...conditions: object[]): KubeObject => builtIn('batch/v1', 'Job', { status: { conditions } });
+const crd = (...conditions: object[]): KubeObject =>
+  builtIn('apiextensions.k8s.io/v1', 'CustomResourceDefinition', { status: { conditions } });
+const apiService = (available: object): KubeObject =>
+  builtIn('apiregistration.k8s.io/v1', 'APIService', { status: { conditions: [{ type: 'Available', ...available }] } });
 const balanced = { spec: { type: 'LoadBalancer' } };
 
 it.each([
@@ -88,6 +92,29 @@ it.each([
     child('DaemonSet', {}, { ...onNodes, updatedNumberScheduled: 2 }),
     'False RollingOut DaemonSet web has 2 of 3 pods up to date',
   ],
+  [child('ReplicaSet', { replicas: 3 }, deployed), 'True RolledOut ReplicaSet web has 3 of 3 pods available'],
+  [crd(), 'False Pending CustomResourceDefinition x is not established yet'],
+  [crd({ type: 'Established', status: 'True' }), 'True Established CustomResourceDefinition x is established'],
+  [
+    crd({ type: 'NamesAccepted', status: 'False', reason: 'KindConflict', message: '"Queue" is in use' }),
+    'False KindConflict CustomResourceDefinition x is not established: "Queue" is in use',
+  ],
+  [apiService({ status: 'True', reason: 'Passed', message: 'ok' }), 'True Passed APIService x: ok'],
+  [apiService({ status: 'False', reason: 'MissingEndpoints' }), 'False MissingEndpoints APIService x: False'],
+  [
+    builtIn('v1', 'Pod', { status: { phase: 'Failed', reason: 'Evicted', message: 'low on memory' } }),
+    'False Evicted Pod x has failed: Evicted: low on memory',
+  ],
+  [builtIn('v1', 'Pod', { status: { phase: 'Failed' } }), 'False PodFailed Pod x has failed'],
+  [
+    builtIn('v1', 'Pod', { spec: { restartPolicy: 'Never' }, status: { phase: 'Succeeded' } }),
+    'True Complete Pod x is complete',
+  ],
+  [builtIn('v1', 'Pod', { status: { phase: 'Succeeded' } }), 'False Pending Pod x has no Ready condition yet'],
+  [
+    builtIn('v1', 'PersistentVolume', { status: { phase: 'Released' } }),
+    'False Released PersistentVolume x is released',
+  ],
   [certificate([]), 'False Pending Certificate c has no Ready condition yet'],
   [
     certificate([{ type: 'Ready', status: 'False', reason: 'Issuing', message: 'waits for the issuer' }]),
@@ -116,6 +143,25 @@ it.each([
   const { type, status, reason, message } = Condition.readyAs(object);
   expect(type).toBe('Ready');
   expect(`${status} ${reason} ${message}`).toBe(expected);
+});
+
+it.each([
+  'admissionregistration.k8s.io/v1 MutatingWebhookConfiguration',
+  'admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration',
+  'admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy',
+  'admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding',
+  'networking.k8s.io/v1 IngressClass',
+  'networking.k8s.io/v1 NetworkPolicy',
+  'node.k8s.io/v1 RuntimeClass',
+  'rbac.authorization.k8s.io/v1 ClusterRole',
+  'rbac.authorization.k8s.io/v1 RoleBinding',
+  'scheduling.k8s.io/v1 PriorityClass',
+  'storage.k8s.io/v1 CSIDriver',
+  'storage.k8s.io/v1 StorageClass',
+  'v1 LimitRange',
+  'v1 ServiceAccount',
+])('%s is ready when it exists', (type) => {
+  expect(Condition.readyAs(builtIn(...(type.split(' ') as [string, string]))).status).toBe('True');
 });
 
 it('several children are ready together, and the first that is not ready is named', () => {

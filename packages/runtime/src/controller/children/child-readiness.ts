@@ -1,9 +1,12 @@
 /**
- * Whether a child is ready. Deployments, StatefulSets and DaemonSets are evaluated by the rules of `kubectl rollout
- * status`, some other built-in kinds by their status, and every other kind by its own `Ready` condition.
+ * Whether a child is ready. Workloads are evaluated by the rules of `kubectl rollout status`, some other built-in kinds by their status,
+ * a kind without a status by its existence, and every other kind by its own `Ready` or `Available` condition.
  */
+import { kindOf } from '@k8sop/builders/kinds';
+import { fieldType } from '@k8sop/builders/schema';
 import { type ConditionInput, conditionsOf, type StoredCondition } from '../../object/conditions.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
+import { isStatusless } from './statusless-kinds.ts';
 
 interface Readiness {
   readonly ready: boolean;
@@ -30,14 +33,14 @@ export interface Blocker {
   readonly waitsFor: NonNullable<Readiness['waitsFor']>;
 }
 
-/** Kinds that work as soon as they exist, by API group; no controller reports on them. */
+/** Built-in kinds that work as soon as they exist, although they have a status; by API group. */
 const passiveKinds: Readonly<Record<string, readonly string[]>> = {
-  v1: ['ConfigMap', 'Secret', 'ServiceAccount', 'Namespace', 'LimitRange', 'ResourceQuota'],
+  v1: ['Namespace', 'ResourceQuota'],
   batch: ['CronJob'],
   policy: ['PodDisruptionBudget'],
   autoscaling: ['HorizontalPodAutoscaler'],
-  'networking.k8s.io': ['NetworkPolicy'],
-  'rbac.authorization.k8s.io': ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
+  'admissionregistration.k8s.io': ['ValidatingAdmissionPolicy'],
+  'flowcontrol.apiserver.k8s.io': ['FlowSchema', 'PriorityLevelConfiguration'],
 };
 
 /** The maximum length of a reason in `metav1.Condition`. */
@@ -90,21 +93,54 @@ function readinessOf(child: KubeObject): Readiness {
       const phase = text(status['phase']) || 'Pending';
       return state(phase === 'Bound', phase, `is ${phase.toLowerCase()}`);
     }
+    case 'v1/PersistentVolume': {
+      const phase = text(status['phase']) || 'Pending';
+      return state(phase === 'Bound' || phase === 'Available', phase, `is ${phase.toLowerCase()}`);
+    }
+    case 'apiextensions.k8s.io/CustomResourceDefinition': {
+      const names = conditionOf(child, 'NamesAccepted');
+      if (names?.status === 'False')
+        return state(false, reasonOf(names.reason, 'NamesRejected'), `is not established: ${text(names.message)}`);
+      const isEstablished = conditionOf(child, 'Established')?.status === 'True';
+      return isEstablished
+        ? state(true, 'Established', 'is established')
+        : state(false, 'Pending', 'is not established yet');
+    }
+    case 'v1/Pod':
+      if (status['phase'] === 'Succeeded' && (spec['restartPolicy'] ?? 'Always') !== 'Always')
+        return state(true, 'Complete', 'is complete');
+      if (status['phase'] !== 'Failed') return reportedReadiness(child, name);
+      return state(
+        false,
+        reasonOf(status['reason'], 'PodFailed'),
+        ['has failed', ...[status['reason'], status['message']].map(text).filter(Boolean)].join(': '),
+      );
     case 'v1/Service':
       return spec['type'] === 'LoadBalancer' ? addressed() : state(true, 'Exists', 'exists');
     case 'networking.k8s.io/Ingress':
       return addressed();
     default:
-      if (Object.hasOwn(passiveKinds, group) && passiveKinds[group]?.includes(child.kind))
-        return state(true, 'Exists', 'exists');
+      return isPassive(child, group) ? state(true, 'Exists', 'exists') : reportedReadiness(child, name);
   }
-  const own = conditionOf(child, 'Ready');
-  if (own === undefined) return { ...state(false, 'Pending', 'has no Ready condition yet'), waitsFor: 'condition' };
+}
+
+function isPassive(child: KubeObject, group: string): boolean {
+  const isBuiltIn = kindOf(child.apiVersion, child.kind) !== undefined;
+  if (isBuiltIn ? fieldType(child, ['status']) === undefined : isStatusless(child)) return true;
+  return Object.hasOwn(passiveKinds, group) && passiveKinds[group]?.includes(child.kind) === true;
+}
+
+/** What the child's own controller reports. An APIService has only `Available`. */
+function reportedReadiness(child: KubeObject, name: string): Readiness {
+  const pending = (message: string): Readiness => ({ ready: false, reason: 'Pending', message: `${name} ${message}` });
+  const { status } = asJson(child);
+  const own = conditionOf(child, 'Ready') ?? conditionOf(child, 'Available');
+  if (own === undefined) return { ...pending('has no Ready condition yet'), waitsFor: 'condition' };
   const { generation = 0 } = child.metadata;
   const isBehind = (observed: unknown): boolean =>
     typeof observed === 'number' && observed > 0 && observed < generation;
   if (own.status === 'True' && [own.observedGeneration, Object(status)['observedGeneration']].some(isBehind))
-    return state(false, 'Pending', `has not reported on its generation ${generation} yet`);
+    return pending(`has not reported on its generation ${generation} yet`);
   return {
     ready: own.status === 'True',
     reason: reasonOf(own.reason, 'Ready'),
@@ -174,6 +210,8 @@ function progressOf({ apiVersion, kind }: KubeObject, spec: JsonObject, status: 
   switch (apiVersion === 'apps/v1' ? kind : '') {
     case 'Deployment':
       return { ...pods, toUpdate: replicas };
+    case 'ReplicaSet':
+      return { ...pods, toUpdate: 0 };
     case 'StatefulSet': {
       const kept = isOnDelete ? replicas : count(Object(strategy['rollingUpdate']) as JsonObject, 'partition');
       return { ...pods, toUpdate: Math.max(0, replicas - kept) };

@@ -156,8 +156,8 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
   readonly planning: boolean;
   /**
    * Changes some fields of `ctx.resource`, or of a result of `get`, `list` or `apply`, with a JSON merge patch. Other fields stay, also
-   * those of earlier patches, and the object gains no owner. A list is replaced whole, and only if it is still as it was read. Needs
-   * permission to `patch` the kind.
+   * those of earlier patches, and the object gains no owner. A list is replaced whole, and only if it is still as it was read. A
+   * patch that is known to change nothing is not sent. Needs permission to `patch` the kind.
    * @throws RequeueError when such a list has changed since `object` was read, or the object was deleted.
    */
   patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
@@ -235,7 +235,7 @@ export interface Context<K = AnyKind> {
     name: string,
     options?: ReadOptions,
   ): Promise<Stored<T | ObjectOf<U>> | undefined>;
-  /** The objects in the namespace of the reconciled object, unless `options` select others. */
+  /** The objects in the namespace of the reconciled object, unless `options` select others. Sorted by namespace and name. */
   list<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     options?: ListOptions,

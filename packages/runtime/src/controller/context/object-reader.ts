@@ -11,9 +11,10 @@ import type { Informer } from '../../cache/informer.ts';
 import type { InformerRegistry, InformerScope } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
-import { RuntimeError } from '../../errors.ts';
+import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
+import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyOf, type ObjectKey } from '../../object/object-key.ts';
+import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
@@ -21,7 +22,7 @@ import type { Advice } from '../diagnostics/advice.ts';
 import { dataRemedy, listIndexed } from './cached-objects.ts';
 import type { AnyKind, ListOptions, ReadOptions } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
 
 export interface ObjectReaderOptions {
   readonly spec: ControllerSpec;
@@ -49,7 +50,24 @@ export class ObjectReader {
   }
 
   /** Undefined when the object does not exist. */
-  async get<T extends KubeObject>(
+  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, scope: ReadScope): Promise<T | undefined> {
+    return this.#get(kind, key, scope).catch((error: unknown) => this.#assertNotServed(kind, error));
+  }
+
+  /** By namespace and name, as the API server lists them. */
+  list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
+    return this.#list(kind, query).catch((error: unknown) => this.#assertNotServed(kind, error) ?? []);
+  }
+
+  /** A cluster that lacks an optional kind has no objects of it. @throws any other `error`. */
+  #assertNotServed(kind: ResourceKind, error: unknown): undefined {
+    const isNotServed = isRuntimeError(error, 'CACHE_NOT_DECLARED')
+      ? this.#own(kind).some(({ state }) => state.phase === 'absent')
+      : isStatusError(error, 404) && !isObjectMissing(error);
+    if (!isNotServed || !isOptionalKind(this.#options.spec, kind)) throw error;
+  }
+
+  async #get<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     { from, signal }: ReadScope,
@@ -67,27 +85,23 @@ export class ObjectReader {
     return cached === undefined ? undefined : markExposed(cached);
   }
 
-  async list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
+  async #list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
     const { namespace, labels, index, ownerUid, from, signal } = query;
     const { spec, client } = this.#options;
     const own = this.#own(kind);
     const scope = namespace === undefined ? {} : { namespace };
     const selection = { ...scope, ...(labels === undefined ? {} : { labels }) };
-    const place = index === undefined ? scope : this.#indexed(kind, scope, index.name);
-    const selecting = this.#selecting(kind, namespace, from).find(
-      (one) => one.labels === labels && index === undefined,
-    );
-    const informer =
-      selecting?.informer ?? this.#informer(kind, { ...place, preferred: own }, index === undefined ? from : 'cache');
     const isWanted = (object: T): boolean => ownerUid === undefined || isOwnedBy(object, ownerUid);
     const listIn = (cache: Informer<T>): readonly T[] => {
       const by = index ?? (ownerUid === undefined ? undefined : { name: 'owner', value: ownerUid });
       return by === undefined ? cache.list(selection) : listIndexed(cache, by, selection, spec.name).filter(isWanted);
     };
+    if (index !== undefined) return inServerOrder(this.#indexed(kind, scope, index.name).flatMap(listIn));
+    const selecting = this.#selecting(kind, namespace, from).find((one) => one.labels === labels);
+    const informer = selecting?.informer ?? this.#informer(kind, { ...scope, preferred: own }, from);
     if (informer !== undefined) {
       const found = listIn(informer);
-      if (from === 'cache' || index !== undefined || !isBehind(informer, own, found, listIn))
-        return found.map(markExposed);
+      if (from === 'cache' || !isBehind(informer, own, found, listIn)) return inServerOrder(found);
     }
     const selector = labels === undefined ? {} : { labelSelector: labels };
     return (await listLive(client, kind, { ...scope, ...selector, signal })).filter(isWanted);
@@ -111,18 +125,24 @@ export class ObjectReader {
     });
   }
 
-  /** An index that this controller declared is on the informers with its selectors. */
-  #indexed(kind: ResourceKind, scope: InformerScope, name: string): InformerScope {
-    const { spec } = this.#options;
+  /**
+   * The informers that serve an index. One that this controller declared is on the informers with its selectors: a cache of all objects
+   * serves it alone, otherwise all of them together. @throws RuntimeError `CACHE_NOT_DECLARED`
+   */
+  #indexed<T extends KubeObject>(kind: ResourceKind<T>, scope: InformerScope, name: string): readonly Informer<T>[] {
+    const { spec, informers } = this.#options;
     const { labelSelector, fieldSelector } = spec;
-    const index = { name, controller: spec.name };
-    if (isSameKind(kind, spec.kind)) return { ...scope, labelSelector, fieldSelector, index };
+    const place = { ...scope, index: { name, controller: spec.name }, preferred: this.#own(kind) };
+    const cacheOf = (selectors: InformerScope): Informer<T> =>
+      this.#informer(kind, { ...place, ...selectors }, 'cache') as Informer<T>;
+    if (isSameKind(kind, spec.kind)) return [cacheOf({ labelSelector, fieldSelector })];
     const isOfKind = (one: { readonly kind?: AnyKind }): boolean =>
       one.kind !== undefined && isSameKind(one.kind, kind);
-    const watches = spec.watches.filter(isOfKind);
     const isOwn = spec.indexes.some((one) => one.name === name && isOfKind(one));
-    const declared = watches.find(({ labels }) => labels === undefined) ?? watches[0] ?? spec.owns.find(isOfKind);
-    return { ...scope, labelSelector: isOwn ? declared?.labels : undefined, index };
+    const declared = isOwn ? [...spec.watches, ...spec.owns].filter(isOfKind).map(({ labels }) => labels) : [];
+    const usable = declared.filter((labels) => informers.find(kind, { ...place, labelSelector: labels }) !== undefined);
+    const chosen = usable.length === 0 ? [declared[0]] : usable.includes(undefined) ? [undefined] : usable;
+    return chosen.map((labels) => cacheOf({ labelSelector: labels }));
   }
 
   /** The informer that serves a read; undefined if it must go to the API server. */
@@ -180,6 +200,17 @@ function isBehind<T extends KubeObject>(
     (other) =>
       other !== informer && (found.some((object) => other.contradicts?.(object)) || search(other).some(isUnknown)),
   );
+}
+
+/** The API server sorts by the bytes of `namespace/name`. Of an object that several caches hold, the newest state is kept. */
+function inServerOrder<T extends KubeObject>(objects: readonly T[]): readonly T[] {
+  const byKey = new Map<string, T>();
+  for (const object of objects) {
+    const key = keyTextOf(object);
+    const isOlder = isNewerVersion(byKey.get(key)?.metadata.resourceVersion, object.metadata.resourceVersion);
+    if (!isOlder) byKey.set(key, object);
+  }
+  return [...byKey.keys()].sort().map((key) => markExposed(byKey.get(key) as T));
 }
 
 function present<T>(object: T | undefined): readonly T[] {

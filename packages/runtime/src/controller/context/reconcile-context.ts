@@ -25,6 +25,8 @@ import { ChildClaim, OrphanedChild, type Takeover } from '../children/child-clai
 import { type ChildReplacement, isImmutable } from '../children/child-replacement.ts';
 import { deleteChild, isOwnedKind, type Parent, pruneChildren } from '../children/child-deletion.ts';
 import { accessTo, isOwn } from '../children/object-access.ts';
+import type { Overwritten, SharedApplies } from '../children/shared-applies.ts';
+import type { StatuslessKinds } from '../children/statusless-kinds.ts';
 import { AppliedManifests } from './applied-manifests.ts';
 import { canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
 import type {
@@ -40,7 +42,7 @@ import type {
   ReadOptions,
 } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
-import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
+import { type ControllerSpec, declaresUse, isOptionalKind } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { type OrphanDeletions, orphansChildren } from '../finalizers/orphan-deletion.ts';
 import { inventoryAnnotation } from '../children/inventory.ts';
@@ -50,7 +52,8 @@ import { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
 import type { ObjectReader } from './object-reader.ts';
 import { ObjectExistence } from './object-existence.ts';
-import { patchObject } from './patch-object.ts';
+import { LiveReads } from './live-reads.ts';
+import { assertPatchable, patchObject } from './patch-object.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
@@ -71,6 +74,8 @@ export interface ContextEnvironment {
   readonly logger: Logger;
   readonly replicated: ReplicatedState;
   readonly advice: Advice;
+  readonly statusless: StatuslessKinds;
+  readonly sharedApplies: SharedApplies;
   /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
   readonly cleanedUp: Set<string>;
   readonly orphans: OrphanDeletions;
@@ -105,6 +110,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   /** The error of an apply whose manifest could not be read: prune cannot know which child to keep for it. */
   #unreadable: { readonly error: unknown } | undefined;
   #inventory: InventoryWriter | undefined;
+  #liveReads: LiveReads | undefined;
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -194,7 +200,9 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     };
     const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
     const object = await (isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options));
-    return copyForAuthor(object) as Stored<T>; // the cache keeps parts of it
+    const result = copyForAuthor(object); // the cache keeps parts of it
+    await this.#environment.statusless.mark(target.kind, result, this.signal);
+    return result as Stored<T>;
   }
 
   async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
@@ -235,6 +243,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     if (onImmutable !== 'fail') replacement.created(object);
     if (takeover !== undefined) await this.#reportTakeover(object, takeover);
     this.#advice.onChild(kind);
+    const missed = this.#advice.missedSelectors(kind, object);
+    if (missed.length > 0) await this.#reportUnwatched(object, missed);
     if (inventory === undefined) return object;
     await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
     await this.#advice.onChildElsewhere(kind, namespace);
@@ -242,20 +252,38 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   }
 
   /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
-  #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
-    const { spec } = this.#environment;
+  async #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
+    const { spec, sharedApplies } = this.#environment;
     const { kind, desired, inherited } = target;
     const { uid = '' } = this.#object.metadata;
     const pinned = this.#isSelf(kind, keyOf(desired))
       ? { ...desired, metadata: { uid, ...desired.metadata } }
       : desired;
     const takesOver = inherited !== undefined && accessTo(inherited, this.#claim.actor()).takeOver !== 'none';
-    return this.#send({ ...target, desired: pinned }, options, {
+    // The check reads the object where no cache has it. That needs a permission, and spares a no-op apply.
+    const mayRead = isOwnedKind(spec, kind) || (target.desired === pinned && declaresUse(spec, kind, 'get'));
+    const sent = this.#send({ ...target, desired: pinned }, options, {
       ...checks,
       supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
-      // The check may need to read the object, which only `.owns()` is sure to permit.
-      ...(isOwnedKind(spec, kind) ? { admit: (present) => this.#claim.admitUnowned(present) } : {}),
+      ...(mayRead ? { admit: (present) => this.#claim.admitUnowned(present) } : {}),
     });
+    const overwritten = sharedApplies.note(desired, keyOf(this.#object));
+    const object = await sent;
+    if (overwritten !== undefined) await this.#reportOverwritten(object, overwritten);
+    return object;
+  }
+
+  async #reportOverwritten(object: KubeObject, { of, fields }: Overwritten): Promise<void> {
+    const { spec, informers, advice } = this.#environment;
+    if (informers.locate(spec.kind, of)?.get(of) === undefined) return;
+    const other = `${spec.kind.kind} ${formatKey(of)}`;
+    const target = { kind: object.kind, object: keyTextOf(object) };
+    const remedy = 'set the fields of each object with ctx.patch, or let all of them apply the same manifest';
+    this.#active.noteRestored({ ...target, manager: `the reconcile of ${other}` });
+    if (advice.begins(`shared ${kindId(object)}`))
+      this.log.warn('ctx.apply overwrote the fields that another object applied', { ...target, other, fields, remedy });
+    const summary = `${target.kind} ${target.object}: ctx.apply overwrote what ${other} applied; ${remedy}`;
+    await this.warning('FieldsOverwritten', `${summary}; overwritten: ${fields.join(', ')}`);
   }
 
   async #send(
@@ -263,8 +291,10 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     { onConflict = 'owner' }: ApplyOptions,
     checks: Checks,
   ): Promise<KubeObject> {
-    const { spec, writer } = this.#environment;
-    const { object, undoneBy } = await writer.apply({
+    const { spec, writer, informers } = this.#environment;
+    const key = keyOf(desired);
+    this.#liveReads?.forget(kind, key);
+    const { object } = await writer.apply({
       kind,
       desired,
       isFresh,
@@ -275,8 +305,16 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       ...checks,
       ...this.#write,
     });
-    if (undoneBy !== undefined) this.#noteRestored(object, kind.kind, undoneBy);
+    if (informers.locate(kind, key) === undefined) this.#noteRead(kind, [object]);
     return object;
+  }
+
+  async #reportUnwatched(child: KubeObject, selectors: readonly string[]): Promise<void> {
+    const problem = `lacks the labels that .owns(${child.kind}) selects, so it is neither watched nor pruned`;
+    const remedy = `give it labels that match ${selectors.join(' or ')}`;
+    if (this.#environment.advice.begins(`labels ${kindId(child)}`))
+      this.log.warn(`a child ${problem}`, { kind: child.kind, object: keyTextOf(child), remedy });
+    await this.warning('ChildNotWatched', `${child.kind} ${keyTextOf(child)} ${problem}; ${remedy}`);
   }
 
   async #reportTakeover(child: KubeObject, takeover: Takeover): Promise<void> {
@@ -299,8 +337,17 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   async patch<T extends KubeObject>(object: T, patch: object, { subresource }: PatchOptions = {}): Promise<T> {
     this.#advice.onWrite();
-    const write = subresource === undefined ? this.#write : { ...this.#write, subresource };
-    const patched = await patchObject(this.#environment, object, patch, write);
+    assertPatchable(object, patch);
+    const liveRead = this.#liveReads?.get(object);
+    // The handler may have edited its object.
+    const read = [this.#object, liveRead?.object].find((known) => known && isSameVersion(known, object)) ?? object;
+    const write = { ...this.#write, liveRead, ...(subresource && { subresource }) };
+    const patched = await patchObject(this.#environment, read, patch, write).catch((error: unknown) => {
+      this.#liveReads?.forget(object, object.metadata); // it may have been carried out
+      throw error;
+    });
+    if (liveRead !== undefined && patched !== liveRead.object) this.#liveReads?.replace(patched);
+    this.#advice.onPatched(patched, patch, subresource);
     const { uid, generation } = this.#object.metadata;
     // The watch event of an own write triggers no reconcile, but this one began with the earlier spec.
     if ('spec' in patch && patched.metadata.uid === uid && patched.metadata.generation !== generation) {
@@ -322,6 +369,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   async #delete(kind: AnyKind, key: ObjectKey, { owned, ...rest }: Omit<DeleteOptions, 'namespace'>): Promise<void> {
     const { writer, informers } = this.#environment;
+    this.#liveReads?.forget(kind, key);
     if (owned === true) {
       if (!orphansChildren(this.#object)) await deleteChild(this.#environment, this.#parent, { kind, key }, rest);
       return;
@@ -353,19 +401,31 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     options: ReadOptions = {},
   ): Promise<Stored<T> | undefined> {
     const key = this.#key(kind, name, options.namespace);
-    return this.#environment.reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
+    const { reader } = this.#environment;
+    const found = await reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
+    if (found !== undefined) this.#noteRead(kind, [found]);
+    return found;
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly Stored<T>[]> {
     const own = options.allNamespaces === true ? undefined : this.#object.metadata.namespace;
     const namespace = kind.namespaced ? (options.namespace ?? own) : undefined;
     const ownerUid = options.owned === true ? (this.#object.metadata.uid ?? '') : undefined;
-    return this.#environment.reader.list(kind as ResourceKind<Stored<T>>, {
+    const found = await this.#environment.reader.list(kind as ResourceKind<Stored<T>>, {
       ...options,
       namespace,
       ownerUid,
       signal: this.signal,
     });
+    this.#noteRead(kind, found);
+    return found;
+  }
+
+  #noteRead(kind: ResourceKind, objects: readonly KubeObject[]): void {
+    const { spec, clock } = this.#environment;
+    if (!isOwnedKind(spec, kind) && !declaresUse(spec, kind, 'patch')) return;
+    this.#liveReads ??= new LiveReads(clock);
+    for (const object of objects) this.#liveReads.note(object);
   }
 
   /** `async` creates a new promise: if nobody awaits it, its rejection is unhandled and so is logged. */
@@ -428,13 +488,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       onTaken: (conflicts) => this.#reportConflicts(this.#object, conflicts, 'taken'),
       explain: (condition) =>
         explainBlocker(this.#environment, { object: this.#object, active: this.#active }, condition),
-      onUndone: (manager) => this.#noteRestored(this.#object, spec.kind.kind, manager),
     });
     return this.#status;
-  }
-
-  #noteRestored(object: KubeObject, kind: string, manager: string): void {
-    this.#active.noteRestored({ kind, object: keyTextOf(object), manager });
   }
 
   async #exists(): Promise<boolean> {
@@ -501,6 +556,9 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
     const { namespace, name = '' } = desired.metadata;
     const key = formatKey(namespace === undefined ? { name } : { namespace, name });
+    // Also a fight in which our values keep changing, such as the timestamps of conditions.
+    if (action === 'taken')
+      this.#active.noteRestored({ kind: desired.kind, object: key, manager: conflicts[0]?.manager || 'unknown' });
     const remedy = conflictRemedy(conflicts);
     const more = remedy === undefined ? {} : { remedy };
     // A reconcile that fails because of it logs the error itself.
@@ -551,7 +609,18 @@ export function writeOptions(
   { object, active, leadership }: Pick<ReconcileFacts, 'object' | 'active' | 'leadership'>,
 ): WriteOptions {
   const { name: controller, fieldManager } = spec;
-  return { controller, runOf: keyTextOf(object), fieldManager, signal: active.signal, fence: leadership };
+  return {
+    controller,
+    runOf: keyTextOf(object),
+    fieldManager,
+    signal: active.signal,
+    fence: leadership,
+    onUndone: (undone) => active.noteRestored(undone),
+  };
+}
+
+function isSameVersion({ metadata: a }: KubeObject, { metadata: b }: KubeObject): boolean {
+  return a.uid === b.uid && a.resourceVersion === b.resourceVersion;
 }
 
 function toObject<T extends KubeObject>(manifest: Manifestable<T>): T {

@@ -1,8 +1,11 @@
 /** Warns the author of an operator whose handler uses `ctx` in a way that does not do what it seems to. */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
+import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
+import { parseLabelSelector } from '../../object/label-selector.ts';
 import { keyOf } from '../../object/object-key.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import type { Advice } from './advice.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { mayDelete } from '../children/delete-permission.ts';
@@ -48,6 +51,27 @@ export class ReconcileAdvice {
     const message =
       "a field of a child is immutable; ctx.apply(child, { onImmutable: 'replace' }) would recreate the child";
     this.#ports.advice.give(`replace ${kindId(kind)}`, message, kind);
+  }
+
+  /** The API server ignores the status in a patch of the object, and all else in a patch of the status. */
+  onPatched(patched: KubeObject, patch: object, subresource: string | undefined): void {
+    const isIgnored = patchedFields(patch as JsonObject).some(
+      (field) => (field.path[0] === 'status') !== (subresource === 'status') && !isPatched(asJson(patched), field),
+    );
+    if (!isIgnored) return;
+    const message =
+      "ctx.patch did not change a field; patch the status with { subresource: 'status' }, and the other fields without it";
+    this.#ports.advice.give(`patch ${kindId(patched)}`, message, patched);
+  }
+
+  /** The label selectors of `.owns()` that leave out `child`; none if another declaration watches it. */
+  missedSelectors(kind: ResourceKind, { metadata }: KubeObject): readonly string[] {
+    const selectors = this.#ports.spec.owns
+      .filter((owned) => isSameKind(owned.kind, kind))
+      .map(({ labels = '' }) => labels);
+    return selectors.some((labels) => labels === '' || parseLabelSelector(labels)(metadata.labels ?? {}))
+      ? []
+      : selectors;
   }
 
   /** A CronJob identifies its Jobs by the name of their owner, and deletes finished ones, all but the last. */

@@ -1,6 +1,6 @@
 /**
  * Records `events.k8s.io/v1` events about an object. Equal events, message included, within 6 minutes are one object
- * with a growing series; events are rate-limited per object. Recording never fails a reconcile: what cannot be written
+ * with a growing series; events are rate-limited per object and type. Recording never fails a reconcile: what cannot be written
  * is logged and dropped.
  */
 
@@ -16,7 +16,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Random } from '../../random.ts';
 import { isNamespaceTerminating } from '../loop/reconcile-outcome.ts';
-import { EventSeries, seriesPatchIntervalMs, type Series } from './event-series.ts';
+import { eventBurst, EventSeries, refillMs, seriesPatchIntervalMs, type Series } from './event-series.ts';
 
 /** `events.k8s.io/v1` Event, as far as the recorder writes it. */
 export interface EventObject extends KubeObject {
@@ -92,6 +92,7 @@ export class EventRecorder {
   readonly #series: EventSeries<Written> = new EventSeries();
   /** Status codes whose rejection has been logged. */
   readonly #loggedCodes: Set<number> = new Set();
+  #hasLoggedLimit = false;
   #sequence = 0;
 
   constructor(options: EventRecorderOptions) {
@@ -104,16 +105,25 @@ export class EventRecorder {
     const action = input.action ?? 'Reconcile';
     const message = fitText(input.message, maxNoteBytes);
     const identity = `${input.type}/${input.reason}/${action}/${input.fingerprint ?? message}`;
-    const decision = this.#series.next(regarding.metadata.uid ?? '', identity, clock.nowMs());
+    const decision = this.#series.next(`${regarding.metadata.uid} ${input.type}`, identity, clock.nowMs());
     switch (decision.type) {
       case 'create':
         return this.#create(regarding, { ...input, action, message }, decision.series, options);
       case 'patch':
         return this.#patch(decision.series, options);
-      case 'later':
       case 'drop':
+        return this.#logLimited(regarding, input);
+      case 'later':
         return;
     }
+  }
+
+  /** Warns once, because a handler that exceeds the limit does so in every reconcile. */
+  #logLimited({ metadata }: KubeObject, { type, reason }: EventInput): void {
+    const limit = `${eventBurst} different ${type} events per object, then one in ${refillMs / 60_000} minutes`;
+    const fields = { namespace: metadata.namespace, name: metadata.name, what: reason, limit };
+    this.#options.logger[this.#hasLoggedLimit ? 'debug' : 'warn']('event not recorded: too many events', fields);
+    this.#hasLoggedLimit = true;
   }
 
   /**

@@ -3,7 +3,7 @@
  * time and does the writing.
  *
  * The same (object, type, reason, action, message) within 6 minutes is one series, patched at most every 10 s. Per
- * object a burst of 25 new events, then one per 5 minutes.
+ * object and type a burst of 25 new events, then one per 5 minutes.
  */
 
 /** Equal events this close together form one series. */

@@ -5,19 +5,10 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
+import type { Undone } from '../../write/object-writer.ts';
 
 /** A reconcile that has not settled this long after its signal aborted is stuck. */
 export const stuckAfterMs = 10_000;
-
-/** An object on which the reconcile reverted another client's change. */
-export interface Restored {
-  readonly kind: string;
-  readonly object: string;
-  /**
-   * The other client's field manager; empty when it deleted the object, `unknown` if managedFields does not record it.
-   */
-  readonly manager: string;
-}
 
 export class ActiveReconcile {
   readonly key: string;
@@ -32,7 +23,7 @@ export class ActiveReconcile {
   #stuckTimer: Timer | undefined;
   #settled = false;
   #outlives = false;
-  #restored: Restored | undefined;
+  #restored: Undone | undefined;
 
   constructor(options: {
     readonly key: string;
@@ -88,11 +79,11 @@ export class ActiveReconcile {
   }
 
   /** The last object that the reconcile restored. */
-  get restored(): Restored | undefined {
+  get restored(): Undone | undefined {
     return this.#restored;
   }
 
-  noteRestored(restored: Restored): void {
+  noteRestored(restored: Undone): void {
     this.#restored = restored;
   }
 

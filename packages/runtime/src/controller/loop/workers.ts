@@ -22,7 +22,8 @@ import {
 } from '../../queue/work-queue.ts';
 import { jitter, type Random } from '../../random.ts';
 import { TurnBudget } from '../../turn-budget.ts';
-import { ActiveReconcile, type Restored } from './active-reconcile.ts';
+import type { Undone } from '../../write/object-writer.ts';
+import { ActiveReconcile } from './active-reconcile.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { FailureReport } from '../diagnostics/failure-report.ts';
@@ -147,6 +148,7 @@ export class Workers {
     if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
+    if (reconcile.restored !== undefined) this.#reportFight(item, reconcile.restored);
 
     let next: QueueOutcome;
     switch (outcome.type) {
@@ -235,7 +237,6 @@ export class Workers {
     metrics.activeWorkers(this.#active.length);
     this.#clearStuck(reconcile.key);
     metrics.reconciled(resultOf(outcome), reconcile.ageMs / 1000);
-    if (reconcile.restored !== undefined) this.#reportFight(reconcile.key, reconcile.restored);
   }
 
   #noteIdle(): void {
@@ -248,8 +249,10 @@ export class Workers {
     return reconcileChannel.tracePromise(fn, { controller: this.#options.spec.name, key, reconcileId, attempt });
   }
 
-  #reportFight(key: string, { kind, object, manager }: Restored): void {
-    const delayMs = this.#options.queue.restored(key, `${kind} ${object}`);
+  #reportFight({ key, triggers }: QueueItem, { kind, object, manager }: Undone): void {
+    const { spec, queue } = this.#options;
+    const isOverOwn = kind === spec.kind.kind && object === key && triggers.some(({ reason }) => reason === 'updated');
+    const delayMs = queue.restored(key, `${kind} ${object}`, isOverOwn);
     if (delayMs === undefined) return;
     const fields = {
       key,
@@ -257,7 +260,7 @@ export class Workers {
       object,
       manager: manager || 'a client that deletes it',
       delayMs: Math.round(delayMs),
-      ...(manager === this.#options.spec.fieldManager ? { remedy: sameNameHint } : {}),
+      ...(manager === spec.fieldManager ? { remedy: sameNameHint } : {}),
     };
     this.#options.logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
   }

@@ -10,10 +10,12 @@ import { asJson, type KubeObject } from '../../object/kube-object.ts';
 export class Predicate<T extends KubeObject = KubeObject> {
   readonly #test: (change: Change<T>) => boolean;
 
+  /** `test` returns true for the changes that trigger a reconcile. */
   constructor(test: (change: Change<T>) => boolean) {
     this.#test = test;
   }
 
+  /** Whether the change passes. */
   test(change: Change<T>): boolean {
     try {
       return this.#test(change);
@@ -22,10 +24,12 @@ export class Predicate<T extends KubeObject = KubeObject> {
     }
   }
 
+  /** The changes that pass both predicates. */
   and(other: Predicate<T>): Predicate<T> {
     return new Predicate((change) => this.test(change) && other.test(change));
   }
 
+  /** The changes that pass either predicate. */
   or(other: Predicate<T>): Predicate<T> {
     return new Predicate((change) => this.test(change) || other.test(change));
   }

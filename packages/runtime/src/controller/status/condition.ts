@@ -18,17 +18,21 @@ function statusOf(state: State): ConditionStatus {
 
 /** Constructors of conditions. `true` is `'True'`, `false` is `'False'`; `'Unknown'` is written out. */
 export const Condition: {
+  /** The condition `Ready`: the object works as its spec says. */
   ready(state: State, reason: string, message?: string): Condition;
   /**
    * `Ready` once all children are ready; otherwise the message names the first one that is not. A workload is ready when it has rolled
-   * out, a Job when it is complete, a PersistentVolumeClaim when it is bound, and a custom resource when its own `Ready` is true. Pass the
-   * results of `ctx.apply`, and declare the kinds in `.owns()` so that their progress triggers a reconcile. With
+   * out, a Job when it is complete, a PersistentVolumeClaim when it is bound, a CRD when it is established, a kind without a status
+   * when it exists, and any other when its own `Ready` is true. Pass the results of `ctx.apply`, and declare the kinds in `.owns()` so that their progress triggers a reconcile. With
    * `.uses(Pod, ['list'])` the message adds why pods do not run.
    */
   readyAs(this: void, ...children: readonly KubeObject[]): Condition;
   readyAs(this: void, child: KubeObject): Condition;
+  /** The condition `Available`: the object serves requests, perhaps not in full. */
   available(state: State, reason: string, message?: string): Condition;
+  /** The condition `Progressing`: the object is moving toward its spec. */
   progressing(state: State, reason: string, message?: string): Condition;
+  /** A condition of any type. */
   custom(type: string, state: State, reason: string, message?: string): Condition;
 } = {
   ready: (state, reason, message) => Condition.custom('Ready', state, reason, message),

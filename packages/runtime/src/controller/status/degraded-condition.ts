@@ -116,7 +116,6 @@ export class DegradedCondition {
       fieldManager,
       write: { controller, runOf: key, fieldManager, signal, fence },
       onTaken: () => {},
-      onUndone: () => {},
     });
     await status.setConditions([condition]);
     status.assertWritten();

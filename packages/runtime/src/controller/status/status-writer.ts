@@ -39,8 +39,6 @@ export interface StatusWriterOptions<T extends KubeObject> {
   readonly explain?: (condition: ConditionInput) => Promise<ConditionInput>;
   /** Called with the fields of other managers before the reconcile takes ownership of them. */
   readonly onTaken: (conflicts: readonly FieldConflict[]) => void;
-  /** Called with the field manager that had reverted what an earlier reconcile applied. */
-  readonly onUndone: (manager: string) => void;
 }
 
 interface Status {
@@ -174,7 +172,7 @@ export class StatusWriter<T extends KubeObject> {
   async #apply(conflicts: Pick<ApplyRequest<T>, 'onConflict' | 'onConflicts'>): Promise<void> {
     const { kind, writer, fieldManager, write } = this.#options;
     const desired = this.#configuration() as T;
-    const { object, undoneBy } = await writer.apply({
+    const { object } = await writer.apply({
       kind,
       desired,
       fieldManager,
@@ -184,7 +182,6 @@ export class StatusWriter<T extends KubeObject> {
     });
     this.#written = object;
     this.#postponed = undefined;
-    if (undoneBy !== undefined) this.#options.onUndone(undoneBy);
   }
 
   /**

@@ -1,0 +1,89 @@
+/**
+ * The last value that each reconciled object has patched into each field, and what the server made of it. That shows whether the next
+ * patch is a no-op although the server stores the value in another form, and whether another writer has undone the last one.
+ */
+import { hash } from 'node:crypto';
+import { BoundedMap } from '../bounded-map.ts';
+import { asJson, type JsonValue, type KubeObject } from '../object/kube-object.ts';
+import { isPatched, type PatchedField, valueAt } from './merge-patch.ts';
+import type { WriteOptions } from './object-writer.ts';
+
+/** The maximum number of fields, some 400 bytes each. An evicted one costs at most a no-op request. */
+const maxFields = 50_000;
+
+/** Values are hashed, because they may be secret or large. */
+interface LastPatch {
+  readonly sent: string;
+  readonly stored: string;
+  readonly resourceVersion: string | undefined;
+}
+
+/** The current version of an object. */
+export interface Current<T extends KubeObject = KubeObject> {
+  readonly object: T;
+  /** Whether `object` has the stored value at this path. */
+  shows(path: readonly string[]): boolean;
+}
+
+export class PatchedValues {
+  readonly #fields = new BoundedMap<LastPatch>(maxFields);
+
+  isNoOp(fields: readonly PatchedField[], current: Current, by: WriteOptions): boolean {
+    const { object } = current;
+    return fields.every((field) => {
+      const isShown = current.shows(field.path);
+      if (isShown && isPatched(asJson(object), field)) return true;
+      const last = this.#fields.get(idOf(object, field, by));
+      if (last?.sent !== digestOf(field.value)) return false;
+      return (
+        last.resourceVersion === object.metadata.resourceVersion || (isShown && last.stored === storedIn(object, field))
+      );
+    });
+  }
+
+  /**
+   * Records a patch that has turned `before` into `after`. If it has overwritten another writer's change to the last patch, returns
+   * that writer's field manager, or `'unknown'`. A list has to be the same as last time, because writers share a list by extending it.
+   */
+  note(
+    fields: readonly PatchedField[],
+    before: Current | undefined,
+    after: KubeObject,
+    by: WriteOptions,
+  ): string | undefined {
+    let undoer: string | undefined;
+    for (const field of fields) {
+      const id = idOf(after, field, by);
+      const last = this.#fields.get(id);
+      const [sent, stored] = [digestOf(field.value), storedIn(after, field)];
+      this.#fields.set(id, { sent, stored, resourceVersion: after.metadata.resourceVersion });
+      if (last === undefined || before?.shows(field.path) !== true) continue;
+      const found = storedIn(before.object, field);
+      const isUndone = found !== last.stored && found !== stored && (!Array.isArray(field.value) || sent === last.sent);
+      if (isUndone) undoer ??= managerOf(before.object, field);
+    }
+    return undoer;
+  }
+}
+
+function idOf(
+  { metadata }: KubeObject,
+  { path }: PatchedField,
+  { controller, runOf, subresource }: WriteOptions,
+): string {
+  return [metadata.uid, subresource, controller, runOf, ...path].join('|');
+}
+
+function digestOf(value: JsonValue | undefined): string {
+  return hash('sha256', JSON.stringify(value) ?? '', 'base64');
+}
+
+function storedIn(object: KubeObject, { path }: PatchedField): string {
+  return digestOf(valueAt(asJson(object), path));
+}
+
+function managerOf({ metadata }: KubeObject, { path }: PatchedField): string {
+  const nodes = path.map((name) => `f:${name}`);
+  const entry = metadata.managedFields?.find(({ fieldsV1 }) => valueAt(fieldsV1 as JsonValue, nodes) !== undefined);
+  return entry?.manager ?? 'unknown';
+}
