@@ -1,50 +1,64 @@
-/** The long run of the runtime's model test: `npm run sim -- runtime [--runs N] [--seed S] [--log] [--json]`. */
-import { parseArgs } from 'node:util';
-import { generateHistory } from '../../packages/operator/test/runtime-model/history.ts';
-import { runHistory, shrink } from '../../packages/operator/test/runtime-model/run-history.ts';
+/**
+ * `npm run sim -- runtime [--real] [--log]`: the runtime's model. Most seeds give generated handlers, with changes and faults inside
+ * their reconciles. Every fifth gives a history of ownership, shards and releases, which needs the commits of the embedded server; with
+ * `--real`, all seeds give generated handlers. `--log` prints the requests and the log of each shrunk history.
+ */
+import { type Logger, silentLogger } from '@k8sop/runtime';
+import * as ownership from '../../packages/operator/test/runtime-model/ownership/history.ts';
+import { runHistory as runOwnership } from '../../packages/operator/test/runtime-model/ownership/run-history.ts';
+import * as programs from '../../packages/operator/test/runtime-model/programs/history.ts';
+import { embeddedCluster, realCluster } from '../../packages/operator/test/runtime-model/programs/model-cluster.ts';
+import { runHistory as runPrograms } from '../../packages/operator/test/runtime-model/programs/run-history.ts';
+import { ControlPlane } from '../harness/control-plane.ts';
+import { type Model, runSeeds, type Violation } from './run-seeds.ts';
 
-const { values } = parseArgs({
-  options: {
-    runs: { type: 'string', default: '200' },
-    seed: { type: 'string', default: '1' },
-    log: { type: 'boolean', default: false },
-    json: { type: 'boolean', default: false },
-  },
+type History = ownership.History | programs.History;
+
+/** The embedded server keeps the namespaces of past histories, so it is replaced after this many. */
+const historiesPerServer = 100;
+
+await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs }, signal): Promise<Model<History>> => {
+  if (jobs > 1 && !real)
+    throw new Error('--jobs needs --real: on the embedded server, a history counts turns of the event loop');
+  const plane = real ? await ControlPlane.start(signal, { controllers: false }) : undefined;
+  let cluster = await (plane === undefined ? embeddedCluster() : realCluster(plane.access));
+  let count = 0;
+  const run = async (history: History, logger: Logger = silentLogger): Promise<Violation | undefined> => {
+    if ('release' in history) return (await runOwnership(history, logger))[0];
+    if (!real && ++count % historiesPerServer === 0) {
+      await cluster[Symbol.asyncDispose]();
+      cluster = await embeddedCluster();
+    }
+    return runPrograms(history, cluster, logger);
+  };
+  return {
+    generate: (seed) =>
+      seed % 5 === 0 && !real ? ownership.generateHistory(seed / 5) : programs.generateHistory(seed),
+    run,
+    smaller: (history) =>
+      'release' in history
+        ? history.steps.map((_, at) => ({ ...history, steps: history.steps.toSpliced(at, 1) })).toReversed()
+        : programs.smallerHistories(history),
+    async describe(history) {
+      const lines = Object.entries(history).flatMap(([name, part]) =>
+        [part ?? []].flat().map((one) => `${name} ${JSON.stringify(one)}`),
+      );
+      if (log) await run(history, loggerInto(lines));
+      return lines;
+    },
+    async [Symbol.asyncDispose]() {
+      await cluster[Symbol.asyncDispose]();
+      await plane?.[Symbol.asyncDispose]();
+    },
+  };
 });
-const [runs, firstSeed] = [Number(values.runs), Number(values.seed)];
-if (!Number.isInteger(runs) || runs < 1 || !Number.isInteger(firstSeed)) {
-  console.error(`--runs ${values.runs} and --seed ${values.seed} must be integers, and --runs at least 1`);
-  process.exit(2);
+
+function loggerInto(lines: string[]): Logger {
+  const keep = (message: string, fields?: object): void => {
+    lines.push(
+      `  ${message} ${JSON.stringify(fields, (_, value) => (value instanceof Error ? value.message : value))}`,
+    );
+  };
+  const logger = { debug: keep, info: keep, warn: keep, error: keep, child: () => logger };
+  return logger;
 }
-
-const print = (message: string, fields?: object): void =>
-  console.log(
-    `    ${message}`,
-    JSON.stringify(fields, (_, value) => (value instanceof Error ? value.message : value)),
-  );
-const logger = { debug: print, info: print, warn: print, error: print, child: () => logger };
-/** The number of failing runs, by invariant. */
-const failures: Record<string, number> = {};
-let violations = 0;
-
-for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
-  const done = seed - firstSeed;
-  if (done > 0 && done % 100 === 0) console.error(`${done} runs, ${violations} violations`);
-  const history = generateHistory(seed);
-  const [violation] = await runHistory(history);
-  if (violation === undefined) continue;
-  violations++;
-  failures[violation.invariant] = (failures[violation.invariant] ?? 0) + 1;
-  console.log(`seed ${seed}: ${violation.invariant}: ${violation.detail}`);
-  if (failures[violation.invariant] !== 1) continue;
-  const smallest = await shrink(history, violation);
-  for (const line of [smallest.setup, smallest.release, ...smallest.steps]) console.log(`  ${JSON.stringify(line)}`);
-  if (values.log) await runHistory(smallest, logger);
-  console.log(`  repeat it with: npm run sim -- runtime --seed ${seed} --runs 1 --log`);
-}
-
-const { user, system } = process.cpuUsage();
-const cpuSeconds = Math.round((user + system) / 1e5) / 10;
-const summary = `${runs} runs, ${violations} violations, ${cpuSeconds} s of CPU`;
-console.log(values.json ? JSON.stringify({ runs, violations, failures, cpuSeconds }) : summary);
-process.exitCode = violations === 0 ? 0 : 1;

@@ -1,11 +1,28 @@
-/** A short batch of the runtime's model test. `npm run sim -- runtime --seed N --runs 1` shrinks and prints a failing history. */
-import { expect, it } from 'vitest';
-import { generateHistory } from './history.ts';
-import { runHistory } from './run-history.ts';
+/** A short batch of the runtime's model. `npm run sim -- runtime` runs long ones, and shrinks a failing history. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import * as ownership from './ownership/history.ts';
+import { runHistory as runOwnership } from './ownership/run-history.ts';
+import * as programs from './programs/history.ts';
+import { embeddedCluster, type ModelCluster } from './programs/model-cluster.ts';
+import { runHistory as runPrograms } from './programs/run-history.ts';
 
-/** Each seed found a fault in an earlier release. */
-const seeds = [1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287];
+// Each seed finds a fault in an earlier release.
+it.each([1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287])(
+  'keeps ownership, finalizers, children and conditions right in the history of seed %i',
+  async (seed) => {
+    expect(await runOwnership(ownership.generateHistory(seed))).toEqual([]);
+  },
+);
 
-it.each(seeds)('keeps ownership, finalizers, children and conditions right in the history of seed %i', async (seed) => {
-  expect(await runHistory(generateHistory(seed))).toEqual([]);
+describe('a generated handler', () => {
+  let cluster: ModelCluster;
+  beforeAll(async () => void (cluster = await embeddedCluster()));
+  afterAll(() => cluster[Symbol.asyncDispose]());
+
+  it.each([6, 7, 8, 9, 10, 12, 15, 23, 26, 27, 35, 45, 259, 269, 399])(
+    'keeps all invariants in the history of seed %i',
+    async (seed) => {
+      expect(await runPrograms(programs.generateHistory(seed), cluster)).toBeUndefined();
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Runs one history against the embedded API server in virtual time, and shrinks a history that violates an invariant. */
+/** Runs one history against the embedded API server in virtual time. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { ConfigMap, Namespace } from '@k8sop/builders';
@@ -14,9 +14,9 @@ import {
   silentLogger,
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
+import { authOf, RestartingOperator } from '../restarting-operator.ts';
 import type { History, SiteKey, Step } from './history.ts';
 import { Invariants, type Violation } from './invariants.ts';
-import { authOf, OperatorProcess } from './operator-process.ts';
 import { Database, Journal, Monitor, placesOf, Route, siteKinds, siteOperators } from './site-operator.ts';
 
 /** A request on loopback that opens a connection reaches the server within this many turns of the event loop. */
@@ -39,16 +39,6 @@ export async function runHistory(history: History, logger: Logger = silentLogger
   return run.violations;
 }
 
-/** `history` without the steps that the violation does not need. */
-export async function shrink(history: History, { invariant }: Violation): Promise<History> {
-  let smallest = history;
-  for (const step of history.steps.toReversed()) {
-    const smaller = { ...smallest, steps: smallest.steps.filter((other) => other !== step) };
-    if ((await runHistory(smaller)).some((violation) => violation.invariant === invariant)) smallest = smaller;
-  }
-  return smallest;
-}
-
 class Run implements AsyncDisposable {
   readonly #history: History;
   readonly #logger: Logger;
@@ -59,7 +49,9 @@ class Run implements AsyncDisposable {
   readonly #faults: { remove(): void }[] = [];
   #api!: ApiServer;
   #client!: HttpKubeClient;
-  #process!: OperatorProcess;
+  #process!: RestartingOperator;
+  /** The operator crashes in place of the request after this many. */
+  #requestsLeft = Number.POSITIVE_INFINITY;
   #activity = 0;
 
   constructor(history: History, logger: Logger) {
@@ -84,7 +76,7 @@ class Run implements AsyncDisposable {
       clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
       onChange: ({ before, after }) => this.#committed(before as KubeObject, after as KubeObject),
     });
-    this.#client = new HttpKubeClient({ auth: authOf(this.#api, 'user') });
+    this.#client = new HttpKubeClient({ auth: authOf({ url: this.#api.url, token: this.#api.token('user') }) });
     const extra = { database: [Database], routes: [Route], monitor: [], self: [] }[setup.extra];
     for (const kind of [siteKinds[setup.scope], ...extra]) await this.#install(kind);
     for (const name of ['one', 'two']) {
@@ -119,7 +111,8 @@ class Run implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#stop();
+    this.#crash();
+    await this.#process.stopped();
     await this.#client[Symbol.asyncDispose]();
     await this.#api.stop();
   }
@@ -138,11 +131,12 @@ class Run implements AsyncDisposable {
       case 'lag':
         return this.#process.lag(step.kind);
       case 'crash':
-        return void (this.#process.requestsLeft = step.afterRequests);
+        return void (this.#requestsLeft = step.afterRequests);
       case 'release':
-        await this.#stop();
+        this.#crash();
+        await this.#process.stopped();
         this.#invariants.release = step.release;
-        return this.#launch();
+        return this.#process.recover();
       default:
         return this.#actOnSite(step);
     }
@@ -234,16 +228,25 @@ class Run implements AsyncDisposable {
   }
 
   #launch(): void {
-    const operators = siteOperators(this.#history.setup, this.#invariants.release, this.#journal);
-    const ports = { api: this.#api, clock: this.#clock, random: this.#random, logger: this.#logger };
-    this.#process = new OperatorProcess(operators, { ...ports, onRequest: () => this.#activity++ });
+    const auth = authOf({ url: this.#api.url, token: this.#api.token('operator') }, () => {
+      this.#activity++;
+      if (this.#requestsLeft-- !== 0) return;
+      this.#crash();
+      throw new Error('crashed');
+    });
+    this.#process = new RestartingOperator({
+      operators: () => siteOperators(this.#history.setup, this.#invariants.release, this.#journal),
+      auth,
+      clock: this.#clock,
+      random: this.#random,
+      logger: this.#logger,
+    });
   }
 
-  async #stop(): Promise<void> {
+  #crash(): void {
+    this.#requestsLeft = Number.POSITIVE_INFINITY;
     this.#process.crash();
     this.#wakeHanging();
-    const stopped = this.#process.stopped.then(() => true);
-    while (!(await Promise.race([stopped, nextTurn(false)]))) this.#clock.advance(0);
   }
 
   #wakeHanging(): void {
@@ -253,7 +256,7 @@ class Run implements AsyncDisposable {
   /** Removes all transient faults, waits until the operator has nothing left to do, and checks the invariants. */
   async #rest(): Promise<void> {
     await this.#wait(1);
-    this.#process.requestsLeft = Number.POSITIVE_INFINITY;
+    this.#requestsLeft = Number.POSITIVE_INFINITY;
     this.#process.catchUp();
     for (const fault of this.#faults.splice(0)) fault.remove();
     await this.#settle();
@@ -275,7 +278,7 @@ class Run implements AsyncDisposable {
       const before = this.#activity;
       this.#clock.advance(0);
       await nextTurn();
-      if (this.#process?.hasCrashed) await this.#stop().then(() => this.#launch());
+      await this.#process?.recover();
       quiet = this.#activity === before ? quiet + 1 : 0;
     }
   }

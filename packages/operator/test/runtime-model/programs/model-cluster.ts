@@ -1,0 +1,65 @@
+/** The API server of the generated programs, embedded or real. Histories share it, each in a namespace of its own. */
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { startApiServer } from '@k8sop/apiserver';
+import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import { type AnyKind, type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
+import { authOf } from '../restarting-operator.ts';
+import { crds, kinds } from './kinds.ts';
+
+export interface ModelCluster extends AsyncDisposable {
+  readonly user: HttpKubeClient;
+  readonly operator: ClusterAuth;
+  readonly isReal: boolean;
+  /** Resolves when a change has had the time to reach the operator's watch, times `patience`. */
+  delivery(patience: number): Promise<void>;
+}
+
+/** A change on loopback reaches a watch of the same process within this many turns of the event loop. */
+const deliveryTurns = 4;
+const deliveryMs = 25;
+
+/** The operator may not `get` its own kind, which the generated RBAC rules do not grant either. */
+export async function embeddedCluster(): Promise<ModelCluster> {
+  const api = await startApiServer({
+    tls: false,
+    controllers: 'none',
+    traceSize: 1,
+    tokens: {
+      user: { name: 'user' },
+      operator: { name: 'operator', deny: [{ verbs: ['get'], resources: ['teams'] }] },
+    },
+  });
+  const user = await withCrds(authOf({ url: api.url, token: api.token('user') }));
+  return {
+    user,
+    operator: authOf({ url: api.url, token: api.token('operator') }),
+    isReal: false,
+    async delivery(patience) {
+      for (let turn = 0; turn < deliveryTurns * patience; turn++) await nextTurn();
+    },
+    async [Symbol.asyncDispose]() {
+      await user[Symbol.asyncDispose]();
+      await api.stop();
+    },
+  };
+}
+
+export async function realCluster(access: Parameters<typeof authOf>[0]): Promise<ModelCluster> {
+  const user = await withCrds(authOf(access));
+  return {
+    user,
+    operator: authOf(access),
+    isReal: true,
+    delivery: (patience) => delay(deliveryMs * patience),
+    [Symbol.asyncDispose]: () => user[Symbol.asyncDispose](),
+  };
+}
+
+async function withCrds(auth: ClusterAuth): Promise<HttpKubeClient> {
+  const client = new HttpKubeClient({ auth });
+  const signal = AbortSignal.timeout(120_000);
+  for (const crd of crds)
+    await client.apply(CustomResourceDefinition as AnyKind, crd, { fieldManager: 'model', signal });
+  for (const kind of [kinds.Team, kinds.Widget]) while (!(await client.serves(kind, { signal }))) await delay(50);
+  return client;
+}
