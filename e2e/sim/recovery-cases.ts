@@ -1,6 +1,6 @@
 /** A scenario for each operator of the manual and the samples that writes something. */
 import { ConfigMap, Container, Namespace, Pod, Secret } from '@k8sop/builders';
-import type { AnyKind } from '@k8sop/operator';
+import type { AnyKind, KubeObject } from '@k8sop/operator';
 import type { OperatorTest, RecoveryOptions } from '@k8sop/operator/testing';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- a code block has no types here
@@ -159,7 +159,12 @@ export const recoveryCases: readonly RecoveryCase[] = [
     marker: 'primary',
     operator: 'databases',
     options: workloads,
-    scenario: edits('Database', { image: 'db', instances: 2 }, { image: 'db', instances: 1 }),
+    async scenario(t, declared) {
+      await edits('Database', { image: 'db', instances: 2 }, { image: 'db', instances: 1 })(t, declared);
+      const [{ metadata }] = (await t.list(Pod)) as readonly [KubeObject];
+      await t.setStatus(Pod, metadata.name ?? '', { phase: 'Failed', reason: 'Evicted' });
+      await t.until(Pod, metadata.name ?? '', (pod) => pod.metadata.uid !== metadata.uid);
+    },
   },
   {
     file: patterns,

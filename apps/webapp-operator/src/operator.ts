@@ -1,4 +1,4 @@
-import { Action, Condition, Conditions, type Context, customResource, Operator, Type } from 'k8sop';
+import { Action, Condition, Conditions, customResource, type HandlerContext, Operator, Type } from 'k8sop';
 import { Container, Deployment, Selector, Service } from 'k8sop/builders';
 
 /** The custom resource: a container image to run, and how many copies. */
@@ -17,7 +17,7 @@ export const WebApp = customResource({
 });
 
 /** Called whenever a WebApp or one of its children changes. */
-export async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
+export async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<Action> {
   const { image, replicas } = ctx.resource.spec;
 
   const deployment = await ctx.apply(
@@ -36,7 +36,7 @@ export async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
 }
 
 /** Called before a deleted WebApp disappears; its children go with it. */
-export async function onDelete(ctx: Context<typeof WebApp>): Promise<void> {
+export async function onDelete(ctx: HandlerContext<typeof WebApp>): Promise<void> {
   await ctx.event('Removed', `${ctx.name} is gone`);
 }
 

@@ -1,4 +1,4 @@
-import { type Context, customResource, Operator, Type } from 'k8sop';
+import { customResource, type HandlerContext, Operator, Type } from 'k8sop';
 import { Container, Deployment } from 'k8sop/builders';
 
 export const WebApp = customResource({
@@ -8,7 +8,7 @@ export const WebApp = customResource({
   spec: Type.Object({ image: Type.String(), replicas: Type.Integer({ minimum: 0 }) }),
 });
 
-async function reconcile(ctx: Context<typeof WebApp>): Promise<void> {
+async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<void> {
   const { image, replicas } = ctx.resource.spec;
   await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app').image(image)));
 }
