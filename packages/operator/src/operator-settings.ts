@@ -157,7 +157,13 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
   const needsController =
     [spec.owns, spec.sources ?? [], spec.indexes].flat().length > 0 || identity.finalizer !== undefined;
   if (reconcile === undefined && (spec.rules === undefined || needsController)) {
-    throw new RuntimeError('OPTION_INVALID', `operator of ${kind.kind}: .reconcile() is missing`);
+    const hasHandlers = (spec.rules ?? spec.validators ?? spec.defaulters) !== undefined;
+    const hint =
+      '; webhooks alone need .mutate(kind, …) or .validate(kind, …), and no children, sources, indexes or finalizer';
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `operator of ${kind.kind}: .reconcile() is missing${hasHandlers ? hint : ''}`,
+    );
   }
   if (spec.namespaceSelector !== undefined && spec.namespaces.length > 0) {
     throw new RuntimeError(

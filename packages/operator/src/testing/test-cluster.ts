@@ -65,7 +65,7 @@ export async function startTestCluster<K extends AnyKind>(
   // Rules exclude the operator's namespace, which only its manifests know.
   const rules = specs.flatMap(ruleWebhooks);
   const deployed = rules.length === 0 ? [] : (await manifestsOf(operator)).objects;
-  const namespace = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata.namespace;
+  const account = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
   const api = await startApiServer({
     // In a cluster, the pods that a handler receives have the volume and the mounts of their token.
     serviceAccounts: rules.some(({ kind }) => kind.kind === 'Pod') && 'tokens',
@@ -82,7 +82,8 @@ export async function startTestCluster<K extends AnyKind>(
   const webhooks = hasWebhooks(specs)
     ? await (await import('../webhooks/server/local-webhooks.ts')).serveWebhooksLocally(specs, {
         logger: log.logger,
-        namespace,
+        namespace: account?.namespace,
+        deployedName: account?.name,
         serverResult: (object, options) => api.defaulted(object, options),
       })
     : undefined;

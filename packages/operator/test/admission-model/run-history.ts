@@ -50,6 +50,8 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
     const isImitated = release.isNumbered && builds.released === undefined;
     return { start, configurations: isImitated ? configurations.map((one) => numbered(one, cluster)) : configurations };
   });
+  // An object may share a prefix with the operator's workload, although k8sop 0.3.0 exempts such an object.
+  const prefix = history.releases.some(({ isNumbered }) => isNumbered) ? 'shop' : installation.name;
   const running = new Map<number, ReviewHandler>();
   let configured: number | undefined;
   await cluster.addNeighbour(history.neighbour);
@@ -68,7 +70,7 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
     const key = `${step.kind} ${step.namespace}`;
     const { object: before, applied = [] } = (step.do === 'create' ? undefined : objects.get(key)) ?? {};
     [request, calls] = [before === undefined ? { ...step, do: 'create' } : step, []];
-    const name = before?.metadata.name ?? `${cluster.id}-${observations.length}`;
+    const name = before?.metadata.name ?? `${prefix}-${cluster.id}-${observations.length}`;
     const { status, body } = await send(server.api, request, { name, history: cluster.id, turn: observations.length });
     // kube-apiserver starts an update on the object in its cache, and calls the webhooks again if that was stale.
     if (server.lags && status < 400 && request.do !== 'delete')

@@ -1,4 +1,5 @@
 /** `.mutate()` and `.validate(kind, …)` under `testOperator`, and in the manifests. `e2e/test/admission.test.ts` has a real API server. */
+import { randomUUID } from 'node:crypto';
 import { Container } from '@k8sop/builders';
 import type { V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import {
@@ -50,6 +51,8 @@ const labelled = ({ object }: { readonly object: { metadata: { labels?: Record<s
   object.metadata.labels = { ...object.metadata.labels, seen: 'true' };
 };
 
+const immutable = (id: string | undefined, previous: KubeObject | undefined) =>
+  previous !== undefined && previous.metadata.annotations?.['id'] !== id && { message: 'id is immutable' };
 /** The API server turns `0.5` into `500m`. */
 const addsUnlessHalfCpu: Mutator<typeof Pod, 'CREATE'> = ({ object: { spec } }) => {
   if (spec.containers.some(({ resources }) => resources?.limits?.['cpu'] === '0.5')) return;
@@ -177,9 +180,13 @@ describe('an operator with rules for other kinds', () => {
     );
     await using t = await testOperator(operator, options);
     await t.apply(Namespace.manifest('pod-operator'));
-    const pods = [pod('a', 'kube-system'), pod('a', 'pod-operator'), pod('a'), pod('k8sop-local-0', 'pod-operator')];
-    const seen = await Promise.all(pods.map(async (one) => (await t.apply(one)).metadata.labels?.['seen']));
-    expect(seen).toEqual(['true', 'true', undefined, undefined]);
+    const inOwn = (...names: string[]) => names.map((name) => pod(name, 'pod-operator'));
+    const seen = (pods: ReturnType<typeof pod>[]) =>
+      Promise.all(pods.map(async (one) => (await t.apply(one)).metadata.labels?.['seen']));
+    const covered = [pod('a', 'kube-system'), ...inOwn('a', 'pod-operator-cache-0', 'raft-demo')];
+    expect(await seen(covered)).toEqual(covered.map(() => 'true'));
+    const others = [pod('a'), ...inOwn('k8sop-local-0', 'pod-operator-0')];
+    expect(await seen(others)).toEqual(others.map(() => undefined));
   });
 
   it('serves .defaults(fn) and .validate(fn) for a built-in kind, within its selector', async () => {
@@ -192,6 +199,34 @@ describe('an operator with rules for other kinds', () => {
     expect((await t.apply(pod('a'))).metadata.labels).toEqual({ inject: 'true', team: 'none' });
     await expect(t.apply(pod('bad'))).rejects.toThrow('metadata.name: is bad');
     expect((await t.apply(pod('bad', 'default', {}))).metadata.labels).toBeUndefined();
+  });
+
+  it('lets an object from before a generated default change, although the field is immutable', async () => {
+    const idOf = (object: KubeObject | undefined) => object?.metadata.annotations?.['id'];
+    const release = { annotations: (): Record<string, string> => ({}) };
+    const guard = <K extends typeof Collector | typeof ConfigMap>(kind: K) =>
+      new Operator(kind)
+        .reconcile(async () => {})
+        .defaults(() => ({ metadata: { annotations: release.annotations() } }))
+        .validate(({ object, previous }) => immutable(idOf(object as KubeObject), previous as KubeObject | undefined));
+    await using t = await testOperator(
+      new Manager({ name: 'all' }).add(guard(Collector)).add(guard(ConfigMap)),
+      options,
+    );
+    const write = (image: string, annotations = {}) => [
+      t.apply(Collector.manifest('a', { metadata: { annotations }, spec: { image } })),
+      t.apply(ConfigMap.manifest('a', { metadata: { annotations }, data: { image } })),
+    ];
+    await Promise.all(write('otel:1'));
+    release.annotations = () => ({ id: randomUUID() });
+    expect((await Promise.all(write('otel:2'))).map(idOf)).toEqual([expect.any(String), expect.any(String)]);
+    await Promise.all(write('otel:3', { id: 'other' }).map((edit) => expect(edit).rejects.toThrow('id is immutable')));
+  });
+
+  it('denies a request if a finding has both a message and a warning', async () => {
+    const operator = new Operator(Pod).validate(Pod, onCreate, () => ({ message: 'is denied', warning: 'hint' }));
+    await using t = await testOperator(operator, options);
+    await expect(t.apply(pod('a'))).rejects.toThrow('is denied');
   });
 
   it('receives objects in the API version of the operator, whichever version was written', async () => {
@@ -319,7 +354,7 @@ describe('the manifests', () => {
 
   it('need a reconcile function for an operator with children', async () => {
     await expect(alone.owns(ConfigMap).mutate(Pod, onCreate, nothing).manifests()).rejects.toThrow(
-      '.reconcile() is missing',
+      '.reconcile() is missing; webhooks alone need',
     );
   });
 });

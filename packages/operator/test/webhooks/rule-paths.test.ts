@@ -67,9 +67,9 @@ describe('the path of a rule', () => {
       pathsOf(dev, dev, { on: ['UPDATE', 'CREATE'], labels: 'b,a in (2,1)', namespaces: ['y', 'x'], timeout: '3s' }),
     ).toMatchInlineSnapshot(`
       [
-        "/rule/validate.configmaps.pods/772151b15c3b/fail-10s/1-of-2",
-        "/rule/validate.configmaps.pods/772151b15c3b/fail-10s/2-of-2",
-        "/rule/validate.configmaps.pods/b6ad20ddada5/fail-3s/1-of-1",
+        "/rule/validate.configmaps.pods/c2d395d59125/fail-10s/1-of-2",
+        "/rule/validate.configmaps.pods/c2d395d59125/fail-10s/2-of-2",
+        "/rule/validate.configmaps.pods/7125967180d1/fail-3s/1-of-1",
       ]
     `);
   });

@@ -1,4 +1,5 @@
 /** Calls the functions of `.defaults()`, and sets the values that an object lacks. */
+import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject, ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest, Defaulter } from './admission-handlers.ts';
 import { copyOf, isJsonObject, memberOf, objectFrom } from '../json-object.ts';
@@ -17,6 +18,35 @@ export async function withDefaulters(
     object = filled(object, copyOf({ spec, metadata: { labels, annotations } })) as KubeObject;
   }
   return object;
+}
+
+/**
+ * The request with the defaults in `previous`, too. A stored object may be older than a default, and a check for immutable fields would
+ * then deny each update of it. The functions may throw on an object of an older schema, which must stay correctable.
+ */
+export async function withDefaultedPrevious(
+  request: AdmissionRequest<ResourceKind>,
+  defaulters: readonly Defaulter<ResourceKind>[],
+): Promise<AdmissionRequest<ResourceKind>> {
+  const { previous: stored } = request;
+  if (stored === undefined || defaulters.length === 0) return request;
+  const changed = (fields: object): AdmissionRequest<ResourceKind> =>
+    // Copying the descriptors leaves the signal unmade.
+    Object.assign(Object.defineProperties({}, Object.getOwnPropertyDescriptors(request)), fields) as typeof request;
+  const defaulted = () =>
+    withDefaulters(changed({ object: stored, previous: undefined }), defaulters).catch(() => stored);
+  const first = await defaulted();
+  return sameJson(first, stored) ? request : changed({ previous: agreed(first, await defaulted(), request.object) });
+}
+
+/** A value that differs between two calls is generated, such as a random id. It is replaced by the value that the request sets, if any. */
+function agreed(first: unknown, second: unknown, next: unknown): unknown {
+  if (sameJson(first, second)) return first;
+  if (Array.isArray(first) && Array.isArray(second) && first.length === second.length) {
+    return first.map((item, index) => agreed(item, second[index], Array.isArray(next) ? next[index] : undefined));
+  }
+  if (!isJsonObject(first) || !isJsonObject(second)) return next;
+  return objectFrom(Object.keys(first), (name) => agreed(first[name], memberOf(second, name), memberOf(next, name)));
 }
 
 /** A list keeps its items. An item gets the fields of the default at its index, if that default repeats the item. */

@@ -6,7 +6,7 @@ import { memberOf } from '../json-object.ts';
 
 /** `results` has the return value of each validator. @throws RuntimeError `WEBHOOK_FAILED` for a value that is no finding. */
 export function verdictOf(results: readonly unknown[], { apiVersion, kind, metadata }: KubeObject): Verdict {
-  const findings = results.flat().filter(Boolean).map(checkFinding);
+  const findings = results.flat().filter(Boolean).flatMap(checkFinding);
   const warnings = findings.flatMap((finding) => ('warning' in finding ? [oneLine(finding.warning)] : []));
   const errors = findings.filter((finding) => 'message' in finding);
   if (errors.length === 0) return warnings.length === 0 ? allowed : { ...allowed, warnings };
@@ -20,11 +20,12 @@ export function verdictOf(results: readonly unknown[], { apiVersion, kind, metad
   return { allowed: false, warnings, status: { code: 422, reason: 'Invalid', message, details } };
 }
 
-function checkFinding(finding: unknown): RequestFinding {
+/** A value with a `message` and a `warning` is both. */
+function checkFinding(finding: unknown): readonly RequestFinding[] {
   const [field, message, warning] = ['field', 'message', 'warning'].map((name) => memberOf(finding, name));
-  if (typeof field === 'string' && typeof message === 'string') return { field, message };
-  if (typeof warning === 'string') return { warning };
-  if (typeof message === 'string') return { message };
+  const warnings = typeof warning === 'string' ? [{ warning }] : [];
+  if (typeof message === 'string') return [typeof field === 'string' ? { field, message } : { message }, ...warnings];
+  if (warnings.length > 0) return warnings;
   const fix = 'return { field, message }, { message }, { warning }, a list of them, or nothing';
   throw new RuntimeError('WEBHOOK_FAILED', `.validate() returned ${JSON.stringify(finding)}; ${fix}`);
 }

@@ -8,7 +8,7 @@ import { guardConversion, inOwnVersion } from './conversion-guard.ts';
 import { conversionFailureOf, incompleteAnnotation } from '../conversion-annotations.ts';
 import type { Converter, VersionedObject } from '../conversion/converter.ts';
 import { memberOf } from '../json-object.ts';
-import { filled, withDefaulters } from './defaulting.ts';
+import { filled, withDefaultedPrevious, withDefaulters } from './defaulting.ts';
 import { verdictOf } from './findings.ts';
 import { jsonPatch } from './json-patch.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
@@ -37,7 +37,7 @@ export async function validate(review: ReviewRequest, context: AdmissionContext)
   if (failure !== undefined) return denied(422, failure);
   // No defaulting webhook runs for a write to /scale.
   const object = isScale ? await defaulted(sent, review, context) : sent;
-  const request = requestOf(object, await previousOf(whole, context), review, context);
+  const request = await changeOf(object, whole, context);
   return verdictOf(await Promise.all((context.spec.validators ?? []).map(async (fn) => fn(request))), object);
 }
 
@@ -45,7 +45,7 @@ export async function applyDefaults(review: ReviewRequest, context: AdmissionCon
   const { converter } = context;
   const sent = inOwnVersion(review.object, converter);
   if (conversionFailureOf(sent) !== undefined) return allowed; // validation reports it
-  const request = requestOf(sent, await previousOf(review, context), review, context);
+  const request = await changeOf(sent, review, context);
   let object: VersionedObject;
   try {
     object = await withDefaulters(request, context.spec.defaulters ?? []);
@@ -63,11 +63,14 @@ export async function applyDefaults(review: ReviewRequest, context: AdmissionCon
   return patched(jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion))));
 }
 
-/** A stored object may be older than a default. Without it, a check for immutable fields would deny each update of that object. */
-async function previousOf(review: ReviewRequest, context: AdmissionContext): Promise<KubeObject | undefined> {
+function changeOf(
+  object: KubeObject,
+  review: ReviewRequest,
+  context: AdmissionContext,
+): Promise<AdmissionRequest<ResourceKind>> {
   const stored = review.oldObject ? inOwnVersion(review.oldObject, context.converter) : undefined;
-  if (stored === undefined || conversionFailureOf(stored) !== undefined) return undefined;
-  return defaulted(stored, review, context);
+  const previous = stored === undefined || conversionFailureOf(stored) !== undefined ? undefined : stored;
+  return withDefaultedPrevious(requestOf(object, previous, review, context), context.spec.defaulters ?? []);
 }
 
 /** The functions may throw on an object of an older schema, which must stay correctable. */

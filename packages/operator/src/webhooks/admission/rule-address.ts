@@ -66,7 +66,7 @@ function selectionOf({ rules, objectSelector, namespaceSelector, matchConditions
     rules.map(({ operations, apiVersions, resources }) => [operations.toSorted(), apiVersions, resources.toSorted()]),
     termsOf(objectSelector?.matchExpressions),
     termsOf(first?.operator === 'In' ? [first, ...others] : others),
-    matchConditions.map(({ name }) => name),
+    matchConditions.some(({ name }) => name === 'spec-changed'),
   ];
   return createHash('sha256').update(JSON.stringify(selection)).digest('hex').slice(0, 12);
 }

@@ -1,8 +1,11 @@
 /** The webhooks of a controller's rules: their names, their paths, and the requests that the API server sends to them. */
 import { parseLabelRequirements } from '@k8sop/builders/syntax';
+import type { ResourceKind } from '@k8sop/runtime';
+import type { AdmissionRequest } from './admission-handlers.ts';
 import { groupOf } from '../../group-of.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';
-import { withDefaulters } from './defaulting.ts';
+import { withDefaulters, withDefaultedPrevious } from './defaulting.ts';
+import { type Installation, notOwn } from './own-objects.ts';
 import { type Address, addressesOf, type Match } from './rule-address.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
 import { isDefinedKind } from '../defined-kind.ts';
@@ -18,12 +21,6 @@ export interface RuleWebhook extends AdmissionRule {
   readonly address: Address;
   /** The path in the configuration: `numberedPath` if a pod can tell the rule from the request alone, otherwise that of `address`. */
   readonly path: string;
-}
-
-/** The name and the namespace of the operator's workload. */
-export interface Installation {
-  readonly name: string;
-  readonly namespace: string;
 }
 
 const nameLabel = 'kubernetes.io/metadata.name';
@@ -75,7 +72,9 @@ function rulesOfOwnHandlers({ kind, labelSelector, defaulters, validators }: Web
     ...(labelSelector === undefined ? {} : { labels: labelSelector }),
   } as const;
   const rule = (type: AdmissionRule['type'], handler: AdmissionRule['handler']): AdmissionRule => ({
-    ...admissionRule(type, kind, options, handler),
+    ...admissionRule(type, kind, options, async (request: AdmissionRequest<ResourceKind>) =>
+      handler(await withDefaultedPrevious(request, defaulters ?? [])),
+    ),
     isForSpec: true,
   });
   return [
@@ -101,8 +100,9 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
     namespaces === undefined
       ? [{ key: nameLabel, operator: 'NotIn', values: excludedNamespaces(own.namespace) }, notOfAks]
       : [{ key: nameLabel, operator: 'In', values: namespaces }];
+  const expression = namespaces === undefined ? undefined : notOwn(kind, own);
   const matchConditions = [
-    ...(namespaces !== undefined && kind.namespaced ? [{ name: 'not-the-operator', expression: notOwn(own) }] : []),
+    ...(expression === undefined ? [] : [{ name: 'not-the-operator', expression }]),
     ...(rule.isForSpec === true ? [{ name: 'spec-changed', expression: specChanged }] : []),
   ];
   return {
@@ -128,13 +128,3 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
 
 /** CEL. A kind without a spec has its content elsewhere. */
 const specChanged = 'oldObject == null || !has(object.spec) || !has(oldObject.spec) || object.spec != oldObject.spec';
-
-/**
- * CEL: the request is not for an object that the operator needs in order to start. A named namespace may be its own, and a chart learns
- * that only when it is installed.
- */
-function notOwn({ name, namespace }: Installation): string {
-  const generated = "object != null && has(object.metadata.generateName) ? object.metadata.generateName : ''";
-  const objectName = `(has(request.name) && request.name != '' ? request.name : ${generated})`;
-  return `request.namespace != '${namespace}' || !${objectName}.matches('^(data-)?${name}(-|$)|^raft-|^kube-root-ca[.]crt$')`;
-}

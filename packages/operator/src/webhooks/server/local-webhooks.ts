@@ -16,13 +16,15 @@ export interface LocalOptions extends Pick<ReviewPorts, 'serverResult'> {
   readonly metrics?: Metrics;
   /** The namespace of the operator's pods in a cluster, which its rules exclude. */
   readonly namespace?: string | undefined;
+  /** The name of the operator's workload in a cluster, whose objects its rules exclude. */
+  readonly deployedName?: string | undefined;
 }
 
 const name = 'k8sop-local';
 
 export async function serveWebhooksLocally(
   specs: readonly WebhookSpec[],
-  { logger = silentLogger, metrics = noMetrics, namespace = name, serverResult }: LocalOptions = {},
+  { logger = silentLogger, metrics = noMetrics, namespace = name, deployedName, serverResult }: LocalOptions = {},
 ): Promise<LocalWebhooks> {
   const host = '127.0.0.1';
   const ca = await issueCa(Date.now());
@@ -35,7 +37,7 @@ export async function serveWebhooksLocally(
   const port = await listener.listen({ host, port: 0 });
   const caBundle = Buffer.from(ca.certificate).toString('base64');
   return {
-    manifests: webhookConfigurations(specs, { name, namespace }, (path) => ({
+    manifests: webhookConfigurations(specs, { name, namespace, deployedName }, (path) => ({
       url: `https://${host}:${port}${path}`,
       caBundle,
     })),

@@ -13,7 +13,8 @@ import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
 import { losesData, needsRefresh, setsRemainder, specChanged } from '../admission/conversion-guard.ts';
 import { mayShowMarks } from '../admission/dry-run.ts';
-import { type Installation, matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
+import type { Installation } from '../admission/own-objects.ts';
+import { matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
 import { hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
 import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
 import {
