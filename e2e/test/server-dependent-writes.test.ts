@@ -49,9 +49,14 @@ const routes = {
 };
 const notNullable = { type: 'object', properties: amounts };
 const group = { type: 'object', required: ['ports'], properties: { ports } };
+const tied = {
+  type: 'object',
+  properties: { enabled: { type: 'boolean' }, headers: { type: 'object', additionalProperties: { type: 'string' } } },
+  'x-kubernetes-validations': [{ rule: 'self.enabled == (has(self.headers) && size(self.headers) > 0)' }],
+};
 const fields = {
   type: 'object',
-  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group },
+  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group, tied },
 };
 const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
@@ -126,6 +131,11 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
 
     it.for([
       { name: 'map', full: { size: 1, notNullable: { cpu: '1' } }, empty: { size: 2, notNullable: {} } },
+      {
+        name: 'tied-map',
+        full: { tied: { enabled: true, headers: { a: '1' } } },
+        empty: { tied: { enabled: false, headers: {} } },
+      },
       { name: 'list', full: { group: { ports: [{ port: 53 }] } }, empty: { group: { ports: [] } } },
       { name: 'spec', full: { size: 1 }, empty: {} },
     ])('removes the last entry of a $name, in a child and in the status', ({ name, full, empty }) =>

@@ -93,6 +93,15 @@ describe('ctx.patch', () => {
       expect((await t.get(ConfigMap, 'theirs'))?.data).toEqual({ a: '1' });
     }));
 
+  it('rejects an outdated resourceVersion in the patch, also if the object has the values already', () =>
+    inReconcile(async (ctx) => {
+      const claim = {
+        metadata: { resourceVersion: ctx.resource.metadata.resourceVersion, labels: { claimed: 'yes' } },
+      };
+      await ctx.patch(ctx.resource, claim);
+      await expect(ctx.patch(ctx.resource, claim)).rejects.toBeInstanceOf(RequeueError);
+    }));
+
   it('rejects a manifest as the object, and a JSON patch as the patch', () =>
     inReconcile(async (ctx) => {
       await expect(ctx.patch(note(), {})).rejects.toThrow(/has no uid or resourceVersion; pass ctx.resource/);

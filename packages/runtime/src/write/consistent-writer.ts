@@ -21,7 +21,7 @@ import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import { isCachedPath } from '../cache/projection.ts';
 import { keepReplicas } from './kept-replicas.ts';
-import { patchedFields } from './merge-patch.ts';
+import { meetsPreconditions, patchedFields } from './merge-patch.ts';
 import type {
   ApplyOutcome,
   ApplyRequest,
@@ -196,9 +196,11 @@ export class ConsistentWriter implements ObjectWriter {
   ): Promise<T> {
     const fields = patchedFields(patch as JsonObject);
     const current = this.#current(kind, key, options);
-    const { uid = current?.object.metadata.uid } = (patch as Partial<KubeObject>).metadata ?? {};
-    if (current !== undefined && current.object.metadata.uid === uid && this.#patched.isNoOp(fields, current, options))
-      return current.object;
+    const isSkipped =
+      current !== undefined &&
+      meetsPreconditions(current.object, patch) &&
+      this.#patched.isNoOp(fields, current, options);
+    if (isSkipped) return current.object;
     const written = fields.filter(({ value }) => !isObject(value)).map(({ path }) => path);
     const send = () => this.#client.mergePatch(kind, key, patch, options);
     const object = await this.#patch(kind, key, options, send, (before, after) =>

@@ -31,17 +31,13 @@ function withoutIndexes(path: readonly string[]): string {
   return path.flatMap((step) => step.split('.').filter((name) => !/^\d*$/.test(name))).join('.');
 }
 
-/**
- * Empties the containers of `live` that are named in `fields`, and returns the result. Returns undefined, and writes
- * nothing, unless the apply empties every one of `fields`.
- */
-export async function emptyContainers<T extends KubeObject>(
-  client: KubeClient,
+/** The containers of `live` that are named in `fields`; none unless the apply empties every one of `fields`. */
+export function emptiedContainers<T extends KubeObject>(
   request: ApplyRequest<T>,
   live: T,
   fields: readonly string[],
-): Promise<T | undefined> {
-  const { kind, fieldManager, subresource, signal, fence } = request;
+): readonly Place[] {
+  const { fieldManager, subresource } = request;
   const others = foreignFields(live, { fieldManager, subresource });
   const isShared = ({ nodes }: Place): boolean =>
     others.some((set) => Object.keys(valueAt(set as FieldSet, nodes) ?? {}).some((name) => name !== '.'));
@@ -50,7 +46,16 @@ export async function emptyContainers<T extends KubeObject>(
     request,
     (place) => fields.includes(withoutIndexes(place.path)) && hasNoEntries(place.desired) && !isShared(place),
   );
-  if (!fields.every((field) => emptied.some(({ path }) => withoutIndexes(path) === field))) return undefined;
+  return fields.every((field) => emptied.some(({ path }) => withoutIndexes(path) === field)) ? emptied : [];
+}
+
+/** Returns the patched object. */
+export async function emptyContainers<T extends KubeObject>(
+  client: KubeClient,
+  { kind, fieldManager, subresource, signal, fence }: ApplyRequest<T>,
+  live: T,
+  emptied: readonly Place[],
+): Promise<T> {
   const operations = emptied.map(
     ({ path, desired }): JsonPatchOperation =>
       desired === undefined

@@ -1,6 +1,6 @@
 /** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
 import { sameJson } from '@k8sop/builders/syntax';
-import type { JsonObject, JsonValue } from '../object/kube-object.ts';
+import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 import { isObject } from './desired-match.ts';
 
 /** A value that a patch sets as a whole. `null` removes the field, and `{}` creates an absent map. */
@@ -14,6 +14,12 @@ const preconditions: ReadonlySet<string> = new Set(['metadata.uid', 'metadata.re
 /** Without the preconditions. */
 export function patchedFields(patch: JsonObject): readonly PatchedField[] {
   return fieldsOf(patch).filter(({ path }) => !preconditions.has(path.join('.')));
+}
+
+/** Whether `object` has the UID and the resourceVersion that `patch` demands, if any. */
+export function meetsPreconditions({ metadata }: KubeObject, patch: Partial<KubeObject>): boolean {
+  const { uid = metadata.uid, resourceVersion = metadata.resourceVersion } = patch.metadata ?? {};
+  return uid === metadata.uid && resourceVersion === metadata.resourceVersion;
 }
 
 function fieldsOf(patch: JsonObject): readonly PatchedField[] {

@@ -2,6 +2,7 @@
  * Sends one apply with the preconditions that it needs, and resolves conflicts with other field managers according to
  * `onConflict`. `consistent-writer.ts` decides whether the apply is needed at all.
  */
+import { kindOf } from '@k8sop/builders/kinds';
 import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
 import { isServerStatus, isStatusError, type StatusError } from '../client/status-error.ts';
 import { RuntimeError } from '../errors.ts';
@@ -9,7 +10,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
 import { isOwnedBy, ownershipFields } from '../object/owner-ref.ts';
 import { fenceAnnotation } from './desired-match.ts';
-import { emptyContainers, hasLostContainer, vanishedFields } from './emptied-containers.ts';
+import { emptiedContainers, emptyContainers, hasLostContainer, vanishedFields } from './emptied-containers.ts';
 import { withItemKeys, withKeysOfEmptyItems } from './empty-items.ts';
 import { describeConflicts, fieldConflicts, withoutFields } from './field-conflicts.ts';
 import { replicasManager } from './kept-replicas.ts';
@@ -75,14 +76,26 @@ async function withEmptiedContainers<T extends KubeObject>(
 ): Promise<T | undefined> {
   const { kind, desired, subresource, signal } = request;
   const fields = vanishedFields(rejection);
-  if (fields.length === 0) return undefined;
+  if (fields.length === 0 || kindOf(kind.apiVersion, kind.kind) !== undefined) return undefined;
   const address = { kind, key: keyOf(desired), signal, isWatched: isCovered || subresource === 'status' };
   const live = await readCurrent(client, address).catch((error: unknown) => {
     throw isStatusError(error, 403) ? rejection : error;
   });
   if (live === undefined || (desired.metadata.uid ?? live.metadata.uid) !== live.metadata.uid) return undefined;
+  const emptied = emptiedContainers(request, live, fields);
+  if (emptied.length === 0) return undefined;
   await request.admit?.(live);
-  return emptyContainers(client, request, live, fields);
+  return emptyContainers(client, request, live, emptied).catch(async (error: unknown) => {
+    if (!isServerStatus(error, 422)) throw error;
+    // A validation rule ties the container to another field. An apply that omits the container changes both in one step.
+    const omitting = { ...request, desired: withoutFields(desired, emptied) };
+    const sent = await sendOverDefaults(client, omitting, { live, metadataOnly: false, isCovered: true }).catch(
+      (other: unknown) => {
+        throw isServerStatus(other, 422) ? error : other;
+      },
+    );
+    return sent.result.object;
+  });
 }
 
 /** Retries once where a server-side default conflicts with the manifest. */
