@@ -22,6 +22,7 @@ for (const found of cases) {
     const operator = declared[found.operator ?? 'operator'];
     const { writes, faults } = await checkRecovery(operator, (t) => scenario(t, declared), {
       rights: 'manifests',
+      budget: Number.POSITIVE_INFINITY,
       ...options,
     });
     runs += faults.length;
