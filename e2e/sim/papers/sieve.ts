@@ -119,7 +119,11 @@ export const sieve: readonly Port[] = [
   {
     report: 'https://github.com/instaclustr/cassandra-operator/issues/407',
     bug: "deletes a new pod's claim, because an outdated cache shows its predecessor terminating",
-    check: (isFixed) => deletesClaims(isFixed ? isSurplus : isTerminating, [2, 1, 2]),
+    check(isFixed) {
+      const isRetired = async (ctx: Ctx, pod: string) =>
+        (await isSurplus(ctx, pod)) || (!isFixed && (await isTerminating(ctx, pod)));
+      return deletesClaims(isRetired, [2, 1, 2]);
+    },
   },
   {
     report: 'https://github.com/instaclustr/cassandra-operator/issues/400',
