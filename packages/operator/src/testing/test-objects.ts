@@ -101,6 +101,14 @@ export class TestObjects {
     return applied;
   }
 
+  /** Replaces the spec of a custom resource, as `kubectl edit` does. An apply cannot remove the last field of an object. */
+  async replaceSpec(object: KubeObject, value: unknown): Promise<void> {
+    const kind = this.#kindOf(object) as AnyKind;
+    const key = keyOf(kind, object.metadata.name ?? '', object.metadata);
+    const options = { fieldManager: 'test', signal: AbortSignal.timeout(callLimitMs) };
+    await this.#client.jsonPatch(kind, key, [{ op: 'add', path: '/spec', value: value as never }], options);
+  }
+
   /** A known kind, in whichever of its versions `object` has. */
   #kindOf({ apiVersion, kind }: KubeObject): AnyKind | undefined {
     const known = this.#kinds.find((other) => other.kind === kind && apiVersion.startsWith(`${groupOf(other)}/`));

@@ -1,10 +1,10 @@
 /** `checkRecovery` finds planted bugs, and passes their fixes. Each test injects only the type of fault that it is about. */
 import { randomUUID } from 'node:crypto';
 import { ConfigMap, Container, Deployment, Job, Namespace, PersistentVolumeClaim, Pod, Secret } from '@k8sop/builders';
-import { customResource, type HandlerContext, Operator, RequeueError } from '@k8sop/operator';
+import { Action, customResource, type HandlerContext, Operator, RequeueError } from '@k8sop/operator';
 import { checkRecovery, type OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 const Site = customResource({
   group: 'example.com',
@@ -82,6 +82,20 @@ const trustsCache = new Operator(Site)
     await ctx.setStatus({ size: (await ctx.list(ConfigMap)).length });
   })
   .owns({ kind: ConfigMap, metadataOnly: false });
+
+const countsUp = new Operator(Site).reconcile(async (ctx) => {
+  const size = Math.min((ctx.resource.status?.size ?? 0) + 1, ctx.resource.spec.size);
+  await ctx.setStatus({ size });
+  return Action.requeue(size < ctx.resource.spec.size ? '1s' : '5m');
+});
+
+const restartsTwo = sites(async (ctx) => {
+  const { spec, status } = ctx.resource;
+  await ctx.apply(new Deployment('web').replicas(2).container(new Container('web', 'web:1')));
+  if (status?.size === spec.size) return;
+  await ctx.setStatus({ size: spec.size });
+  for (const { metadata } of status === undefined ? [] : await ctx.list(Pod)) await ctx.delete(Pod, metadata.name);
+});
 
 const startsOver = sites(async (ctx) => {
   if (ctx.resource.status === undefined) await ctx.delete(PersistentVolumeClaim, 'data');
@@ -390,6 +404,14 @@ describe('checkRecovery passes', { timeout: 120_000 }, () => {
     await checkRecovery(slow, scenario, { only: 'crash-before' });
   });
 
+  it('a scenario that reads the result of reconciles that requeue after one second', async () => {
+    const scenario = async (t: OperatorTest) => {
+      await t.apply(site(12));
+      expect((await t.get(Site, 'shop'))?.status).toEqual({ size: 12 });
+    };
+    await checkRecovery(countsUp, scenario, { only: 'down' });
+  });
+
   it('a schedule whose times fall into an outage', async () => {
     await checkRecovery(stamps, sizes(1), { only: 'outage-1' });
   });
@@ -453,5 +475,30 @@ describe('checkRecovery', { timeout: 120_000 }, () => {
     await expect(checkRecovery(idle, sizes(), { ignore: 'a' as never })).rejects.toThrow('ignore is "a"; pass a list');
     await expect(checkRecovery(idle, sizes(), { skip: 'outages' })).rejects.toThrow("skip 'outages' matches no fault");
     await expect(checkRecovery(idle, sizes(), { budget: -1 })).rejects.toThrow('budget is -1; pass a number');
+  });
+
+  it("finds a restart that reaches only some of a Deployment's pods", async () => {
+    await expect(checkRecovery(restartsTwo, sizes(1, 2), { workloads: true, only: 'crash-before-5' })).rejects.toThrow(
+      /Pod default\/web-\S+\* history: not replaced after step 2/,
+    );
+  });
+
+  it('compares what a returned function returns, and warns of a result that it cannot read', async () => {
+    const scenario = (result: unknown) => async (t: OperatorTest) => {
+      users.length = 0;
+      await t.apply(site(1));
+      return result;
+    };
+    const options = { only: 'crash-before-1' };
+    await expect(
+      checkRecovery(
+        withoutKey,
+        scenario(() => users),
+        options,
+      ),
+    ).rejects.toThrow(/result\[\d\] .* exists/);
+    using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    await checkRecovery(withoutKey, scenario({ cloud: new AbortController() }), options);
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('cannot compare an object in the result'));
   });
 });

@@ -1,5 +1,6 @@
 /** `checkSpecs` finds planted bugs, and passes their fixes. Each test varies only the field that it is about. */
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { ConfigMap, Container, Deployment, Job, Secret, Service, StatefulSet } from '@k8sop/builders';
 import {
   Condition,
@@ -10,6 +11,8 @@ import {
   Operator,
   TerminalError,
 } from '@k8sop/operator';
+import { BuiltIn } from '@k8sop/builders/crd';
+import { Pod as PodKind } from '@k8sop/builders/kinds';
 import { checkSpecs, type SpecsOptions } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
@@ -42,6 +45,12 @@ const backups = (prunes: boolean) =>
     if (backup) await ctx.apply(new ConfigMap('backup'));
     if (prunes) await ctx.prune(ConfigMap);
   });
+
+const restless = databases(async (ctx, { backup }) => backup || once(ctx.signal, 'abort'));
+
+const keepsSelector = databases(async (ctx, { nodeSelector = {} }) => {
+  if (Object.keys(nodeSelector).length > 0) await ctx.apply(new ConfigMap('placement'));
+});
 
 const grows = (declines: boolean) =>
   databases(async (ctx, { size }) => {
@@ -94,7 +103,9 @@ describe('checkSpecs finds', { timeout: 120_000 }, () => {
     await expect(check(grows(false), 'spec.size')).rejects.toThrow(
       /^spec.size: 1 → 2 and back ends differently from a new Database:\n.* status.size is 2, and 1 for a new one/,
     );
-    await check(grows(true), 'spec.size');
+    expect((await check(grows(true), 'spec.size')).changesNotCompared).toEqual([
+      'spec.size: 1 → 2 and back (size cannot shrink)',
+    ]);
   });
 
   it('a TypeError for an absent field', async () => {
@@ -134,6 +145,35 @@ describe('checkSpecs finds', { timeout: 120_000 }, () => {
     );
   });
 
+  it('a child that stays when the last entry of a map is removed', async () => {
+    const example = Database.manifest('shop', { spec: { ...spec, nodeSelector: { zone: 'a' } } });
+    await expect(checkSpecs(keepsSelector, example, { only: 'spec.nodeSelector' })).rejects.toThrow(
+      /"a"} → {} ends differently/,
+    );
+  });
+
+  it('a rejected change of an embedded type, also behind an error of the handler', async () => {
+    const spec = Type.Object({ resources: BuiltIn(PodKind, 'spec.containers[].resources') });
+    const Worker = customResource({ group: 'example.com', version: 'v1', kind: 'Worker', spec });
+    const operator = new Operator(Worker).owns(PodKind).reconcile(async (ctx) => {
+      const containers = [
+        { name: 'a', image: 'a:1', resources: { requests: { ...ctx.resource.spec.resources.requests } } },
+      ];
+      await ctx
+        .apply(PodKind.manifest('a', { spec: { containers } }))
+        .catch((cause: unknown) => Promise.reject(new Error('no pod', { cause })));
+    });
+    await expect(checkSpecs(operator, Worker.manifest('a', { spec: { resources: {} } }))).rejects.toThrow(
+      /"50m"}} fails:\n.*no pod/,
+    );
+  });
+
+  it('a value for which the operator never comes to rest', async () => {
+    await expect(check(restless, 'spec.backup', { within: '3s' })).rejects.toThrow(
+      /^spec.backup: true → false does not settle:\n.*still busy/,
+    );
+  });
+
   it('outside state that setUp returns', async () => {
     const setUp = () => (schedules.clear(), schedules);
     await expect(check(adds, 'spec.backup', { setUp })).rejects.toThrow(
@@ -157,6 +197,7 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
       fieldsWithoutEffect: ['spec.backup'],
       fieldsNotVaried: ['spec.size'],
       changes: ['spec.backup: true → false', 'spec.engine: "a" → "b"'],
+      changesNotCompared: [expect.stringMatching(/^spec.engine: "a" → "b" \(.*immutable/)],
     });
   });
 

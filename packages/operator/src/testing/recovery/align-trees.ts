@@ -2,7 +2,7 @@
  * Finds the corresponding parts of two states, although generated names differ and lists have another order. Equal keys correspond.
  * Other keys, and the items of lists, are paired by similarity. Pure.
  */
-import type { Leaf, Tree } from './cluster-history.ts';
+import type { Leaf, Tree } from './comparable-tree.ts';
 
 /** Shorter values can be equal by chance. */
 export const minRelatedLength = 5;

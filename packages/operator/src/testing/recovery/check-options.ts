@@ -1,5 +1,7 @@
-/** The options that `checkRecovery` and `checkSpecs` share. Pure. */
+/** Checks what callers pass to both `checkRecovery` and `checkSpecs`. */
 import { RuntimeError } from '@k8sop/runtime';
+import type { Outcome } from './cluster-history.ts';
+import { unreadable } from './comparable-tree.ts';
 
 /** Whether one of `patterns` is `name`, or its beginning up to a `separator`. */
 export function selects(patterns: string | readonly string[] | undefined, name: string, separator: RegExp): boolean {
@@ -13,4 +15,11 @@ export function assertNames(option: string, value: unknown, example: string): vo
   if (Array.isArray(value) && value.every((path) => typeof path === 'string' && path !== '')) return;
   const message = `${option} is ${JSON.stringify(value)}; pass a list of paths, such as ['${example}']`;
   throw new RuntimeError('OPTION_INVALID', message);
+}
+
+/** Outside state that cannot be read would be equal in all runs. */
+export function warnOfUnreadableResult(check: string, { state }: Outcome): void {
+  if (!JSON.stringify(state['result'] ?? null).includes(unreadable)) return;
+  const fix = 'return its data, or a function that returns the data, or give it a toJSON method';
+  process.emitWarning(`${check} cannot compare an object in the result that has no public fields; ${fix}`);
 }

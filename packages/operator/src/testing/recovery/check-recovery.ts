@@ -4,7 +4,7 @@ import { type AnyKind, RequeueError, RuntimeError, TerminalError } from '@k8sop/
 import type { TestOptions } from '../test-cluster.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
 import type { Path } from './align-trees.ts';
-import { assertNames, selects } from './check-options.ts';
+import { assertNames, selects, warnOfUnreadableResult } from './check-options.ts';
 import type { Outcome } from './cluster-history.ts';
 import { Expectation, listed } from './expectation.ts';
 import {
@@ -80,7 +80,7 @@ const defaultBudget = 24;
  * outages, failed requests, late watch events, and steps that the operator misses or that arrive during a reconcile. Every run must
  * settle in the same state, lose no data, and skip no restart.
  *
- * The scenario resets state outside the cluster when it begins, and may return that state to have it compared. Pass a function as
+ * The scenario resets state outside the cluster when it begins, and may return that state, or a function that returns it, to have it compared. Pass a function as
  * `operator`, so that a crash also loses its variables.
  * @throws RuntimeError `RECOVERY_FAILED` with the fault and the differences; `SCENARIO_UNREPEATABLE` when runs without faults differ
  */
@@ -139,6 +139,7 @@ class RecoveryCheck<K extends AnyKind> {
       logs.push({ ...run.log, writes: [...run.log.writes], reads: [...run.log.reads] });
     }
     assertWorks(run);
+    if (this.#baselines.length === 0) warnOfUnreadableResult('checkRecovery', outcomes[0] as Outcome);
     const settledAt = outcomes.findLastIndex(({ state }) => !isDeepStrictEqual(state, outcomes.at(-1)?.state)) + 1;
     // An operator that never stops writing, as on a schedule, gets its faults during the scenario.
     const log = logs[settledAt < resyncCount ? settledAt : 0] as RunLog;

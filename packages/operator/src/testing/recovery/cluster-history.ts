@@ -3,10 +3,9 @@ import type { StoredChange } from '@k8sop/apiserver';
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import { kindOf } from '@k8sop/builders/kinds';
 import type { KubeObject } from '@k8sop/runtime';
+import { groupOf } from '../../group-of.ts';
+import { type Leaf, toTree, type Tree } from './comparable-tree.ts';
 import { afterChange, type Lifecycle, lifecycleIdOf } from './lifecycles.ts';
-
-export type Leaf = string | number | boolean | null;
-export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree };
 
 export interface Outcome {
   /** Objects by `Kind namespace/name`, and the scenario's `result`. */
@@ -14,34 +13,40 @@ export interface Outcome {
   /** The values that each field has had, by `Kind namespace/name path`. */
   readonly values: ReadonlyMap<string, readonly Leaf[]>;
   readonly lifecycles: ReadonlyMap<string, Lifecycle>;
+  /** For each `observedGeneration` that clients wait for, whether it is the object's generation. */
+  readonly isObserved: ReadonlyMap<string, boolean>;
 }
+
+type Kind = Pick<KubeObject, 'apiVersion' | 'kind'>;
 
 export interface HistoryOptions {
   readonly ignore: readonly string[];
   /** The kinds that the operator reconciles. */
-  readonly reconciled: readonly string[];
+  readonly reconciled: readonly Kind[];
+  /** Further kinds that it uses. If several groups have a kind of the same name, all but the first are written `Kind.group`. */
+  readonly known?: readonly Kind[];
   /** The part of an object that is compared. @default all of it */
   readonly view?: ((object: KubeObject) => KubeObject) | undefined;
 }
 
-/** These record how the cluster reached its state. */
-const alwaysIgnored = [
-  'Event',
-  'Lease',
+/** These record how the cluster reached its state. k8sop's annotations do too, but users set `k8sop.dev/paused`. */
+const recordKinds = new Set(['Event', 'Lease']);
+const recordFields = matcherOf([
   'metadata.generation',
   'metadata.managedFields',
   'metadata.annotations.deployment.kubernetes.io/revision',
   'metadata.annotations.deprecated.daemonset.template.generation',
   '*observedGeneration',
   '*esourceVersion',
-];
-/** k8sop's own bookkeeping. Users set `k8sop.dev/paused`. */
+]);
 const ownAnnotation = /^metadata\.annotations\.(\w+\.)?k8sop\.dev\/(?!paused$)/;
 const ipAddress = /\b\d+\.\d+\.\d+\.\d+\b/g;
 /** The field managers of Kubernetes' own controllers. */
-const clusterManager = /^(kube-|kubelet$|default-scheduler$)/;
-const timestamp = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g;
-const dayMs = 86_400_000;
+const clusterManager = /^(kube-apiserver|kube-controller-manager|kubelet|default-scheduler)$/;
+
+interface WithStatus extends KubeObject {
+  readonly status?: { readonly observedGeneration?: unknown; readonly conditions?: unknown };
+}
 
 export class ClusterHistory {
   /** Changes of objects that are compared. */
@@ -55,55 +60,67 @@ export class ClusterHistory {
   readonly #lifecycles = new Map<string, Lifecycle>();
   /** UIDs, IP addresses and node ports. An object that is recreated gets new ones. */
   readonly #assigned = new Set<unknown>();
+  readonly #isObserved = new Map<string, readonly (readonly [place: string, boolean])[]>();
+  /** By kind, the group that is not named in ids. */
+  readonly #groups = new Map<string, string>();
   readonly #ignored: RegExp;
   readonly #options: HistoryOptions;
 
   constructor(options: HistoryOptions) {
-    const sources = [...alwaysIgnored, ...options.ignore].map((pattern) =>
-      pattern
-        .replaceAll(/\[[\d*]*\]/g, '')
-        .replaceAll(/[^\w*]/g, '\\$&')
-        .replaceAll('*', '.*'),
-    );
-    this.#ignored = new RegExp(`^(${sources.join('|')})$`);
+    this.#ignored = matcherOf(options.ignore);
     this.#options = options;
+    for (const kind of [...options.reconciled, ...(options.known ?? [])]) this.#nameOf(kind);
+  }
+
+  /** Like `Secret default/auth`. */
+  idOf({ metadata: { namespace, name }, ...kind }: KubeObject): string {
+    return `${this.#nameOf(kind)} ${[namespace, name].filter(Boolean).join('/')}`;
   }
 
   record(change: StoredChange): void {
     const object = (change.after ?? change.before) as KubeObject;
     const { kind } = object;
-    const id = idOf(object);
+    const id = this.idOf(object);
     if (change.after === undefined) this.stored.delete(id);
     else this.stored.set(id, object);
     for (const value of assignedTo(object)) this.#assigned.add(value);
-    if (this.#ignored.test(kind) || this.#ignored.test(id)) return;
+    const isBuiltIn = kindOf(object.apiVersion, kind) !== undefined;
+    const subjects = [kind, this.#nameOf(object), id];
+    if ((isBuiltIn && recordKinds.has(kind)) || subjects.some((subject) => this.#ignored.test(subject))) return;
     this.changeCount += 1;
+    const isExcluded = (path: string): boolean =>
+      this.#ignored.test(path) || subjects.some((subject) => this.#ignored.test(`${subject} ${path}`));
     const isIgnored = (path: string): boolean =>
-      ownAnnotation.test(path) || [path, `${kind} ${path}`, `${id} ${path}`].some((name) => this.#ignored.test(name));
-    if (!isIgnored('history') && (kind === 'Pod' || !isMadeByCluster(object))) {
+      ownAnnotation.test(path) || recordFields.test(path) || isExcluded(path);
+    if (!isExcluded('history') && (kind === 'Pod' || !isMadeByCluster(object))) {
       const lifecycleId = lifecycleIdOf(id, object);
       this.#lifecycles.set(lifecycleId, afterChange(this.#lifecycles.get(lifecycleId), change, this.step));
     }
     this.#objects.delete(id);
+    this.#isObserved.delete(id);
     if (change.after === undefined || isMadeByCluster(object)) return;
     const onLeaf = (path: string, leaf: Leaf): void => {
       const known = this.#values.get(`${id} ${path}`) ?? [];
       const isAssigned = [leaf, ...(String(leaf).match(ipAddress) ?? [])].some((part) => this.#assigned.has(part));
       if (!known.includes(leaf) && !isAssigned) this.#values.set(`${id} ${path}`, [...known, leaf]);
     };
-    this.#objects.set(
+    const hasOwnStatus =
+      !isBuiltIn || this.#options.reconciled.some((other) => this.#nameOf(other) === this.#nameOf(object));
+    const part = comparable(this.#options.view?.(object) ?? object, { isBuiltIn, hasOwnStatus });
+    // An empty selector selects everything, and a custom resource may give any empty object a meaning.
+    const keepsEmpty = (path: string): boolean => (isBuiltIn ? /[sS]elector$/ : /^spec\./).test(path);
+    this.#objects.set(id, toTree(part, '', { isIgnored, onLeaf, keepsEmpty }) ?? {});
+    const observations = hasOwnStatus && !isExcluded('status') ? observationsOf(object) : [];
+    this.#isObserved.set(
       id,
-      toTree(this.#comparable(this.#options.view?.(object) ?? object), '', isIgnored, onLeaf) ?? {},
+      observations.filter(([path]) => !isExcluded(path)),
     );
   }
 
   outcome(result: unknown): Outcome {
-    const outside = toTree(
-      result,
-      'result',
-      (path) => this.#ignored.test(path),
-      () => {},
-    );
+    const outside = toTree(result, 'result', {
+      isIgnored: (path) => recordFields.test(path) || this.#ignored.test(path),
+    });
     const state = { ...Object.fromEntries(this.#objects), ...(outside === undefined ? {} : { result: outside }) };
     // Any assigned address equals any other, unless its object is gone.
     const inUse = new Set([...this.stored.values()].flatMap(assignedTo));
@@ -114,31 +131,61 @@ export class ClusterHistory {
       state: JSON.parse(text) as Outcome['state'],
       values: new Map(this.#values),
       lifecycles: new Map(this.#lifecycles),
+      isObserved: new Map(
+        [...this.#isObserved].flatMap(([id, all]) => all.map(([path, is]) => [`${id} ${path}`, is] as const)),
+      ),
     };
   }
 
-  #comparable(object: KubeObject): object {
-    const { status, data, ...rest } = object as KubeObject & { status?: { conditions?: unknown }; data?: object };
-    const isBuiltIn = kindOf(object.apiVersion, object.kind) !== undefined;
-    const decoded = Object.entries(data ?? {}).map(([key, value]) => [
-      key,
-      Buffer.from(String(value), 'base64').toString(),
-    ]);
-    // `.degradedCondition()` leaves this condition behind after failures.
-    const conditions = Array.isArray(status?.conditions)
-      ? status.conditions.filter((condition) => condition?.type !== 'Degraded' || condition.status !== 'False')
-      : status?.conditions;
-    return {
-      ...rest,
-      data: isBuiltIn && object.kind === 'Secret' ? Object.fromEntries(decoded) : data,
-      status: isBuiltIn && !this.#options.reconciled.includes(object.kind) ? undefined : { ...status, conditions },
-    };
+  #nameOf(type: Kind): string {
+    const [kind, group] = [type.kind, groupOf(type)];
+    if (!this.#groups.has(kind)) this.#groups.set(kind, group);
+    return this.#groups.get(kind) === group ? kind : `${kind}.${group || 'core'}`;
   }
 }
 
-/** Like `Secret default/auth`. */
-export function idOf({ kind, metadata: { namespace, name } }: Pick<KubeObject, 'kind' | 'metadata'>): string {
-  return `${kind} ${[namespace, name].filter(Boolean).join('/')}`;
+function matcherOf(patterns: readonly string[]): RegExp {
+  const sources = patterns.map((pattern) =>
+    pattern
+      .replaceAll(/\[[\d*]*\]/g, '')
+      .replaceAll(/[^\w*]/g, '\\$&')
+      .replaceAll('*', '.*'),
+  );
+  return new RegExp(`^(${sources.join('|') || '(?!)'})$`);
+}
+
+function comparable(
+  object: KubeObject,
+  { isBuiltIn, hasOwnStatus }: { isBuiltIn: boolean; hasOwnStatus: boolean },
+): object {
+  const { status, data, ...rest } = object as WithStatus & { data?: object };
+  const decoded = Object.entries(data ?? {}).map(([key, value]) => [
+    key,
+    Buffer.from(String(value), 'base64').toString(),
+  ]);
+  // `.degradedCondition()` leaves this condition behind after failures.
+  const conditions = Array.isArray(status?.conditions)
+    ? status.conditions.filter((condition) => condition?.type !== 'Degraded' || condition.status !== 'False')
+    : status?.conditions;
+  return {
+    ...rest,
+    data: isBuiltIn && object.kind === 'Secret' ? Object.fromEntries(decoded) : data,
+    status: hasOwnStatus ? { ...status, conditions } : undefined,
+  };
+}
+
+/** Clients wait until the status, or its `Ready` condition, has observed the object's generation. */
+function observationsOf({
+  metadata: { generation },
+  status,
+}: WithStatus): readonly (readonly [path: string, boolean])[] {
+  const ready = Array.isArray(status?.conditions)
+    ? status.conditions.find((condition) => condition?.type === 'Ready')
+    : undefined;
+  return [
+    ['status.observedGeneration', generation !== undefined && status?.observedGeneration === generation],
+    ['status.conditions.observedGeneration', generation !== undefined && ready?.observedGeneration === generation],
+  ];
 }
 
 function assignedTo(object: KubeObject): readonly unknown[] {
@@ -155,40 +202,4 @@ function isMadeByCluster({ kind, metadata: { managedFields = [] } }: KubeObject)
   const isClusters =
     managedFields.length > 0 && managedFields.every(({ manager = '' }) => clusterManager.test(manager));
   return isClusters && kind !== 'PersistentVolumeClaim';
-}
-
-/** A copy of `value` with sorted keys, without ignored fields, empty maps and empty lists, and with one word for all timestamps. */
-function toTree(
-  value: unknown,
-  path: string,
-  isIgnored: (path: string) => boolean,
-  onLeaf: (path: string, leaf: Leaf) => void,
-): Tree | undefined {
-  if (value === undefined || typeof value === 'function' || isIgnored(path)) return undefined;
-  if (value instanceof Uint8Array) return toTree(Buffer.from(value).toString(), path, isIgnored, onLeaf);
-  if (typeof Object(value).toJSON === 'function') return toTree(Object(value).toJSON(), path, isIgnored, onLeaf);
-  if (typeof value !== 'object' || value === null) {
-    const leaf = toLeaf(value);
-    onLeaf(path, leaf);
-    return leaf;
-  }
-  if (Array.isArray(value) || value instanceof Set) {
-    const items = [...value].map((item) => toTree(item, path, isIgnored, onLeaf)).filter((item) => item !== undefined);
-    return items.length === 0 ? undefined : items;
-  }
-  const entries = (value instanceof Map ? [...value] : Object.entries(value))
-    .map(
-      ([key, part]) =>
-        [String(key), toTree(part, path === '' ? String(key) : `${path}.${key}`, isIgnored, onLeaf)] as const,
-    )
-    .filter((entry): entry is readonly [string, Tree] => entry[1] !== undefined);
-  return entries.length === 0 ? undefined : Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-function toLeaf(value: unknown): Leaf {
-  if (value === null || typeof value === 'boolean') return value;
-  const isNow = (ms: number): boolean => ms > Date.now() - dayMs && ms < Date.now() + 400 * dayMs;
-  const text = String(value as string);
-  if (isNow(Number(text)) || isNow(Number(text) * 1_000)) return '<time>';
-  return Number.isFinite(value) ? Number(value) : text.replaceAll(timestamp, '<time>');
 }

@@ -85,6 +85,52 @@ describe('the comparison of runs', () => {
     ]);
   });
 
+  it.each([
+    ['a changed line', 'tls false\n', 'tls true\n'],
+    ['an added line', '', 'tls false\n'],
+    ['a removed line', 'tls false\n', ''],
+  ])('reports %s between two generated values', (_, usual, faulty) => {
+    const run = (middle: string) => () => ({ result: `user ${randomUUID()}\n${middle}admin ${randomUUID()}\n` });
+    expect(differences(run(usual), run(usual))).toEqual([]);
+    expect(differences(run(usual), run(faulty))).toHaveLength(1);
+  });
+
+  const policy = (ingress: unknown) => ({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'a' },
+    spec: { ingress },
+  });
+  const madeBy = (manager: string) => ({ ...secret('a', 'x'), metadata: { name: 'a', managedFields: [{ manager }] } });
+  const observed = (status: object) => thing('a', { metadata: { name: 'a', generation: 2 }, status });
+  const ready = (observedGeneration: number) => observed({ conditions: [{ type: 'Ready', observedGeneration }] });
+
+  it.each([
+    ['NetworkPolicy a spec exists', [policy([])], [policy([{}])]],
+    [
+      'NetworkPolicy a spec.ingress[0].from[0].podSelector exists',
+      [policy([{ from: [{}] }])],
+      [policy([{ from: [{ podSelector: {} }] }])],
+    ],
+    ['Thing a spec exists', [thing('a', { spec: {} })], [thing('a', { spec: { tls: {} } })]],
+    ['Secret a is missing', [madeBy('kube-backup'), thing('b')], [thing('b')]],
+    ['Thing.example.org a is missing', [thing('a'), thing('a', { apiVersion: 'example.org/v1' })], [thing('a')]],
+    ['Lease a is missing', [thing('b'), thing('a', { kind: 'Lease' })], [thing('b')]],
+    [
+      'Thing a status.observedGeneration is not',
+      [observed({ observedGeneration: 2 })],
+      [observed({ observedGeneration: 1 })],
+    ],
+    ['Thing a status.conditions.observedGeneration is not', [ready(2)], [ready(1)]],
+  ])('reports that %s', (expected, usual, faulty) => {
+    expect(
+      differences(
+        () => ({ objects: usual }),
+        () => ({ objects: faulty }),
+      ),
+    ).toEqual([expect.stringContaining(expected)]);
+  });
+
   it('reports objects with other fixed names as a whole', () => {
     expect(
       differences(
@@ -109,6 +155,11 @@ describe('the comparison of runs', () => {
       'the order of conditions',
       { conditions: [{ type: 'A' }, { type: 'B' }] },
       { conditions: [{ type: 'B' }, { type: 'A' }] },
+    ],
+    [
+      'other formats of times',
+      { at: ['Thu, 01 Jan 2026 00:00:00 GMT', 'at 20260101000000', '20260101T000000Z', `backup-${Date.now()}`] },
+      { at: ['Thu, 01 Jan 2026 00:00:07 GMT', 'at 20260101000007', '20260101T000007Z', `backup-${Date.now() + 7}`] },
     ],
     ['a cleared Degraded condition', {}, { conditions: [{ type: 'Degraded', status: 'False' }] }],
   ])('ignores %s', (_, usual, faulty) => {

@@ -3,7 +3,8 @@
  * It may have any value in another run, but it must be equal to, or contain, the same other generated values. Pure.
  */
 import { Alignment, type Changed, minRelatedLength, type Part, type Path } from './align-trees.ts';
-import type { Leaf, Outcome, Tree } from './cluster-history.ts';
+import type { Outcome } from './cluster-history.ts';
+import type { Leaf, Tree } from './comparable-tree.ts';
 
 const maxShownLength = 120;
 const maxShownDifferences = 10;
@@ -42,7 +43,14 @@ export class Expectation {
   differences(outcome: Outcome, tolerance: Tolerance = {}): readonly string[] {
     const alignment = new Alignment(this.#outcomes[0].state, outcome.state);
     const unexplained = this.#unexplained(alignment, this.#otherwise, tolerance);
-    return [...new Set([...unexplained, ...this.#replaced(outcome), ...this.#unrelated(alignment)])];
+    return [
+      ...new Set([
+        ...unexplained,
+        ...this.#replaced(outcome),
+        ...this.#unrelated(alignment),
+        ...this.#unobserved(outcome),
+      ]),
+    ];
   }
 
   /** The parts of the expected state that `outcome` lacks. */
@@ -118,6 +126,12 @@ export class Expectation {
     );
   }
 
+  #unobserved({ isObserved }: Outcome): readonly string[] {
+    return [...isObserved]
+      .filter(([place, is]) => !is && this.#outcomes.every((usual) => usual.isObserved.get(place) === true))
+      .map(([place]) => `${place} is not the object's generation, and is ${this.#otherwise}`);
+  }
+
   /** Counts, for each stored field, the values that no other run had. A message may quote a generated value in many ways. */
   #replaced(outcome: Outcome): readonly string[] {
     return [...outcome.values.keys()].flatMap((field) => {
@@ -149,7 +163,7 @@ function mayBeGenerated(value: Leaf): boolean {
   return value !== null && !/^(true|false|-?\d{0,3}|([A-Z][a-z]{2,})+|<time>)$/.test(String(value));
 }
 
-/** Whether `value` begins and ends with the whole words that all samples of a generated value share. */
+/** Whether `value` has the words that all samples of a generated value share, begins and ends with those that they do, and has no more lines. */
 function fits(value: string, samples: readonly string[] | undefined): boolean {
   if (samples === undefined) return false;
   const [actual = [], first = [], ...others] = [value, ...samples].map((text) => text.split(/(\W)/));
@@ -157,7 +171,14 @@ function fits(value: string, samples: readonly string[] | undefined): boolean {
     const shared = first.findIndex((_, index) => others.some((words) => words.at(at(index)) !== first.at(at(index))));
     return first.slice(0, Math.max(0, shared)).every((_, index) => actual.at(at(index)) === first.at(at(index)));
   };
-  return sharesEdge((index) => index) && sharesEdge((index) => -1 - index);
+  const count = (words: readonly string[], word: string): number => words.filter((other) => other === word).length;
+  const counts = (word: string): number[] => [first, ...others].map((words) => count(words, word));
+  const hasSharedWords = [...new Set(first)].every(
+    (word) => !/\w/.test(word) || count(actual, word) >= Math.min(...counts(word)),
+  );
+  // The length of a certificate or a key is random, too.
+  const hasNoMoreLines = value.includes('-----BEGIN') || count(actual, '\n') <= Math.max(...counts('\n'));
+  return hasSharedWords && hasNoMoreLines && sharesEdge((index) => index) && sharesEdge((index) => -1 - index);
 }
 
 /** As the option `ignore` accepts it. */

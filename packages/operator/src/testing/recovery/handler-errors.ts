@@ -21,5 +21,6 @@ export function isProgrammingError(error: unknown): boolean {
 }
 
 export function describeFailure({ id, error }: HandlerFailure): string {
-  return `the reconcile of ${id} keeps throwing ${String(error)}`;
+  const cause = error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : '';
+  return `the reconcile of ${id} keeps throwing ${String(error)}${cause}`;
 }

@@ -6,12 +6,11 @@ import type { KubeObject } from '@k8sop/runtime';
 
 /** All objects that had one name. */
 export interface Lifecycle {
-  readonly creations: number;
+  /** By UID, for each that exists, the step of the scenario in which it was created or last rolled out. */
+  readonly renewedInStep: ReadonlyMap<string | undefined, number>;
   readonly deletions: number;
   /** Changes of a pod template, each of which replaces the pods. */
   readonly rollouts: number;
-  /** The step of the scenario in which the last creation or rollout happened. */
-  readonly renewedInStep: number;
   readonly holdsData: boolean;
 }
 
@@ -24,7 +23,7 @@ interface Workload extends KubeObject {
   };
 }
 
-const unborn: Lifecycle = { creations: 0, deletions: 0, rollouts: 0, renewedInStep: 0, holdsData: false };
+const unborn: Lifecycle = { renewedInStep: new Map(), deletions: 0, rollouts: 0, holdsData: false };
 const dataKinds = new Set(['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'CustomResourceDefinition']);
 
 /** Objects with the same `generateName`, such as the pods of a ReplicaSet, replace each other. */
@@ -36,11 +35,14 @@ export function lifecycleIdOf(id: string, { metadata: { name = '', generateName 
 export function afterChange(known: Lifecycle | undefined, change: StoredChange, step: number): Lifecycle {
   const { before, after } = change as { readonly before?: Workload; readonly after?: Workload };
   const past = known ?? unborn;
-  if (after === undefined) return { ...past, deletions: past.deletions + 1 };
-  const now = { ...past, holdsData: holdsData(after) };
-  if (before === undefined) return { ...now, creations: past.creations + 1, renewedInStep: step };
-  const isRollout = after.apiVersion === 'apps/v1' && !isDeepStrictEqual(before.spec?.template, after.spec?.template);
-  return isRollout ? { ...now, rollouts: past.rollouts + 1, renewedInStep: step } : now;
+  const renewedInStep = new Map(past.renewedInStep);
+  if (after === undefined) {
+    renewedInStep.delete(before?.metadata.uid);
+    return { ...past, renewedInStep, deletions: past.deletions + 1 };
+  }
+  const isRollout = before?.apiVersion === 'apps/v1' && !isDeepStrictEqual(before.spec?.template, after.spec?.template);
+  if (before === undefined || isRollout) renewedInStep.set(after.metadata.uid, step);
+  return { ...past, renewedInStep, rollouts: past.rollouts + Number(isRollout), holdsData: holdsData(after) };
 }
 
 /** One sentence for each object with data that was deleted more often than in all `usual` runs. */
@@ -62,13 +64,14 @@ export function extraDeletions(actual: Lifecycles, usual: readonly Lifecycles[])
 /** One sentence for each object that still exists, and lacks the last replacement that it had in all `usual` runs. */
 export function skippedReplacements(actual: Lifecycles, usual: readonly Lifecycles[]): readonly string[] {
   const replacements = ({ deletions, rollouts }: Lifecycle): number => deletions + rollouts;
+  const oldest = ({ renewedInStep }: Lifecycle): number => Math.min(...renewedInStep.values());
   return [...actual].flatMap(([id, lifecycle]) => {
     const others = usual.map((run) => run.get(id) ?? unborn);
     const isSkipped = others.every(
-      (other) => replacements(other) > replacements(lifecycle) && other.renewedInStep > lifecycle.renewedInStep,
+      (other) => replacements(other) > replacements(lifecycle) && oldest(other) > oldest(lifecycle),
     );
-    const step = Math.min(...others.map(({ renewedInStep }) => renewedInStep));
-    const exists = [lifecycle, ...others].every(({ creations, deletions }) => creations > deletions);
+    const step = Math.min(...others.map(oldest));
+    const exists = others.every(({ renewedInStep }) => renewedInStep.size > 0);
     const what = others.some(({ rollouts }) => rollouts > lifecycle.rollouts) ? 'rolled out' : 'replaced';
     return isSkipped && exists ? [`${id} history: not ${what} after step ${step}, and it is without the fault`] : [];
   });

@@ -9,10 +9,11 @@ import { type AnyKind, type KubeObject, parseDuration, RuntimeError, StatusError
 import { partsOf } from '../../operator-settings.ts';
 import { MovableClock } from '../movable-clock.ts';
 import type { Interference } from '../operator-client.ts';
+import { kindsOf } from '../rbac-report.ts';
 import { startTestCluster, type TestCluster, type TestOptions } from '../test-cluster.ts';
 import type { ObjectOptions } from '../test-objects.ts';
 import { instanceOf, type OperatorSource, type OperatorTest, runOperator } from '../test-operator.ts';
-import { ClusterHistory, type HistoryOptions, idOf, type Outcome } from './cluster-history.ts';
+import { ClusterHistory, type HistoryOptions, type Outcome } from './cluster-history.ts';
 import { type Fault, outageMs, type Request, type RunLog, type Step } from './faults.ts';
 import type { HandlerFailure } from './handler-errors.ts';
 
@@ -33,14 +34,14 @@ export interface Deviation {
 export const resyncMs = 360_000;
 /** A change has reached the operator after this many turns of the event loop, which the server and the operator share. */
 const quietTurns = 12;
-/** Longer than the first backoffs, and than the delay of watch events. */
-const tickMs = 1_000;
+/** Longer than the first backoffs, the delay of watch events, and a requeue after one second with its jitter. */
+const tickMs = 1_200;
 const watchDelayMs = 500;
 /** An operator that only retries has settled after this many ticks, each twice as long as the last. */
 const maxRetryTicks = 6;
 /** For an operator that keeps changing the cluster. */
 const maxTicks = 20;
-/** `t.until` waits for up to 17 minutes of virtual time. */
+/** `t.until` waits for up to 20 minutes of virtual time. */
 const maxUntilTicks = 10;
 const outageTicks = 10;
 
@@ -77,7 +78,12 @@ export class ScenarioRun implements AsyncDisposable {
     const first = instanceOf(source);
     const specs = partsOf(first).controllers.map(({ spec }) => spec);
     const { ignore = [], view } = options;
-    const history = new ClusterHistory({ ignore, view, reconciled: specs.map(({ kind }) => kind.kind) });
+    const history = new ClusterHistory({
+      ignore,
+      view,
+      reconciled: specs.map(({ kind }) => kind),
+      known: [...specs.flatMap(kindsOf), ...(options.kinds ?? [])],
+    });
     const behindMs = Date.now() - options.startMs;
     const clock = new MovableClock({ ...systemClock, wallMs: () => Date.now() - behindMs });
     let isSetUp = false;
@@ -123,7 +129,7 @@ export class ScenarioRun implements AsyncDisposable {
       handled: (object, failure) => {
         this.hasSucceeded ||= failure === undefined;
         if (failure === undefined) this.#failures.delete(object.metadata.uid);
-        else this.#failures.set(object.metadata.uid, { id: idOf(object), ...failure });
+        else this.#failures.set(object.metadata.uid, { id: history.idOf(object), ...failure });
       },
     });
     this.t = this.#scenarioView(this.#operator.t);
@@ -150,11 +156,16 @@ export class ScenarioRun implements AsyncDisposable {
     );
   }
 
-  /** Advances the clock to `wallMs`, and lets the operator settle. */
+  /** A step that replaces the spec of `object`. */
+  replaceSpec(object: KubeObject, spec: unknown): Promise<void> {
+    return this.#step('edit', () => this.#cluster.objects.replaceSpec(object, spec), object);
+  }
+
+  /** Advances the clock to `wallMs`, and lets the operator settle. `result` may be a function that returns it. */
   async outcomeAt(wallMs: number, result: unknown): Promise<Outcome> {
     if (wallMs > this.nowMs) this.#cluster.clock.advance(wallMs - this.nowMs);
     await this.settle();
-    return this.history.outcome(result);
+    return this.history.outcome(typeof result === 'function' ? await result() : result);
   }
 
   /** Advances the clock in ticks until one causes no work, so that backoffs and debouncing pass. */
@@ -181,8 +192,13 @@ export class ScenarioRun implements AsyncDisposable {
   }
 
   #scenarioView(t: OperatorTest): OperatorTest {
-    const target = (kind: Pick<AnyKind, 'kind'>, name = '', { namespace = 'default' }: ObjectOptions = {}) => ({
-      kind: kind.kind,
+    const target = (
+      { apiVersion, kind }: Pick<AnyKind, 'apiVersion' | 'kind'>,
+      name = '',
+      { namespace = 'default' }: ObjectOptions = {},
+    ) => ({
+      apiVersion,
+      kind,
       metadata: { name, namespace },
     });
     return {
@@ -223,11 +239,12 @@ export class ScenarioRun implements AsyncDisposable {
   }
 
   /** Steps run one after the other, also those of a `Promise.all`. */
-  #step<T>(verb: string, change: () => Promise<T>, object?: Pick<KubeObject, 'kind' | 'metadata'>): Promise<T> {
+  #step<T>(verb: string, change: () => Promise<T>, object?: KubeObject): Promise<T> {
     const done = this.#lastStep.then(() => {
       const name = object === undefined ? verb : `${verb} ${object.kind} ${object.metadata.name}`;
-      const target = object && idOf(object);
-      const existed = [target, name.slice(verb.length + 1)].some((id = '') => this.history.stored.has(id)); // with or without namespace
+      const target = object && this.history.idOf(object);
+      const ids = [target, target?.replace(/ .*\//, ' ')]; // a kind of the cluster has no namespace
+      const existed = ids.some((id = '') => this.history.stored.has(id));
       return this.#runStep({ name, target, existed, reads: [] }, change);
     });
     this.#lastStep = done.catch(() => {});

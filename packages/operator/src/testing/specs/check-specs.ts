@@ -3,14 +3,16 @@ import type { StructuralSchema } from '@k8sop/builders/crd';
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
 import {
   type AnyKind,
+  isRuntimeError,
   isStatusError,
   type KubeObject,
   type Manifestable,
   RuntimeError,
   TerminalError,
 } from '@k8sop/runtime';
+import { groupOf } from '../../group-of.ts';
 import type { Path } from '../recovery/align-trees.ts';
-import { assertNames, selects } from '../recovery/check-options.ts';
+import { assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
 import type { Outcome } from '../recovery/cluster-history.ts';
 import { Expectation, listed } from '../recovery/expectation.ts';
 import { describeFailure, isProgrammingError } from '../recovery/handler-errors.ts';
@@ -43,11 +45,19 @@ export interface SpecsReport {
   readonly fieldsNotVaried: readonly string[];
   /** The changes that were checked, like `spec.backup: true → false`. */
   readonly changes: readonly string[];
+  /** Those of `changes`, or their ways back, that were not compared with a new object, each with the reason. */
+  readonly changesNotCompared: readonly string[];
+}
+
+interface Verdict {
+  readonly hasEffect: boolean;
+  readonly notCompared: readonly string[];
 }
 
 const minuteMs = 60_000;
 /** Two runs may generate the same value by chance. */
 const maxSamples = 4;
+const maxCauses = 5;
 const fieldSeparator = /[.[]/;
 /** These outlive the spec that they were created for: volumes keep data, and Jobs are records. */
 const retained = /^(PersistentVolumeClaim|PersistentVolume|Job) /;
@@ -67,28 +77,26 @@ export async function checkSpecs<K extends AnyKind>(
   assertNames('checkSpecs: ignore', ignore, 'status.primary');
   const object = JSON.parse(JSON.stringify(example) ?? '{}') as KubeObject & { readonly spec?: unknown };
   const schema = await specSchemaOf(operator, object, options);
-  const all = specChanges(object.spec ?? {}, schema);
-  const fields = [
-    ...new Set([
-      ...Object.keys(schema.properties ?? {}).map((name) => `spec.${name}`),
-      ...all.map(({ field }) => field),
-    ]),
-  ];
+  const { fields, changes } = specChanges(object.spec ?? {}, schema);
   assertFields(fields, options);
   const isWanted = (field: string): boolean =>
     (only === undefined || selects(only, field, fieldSeparator)) && !selects(skip, field, fieldSeparator);
   const check = new SpecCheck(operator, object, {
     within: '30s',
     ...options,
-    ignore: [...ignore, `${object.kind} spec`],
-    view: managedPart,
+    view: (stored) =>
+      managedPart(isSameObject(stored, object) ? ({ ...stored, spec: undefined } as KubeObject) : stored),
     startMs: Math.floor(Date.now() / minuteMs) * minuteMs,
   });
   await check.assertExample(object.spec ?? {});
-  const checked: (SpecChange & { readonly hasEffect: boolean })[] = [];
-  for (const change of all.filter(({ field }) => isWanted(field))) {
-    const verdict = await check.run(change);
-    if (verdict !== 'rejected') checked.push({ ...change, hasEffect: verdict === 'effect' });
+  const checked: (SpecChange & Verdict)[] = [];
+  for (const change of changes.filter(({ field }) => isWanted(field))) {
+    const verdict = await check.run(change).catch((error: unknown) => {
+      throw isRuntimeError(error, 'WAIT_TIMEOUT')
+        ? failureOf(change, `does not settle:\n  ${error.message}`, error)
+        : error;
+    });
+    if (verdict !== 'rejected') checked.push({ ...change, ...verdict });
   }
   const within = (field: string) => checked.filter((change) => selects(field, change.field, fieldSeparator));
   const outermost = (names: readonly string[]) =>
@@ -107,6 +115,7 @@ export async function checkSpecs<K extends AnyKind>(
     ),
     fieldsNotVaried: outermost(wanted.filter((field) => within(field).length === 0)),
     changes: checked.map(({ title }) => title),
+    changesNotCompared: checked.flatMap(({ title, notCompared }) => notCompared.map((what) => `${title} ${what}`)),
   };
 }
 
@@ -128,45 +137,47 @@ class SpecCheck<K extends AnyKind> {
       throw new RuntimeError('OPTION_INVALID', `checkSpecs: the example is rejected: ${first.message}`, {
         cause: first,
       });
+    warnOfUnreadableResult('checkSpecs', first.outcome);
     if (first.failures.length === 0) return;
     const fix = 'If the example refers to other objects, create them in `setUp`.';
     const message = `The example fails without any change:${listed(first.failures.map(describeFailure))}${first.logged}\n${fix}`;
     throw new RuntimeError('SPECS_FAILED', message, { cause: first.failures[0]?.error });
   }
 
-  async run(change: SpecChange): Promise<'rejected' | 'effect' | 'no effect'> {
-    const { from, to, title, field } = change;
+  async run(change: SpecChange): Promise<Verdict | 'rejected'> {
+    const { from, to } = change;
     const fail = (what: string, differences: readonly string[], { logged }: Settled): void => {
-      if (differences.length === 0) return;
-      const message = `${title} ${what}:${listed(differences)}${logged}\nRepeat only this run: { only: '${field}' }`;
-      throw new RuntimeError('SPECS_FAILED', message, { details: { field, from, to } });
+      if (differences.length > 0) throw failureOf(change, `${what}:${listed(differences)}${logged}`);
     };
     const [newA, newB] = [await this.#new(from, 1), await this.#new(to, 1)];
     if (newA instanceof Error || newB instanceof Error || newA.failures.length > 0) return 'rejected';
-    fail(`fails for a new ${this.#kind}`, errorsIn(newB, change), newB);
+    fail(`fails for a new ${this.#kind}`, errorsIn(newB, change.isEmbedded), newB);
 
     const [, changed, undone] = await this.#play([from, to, from]);
     // A spec that cannot run leaves in place what ran before.
     const isBlocked =
       newB.stuckPods.length > newA.stuckPods.length || ![undefined, newA.unreadyReason].includes(newB.unreadyReason);
+    const [failure] = newB.failures;
+    const forth = declineOf(changed) ?? (failure && `a new ${this.#kind} throws ${String(failure.error)}`);
+    const back = declineOf(undone);
     if (isSettled(changed)) {
-      fail('fails', errorsIn(changed, change), changed);
-      if (newB.failures.length === 0 && !isDeclined(changed)) {
-        const differences = await this.#differences(changed, to, { period: 1, isBlocked });
-        fail(`ends differently from a new ${this.#kind} with ${change.value}`, differences, changed);
-      }
+      fail('fails', errorsIn(changed, change.isEmbedded && failure !== undefined), changed);
+      const differences = forth === undefined ? await this.#differences(changed, to, { period: 1, isBlocked }) : [];
+      fail(`ends differently from a new ${this.#kind} with ${change.value}`, differences, changed);
     }
     if (isSettled(undone)) {
-      fail('and back fails', errorsIn(undone, change), undone);
-      if (!isDeclined(undone))
-        fail(
-          `and back ends differently from a new ${this.#kind}`,
-          await this.#differences(undone, from, { period: 2 }),
-          undone,
-        );
+      fail('and back fails', errorsIn(undone, false), undone);
+      const differences = back === undefined ? await this.#differences(undone, from, { period: 2 }) : [];
+      fail(`and back ends differently from a new ${this.#kind}`, differences, undone);
     }
-    if (newB.failures.length > 0) return 'effect';
-    return (await this.#differences(newB, from, { period: 1, isExact: true })).length > 0 ? 'effect' : 'no effect';
+    return {
+      hasEffect:
+        failure !== undefined || (await this.#differences(newB, from, { period: 1, isExact: true })).length > 0,
+      notCompared: [
+        ...(forth === undefined ? [] : [`(${forth})`]),
+        ...(back === undefined ? [] : [`and back (${back})`]),
+      ],
+    };
   }
 
   /** Compares with new objects that get `spec` in the same period. */
@@ -211,30 +222,43 @@ class SpecCheck<K extends AnyKind> {
   }
 }
 
+function failureOf({ title, field, from, to }: SpecChange, what: string, cause?: unknown): RuntimeError {
+  const message = `${title} ${what}\nRepeat only this run: { only: '${field}' }`;
+  return new RuntimeError('SPECS_FAILED', message, { details: { field, from, to }, cause });
+}
+
 function isSettled(result: Settled | Error | undefined): result is Settled {
   return result !== undefined && !(result instanceof Error);
 }
 
-/** Without `workloads` no claim is bound, and the API server lets only a bound claim grow. */
-function isUnboundClaim(error: unknown, { hasWorkloads }: Settled): boolean {
-  return !hasWorkloads && isStatusError(error, 422) && error.message.includes('for bound claims');
+/** Why the API server, a webhook or the operator has declined a change; undefined if none has. */
+function declineOf(result: Settled | Error | undefined): string | undefined {
+  if (!isSettled(result)) return result?.message;
+  const errors = result.failures.map(({ error }) => (error instanceof TerminalError ? error : rejectionIn(error)));
+  return errors.find((error) => error !== undefined)?.message;
 }
 
-function isDeclined(settled: Settled): boolean {
-  return settled.failures.some(({ error }) => error instanceof TerminalError || isRejection(error));
+/** The rejection of a manifest, also as the cause of a handler's own error. A missing object or a conflict is no fault of the manifest. */
+function rejectionIn(error: unknown, depth = 0): Error | undefined {
+  if (!(error instanceof Error) || error instanceof TerminalError || depth > maxCauses) return undefined;
+  const isRejection =
+    Object(error).code === 'BUILDER_INVALID' || (isStatusError(error) && ![404, 409].includes(error.code));
+  return isRejection ? error : rejectionIn(error.cause, depth + 1);
 }
 
-/** A missing object or a conflict is no fault of the manifest. */
-function isRejection(error: unknown): boolean {
-  return Object(error).code === 'BUILDER_INVALID' || (isStatusError(error) && ![404, 409].includes(error.code));
-}
-
-function errorsIn(settled: Settled, { isEmbedded }: SpecChange): readonly string[] {
-  const wrong = settled.failures.filter(({ error }) =>
-    isRejection(error) ? !isEmbedded && !isUnboundClaim(error, settled) : isProgrammingError(error),
-  );
+function errorsIn({ failures, hasWorkloads }: Settled, mayBeRejected: boolean): readonly string[] {
+  const wrong = failures.filter(({ error }) => {
+    const rejection = rejectionIn(error);
+    // Without `workloads` no claim is bound, and the API server lets only a bound claim grow.
+    const isUnboundClaim = !hasWorkloads && rejection?.message.includes('for bound claims') === true;
+    return rejection === undefined ? isProgrammingError(error) : !mayBeRejected && !isUnboundClaim;
+  });
   const fix = 'handle the value, reject it in the schema or a webhook, or throw a TerminalError';
   return wrong.length === 0 ? [] : [...wrong.map(describeFailure), fix];
+}
+
+function isSameObject(a: KubeObject, b: KubeObject): boolean {
+  return groupOf(a) === groupOf(b) && a.kind === b.kind && a.metadata.name === b.metadata.name;
 }
 
 /** Without the parts that tell how far a rollout has come. */
@@ -242,6 +266,7 @@ function withoutProgress(outcome: Outcome): Outcome {
   const objects = Object.entries(outcome.state).filter(([id]) => id !== 'result' && !id.startsWith('Pod '));
   return {
     ...outcome,
+    isObserved: new Map(),
     state: Object.fromEntries(objects.map(([id, object]) => [id, { ...Object(object), status: null }])),
   };
 }

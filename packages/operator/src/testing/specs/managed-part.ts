@@ -27,7 +27,7 @@ function partOf(value: unknown, sets: readonly FieldSet[]): unknown {
     const inner = members.flatMap(([step, set = {}]) => (isNamed(step) ? [set] : []));
     return inner.length === 0 ? undefined : partOf(part, inner);
   };
-  if (members.length === 0) return value;
+  if (members.length === 0 || value === undefined) return value;
   if (Array.isArray(value)) return value.map((item) => select(item, (step) => namesItem(step, item)));
   const fields = Object.entries(isJsonObject(value) ? value : {});
   return Object.fromEntries(fields.map(([name, field]) => [name, select(field, (step) => step === `f:${name}`)]));

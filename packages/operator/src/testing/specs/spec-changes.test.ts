@@ -5,7 +5,8 @@ import { specChanges } from './spec-changes.ts';
 
 const text = { type: 'string' } as const;
 const changesOf = (field: unknown, x: unknown, required: string[] = ['x']) =>
-  specChanges(x === undefined ? {} : { x }, { type: 'object', properties: { x: field as StructuralSchema }, required });
+  specChanges(x === undefined ? {} : { x }, { type: 'object', properties: { x: field as StructuralSchema }, required })
+    .changes;
 const valuesOf = (field: unknown, x: unknown) => changesOf(field, x).map(({ to }) => Object(to).x as unknown);
 const word = expect.stringMatching(/^[a-z]{5}$/) as string;
 
@@ -49,6 +50,19 @@ describe('the changes of a spec', () => {
       ['spec.x.on', { x: { on: true } }, { x: { on: false } }],
       ['spec.x.keep', { x: { on: true } }, { x: { on: true, keep: 'all' } }],
     ]);
+  });
+
+  it('name the nested fields that have no other value', () => {
+    const db: StructuralSchema = {
+      type: 'object',
+      required: ['engine'],
+      properties: { engine: { ...text, enum: ['pg'] } },
+    };
+    const { fields, changes } = specChanges(
+      { db: { engine: 'pg' } },
+      { type: 'object', required: ['db'], properties: { db } },
+    );
+    expect({ fields, changes }).toEqual({ fields: ['spec.db', 'spec.db.engine'], changes: [] });
   });
 
   it('vary an embedded Kubernetes type in a few places, with values that Kubernetes accepts', () => {

@@ -27,7 +27,7 @@ interface Place {
   readonly isRequired: boolean;
   /** The spec with another value in this place. */
   readonly withValue: (value: unknown) => unknown;
-  /** The field that embeds the Kubernetes type around this place. */
+  /** The field that embeds the Kubernetes type at or around this place. */
   readonly embeddedIn?: string | undefined;
 }
 
@@ -37,24 +37,39 @@ const maxEnumValues = 8;
 const maxTriedMaximum = 20;
 const maxShownLength = 120;
 
-export function specChanges(spec: unknown, schema: StructuralSchema): readonly SpecChange[] {
-  const root: Place = { field: 'spec', schema, value: spec, isRequired: true, withValue: (value) => value };
-  const changes = placesIn(root)
-    .flatMap(changesAt)
-    .filter(({ to }) => isValid(to, schema));
-  return [...Map.groupBy(changes, ({ field }) => field).values()].flatMap((group) =>
-    group.filter((change, index) => !change.isEmbedded || index < maxPerEmbeddedType),
-  );
+/** `fields` also has the fields for which no other value was found. */
+export function specChanges(
+  spec: unknown,
+  schema: StructuralSchema,
+): { readonly fields: readonly string[]; readonly changes: readonly SpecChange[] } {
+  const places = placesBelow({ field: 'spec', schema, value: spec, isRequired: true, withValue: (value) => value });
+  const changes = places.flatMap(changesAt).filter(({ to }) => isValid(to, schema));
+  return {
+    fields: [...new Set(places.map(({ field, embeddedIn }) => embeddedIn ?? field))],
+    changes: [...Map.groupBy(changes, ({ field }) => field).values()].flatMap((group) =>
+      group.filter((change, index) => !change.isEmbedded || index < maxPerEmbeddedType),
+    ),
+  };
 }
 
-function changesAt(outer: Place): readonly SpecChange[] {
-  const { field, schema, value: present, isRequired, withValue } = outer;
-  const embeddedIn = outer.embeddedIn ?? (isEmbedded(schema.items ?? schema) ? field : undefined);
+/** In an embedded type, only the fields that the example sets are varied. */
+function placesBelow(outer: Place): readonly Place[] {
+  return placesIn(outer)
+    .filter(({ value }) => outer.embeddedIn === undefined || (outer.value !== undefined && value !== undefined))
+    .map((place) => ({
+      ...place,
+      embeddedIn: outer.embeddedIn ?? (isEmbedded(place.schema.items ?? place.schema) ? place.field : undefined),
+    }))
+    .flatMap((place) => [place, ...placesBelow(place)]);
+}
+
+function changesAt(place: Place): readonly SpecChange[] {
+  const { field, schema, value: present, isRequired, withValue, embeddedIn } = place;
   const removal = isRequired || present === undefined ? [] : [undefined];
   const others = valuesFor(schema, present, field).filter(
     (value) => !isDeepStrictEqual(value, present ?? schema.default),
   );
-  const own = (outer.embeddedIn === undefined ? [...others, ...removal] : others.slice(0, 1)).map((value) => ({
+  return ((embeddedIn ?? field) === field ? [...others, ...removal] : others.slice(0, 1)).map((value) => ({
     field: embeddedIn ?? field,
     title: `${field}: ${show(present)} → ${show(value)}`,
     value: show(value),
@@ -62,15 +77,10 @@ function changesAt(outer: Place): readonly SpecChange[] {
     to: withValue(value),
     isEmbedded: embeddedIn !== undefined,
   }));
-  // In an embedded type, only the fields that the example sets are varied.
-  const inner = placesIn({ ...outer, embeddedIn }).filter(
-    ({ value }) => embeddedIn === undefined || (present !== undefined && value !== undefined),
-  );
-  return [...own, ...inner.flatMap(changesAt)];
 }
 
 /** The fields of an object, or the first item of a list or map. */
-function placesIn({ field, schema, value, withValue, embeddedIn }: Place): readonly Place[] {
+function placesIn({ field, schema, value, withValue }: Place): readonly Place[] {
   const { properties = {}, required = [], items, additionalProperties } = schema;
   const isEmpty = Object.keys(value ?? {}).length === 0 && schema.properties === undefined;
   const parent = (isEmpty ? undefined : value) ?? valuesFor(schema, undefined, field)[0];
@@ -82,7 +92,6 @@ function placesIn({ field, schema, value, withValue, embeddedIn }: Place): reado
       value: parent[0],
       isRequired: true,
       withValue: withItem,
-      embeddedIn,
     };
     return parent.length === 0 ? [] : [first];
   }
@@ -99,7 +108,6 @@ function placesIn({ field, schema, value, withValue, embeddedIn }: Place): reado
     value: parent[name],
     isRequired: required.includes(name) || additionalProperties !== undefined,
     withValue: (changed) => withValue(JSON.parse(JSON.stringify({ ...parent, [name]: changed }))),
-    embeddedIn,
   }));
 }
 

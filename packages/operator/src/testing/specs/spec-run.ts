@@ -2,7 +2,7 @@
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import { type AnyKind, isDenied, isStatusError, type KubeObject, type StoredCondition } from '@k8sop/runtime';
 import { isDeepStrictEqual } from 'node:util';
-import { idOf, type Outcome } from '../recovery/cluster-history.ts';
+import type { Outcome } from '../recovery/cluster-history.ts';
 import type { HandlerFailure } from '../recovery/handler-errors.ts';
 import { resyncMs, type RunOptions, ScenarioRun } from '../recovery/scenario-run.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
@@ -41,30 +41,39 @@ export async function runSpecs<K extends AnyKind>(
   await using run = await ScenarioRun.start(operator, options);
   await run.settle();
   const outside = await options.setUp?.(run.t);
-  const outcomeAt = async (wallMs: number): Promise<Outcome> => {
-    await run.outcomeAt(wallMs, undefined);
-    // Only the final state counts, not how often a value changed.
-    return { ...run.history.outcome(typeof outside === 'function' ? await outside() : outside), values: new Map() };
-  };
+  // Only the final state counts, not how often a value changed.
+  const outcomeAt = async (wallMs: number): Promise<Outcome> => ({
+    ...(await run.outcomeAt(wallMs, outside)),
+    values: new Map(),
+  });
+  let applied: KubeObject | undefined;
   const results: (Settled | Error)[] = [];
   for (const [period, spec] of specs.entries()) {
     if (spec === undefined) continue;
     const startMs = options.startMs + resyncMs + period * periodMs;
     await run.outcomeAt(startMs, undefined);
-    const applied = await run.t.apply({ ...example, spec }).catch(asRejection);
-    if (applied instanceof Error) return [...results, applied];
+    try {
+      if (applied === undefined) applied = await run.t.apply({ ...example, spec });
+      else await run.replaceSpec(applied, spec);
+    } catch (error) {
+      if (isDenied(error) || isStatusError(error, 422) || isStatusError(error, 400)) return [...results, error];
+      throw error;
+    }
     let outcome = await outcomeAt(0);
     for (let resync = 1, before; resync <= maxResyncs && !isDeepStrictEqual(outcome.state, before); resync++) {
       before = outcome.state;
       outcome = await outcomeAt(startMs + resync * resyncMs);
     }
     const { stored } = run.history;
-    const { status } = (stored.get(idOf(applied)) ?? {}) as { status?: { conditions?: readonly StoredCondition[] } };
+    const { status } = (stored.get(run.history.idOf(applied)) ?? {}) as {
+      status?: { conditions?: readonly StoredCondition[] };
+    };
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
     results.push({
       outcome: await outcomeAt(startMs + periodMs),
       failures: run.failures,
-      stuckPods: options.workloads === true ? [...stored.values()].filter(isStuckPod).map(idOf) : [],
+      stuckPods:
+        options.workloads === true ? [...stored].flatMap(([id, object]) => (isStuckPod(object) ? [id] : [])) : [],
       unreadyReason: ready?.status === 'True' ? undefined : ready?.reason,
       hasWorkloads: options.workloads === true,
       logged: run.logged,
@@ -73,13 +82,8 @@ export async function runSpecs<K extends AnyKind>(
   return results;
 }
 
-function asRejection(error: unknown): Error {
-  if (isDenied(error) || isStatusError(error, 422) || isStatusError(error, 400)) return error;
-  throw error;
-}
-
 function isStuckPod(object: KubeObject): boolean {
   const { phase, conditions = [] } = (object as V1Pod).status ?? {};
   const isReady = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
-  return object.kind === 'Pod' && !isReady && phase !== 'Succeeded' && phase !== 'Failed';
+  return object.apiVersion === 'v1' && object.kind === 'Pod' && !isReady && phase !== 'Succeeded' && phase !== 'Failed';
 }
