@@ -31,8 +31,9 @@ import type {
   WriteResult,
 } from './kube-client.ts';
 import { ListReader } from './list-reader.ts';
+import { asCurrentRejection } from './older-servers.ts';
 import { RequestSender } from './request-sender.ts';
-import { isObjectMissing, isServerStatus, isStatusError, StatusError } from './status-error.ts';
+import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
 import { assertNotRounded } from './rounded-integers.ts';
 
@@ -176,7 +177,7 @@ export class HttpKubeClient implements KubeClient {
         body: JSON.stringify(object),
       });
     } catch (error) {
-      throw withMissingCreate(error, kind);
+      throw asCurrentRejection(error, kind, options.subresource);
     }
   }
 
@@ -332,14 +333,6 @@ export class HttpKubeClient implements KubeClient {
     const response = await this.#sender.send(call);
     return { object: objectOf(kind, response), created: response.status === 201 };
   }
-}
-
-/** Up to Kubernetes 1.31, an apply that lacks the permission to create is forbidden without a reason. Later versions give this one. */
-function withMissingCreate(error: unknown, { plural, apiVersion }: ResourceKind): unknown {
-  if (!isStatusError(error, 403) || !error.message.trimEnd().endsWith(' is forbidden:')) return error;
-  const { code, reason, details } = error;
-  const missing = `the user cannot create resource "${plural}" in API group "${groupOf(apiVersion)}"`;
-  return new StatusError(`${error.message.trimEnd()} ${missing}`, { code, reason, details });
 }
 
 function acceptHeader(projection: string | undefined): string {

@@ -1,0 +1,27 @@
+/** Older API servers reject an apply with less detail. Callers get the response of a current version. */
+import { groupOf, type ResourceKind } from '../object/resource-kind.ts';
+import { isServerStatus, type StatusCause, StatusError } from './status-error.ts';
+
+export function asCurrentRejection(error: unknown, kind: ResourceKind, subresource: string | undefined): unknown {
+  // Up to 1.31, an apply that lacks the permission to create is forbidden without a reason.
+  if (isServerStatus(error, 403) && error.message.trimEnd().endsWith(' is forbidden:')) {
+    const missing = `the user cannot create resource "${kind.plural}" in API group "${groupOf(kind.apiVersion)}"`;
+    return new StatusError(`${error.message.trimEnd()} ${missing}`, optionsOf(error));
+  }
+  // In 1.30, for example, the schema errors of a custom resource's status have paths that begin below `status`.
+  if (subresource === 'status' && isServerStatus(error, 422) && error.details.causes?.some(isBelowStatus) === true) {
+    const causes = error.details.causes.map((cause) =>
+      isBelowStatus(cause) ? { ...cause, field: `status.${cause.field}` } : cause,
+    );
+    return new StatusError(error.message, { ...optionsOf(error), details: { ...error.details, causes } });
+  }
+  return error;
+}
+
+function isBelowStatus({ field = '' }: StatusCause): boolean {
+  return /^\w/.test(field) && !/^(status|spec|metadata)([.[]|$)/.test(field);
+}
+
+function optionsOf({ code, reason, details }: StatusError): Pick<StatusError, 'code' | 'reason' | 'details'> {
+  return { code, reason, details };
+}
