@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { selectedKubernetes } from './e2e/harness/kubernetes-version.ts';
+import { shortSetOn, shortSetVersion } from './e2e/versions/suites.ts';
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
@@ -9,6 +11,8 @@ const e2e = ['e2e/test/**/*.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.tes
 const isolated = ['packages/raft-{grpc,level}/test/**/*.test.ts'];
 const shared = { isolate: false, setupFiles: ['scripts/restore-globals.ts'] };
 const installed = '**/node_modules/**';
+const globalSetup = ['e2e/harness/shared-control-plane.ts'];
+const older = selectedKubernetes() ?? shortSetVersion;
 
 export default defineConfig({
   resolve: { conditions },
@@ -25,13 +29,14 @@ export default defineConfig({
           ...shared,
         },
       },
+      { extends: true, test: { name: 'e2e', include: e2e, exclude: [installed], globalSetup, ...shared } },
       {
         extends: true,
         test: {
-          name: 'e2e',
-          include: e2e,
-          exclude: [installed],
-          globalSetup: ['e2e/harness/shared-control-plane.ts'],
+          name: 'e2e, short set',
+          include: shortSetOn(older),
+          env: { K8SOP_TEST_KUBERNETES: older },
+          globalSetup,
           ...shared,
         },
       },

@@ -32,7 +32,8 @@ try {
 function release(isReal: boolean, skipsTests: boolean): void {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   assertReleasable(version);
-  if (!skipsTests) for (const tier of ['test', 'test:e2e', 'test:cluster']) runVisibly('npm', 'run', tier);
+  if (!skipsTests)
+    for (const tier of ['test', 'test:e2e', 'test:versions', 'test:cluster']) runVisibly('npm', 'run', tier);
   buildPackages();
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));
   try {

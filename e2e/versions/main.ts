@@ -1,0 +1,89 @@
+/** `npm run test:versions`: runs the short set and a batch of each model on a real control plane of each version. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, open, readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { endOfExperiment } from '../harness/end-of-experiment.ts';
+import { pathWithPrograms, serverPrograms } from '../harness/kubernetes-programs.ts';
+import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
+import { batchesOn, versions } from './suites.ts';
+
+const usage = `Usage: npm run test:versions -- [VERSION…] [--only SUITE]…
+
+Runs every suite on every version, or those that you name. The logs are in results/versions.
+
+  VERSION        ${versions.join(', ')}
+  --only SUITE   short, or the name of a model`;
+
+interface Suite {
+  readonly version: string;
+  readonly name: string;
+  readonly command: readonly string[];
+}
+
+const root = resolve(import.meta.dirname, '../..');
+const signal = endOfExperiment();
+
+try {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { help: { type: 'boolean' }, only: { type: 'string', multiple: true } },
+  });
+  if (values.help) console.log(usage);
+  else await runAll(select(select(versions.flatMap(suitesOn), 'version', positionals), 'name', values.only ?? []));
+} catch (error) {
+  console.error(`test:versions: ${signal.aborted ? 'interrupted' : (error as Error).message}`);
+  process.exitCode = 2;
+}
+
+function suitesOn(version: string): Suite[] {
+  const sim = [process.execPath, '--conditions=@k8sop/source', 'scripts/sim.ts'];
+  return [
+    { version, name: 'short', command: ['vitest', 'run', '--project=e2e, short set'] },
+    ...batchesOn(version).map((batch) => {
+      const [name = '', ...flags] = batch.split(' ');
+      return { version, name, command: [...sim, name, ...flags] };
+    }),
+  ];
+}
+
+function select(suites: readonly Suite[], key: 'version' | 'name', wanted: readonly string[]): readonly Suite[] {
+  const known = [...new Set(suites.map((suite) => suite[key]))];
+  const unknown = wanted.find((value) => !known.includes(value));
+  if (unknown !== undefined) throw new Error(`${unknown} is not one of ${known.join(', ')}`);
+  return suites.filter((suite) => wanted.length === 0 || wanted.includes(suite[key]));
+}
+
+async function runAll(suites: readonly Suite[]): Promise<void> {
+  const PATH = pathWithPrograms();
+  for (const { version } of suites) serverPrograms(version);
+  await mkdir(join(root, 'results/versions'), { recursive: true });
+  const table: Record<string, Record<string, string>> = {};
+  for (const suite of suites) {
+    const { version, name } = suite;
+    const log = `results/versions/${version}-${name}.log`;
+    const beganMs = performance.now();
+    const hasPassed = await passes(suite, PATH, join(root, log));
+    const result = `${hasPassed ? 'ok' : 'FAILED'} (${Math.round((performance.now() - beganMs) / 1_000)} s)`;
+    (table[version] ??= {})[name] = result;
+    console.log(`${version} ${name}: ${result}`);
+    if (hasPassed) continue;
+    process.exitCode = 1;
+    console.log(`${(await readFile(join(root, log), 'utf8')).slice(-3_000)}\nThe whole log is ${log}.`);
+  }
+  console.table(table);
+}
+
+async function passes(
+  { version, command: [program = '', ...args] }: Suite,
+  PATH: string,
+  log: string,
+): Promise<boolean> {
+  await using file = await open(log, 'w');
+  const standsIn = isKubernetesBefore('1.26', version) && { K8SOP_SKIP_VERSION_CHECK: 'true' };
+  const env = { ...process.env, PATH, NO_COLOR: '1', K8SOP_TEST_KUBERNETES: version, ...standsIn };
+  const child = spawn(program, args, { cwd: root, env, signal, stdio: ['ignore', file.fd, file.fd] });
+  const [code] = await once(child, 'exit');
+  return code === 0;
+}
