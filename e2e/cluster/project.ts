@@ -6,8 +6,8 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { run } from './shell.ts';
 
-/** The release whose running Raft cluster this version must update, and roll back to. */
-const previousRelease = '6cd28aca';
+/** The release whose installations this version must update, and roll back to. */
+const previousRelease = 'bd8d4260';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
 /** Samples that the current project also has, under their names. */

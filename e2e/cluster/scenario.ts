@@ -10,6 +10,8 @@ export interface Scenario {
   /** A DNS label of at most 30 characters. */
   readonly name: string;
   readonly needsPreviousRelease?: boolean;
+  /** It builds images, and pushes them to the registry of the own nodes. */
+  readonly needsRegistry?: boolean;
   /** It opens the `Workers`, and so runs alone. All other scenarios share one node. */
   readonly needsAllNodes?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
@@ -34,7 +36,7 @@ export async function selectScenarios(words: readonly string[], hasOwnNodes: boo
   );
   const all = modules
     .flatMap(({ scenarios }) => scenarios)
-    .filter(({ needsAllNodes }) => hasOwnNodes || !needsAllNodes);
+    .filter(({ needsAllNodes, needsRegistry }) => hasOwnNodes || !(needsAllNodes || needsRegistry));
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);
   return all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
