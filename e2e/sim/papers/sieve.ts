@@ -127,7 +127,7 @@ export const sieve: readonly Port[] = [
   },
   {
     report: 'https://github.com/instaclustr/cassandra-operator/issues/400',
-    bug: 'decommissions the last pod of an unordered list, not the one with the highest ordinal',
+    bug: 'decommissions the last pod of a list, not the one with the highest ordinal',
     check(isFixed) {
       const decommissioned = new Set<string | undefined>();
       const operator = dbs(async (ctx, { size }) => {
@@ -137,9 +137,7 @@ export const sieve: readonly Port[] = [
       });
       const scenario = async (t: OperatorTest) => {
         decommissioned.clear();
-        await put(t, 2);
-        await t.delete(Pod, 'db-0'); // a cache lists objects in the order of their creation
-        await put(t, 1);
+        await sizes(11, 10)(t); // `ctx.list` sorts by name, so db-9 comes last
         return decommissioned;
       };
       return checkRecovery(watchingPods(operator), scenario, workloads);

@@ -8,11 +8,8 @@ type FieldSet = { readonly [step: string]: FieldSet | undefined };
 export function managedPart(object: KubeObject): KubeObject {
   const { apiVersion, kind, metadata } = object;
   const { name, namespace, deletionTimestamp, managedFields = [] } = metadata;
-  if (managedFields.length === 0) return object;
-  const part = partOf(
-    object,
-    managedFields.map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet),
-  ) as Partial<KubeObject>;
+  const sets = managedFields.map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet);
+  const part = (sets.length === 0 ? {} : partOf(object, sets)) as Partial<KubeObject>;
   return {
     ...part,
     apiVersion,

@@ -1,0 +1,21 @@
+import { describe, expect, it } from 'vitest';
+import { managedPart } from './managed-part.ts';
+
+const type = { apiVersion: 'v1', kind: 'Service' };
+const spec = { type: 'ClusterIP', ports: [{ port: 80, protocol: 'TCP', targetPort: 80 }] };
+const partOf = (...sets: readonly object[]): unknown => {
+  const metadata = { name: 'a', uid: '1', managedFields: sets.map((fieldsV1) => ({ fieldsV1 })) };
+  return managedPart({ ...type, metadata, spec } as never);
+};
+
+describe('the managed part of an object', () => {
+  it('has the fields of all managers, and no defaults', () => {
+    const port = { 'f:spec': { 'f:ports': { 'k:{"port":80,"protocol":"TCP"}': { '.': {}, 'f:port': {} } } } };
+    expect(partOf(port)).toEqual({ ...type, metadata: { name: 'a' }, spec: { ports: [{ port: 80 }] } });
+    expect(partOf(port, { 'f:spec': { 'f:type': {} } })).toMatchObject({ spec: { type: 'ClusterIP' } });
+  });
+
+  it('has only the name once the last managed field is removed', () => {
+    expect(partOf()).toEqual({ ...type, metadata: { name: 'a' } });
+  });
+});
