@@ -3,11 +3,13 @@ import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
 import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
 import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
 import { describe, expect, it, vi } from 'vitest';
-import { resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
+import { Cluster, resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
 import { platformOfNodes } from '../src/commands/deploy/image.ts';
-import { isConfiguration, isCrd, otherInstallations, readInstallation } from '../src/commands/deploy/installation.ts';
+import { isConfiguration, isCrd, otherInstallations } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
+import { checkedRollout } from '../src/commands/deploy/preflight.ts';
 import { assertServerVersion } from '../src/commands/server-version.ts';
+import { uninstall } from '../src/commands/uninstall/uninstall.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
 
 const key = { namespace: 'shop', name: 'shop' };
@@ -112,6 +114,29 @@ describe('refuses', () => {
     await expect(t.deploy(next)).rejects.toThrow(/Deployment shop\/shop: .*\.spec\.replicas; .*--force-conflicts/);
     await t.deploy(next, true);
     expect(await t.cluster.list(Pod)).toHaveLength(2);
+  });
+
+  it('a release with an unknown field, without mistaking the response for an outage', async () => {
+    await using t = await simulatedCluster();
+    const next = await release({}, { resources: { limit: {} } as object });
+    await expect(t.deploy(next)).rejects.toMatchObject({
+      code: 'DEPLOY_WRITE_FAILED',
+      message: expect.stringContaining('resources.limit'),
+    });
+  });
+
+  it('the installation of a target with a context, unless the command has that target', async () => {
+    await using t = await simulatedCluster({ workloads: false });
+    const withTarget = (target: string | undefined, boundTargets = ['production']): Cluster =>
+      new Cluster(t.cluster.client, signal, { ...t.cluster.session, target, boundTargets });
+    const next = await release({});
+    await applyAll((await checkedRollout(next, withTarget('production'), false)).release.objects, t.cluster);
+    await expect(stepsFor(next, withTarget(undefined))).rejects.toThrow('belongs to the target production');
+    await expect(uninstall(key, withTarget('staging'), async () => {})).rejects.toMatchObject({
+      code: 'CONTEXT_MISMATCH',
+    });
+    await expect(stepsFor(next, withTarget('production'))).resolves.toBeDefined();
+    await expect(stepsFor(next, withTarget('renamed', ['renamed']))).resolves.toBeDefined();
   });
 
   it('a release with a kind that the cluster does not serve, or a namespace that it lacks', async () => {
@@ -224,12 +249,12 @@ it('keeps a pending pod that its StatefulSet has not reported yet', async () => 
   expect((await stepsFor(next, t.cluster)).map(({ action }) => action)).toEqual(['await-ready']);
 });
 
-it('finds the workload that has installed the same CRD under another name', async () => {
-  await using t = await simulatedCluster();
-  await t.deploy(await release({}));
-  await t.deploy(await release({ NAME: 'cart' }));
-  const renamed = await release({}, { name: 'store' });
-  const others = await otherInstallations(renamed, await readInstallation(renamed, t.cluster), t.cluster);
+it('finds each other installation that uses a CRD, whichever has applied it last', async () => {
+  await using t = await simulatedCluster({ workloads: false });
+  const releases = [await release({}), await release({ NAME: 'cart' }), await release({ DEPLOY_AS: 'store' })];
+  for (const { objects } of releases) await applyAll(objects, t.cluster);
+  const { workload, objects } = await release({ DEPLOY_AS: 'store' });
+  const others = await otherInstallations(workload, objects.filter(isCrd), t.cluster);
   expect(others.map(titleOf)).toEqual(['Deployment shop/shop']);
 });
 

@@ -72,6 +72,14 @@ it('records the last image that ran as the previous one, and never that of a fai
   });
 });
 
+it('takes an image whose pods run for the previous one, although no command has verified it', async () => {
+  await using t = await installed();
+  const metadata = { annotations: { 'k8sop.dev/unverified-image': 'true' } }; // as after kubectl rollout undo
+  await t.cluster.client.mergePatch(Deployment, key, { metadata }, { signal });
+  t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+  await expect(t.deploy(await release(lease, { image: 'shop:2' }))).rejects.toThrow('k8sop deploy --image shop:1');
+});
+
 it('waits through an outage, and through the denials of an API server that has just started', async () => {
   await using t = await installed();
   const command = t.start(await release(lease, { image: 'shop:2' }));

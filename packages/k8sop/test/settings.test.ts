@@ -146,7 +146,7 @@ describe('the commands', () => {
     const { out } = await runIn(await project(), 'manifests', '--target', 'production');
     const objects = parseAllDocuments(out).map((document) => document.toJS());
     expect(objects.find(({ kind }) => kind === 'StatefulSet').spec.replicas).toBe(5);
-    expect(objects.find(({ kind }) => kind === 'ServiceAccount').metadata.annotations).toEqual({
+    expect(objects.find(({ kind }) => kind === 'ServiceAccount').metadata.annotations).toMatchObject({
       'example.com/role': 'shop',
     });
   });

@@ -80,6 +80,23 @@ it.each([
   expect(await existing(t, installed.objects)).toEqual(installed.objects.map(titleOf));
 });
 
+it('stops if no shard selects the namespace of an object with the finalizer', async () => {
+  await using t = await simulatedCluster({ workloads: false });
+  await applyAll((await release({ ...finalizing, SHARD: 'b' })).objects, t.cluster);
+  await createShop(t, [finalizer]);
+  await expect(t.uninstall()).rejects.toMatchObject({ code: 'UNINSTALL_BLOCKED' });
+});
+
+it('stops if the user may not list the roles of an operator with a finalizer, and warns for another operator', async () => {
+  await using t = await simulatedCluster();
+  t.api.inject({ verb: 'list', resource: 'clusterroles.rbac.authorization.k8s.io' }, { status: 403 });
+  await applyAll((await release(finalizing)).objects, t.cluster);
+  await expect(t.uninstall()).rejects.toThrow('cannot list ClusterRoles in all namespaces (forbidden)');
+  await applyAll((await release({})).objects, t.cluster);
+  await t.uninstall();
+  expect(t.lines).toContain('warning: cannot list ClusterRoles in all namespaces (forbidden), so some may stay');
+});
+
 it('warns about an object that gets the finalizer while the pods stop', async () => {
   await using t = await simulatedCluster();
   t.api.simulate({}, { stopsAfter: '20s' });

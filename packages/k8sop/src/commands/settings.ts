@@ -31,6 +31,8 @@ export interface Settings extends ClusterChoice {
   /** `env` is a list, as in a container. */
   readonly manifests: DeployOptions;
   readonly target: string | undefined;
+  /** The targets that have a context, their own or that of the top level. */
+  readonly boundTargets: readonly string[];
   readonly configFile: string | undefined;
   readonly warnings: readonly string[];
 }
@@ -61,6 +63,7 @@ export async function resolveSettings(values: Values, positionals: readonly stri
     context: context ?? values.context,
     otherTargets: found === undefined || context !== undefined ? {} : targetsOfInstallation(found, manifests),
     target,
+    boundTargets: Object.keys(found?.config.targets ?? {}).filter((name) => settingsOf(found, name).context),
     configFile: found?.path,
     warnings: variableWarnings(flags),
   };

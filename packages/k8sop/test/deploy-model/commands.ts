@@ -13,6 +13,7 @@ export function clusterOf({ client, clock, signal }: Process, log: Log = () => {
     timeoutMs,
     flags: [],
     target: undefined,
+    boundTargets: [],
     print: (step, text) => log(`${step} ${text}`.trim()),
     warn: (text) => log(`warning: ${text}`),
     progress() {},

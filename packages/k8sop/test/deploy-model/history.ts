@@ -24,7 +24,8 @@ export type Fault =
 
 export type Step =
   | { readonly type: 'deploy'; readonly variant: Variant; readonly fault?: Fault }
-  | { readonly type: 'uninstall'; readonly fault?: Fault }
+  /** A restricted user may not read ClusterRoles and their bindings. */
+  | { readonly type: 'uninstall'; readonly fault?: Fault; readonly isRestricted?: boolean }
   /** Deploys the installed release again, or under another name, and then removes the old name as the command advises. */
   | { readonly type: 'deploy-again' | 'rename' }
   /** Somebody creates an object with the labels of the installation. */
@@ -57,7 +58,11 @@ export function generateHistory(seed: number): History {
       WATCH: pick('', '', 'default'),
       FINALIZER: 'true',
     };
-    return { env, image, ...(env.ELECTION.endsWith('lease') && { replicas: pick(1, 2) }) };
+    return {
+      env: { ...env, STATUS: env.SECRETS },
+      image,
+      ...(env.ELECTION.endsWith('lease') && { replicas: pick(1, 2) }),
+    };
   };
   const stop = (): Fault => ({ type: pick('kill', 'kill', 'ctrl-c'), at: moment() });
   const outage = (): Fault => ({ type: 'outage', at: moment(), seconds: pick(3, 10, 25) });
@@ -89,7 +94,7 @@ export function generateHistory(seed: number): History {
   const steps = [...first(), ...pick(...episodes)(), ...pick(...episodes)()];
   const last = pick<() => Step>(
     () => deploy('good'),
-    () => ({ type: 'uninstall' }),
+    () => ({ type: 'uninstall', isRestricted: seed % 4 === 1 }),
   )();
   return { seed, failoverSeconds: pick(0, 15), steps: [...steps, last] };
 }

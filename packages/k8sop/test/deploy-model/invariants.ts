@@ -68,6 +68,13 @@ export function unmetNeeds(
           .filter((version) => versionsOf(own).some((known) => known.name === version.name))
           .filter(({ schema }) => JSON.stringify(schema).split(`"${field}":`).length !== 3) // in the spec, and in its items
           .map(() => `the CRD lacks the field ${field} of a pod`),
+        ...versionsOf(own)
+          .filter(
+            (known) =>
+              known.subresources?.status &&
+              versionsOf(objects).some((one) => one.name === known.name && !one.subresources?.status),
+          )
+          .map(() => 'the CRD lacks the status subresource of a pod'),
         ...own
           .filter((role) => role.rules?.some((rule) => !rulesOf(role).some((one) => isDeepStrictEqual(one, rule))))
           .map((role) => `${titleOf(role)} lacks a permission of a pod`),

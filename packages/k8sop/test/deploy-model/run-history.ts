@@ -66,7 +66,7 @@ class HistoryRun {
   async step(step: Step): Promise<void> {
     const installed = this.#installed;
     if (step.type === 'deploy') await this.#deploy(step.variant, await this.#release(step.variant), step.fault);
-    else if (step.type === 'uninstall') await this.#uninstall(this.#name, step.fault);
+    else if (step.type === 'uninstall') await this.#uninstall(this.#name, step);
     else if (step.type === 'copy') await this.#copy(step.what);
     else if (step.type === 'shop') await this.#createShop();
     else if (installed === undefined) return;
@@ -77,7 +77,7 @@ class HistoryRun {
       const old = this.#name;
       this.#name = names.find((name) => name !== old) ?? '';
       await this.#deploy(installed.variant, await this.#release(installed.variant));
-      await this.#uninstall(old, undefined, true);
+      await this.#uninstall(old, { isRenamed: true });
     }
   }
 
@@ -154,8 +154,15 @@ class HistoryRun {
     if (!isDeepStrictEqual(found, titlesIn(wanted))) this.#violate('inventory', `the inventory is ${found.join(', ')}`);
   }
 
-  async #uninstall(name: string, fault: Fault | undefined, isRenamed = false): Promise<void> {
+  async #uninstall(
+    name: string,
+    options: { fault?: Fault; isRenamed?: boolean; isRestricted?: boolean },
+  ): Promise<void> {
+    const { fault, isRenamed, isRestricted } = options;
     const world = this.#world;
+    const denials = (isRestricted ? ['clusterroles', 'clusterrolebindings'] : []).map((plural) =>
+      world.api.inject({ resource: `${plural}.rbac.authorization.k8s.io` }, { status: 403 }),
+    );
     const isRunning = (): boolean => podsIn(world.objects, name).length > 0;
     const [wasRunning, wasConverting] = [isRunning(), isConvertedBy(world.objects, name)];
     const shop = world.objects.find(({ kind }) => kind === 'Shop');
@@ -170,8 +177,10 @@ class HistoryRun {
       this.#checkInventory(name, []);
     });
     const error = await this.#finish(command, fault);
+    for (const denial of denials) denial.remove();
     const isExpected = error?.includes('found no installation') ? !wasRunning : shop !== undefined && !isRenamed;
-    if (error !== undefined && !isExpected) this.#violate('finishes', error);
+    if (error !== undefined && !isExpected && !(isRestricted && error.includes('forbidden')))
+      this.#violate('finishes', error);
     const isStopped = !world.objects.some(
       (one) =>
         /^(Deployment|StatefulSet) /.test(titleOf(one)) &&

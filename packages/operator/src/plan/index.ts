@@ -11,7 +11,7 @@ export { describeFields, fieldChanges } from './findings/field-changes.ts';
 export { assertHarmlessEntries } from './findings/harmless.ts';
 export { SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';
-export { allowsFinalizers, type Grant, installedGrants } from './input/installed-scope.ts';
+export { allowsFinalizers, type Grant, grantKinds, installedGrants } from './input/installed-scope.ts';
 export { needsOfBoth, type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
 export { environmentOf, type Finder, findIn, type PodEnvironment, podEnvironment } from './input/pod-environment.ts';
 export { type DryRun, type DryRunResult, serverDryRun, type WriteRequest } from './input/server-dry-run.ts';

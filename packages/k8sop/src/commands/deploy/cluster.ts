@@ -18,6 +18,8 @@ export interface Session {
   /** The flags that make a printed command reach this cluster. */
   readonly flags: readonly string[];
   readonly target: string | undefined;
+  /** The configuration's targets that have a context. */
+  readonly boundTargets: readonly string[];
   /** One line of the result, such as `apply    2 changed`. */
   readonly print: (step: string, text: string) => void;
   readonly warn: (text: string) => void;
@@ -132,11 +134,14 @@ export class Cluster {
   }
 }
 
-/** A webhook that fails is reported with 500 too, but the API server works. */
+/** The API server also responds with 500 to an unknown field, and if a webhook fails. */
 function isOutage(error: unknown): boolean {
   if (!isStatusError(error))
     return isRuntimeError(error, 'API_UNREACHABLE') || isRuntimeError(error, 'WRITE_OUTCOME_UNKNOWN');
-  return (error.code >= 500 || error.code === 429) && !/webhook/i.test(error.message);
+  const isOfStorage = /etcd|rpc error|deadline exceeded|connection re|shutting down/.test(error.message);
+  return (
+    (error.code > 500 || error.code === 429 || (error.code === 500 && isOfStorage)) && !/webhook/i.test(error.message)
+  );
 }
 
 export function resourceOf({ apiVersion, kind }: KubeObject): Kind<KubeObject> {

@@ -18,13 +18,14 @@ export async function connect(
   output: Output,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const { kubeconfig, context, target, configFile, timeoutMs } = settings;
+  const { kubeconfig, context, target, boundTargets, configFile, timeoutMs } = settings;
   const progress = (text: string): void => showProgress(text, output);
   const session: Session = {
     clock: systemClock,
     timeoutMs,
     flags: flagsOf({ kubeconfig, context }),
     target,
+    boundTargets,
     progress,
     print(step, text) {
       progress('');

@@ -38,6 +38,8 @@ export interface DeployArguments extends Settings {
   readonly manifests: DeployOptions & { readonly image: string };
   /** Undefined if the image exists already. */
   readonly build: { readonly engine: string | undefined; readonly platform: string | undefined } | undefined;
+  /** Whether the repository has all settings of the pods, because no flag adds one. */
+  readonly isConfigured: boolean;
   readonly yes: boolean;
   readonly accept: readonly string[];
   readonly harmless: readonly string[];
@@ -93,6 +95,9 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
     file,
     manifests: { ...settings.manifests, image },
     build: values['no-build'] || image.includes('@') ? undefined : { engine, platform },
+    isConfigured:
+      settings.configFile !== undefined &&
+      !Object.keys(values).some((name) => name !== 'image' && name in manifestFlags),
     yes,
     accept,
     harmless,

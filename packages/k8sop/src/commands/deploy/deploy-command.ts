@@ -40,11 +40,14 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   assertServerVersion(version, oldestKubernetes(bundle.objects), subject);
 
   const release = releaseOf(await manifestsFor(await imageFor(unbuilt, args, cluster)));
+  // Going back removes what this release has added. Without flags, it cannot remove a setting that the user forgets to repeat.
+  const accept = args.isConfigured ? ['--accept', 'lost-settings'] : [];
   await deployRelease(release, cluster, {
     force: args.force,
     review: (rollout) => reviewRollout(rollout, args, cluster, output),
     // The values of `--env` may be secret, so the command has only the options that select the installation.
-    commandFor: (image) => cluster.k8sop(['deploy', args.file, '--image', image, '--no-build'], args.manifests),
+    commandFor: (image) =>
+      cluster.k8sop(['deploy', args.file, '--image', image, '--no-build', ...accept], args.manifests),
   });
 }
 

@@ -1,6 +1,6 @@
 /** What a deploy shows before it writes, and the user's consent to it. */
 import type { KubeObject } from '@k8sop/builders';
-import { isDisruptive, note, type Plan, planOf } from '@k8sop/operator/plan';
+import { fieldChanges, type Finding, isDisruptive, note, type Plan, planOf } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { messageOf, type Output } from '../command.ts';
 import { actionWords, numberText, planRows } from '../plan/plan-rows.ts';
@@ -11,6 +11,7 @@ import { type Cluster, keyOf, titleOf } from './cluster.ts';
 import type { DeployArguments } from './deploy-arguments.ts';
 import { isConfiguration, isCrd, nameOf, otherInstallations } from './installation.ts';
 import type { Rollout } from './preflight.ts';
+import type { Crd } from './refusals.ts';
 import { workloadChanges } from './workload-changes.ts';
 
 /** Resolves with whether it made a plan or asked, either of which may take long. @throws CommandError `DEPLOY_NEEDS_CONSENT` */
@@ -20,14 +21,14 @@ export async function reviewRollout(
   cluster: Cluster,
   output: Output,
 ): Promise<boolean> {
-  const { release, installation, changed } = rollout;
+  const { installation, changed } = rollout;
   const { print } = cluster.session;
   const changes = workloadChanges(rollout);
   const lines = new Set(changes.map(({ text, isLoss }) => (isLoss ? `${text} (lost setting)` : text)));
   for (const [index, line] of [...lines].entries()) print(index === 0 ? 'workload' : '', line);
 
-  const others = await otherInstallations(release, installation, cluster);
-  const installed = [...installation.workloads, ...others, ...[...installation.current.values()].filter(isCrd)];
+  const others = await sharingFindings(rollout, cluster);
+  const installed = [...installation.workloads, ...[...installation.current.values()].filter(isCrd)];
   const plan =
     installed.length > 0 && changed.size > 0 ? await planDeploy(args, rollout, others, cluster, output) : undefined;
   if (plan !== undefined) print('plan', summaryOf(plan));
@@ -47,11 +48,11 @@ export async function reviewRollout(
   throw new CommandError('DEPLOY_NEEDS_CONSENT', message);
 }
 
-/** Omits the findings that the order of the rollout avoids. `others` are further installations of the operator. */
+/** Omits the findings that the order of the rollout avoids. `others` are those about further installations. */
 async function planDeploy(
   args: DeployArguments,
   { release: { workload }, installation }: Rollout,
-  others: readonly KubeObject[],
+  others: readonly Finding[],
   cluster: Cluster,
   output: Output,
 ): Promise<Plan> {
@@ -70,13 +71,31 @@ async function planDeploy(
     const title = titleOf({ ...subject, metadata: subject });
     return !handled.has(title) && !(action === 'creates' && isConfiguration(subject));
   });
-  const beside = others.map((other) =>
-    note(
-      'unknown',
-      `${titleOf(other)} would run beside this operator; unless it is a shard, remove it with ${cluster.k8sop(['uninstall'], nameOf(other))}`,
-    ),
+  return planOf(plan, [...findings, ...others]);
+}
+
+/** A first install may duplicate another installation. A later release may remove from a CRD what that installation needs. */
+async function sharingFindings({ release, installation, results }: Rollout, cluster: Cluster): Promise<Finding[]> {
+  const isFirst = installation.workloads.length === 0;
+  const crds = [...installation.current.values()].filter(
+    (installed) => isCrd(installed) && (isFirst || narrows(results.get(titleOf(installed)), installed)),
   );
-  return planOf(plan, [...findings, ...beside]);
+  return (await otherInstallations(release.workload, crds, cluster)).map((other) => {
+    const effect = isFirst
+      ? `if it is this operator under an old name, remove it with ${cluster.k8sop(['uninstall'], nameOf(other))}`
+      : 'this release removes a field or a version that it may need';
+    return note('unknown', `${titleOf(other)} uses the same CRD; ${effect}`);
+  });
+}
+
+/** `next` is undefined if the release removes the conversion. */
+function narrows(next: KubeObject | undefined, installed: KubeObject): boolean {
+  const [before, after] = [installed, next].map((crd) => (crd as Crd | undefined)?.spec.versions ?? []);
+  return fieldChanges(before, after).some(
+    ({ path, after: value }) =>
+      (value === undefined && /^\[\w+\]$|\.(properties|subresources)(\.\w+)?$/.test(path)) ||
+      (path.endsWith('].served') && value === false),
+  );
 }
 
 /** Such as `changes 12 ConfigMaps; nothing disruptive`. */

@@ -2,7 +2,7 @@
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import * as kinds from '@k8sop/builders/kinds';
-import { lockOf } from '@k8sop/operator/plan';
+import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { isElectionRole, isWorkload, type Workload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
@@ -28,6 +28,8 @@ export interface Inventory {
   readonly applied: readonly KubeObject[];
   /** Other people's objects with the label. */
   readonly copies: readonly KubeObject[];
+  /** The kinds that the user may not list in all namespaces. */
+  readonly unlisted: readonly string[];
   /** The Deployment and the StatefulSet of the operator's name. */
   readonly workloads: readonly Workload[];
 }
@@ -64,6 +66,10 @@ export function isCrd({ kind }: KubeObject): boolean {
   return kind === 'CustomResourceDefinition';
 }
 
+export function servesWebhooks(workloads: readonly KubeObject[]): boolean {
+  return JSON.stringify(workloads).includes('"K8SOP_WEBHOOK_NAME"');
+}
+
 export async function readInventory({ name, namespace }: InstallationName, cluster: Cluster): Promise<Inventory> {
   const named = ({ apiVersion, kind, namespaced }: kinds.Kind<KubeObject>): KubeObject => ({
     apiVersion,
@@ -71,13 +77,15 @@ export async function readInventory({ name, namespace }: InstallationName, clust
     metadata: namespaced ? { name, namespace } : { name },
   });
   const workloads = (await read(workloadKinds.map(named), cluster)).filter(isWorkload);
-  const servesWebhooks = JSON.stringify(workloads).includes('"K8SOP_WEBHOOK_NAME"');
-  const configurations = servesWebhooks ? await read(configurationKinds.map(named), cluster) : [];
+  const configurations = servesWebhooks(workloads) ? await read(configurationKinds.map(named), cluster) : [];
   // A user without cluster-wide permissions can have applied only what is in the operator's namespace.
   const labelSelector = `${inventoryLabel}=${inventoryOf({ metadata: { name, namespace } })}`;
+  const unlisted: string[] = [];
   const lists = inventoryKinds.map(async (kind) => {
     const list = (scope: object) => cluster.list(kind, { labelSelector, ...scope }).catch(ignoring(403));
-    return (await list({})) ?? (await list({ namespace })) ?? [];
+    const all = await list({});
+    if (all === undefined) unlisted.push(kind.kind);
+    return all ?? (await list({ namespace })) ?? [];
   });
   const labelled = (await Promise.all(lists)).flat();
   const applied = byTitle([
@@ -89,6 +97,7 @@ export async function readInventory({ name, namespace }: InstallationName, clust
     installation: { name, namespace },
     applied: [...applied.values()].sort((a, b) => rankOf(a) - rankOf(b)),
     copies: labelled.filter((object) => !applied.has(titleOf(object)) && !object.metadata.ownerReferences),
+    unlisted: unlisted.sort(),
     workloads,
   };
 }
@@ -122,19 +131,31 @@ export async function electionLease(
   return await cluster.get(kinds.Lease.manifest(lock, { metadata })).catch(ignoring(403));
 }
 
-/** Before a first install: the workloads that have installed this release's CRDs. They are shards, or this operator before a rename. */
+/** The workloads of other installations that have applied or watch these CRDs: shards, other targets, or this operator before a rename. */
 export async function otherInstallations(
-  { workload }: Release,
-  { current, workloads }: Installation,
+  workload: KubeObject,
+  crds: readonly KubeObject[],
   cluster: Cluster,
 ): Promise<readonly KubeObject[]> {
-  if (workloads.length > 0) return [];
-  const instance = 'app.kubernetes.io/instance';
-  const names = [workload, ...current.values()].flatMap(({ metadata }) => metadata.labels?.[instance] ?? []);
-  const labelSelector = `app.kubernetes.io/component=operator,${instance} in (${[...new Set(names)].join()})`;
-  const lists = workloadKinds.map((kind) => cluster.list(kind, { labelSelector }).catch(ignoring(403)));
-  const found = (await Promise.all(lists)).flatMap((list) => list ?? []);
-  return found.filter(({ metadata }) => metadata.name === metadata.labels?.[instance]);
+  if (crds.length === 0) return [];
+  const labelSelector = 'app.kubernetes.io/component=operator,app.kubernetes.io/managed-by in (k8sop,Helm)';
+  const lists = [...workloadKinds, ...grantKinds].map((kind) =>
+    cluster.list(kind as kinds.Kind<KubeObject>, { labelSelector }).catch(ignoring(403)),
+  );
+  const objects = (await Promise.all(lists)).flatMap((list) => list ?? []);
+  const instanceOf = ({ metadata }: KubeObject): unknown => metadata.labels?.['app.kubernetes.io/instance'];
+  const uses = (other: KubeObject, crd: KubeObject): boolean =>
+    instanceOf(crd) === instanceOf(other) ||
+    installedGrants(objects, nameOf(other)).some(
+      ({ resource, verbs }) => resource === crd.metadata.name && verbs.includes('watch'),
+    );
+  return objects
+    .filter((other) => isWorkload(other) && inventoryOf(other) !== inventoryOf(workload))
+    .filter((other) => !isCopy(other) && crds.some((crd) => uses(other, crd)));
+}
+
+function isCopy({ metadata }: KubeObject): boolean {
+  return metadata.name !== metadata.labels?.['app.kubernetes.io/name'];
 }
 
 /** The webhook configurations of other installations that have a webhook of this release, as those from before a rename do. */

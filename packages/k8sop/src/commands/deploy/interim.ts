@@ -39,7 +39,7 @@ function withEntriesOf(installed: unknown, wanted: unknown, [field, ...rest]: re
 }
 
 /**
- * Removed fields stay, or the old pods would read objects without them and delete what they derive from them. The storage version of a
+ * Removed fields and subresources stay, or the old pods would read objects without them and delete what they derive from them. The storage version of a
  * converted kind stays, because the old pods may not know the new one, and because a stored version cannot be rolled back.
  */
 function interimCrd(wanted: Crd, installed: Crd): Crd {
@@ -47,11 +47,13 @@ function interimCrd(wanted: Crd, installed: Crd): Crd {
   const stored = installed.spec.versions.find(({ storage }) => storage)?.name;
   const keepsStorage = conversion?.strategy === 'Webhook' && versions.some(({ name }) => name === stored);
   const interim = versions.map((version) => {
-    const before = installed.spec.versions.find(({ name }) => name === version.name)?.schema?.openAPIV3Schema;
+    const before = installed.spec.versions.find(({ name }) => name === version.name);
     return {
       ...version,
+      ...(before?.subresources && { subresources: { ...before.subresources, ...version.subresources } }),
+      served: version.served || before?.served === true,
       storage: keepsStorage ? version.name === stored : version.storage,
-      schema: { openAPIV3Schema: withFieldsOf(before, version.schema?.openAPIV3Schema ?? {}) },
+      schema: { openAPIV3Schema: withFieldsOf(before?.schema?.openAPIV3Schema, version.schema?.openAPIV3Schema ?? {}) },
     };
   });
   return withInstalledConversion({ ...wanted, spec: { ...wanted.spec, versions: interim } }, installed);

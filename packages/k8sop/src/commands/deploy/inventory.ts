@@ -10,7 +10,7 @@ import { isWorkload } from '../workload.ts';
 
 export const inventoryLabel = 'k8sop.dev/inventory';
 /** Names the object that has it, so it is wrong in a copy. */
-const identityAnnotation = 'k8sop.dev/applied-as';
+export const identityAnnotation = 'k8sop.dev/applied-as';
 
 /** The name and the namespace of an operator's workload. */
 export interface InstallationName {

@@ -10,8 +10,8 @@ import { isWorkload } from '../workload.ts';
 import { type Cluster, resourceOf, titleOf } from './cluster.ts';
 import { type Installation, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
-import { withPreviousImage } from './previous-image.ts';
-import { assertDeployable } from './refusals.ts';
+import { imageAnnotations } from './previous-image.ts';
+import { assertDeployable, targetAnnotation } from './refusals.ts';
 import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
 
 const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
@@ -22,7 +22,7 @@ const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
 };
 
 export interface Rollout {
-  /** With the record of the previous image. */
+  /** Its workload records the previous image and the target. */
   readonly release: Release;
   readonly installation: Installation;
   readonly steps: readonly Step[];
@@ -36,7 +36,11 @@ export interface Rollout {
 export async function checkedRollout(wanted: Release, cluster: Cluster, force: boolean): Promise<Rollout> {
   const installation = await readInstallation(wanted, cluster);
   await assertDeployable(wanted, installation, cluster);
-  const release = withPreviousImage(wanted, installation);
+  const { target } = cluster.session;
+  const release = annotated(wanted, {
+    ...imageAnnotations(wanted, installation),
+    ...(target && { [targetAnnotation]: target }),
+  });
   const isReplaced = stoppedWorkloads(release, installation).some(({ kind }) => kind === release.workload.kind);
   const changed = new Set<string>();
   const results = new Map<string, KubeObject | undefined>();
@@ -56,6 +60,12 @@ export async function checkedRollout(wanted: Release, cluster: Cluster, force: b
   const steps = rolloutSteps(release, installation, changed);
   await assertDeletable(steps, nameOf(release.workload), cluster, problems);
   return { release, installation, steps, changed, results };
+}
+
+function annotated({ objects, workload }: Release, annotations: Record<string, string>): Release {
+  const metadata = { ...workload.metadata, annotations: { ...workload.metadata.annotations, ...annotations } };
+  const next = { ...workload, metadata };
+  return { objects: objects.map((object) => (object === workload ? next : object)), workload: next };
 }
 
 /** Sends the deletions as dry runs. @throws CommandError `DEPLOY_WRITE_FAILED`, which lists those that would fail, and `problems` */

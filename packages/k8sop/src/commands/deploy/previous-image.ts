@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { Workload } from '../workload.ts';
 import type { Installation, Release } from './installation.ts';
-import { isReady } from './pods.ts';
+import { isReady, restartsOf } from './pods.ts';
 
 const previousAnnotation = 'k8sop.dev/previous-image';
 /** Present until the pods of the workload's image have stayed ready. Such an image never becomes the previous one. */
@@ -19,23 +19,23 @@ export function previousImageOf({ metadata }: KubeObject): string | undefined {
 /** The image of the last release that ran. kubectl and k8sop 0.3 record nothing, so ready pods count for more than their workload. */
 export function workingImage({ workloads: [installed], pods }: Installation): string | undefined {
   if (installed === undefined) return undefined;
-  if (isUnverified(installed)) return previousImageOf(installed);
   const ready = pods.filter(isReady).map(({ spec }) => spec?.containers.find(({ name }) => name === 'operator')?.image);
+  // `kubectl rollout undo` restores the annotations from before the verification, and a killed command leaves them.
+  const isCalm = pods.length > 0 && ready.length === pods.length && pods.every((pod) => restartsOf(pod) === 0);
+  const hasRun = isCalm && ready.every((image) => image === imageOf(installed));
+  if (isUnverified(installed) && !hasRun) return previousImageOf(installed);
   return ready.includes(imageOf(installed)) ? imageOf(installed) : (ready[0] ?? imageOf(installed));
 }
 
 /** The annotations are part of the workload's manifest, so they change in the same write as its image. */
-export function withPreviousImage({ objects, workload }: Release, installation: Installation): Release {
+export function imageAnnotations({ workload }: Release, installation: Installation): Record<string, string> {
   const [installed] = installation.workloads;
   const isSame = installed !== undefined && imageOf(installed) === imageOf(workload);
   const previous = isSame ? previousImageOf(installed) : workingImage(installation);
-  const annotations = {
-    ...workload.metadata.annotations,
+  return {
     ...(previous === undefined ? {} : { [previousAnnotation]: previous }),
     ...(isSame && !isUnverified(installed) ? {} : { [unverifiedAnnotation]: 'true' }),
   };
-  const recorded = { ...workload, metadata: { ...workload.metadata, annotations } };
-  return { objects: objects.map((object) => (object === workload ? recorded : object)), workload: recorded };
 }
 
 export function isUnverified({ metadata }: KubeObject): boolean {

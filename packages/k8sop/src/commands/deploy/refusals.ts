@@ -18,6 +18,8 @@ const otherTools: readonly (readonly [tool: string, mark: RegExp])[] = [
   ['Argo CD', /^argocd\.argoproj\.io\/(tracking-id|instance)$|^argocd-(application-)?controller$/],
 ];
 
+export const targetAnnotation = 'k8sop.dev/target';
+
 const rejection = (message: string): CommandError => new CommandError('DEPLOY_REJECTED', message);
 
 /** @throws CommandError `DEPLOY_REJECTED` */
@@ -25,6 +27,7 @@ export async function assertDeployable(release: Release, installation: Installat
   const { current, dropped } = installation;
   const name = nameOf(release.workload);
   for (const object of [...current.values(), ...dropped]) assertOurs(object, name, 'deploy');
+  assertTarget(installation.workloads, cluster);
   const terminating = [...current.values()].find((one) => one.metadata.deletionTimestamp && !isWorkload(one));
   if (terminating !== undefined) throw rejection(`${titleOf(terminating)} is terminating; wait until it is gone`);
   const installed = current.get(titleOf(release.workload));
@@ -35,7 +38,7 @@ export async function assertDeployable(release: Release, installation: Installat
     if (found !== undefined) await assertMigrated(crd as Crd, found as Crd, cluster);
   }
   // A CRD that the release drops stays installed, but no pod would convert its objects.
-  const unserved = (await convertedCrds(name, cluster)).find((crd) => !current.has(titleOf(crd)));
+  const unserved = (await convertedCrds(name, cluster).catch(ignoring(403)))?.find((crd) => !current.has(titleOf(crd)));
   if (unserved === undefined) return;
   throw rejection(
     `this release drops ${unserved.metadata.name}, whose conversion the operator serves; first remove its old versions, or delete it`,
@@ -68,10 +71,22 @@ export function assertOurs(object: KubeObject, installation: InstallationName, v
   );
 }
 
+/** Settings and contexts can be written in many ways that lead to one installation, so its workload names its target. */
+export function assertTarget(workloads: readonly KubeObject[], cluster: Cluster): void {
+  const { target, boundTargets } = cluster.session;
+  for (const workload of workloads) {
+    const owner = workload.metadata.annotations?.[targetAnnotation];
+    if (owner === undefined || owner === target || !boundTargets.includes(owner)) continue;
+    const release = cluster.kubectl('annotate', workload, `${targetAnnotation}-`);
+    const message = `${titleOf(workload)} belongs to the target ${owner}; pass --target ${owner}, or if it no longer does, run ${release}`;
+    throw new CommandError('CONTEXT_MISMATCH', message);
+  }
+}
+
 /** The CRDs whose conversion the installation serves. */
 export async function convertedCrds({ name, namespace }: InstallationName, cluster: Cluster): Promise<Crd[]> {
   const query = { labelSelector: 'app.kubernetes.io/component=operator' };
-  return ((await cluster.list(CustomResourceDefinition, query).catch(ignoring(403))) ?? []).filter(({ spec }) => {
+  return (await cluster.list(CustomResourceDefinition, query)).filter(({ spec }) => {
     const service = spec.conversion?.webhook?.clientConfig?.service;
     return service?.name === `${name}-webhooks` && service.namespace === namespace;
   });

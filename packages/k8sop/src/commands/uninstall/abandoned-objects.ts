@@ -11,12 +11,13 @@ import {
   type Grant,
   installedGrants,
   namespaceSelectorsAnnotation,
+  pluralOf,
 } from '@k8sop/operator/plan';
 import { defaultFinalizer, isStatusError, parseLabelSelector } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
 import { type Inventory, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
-import { type InstallationName, inventoryLabel, inventoryOf } from '../deploy/inventory.ts';
+import { identityAnnotation, type InstallationName, inventoryLabel, inventoryOf } from '../deploy/inventory.ts';
 import { type Crd, storedKind } from '../deploy/refusals.ts';
 import { namesText } from '../plan/plan-rows.ts';
 import { printable } from '../terminal.ts';
@@ -38,6 +39,14 @@ export async function assertNothingAbandoned(
       'UNINSTALL_BLOCKED',
       `${what}, so nothing was removed. Do one of these, and uninstall again:${ways.map((way) => `\n  ${way}`).join('')}`,
     );
+  const { workloads, unlisted } = inventory;
+  const hidden = unlisted.filter((kind) => kind.includes('Role'));
+  const hasNoFinalizer =
+    workloads[0]?.metadata.annotations?.[identityAnnotation] !== undefined && finalizersOf(inventory) === undefined;
+  if (hidden.length > 0 && !hasNoFinalizer) {
+    const what = `cannot list ${hidden.map(pluralOf).join(', ')} in all namespaces (forbidden), which show where objects may have the operator's finalizer`;
+    throw blocked(what, ['use a context with permission to list them']);
+  }
   const deleteThem = 'delete these objects while the operator runs';
   for (const crd of converted) {
     const objects = await cluster.list(storedKind(crd), { metadataOnly: true }).catch((cause: unknown) => {
@@ -52,7 +61,7 @@ export async function assertNothingAbandoned(
 
   const abandoned = await abandonedFinalizers(inventory, cluster);
   if (abandoned === undefined) return;
-  const stop = inventory.workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
+  const stop = workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
   throw blocked(`nothing would remove ${abandoned}`, [
     deleteThem,
     'deploy the operator under its new name, or move their namespaces to another shard',
@@ -72,9 +81,7 @@ export async function abandonedFinalizers(inventory: Inventory, cluster: Cluster
     const own = labels.get(object.metadata.namespace);
     return own === undefined || (selectors?.some((selector) => parseLabelSelector(selector)(own)) ?? true);
   };
-  const left = held.filter(
-    (one) => selects(inventory, one) && !others.some((other) => serves(other, one) && selects(other, one)),
-  );
+  const left = held.filter((one) => !others.some((other) => serves(other, one) && selects(other, one)));
   if (left.length === 0) return undefined;
   const finalizers = [...new Set(left.map(({ finalizer }) => printable(finalizer)))].join(', ');
   return `the finalizer ${finalizers} from ${namesText([...new Set(left.map(({ object }) => titleOf(object)))], printable)}`;

@@ -1,14 +1,22 @@
 /** Removes an installation by its inventory: first whatever calls its pods, then the pods, then their permissions. */
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment } from '@k8sop/builders/kinds';
+import { pluralOf } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
 import { DeployLock } from '../deploy/deploy-lock.ts';
-import { type Inventory, isConfiguration, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
+import {
+  type Inventory,
+  isConfiguration,
+  nameOf,
+  readInventory,
+  servesWebhooks,
+  workloadKinds,
+} from '../deploy/installation.ts';
 import { caSourceAnnotation } from '../deploy/interim.ts';
 import type { InstallationName } from '../deploy/inventory.ts';
 import { assertDeletable, problemsOf } from '../deploy/preflight.ts';
-import { assertOurs, type Crd, convertedCrds } from '../deploy/refusals.ts';
+import { assertOurs, assertTarget, type Crd, convertedCrds } from '../deploy/refusals.ts';
 import { leavesCaBundle, type Step, step } from '../deploy/rollout-steps.ts';
 import { runSteps } from '../deploy/run-steps.ts';
 import { printable } from '../terminal.ts';
@@ -25,10 +33,12 @@ export async function uninstall(
   await using lock = new DeployLock(installation, 'k8sop uninstall', cluster);
   await lock.acquire();
   const inventory = await readInventory(installation, cluster);
-  const { applied, copies } = inventory;
-  const crds = await convertedCrds(installation, cluster);
+  const { applied, copies, workloads, unlisted } = inventory;
+  const read = convertedCrds(installation, cluster);
+  const crds = (await (servesWebhooks(workloads) ? read : read.catch(ignoring(403)))) ?? [];
   if (applied.length + crds.length === 0) throw await notFound(installation, cluster);
   for (const object of [...applied, ...crds]) assertOurs(object, installation, 'uninstall');
+  assertTarget(workloads, cluster);
   const steps = uninstallSteps(inventory, crds);
   await assertNothingAbandoned(inventory, crds, cluster);
   const unconverted = crds.map(withoutConversion).filter((wanted, index) => !leavesCaBundle(wanted, crds[index]));
@@ -46,6 +56,8 @@ export async function uninstall(
     'CRDs, custom resources, namespaces, volumes, Secrets, and the state of the leader election',
     ...copies.map((copy) => `${titleOf(copy)}, which no release applied`),
   ]);
+  if (unlisted.length > 0)
+    warn(`cannot list ${unlisted.map(pluralOf).join(', ')} in all namespaces (forbidden), so some may stay`);
   await confirm();
 
   await assertNothingAbandoned(inventory, crds, cluster); // the question may have been open for long

@@ -37,6 +37,11 @@ export class InputGaps {
     return this.#resultOf(kind) === 'absent';
   }
 
+  /** Whether the input has the kind's objects only in the namespaces that the operator watches. */
+  lacksOtherNamespaces(kind: NeededKind): boolean {
+    return this.#resultOf(kind) === 'copied' && this.#resultOf({ ...kind, namespaces: [] }) !== 'copied';
+  }
+
   #findingsOf(kind: NeededKind): readonly Finding[] {
     const result = this.#resultOf(kind);
     const [resource, plural] = [resourceName(kind), pluralOf(kind.kind)];

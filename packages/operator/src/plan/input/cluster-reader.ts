@@ -57,14 +57,14 @@ export class ClusterReader {
       copies.push(await this.#copy(CustomResourceDefinition, { namespaces: [], names: custom.map(resourceName) }));
     }
     const crds = (copies[0]?.objects ?? []) as readonly V1CustomResourceDefinition[];
-    const copyKind = async (kind: NeededKind): Promise<Copy> => {
+    const copyKind = async (kind: NeededKind, scope: Scope = kind): Promise<Copy> => {
       const apiVersion = custom.includes(kind) ? await this.#versionToRead(kind, crds) : kind.apiVersion;
-      const copy = await this.#copy({ ...kind, apiVersion }, kind);
+      const copy = await this.#copy({ ...kind, apiVersion }, scope);
       copies.push(copy);
       return copy;
     };
     const primaries = kinds.filter(({ primary }) => primary);
-    const own = await Promise.all(primaries.map(copyKind));
+    const own = await Promise.all(primaries.map((kind) => copyKind(kind)));
     if (own.length > 0 && own.every(({ coverage }) => coverage.result === 'forbidden')) {
       const resources = primaries.map(resourceName).join(', ');
       throw new RuntimeError(
@@ -73,6 +73,8 @@ export class ClusterReader {
       );
     }
     for (const kind of kinds) if (!kind.primary) await copyKind(kind);
+    // A CRD applies to all namespaces, also to those of other installations.
+    for (const kind of primaries) if (kind.ownCrd && kind.namespaces.length > 0) await copyKind(kind, everything);
     const watched = kinds.filter(({ namespaced }) => namespaced).map(({ namespaces }) => namespaces);
     const namespaces = watched.some(({ length }) => length === 0) ? [] : [...new Set(watched.flat())];
     for (const kind of gateKinds) copies.push(await this.#copyGates(kind, kind.namespaced ? namespaces : []));

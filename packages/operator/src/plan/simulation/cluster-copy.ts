@@ -108,6 +108,10 @@ export class ClusterCopy implements AsyncDisposable {
         ...crdFindings({ installed, applied, isNew, objects: stored, apiVersion, versions, harmless }),
         ...versionFindings(installed, applied, objects),
       ];
+      if (gaps.lacksOtherNamespaces(kind) && findings.some(({ subject }) => subject?.kind === applied.kind)) {
+        const summary = 'the change also applies to the objects of other namespaces, which the plan could not list';
+        findings.push(note('unknown', summary, subjectOf(manifest)));
+      }
       const losesConversion = convertsByWebhook(installed) && !convertsByWebhook(manifest);
       if (!losesConversion || manifest.spec.versions.length === 1) return findings;
       return [...findings, note('unknown', 'the installed conversion webhook did not run', subjectOf(manifest))];
