@@ -197,7 +197,7 @@ describe('objects', () => {
     await planUpdate(selecting('default'), { from: t, for: '1m' });
     const elsewhere = await planUpdate(selecting('kube-system'), { from: t, for: '1m' });
     expect(calls.toSorted()).toEqual(['default a', 'default b']);
-    expect(lines(elsewhere)).toEqual(['unknown shops.example.com reconciled none of the Shops; see --logs']);
+    expect(lines(elsewhere)).toEqual(['unknown shops.example.com reconciled none of the Shops; see k8sop plan --logs']);
   });
 
   it('copies what all controllers of a manager own, watch and use', async () => {
@@ -285,7 +285,7 @@ describe('CRDs', () => {
     );
     expect(lines(plan)).toEqual([
       'rejects CustomResourceDefinition shops.example.com v1 is removed but still in status.storedVersions; keep it until k8sop migrate has run',
-      'unknown shops.example.com reconciled none of the Shops; see --logs',
+      'unknown shops.example.com reconciled none of the Shops; see k8sop plan --logs',
     ]);
   });
 
