@@ -161,7 +161,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
     options: workloads,
     async scenario(t, declared) {
       await edits('Database', { image: 'db', instances: 2 }, { image: 'db', instances: 1 })(t, declared);
-      const [{ metadata }] = (await t.list(Pod)) as readonly [KubeObject];
+      const { metadata } = (await t.list(Pod))[0] as KubeObject;
       await t.setStatus(Pod, metadata.name ?? '', { phase: 'Failed', reason: 'Evicted' });
       await t.until(Pod, metadata.name ?? '', (pod) => pod.metadata.uid !== metadata.uid);
     },

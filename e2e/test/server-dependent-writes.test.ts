@@ -7,7 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
-import { ConfigMap } from '@k8sop/builders/kinds';
+import { Container, Deployment, Volume } from '@k8sop/builders';
+import type { V1Container } from '@k8sop/builders/k8s/core/v1';
+import { ConfigMap, Secret } from '@k8sop/builders/kinds';
 import { type AnyKind, Condition, type Context, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
@@ -168,6 +170,93 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         expect(children.map(Condition.readyAs).map(({ status }) => status)).toEqual(['True', 'False']);
       }, Rule);
     });
+
+    /** Applies a Deployment, which another manager then edits with a JSON patch. */
+    async function editedDeployment(
+      ctx: Context<AnyKind>,
+      manifest: Deployment<never>,
+      ...operations: object[]
+    ): Promise<string> {
+      const { name = '' } = (await ctx.apply(manifest)).metadata;
+      const path = `/apis/apps/v1/namespaces/default/deployments/${name}`;
+      const { generation } = (await api.patch(`${path}?fieldManager=other`, operations, 'json')).metadata;
+      await expect
+        .poll(async () => (await ctx.get(Deployment, name))?.metadata.generation, { timeout: 60_000 })
+        .toBe(generation);
+      return path;
+    }
+    const podSpec = '/spec/template/spec';
+
+    it.for([
+      { onConflict: 'owner', key: { valueFrom: { secretKeyRef: { name: 'keys', key: 'key' } } }, port: 80 },
+      { onConflict: 'yield', key: { value: 'debug' }, port: 8080 },
+    ] as const)(
+      'treats fields that an edit has put in place of ours as conflicts, with onConflict: $onConflict',
+      ({ onConflict, key, port }) =>
+        inReconcile(async (ctx) => {
+          const app = (image: string) =>
+            new Deployment(`displaced-${onConflict}`)
+              .replicas(0)
+              .container(new Container('app', image).port(80, { name: 'http' }).envFromSecret('KEY', 'keys', 'key'));
+          await editedDeployment(
+            ctx,
+            app('app:1'),
+            {
+              op: 'replace',
+              path: `${podSpec}/containers/0/env`,
+              value: [
+                { name: 'KEY', value: 'debug' },
+                { name: 'THEIRS', value: '1' },
+              ],
+            },
+            {
+              op: 'replace',
+              path: `${podSpec}/containers/0/ports`,
+              value: [
+                { name: 'debug', containerPort: 9000 },
+                { name: 'http', containerPort: 8080 },
+              ],
+            },
+          );
+          await expect(ctx.apply(app('app:2'), { onConflict: 'fail' })).rejects.toThrow(
+            /env\[name="KEY"\]\.value \(owned by "other"\)/,
+          );
+          const { spec } = await ctx.apply(app('app:2'), { onConflict });
+          const container = spec?.template.spec?.containers[0] as V1Container;
+          expect([container.image, container.env]).toEqual([
+            'app:2',
+            [
+              { name: 'KEY', ...key },
+              { name: 'THEIRS', value: '1' },
+            ],
+          ]);
+          expect(new Set(container.ports?.map(({ containerPort }) => containerPort))).toEqual(new Set([9000, port]));
+        }, Deployment),
+    );
+
+    it('does not replace a child that is invalid only with the fields of another manager', () =>
+      inReconcile(async (ctx) => {
+        const app = new Deployment('with-sidecar').replicas(0).container(new Container('app', 'app:1'));
+        const sidecar = { name: 'debug', image: 'debug', volumeMounts: [{ name: 'cache', mountPath: '/cache' }] };
+        const path = await editedDeployment(ctx, app.volume(Volume.emptyDir('cache')), {
+          op: 'add',
+          path: `${podSpec}/containers/-`,
+          value: sidecar,
+        });
+        await expect(ctx.apply(app, { onImmutable: 'replace' })).rejects.toMatchObject({ code: 422 });
+        expect((await api.get(path))?.metadata).toMatchObject({ generation: 2 });
+      }, Deployment));
+
+    it("removes and restores the keys of a Secret's stringData, and returns the data of other managers from a skipped apply", () =>
+      inReconcile(async (ctx) => {
+        const apply = (stringData: Record<string, string>) => ctx.apply(Secret.manifest('string-data', { stringData }));
+        await apply({ ann: 'a', bob: 'b' });
+        await api.patch('/api/v1/namespaces/default/secrets/string-data?fieldManager=other', {
+          data: { ann: btoa('edited'), token: btoa('t') },
+        });
+        const data = { ann: btoa('a'), token: btoa('t') };
+        expect([(await apply({ ann: 'a' })).data, (await apply({ ann: 'a' })).data]).toEqual([data, data]);
+      }, Secret));
 
     it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>
       inReconcile(async (ctx) => {

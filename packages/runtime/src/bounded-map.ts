@@ -16,8 +16,4 @@ export class BoundedMap<V> {
     this.#entries.set(key, value);
     if (this.#entries.size > this.#maxSize) this.#entries.delete(this.#entries.keys().next().value as string);
   }
-
-  delete(key: string): void {
-    this.#entries.delete(key);
-  }
 }

@@ -6,7 +6,7 @@ import { SharedInformers } from '../src/cache/shared-informers.ts';
 import { systemClock } from '../src/clock.ts';
 import { Condition } from '../src/controller/status/condition.ts';
 import { StatusWriter } from '../src/controller/status/status-writer.ts';
-import type { StoredCondition } from '../src/object/conditions.ts';
+import { conditionsOf, type StoredCondition } from '../src/object/conditions.ts';
 import type { KubeObject } from '../src/object/kube-object.ts';
 import type { ResourceKind } from '../src/object/resource-kind.ts';
 import { TestCluster } from './test-cluster.ts';
@@ -117,7 +117,26 @@ describe('StatusWriter', () => {
     await cluster.client.apply(siteKind, { apiVersion, kind, metadata: key, status }, options);
   };
 
+  it('does not restore a field that was removed during the reconcile', async () => {
+    await site();
+    await reconcile(await live()).setStatus({ url: 'old', size: 1 });
+    const writer = reconcile(await live());
+    await cluster.client.mergePatch(siteKind, key, { status: { url: null } }, { signal, subresource: 'status' });
+    await writer.setConditions([Condition.ready(true, 'Up')]);
+    expect(Object.keys(Object((await live()).status)).toSorted()).toEqual(['conditions', 'size']);
+  });
+
   describe('conditions of other field managers', () => {
+    it('stay in an atomic list, also if they were added during the reconcile', async () => {
+      await site(atomicList);
+      const writer = reconcile(await live());
+      await other({ conditions: [condition('Approved', 'True')] });
+      await writer.setConditions([Condition.ready(true, 'Up')]);
+      await other({ conditions: [...conditionsOf(await live()), condition('Dns', 'True')] });
+      await writer.setConditions([Condition.available(true, 'Up')]);
+      expect(await states()).toEqual({ Approved: 'True', Ready: 'True', Dns: 'True', Available: 'True' });
+    });
+
     it('keep a change made during the reconcile', async () => {
       await site();
       await other({ conditions: [condition('CertIssued', 'False')] });

@@ -15,7 +15,7 @@ import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
 import { isObject, learnForms, matchesDesired } from './desired-match.ts';
 import { maySetNull, setExplicitNulls } from './explicit-nulls.ts';
-import { applyEntry } from './field-set.ts';
+import { applyEntry, contentManagers } from './field-set.ts';
 import { isExposed } from '../cache/exposed-objects.ts';
 import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
@@ -91,7 +91,8 @@ export class ConsistentWriter implements ObjectWriter {
     const { kind, controller } = original;
     const configuration = configurationOf(original);
     const cached = this.#cached(original);
-    if (this.#isNoOp({ ...original, configuration }, cached)) return this.#skipped(original, cached);
+    if (!lacksOthersData(cached, original) && this.#isNoOp({ ...original, configuration }, cached))
+      return this.#skipped(original, cached);
     const desired = original.isFresh === true ? original.desired : (JSON.parse(configuration.text) as T);
     const request = { ...original, desired, configuration };
     try {
@@ -117,7 +118,8 @@ export class ConsistentWriter implements ObjectWriter {
     const read = this.#isEnough(cached, request) ? undefined : await readLive(this.#client, request);
     const known =
       read === undefined ? cached : { ...cached, ...read, metadataOnly: false, isCovered: true, isCurrent: true };
-    if (known.live !== seen.live && this.#isNoOp(request, known)) return this.#skipped(request, known);
+    if ((known.live !== seen.live || lacksOthersData(seen, request)) && this.#isNoOp(request, known))
+      return this.#skipped(request, known);
     if (known.isCovered) await request.admit?.(known.live);
     return this.#send(request, known);
   }
@@ -128,13 +130,11 @@ export class ConsistentWriter implements ObjectWriter {
    * apply that changes nothing would cost more, because webhooks see it and the new leadership is recorded in the
    * object.
    */
-  #isEnough<T extends KubeObject>({ isCovered, live, metadataOnly }: Known<T>, request: CapturedRequest<T>): boolean {
+  #isEnough<T extends KubeObject>(known: Known<T>, request: CapturedRequest<T>): boolean {
+    const { isCovered, live, metadataOnly } = known;
     if (live === undefined || !(metadataOnly || isExposed(live))) return isCovered || request.admit === undefined;
-    return (
-      request.dryRun === true ||
-      this.#configurations.has(request.configuration) ||
-      applyEntry(live, request) === undefined
-    );
+    const isKnown = this.#configurations.has(request.configuration) && !lacksOthersData(known, request);
+    return request.dryRun === true || isKnown || applyEntry(live, request) === undefined;
   }
 
   /** Whether a cache holds the object, or none of its kind could. */
@@ -282,8 +282,8 @@ export class ConsistentWriter implements ObjectWriter {
     if (options.dryRun === true) return result;
     if (outcome !== 'terminating') this.#deletions.noteAbsent(kind, key);
     const deleted = outcome === 'absent' ? undefined : (uid ?? object?.metadata.uid);
-    if (deleted !== undefined && this.#deletions.noteDeleted(kind, key, deleted, options))
-      reportUndone(kind, key, options, 'unknown');
+    const creator = deleted === undefined ? undefined : this.#deletions.noteDeleted(kind, key, deleted, options);
+    if (creator !== undefined) reportUndone(kind, key, options, 'unknown', creator === 'self');
     if (outcome === 'terminating' && object !== undefined) {
       this.#show(kind, object);
     } else {
@@ -399,14 +399,23 @@ export class ConsistentWriter implements ObjectWriter {
   }
 }
 
+/** Whether the result of a skipped apply would lack what other managers have set, such as the token in a Secret. */
+function lacksOthersData<T extends KubeObject>(
+  { live, metadataOnly }: SeenObject<T>,
+  request: ApplyRequest<T>,
+): boolean {
+  return metadataOnly && live !== undefined && contentManagers(live, request).length > 0;
+}
+
 /** Every kind of write reports a fight here. `manager`: the other writer, if there is one. */
 function reportUndone(
   { kind }: Pick<ResourceKind, 'kind'>,
   key: ObjectKey,
   { onUndone }: WriteOptions,
   manager: string | undefined,
+  isOwn = false,
 ): void {
-  if (manager !== undefined) onUndone?.({ kind, object: formatKey(key), manager });
+  if (manager !== undefined) onUndone?.({ kind, object: formatKey(key), manager, isOwn });
 }
 
 function isWatched<T extends KubeObject>(informer: Informer<T> | undefined, namespace: string | undefined): boolean {

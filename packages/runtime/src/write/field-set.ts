@@ -56,6 +56,14 @@ export function otherManagersFields(
   return entries.map((entry) => (entry.fieldsV1 ?? {}) as FieldSet);
 }
 
+/** The other managers that have set something besides the metadata and the status. */
+export function contentManagers(object: KubeObject, own: { readonly fieldManager: string }): readonly string[] {
+  const hasContent = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>
+    Object.keys(fieldsV1 ?? {}).some((name) => name !== 'f:metadata' && name !== 'f:status');
+  const entries = (object.metadata.managedFields ?? []).filter((entry) => !isApplyOf(entry, own) && hasContent(entry));
+  return entries.map(({ manager = '' }) => manager);
+}
+
 function isApplyOf(
   entry: ManagedFieldsEntry,
   by: { readonly fieldManager: string; readonly subresource?: string | undefined },

@@ -39,6 +39,8 @@ export interface Undone {
   readonly object: string;
   /** The other writer's field manager; empty when it deleted the object, `unknown` if managedFields does not record it. */
   readonly manager: string;
+  /** The writer has undone its own write: it deleted again what it had applied. @default false */
+  readonly isOwn?: boolean;
 }
 
 /** An unchanged copy of what the API server has returned. */
@@ -63,6 +65,8 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
    * pending. @default false
    */
   readonly isFresh?: boolean;
+  /** For a status that carries over stored values: `desired` for the version that the write replaces. @default `desired` */
+  readonly rebase?: ((live: T) => T) | undefined;
   readonly fieldManager: string;
   /** UID of the reconciled object, for `onConflict: 'owner'`. */
   readonly ownerUid?: string;

@@ -27,7 +27,8 @@ export function ownedContainers<T extends KubeObject>(
   isWanted: (place: Place) => boolean,
 ): readonly Place[] {
   const search = (place: Place): readonly Place[] => {
-    if (place.owned === undefined || typeof place.live !== 'object' || place.live === null) return [];
+    const isDroppedItem = place.desired === undefined && place.nodes.at(-1)?.startsWith('k:') === true;
+    if (isDroppedItem || place.owned === undefined || typeof place.live !== 'object' || place.live === null) return [];
     return isWanted(place) ? [place] : placesBelow(place).flatMap(search);
   };
   return placesBelow({
@@ -41,7 +42,8 @@ export function ownedContainers<T extends KubeObject>(
   }).flatMap(search);
 }
 
-function placesBelow({ path, field, nodes, tests, desired, live, owned = {} }: Place): readonly Place[] {
+/** The fields of a stored map, or the items of a stored list that `owned` names. */
+export function placesBelow({ path, field, nodes, tests, desired, live, owned = {} }: Place): readonly Place[] {
   const step = (name: string, node: string): Pick<Place, 'path' | 'nodes' | 'owned'> => ({
     path: [...path, name],
     nodes: [...nodes, node],
@@ -57,10 +59,9 @@ function placesBelow({ path, field, nodes, tests, desired, live, owned = {} }: P
     }));
   }
   if (!Array.isArray(desired) || !Array.isArray(live)) return [];
-  return keyedItems(owned).flatMap(({ name, keys }) => {
+  return keyedItems(owned).map(({ name, keys }) => {
     const [stored] = itemsNamed(live as JsonArray, keys);
     const [wanted] = itemsNamed(desired as JsonArray, keys);
-    if (wanted === undefined) return [];
     const index = String(live.indexOf(stored));
     const entries = Object.entries(keys);
     const isItem = entries.map(

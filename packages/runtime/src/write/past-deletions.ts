@@ -1,7 +1,7 @@
 /**
  * What earlier deletions found. Until a cache shows a missing object again, deleting it sends no request: many reconciles delete what
- * their object does not need, such as the Ingress of an internal service. And an object that a reconcile has to delete again was
- * recreated by another writer.
+ * their object does not need, such as the Ingress of an internal service. And an object that a reconcile has to delete again is
+ * part of a fight.
  */
 import { BoundedMap } from '../bounded-map.ts';
 import { formatKey, type ObjectKey } from '../object/object-key.ts';
@@ -15,8 +15,8 @@ type Kind = Pick<ResourceKind, 'apiVersion' | 'kind'>;
 
 export class PastDeletions {
   readonly #absent = new BoundedMap<true>(maxNames);
-  /** The UID, by writer and name. */
-  readonly #deleted = new BoundedMap<string>(maxNames);
+  /** By writer and name. */
+  readonly #deleted = new BoundedMap<{ readonly uid: string; isReapplied: boolean }>(maxNames);
 
   isAbsent(kind: Kind, key: ObjectKey): boolean {
     return this.#absent.get(nameOf(kind, key)) === true;
@@ -26,16 +26,18 @@ export class PastDeletions {
     this.#absent.set(nameOf(kind, key), true);
   }
 
-  /** Returns whether the same writer has deleted a predecessor, and has not applied the object since. */
-  noteDeleted(kind: Kind, key: ObjectKey, uid: string, by: WriteOptions): boolean {
+  /** If the same writer has deleted a predecessor, returns who has recreated the object. */
+  noteDeleted(kind: Kind, key: ObjectKey, uid: string, by: WriteOptions): 'self' | 'other' | undefined {
     const name = nameOf(kind, key, by);
-    const before = this.#deleted.get(name) ?? uid;
-    this.#deleted.set(name, uid);
-    return before !== uid;
+    const before = this.#deleted.get(name);
+    this.#deleted.set(name, { uid, isReapplied: false });
+    if (before === undefined || before.uid === uid) return undefined;
+    return before.isReapplied ? 'self' : 'other';
   }
 
   noteApplied(kind: Kind, key: ObjectKey, by: WriteOptions): void {
-    this.#deleted.delete(nameOf(kind, key, by));
+    const deleted = this.#deleted.get(nameOf(kind, key, by));
+    if (deleted !== undefined) deleted.isReapplied = true;
   }
 }
 

@@ -10,8 +10,10 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../object/object-key.ts';
 import { isOwnedBy, ownershipFields } from '../object/owner-ref.ts';
 import { fenceAnnotation } from './desired-match.ts';
+import { findDisplacement } from './displacing-fields.ts';
 import { emptiedContainers, emptyContainers, hasLostContainer, vanishedFields } from './emptied-containers.ts';
 import { withItemKeys, withKeysOfEmptyItems } from './empty-items.ts';
+import { contentManagers } from './field-set.ts';
 import { describeConflicts, fieldConflicts, withoutFields } from './field-conflicts.ts';
 import { replicasManager } from './kept-replicas.ts';
 import { claimConflictingDefaults } from './conflicting-defaults.ts';
@@ -88,7 +90,7 @@ async function withEmptiedContainers<T extends KubeObject>(
   return emptyContainers(client, request, live, emptied).catch(async (error: unknown) => {
     if (!isServerStatus(error, 422)) throw error;
     // A validation rule ties the container to another field. An apply that omits the container changes both in one step.
-    const omitting = { ...request, desired: withoutFields(desired, emptied) };
+    const omitting = { ...request, rebase: undefined, desired: withoutFields(desired, emptied) };
     const sent = await sendOverDefaults(client, omitting, { live, metadataOnly: false, isCovered: true }).catch(
       (other: unknown) => {
         throw isServerStatus(other, 422) ? error : other;
@@ -98,7 +100,7 @@ async function withEmptiedContainers<T extends KubeObject>(
   });
 }
 
-/** Retries once where a server-side default conflicts with the manifest. */
+/** Retries once where a server-side default, or a field of another manager, makes the merged object invalid. */
 async function sendOverDefaults<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
@@ -110,10 +112,43 @@ async function sendOverDefaults<T extends KubeObject>(
     return await sendLocked(client, request, seen);
   } catch (error) {
     const live = await claimConflictingDefaults(client, request, { rejection: error, uid: seen.live?.metadata.uid });
-    if (live === undefined) throw error;
+    if (live === undefined)
+      return { result: await applyOverDisplacement(client, request, seen, error), guarded: false };
     await request.admit?.(live);
     return { result: await applyResolving(client, locked(request, lockOn(live)), live), guarded: false };
   }
+}
+
+/** Treats displacing fields as conflicts. @throws `rejection` where there are none. */
+async function applyOverDisplacement<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  seen: SeenObject<T>,
+  rejection: unknown,
+): Promise<WriteResult<T>> {
+  const { kind, desired, fieldManager, subresource, dryRun, signal, fence } = request;
+  const isMerged = seen.live !== undefined && contentManagers(seen.live, request).length > 0;
+  if (!isServerStatus(rejection, 422) || !isMerged || subresource !== undefined || dryRun === true) throw rejection;
+  const keepRejection = (error: unknown): never => {
+    throw isStatusError(error) && error.code < 500 ? rejection : error;
+  };
+  const live = await readCurrent(client, { kind, key: keyOf(desired), signal, isWatched: true }).catch(keepRejection);
+  if (live === undefined || live.metadata.uid !== seen.live?.metadata.uid) throw rejection;
+  const found = await findDisplacement(client, request, live).catch(keepRejection);
+  if (found === undefined) throw rejection;
+  await request.admit?.(live);
+  if ((await decideConflicts(client, request, { live, conflicts: found.conflicts })) === 'yielded')
+    return applyResolving(client, locked({ ...request, desired: found.yielded as T }, lockOn(live)), live);
+  const operations = [
+    { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
+    { op: 'replace', path: '/metadata/managedFields', value: found.claimed },
+  ] as const;
+  const { object } = await client.jsonPatch(kind, keyOf(live), operations, {
+    fieldManager,
+    signal,
+    ...(fence && { fence }),
+  });
+  return applyResolving(client, locked(request, lockOn(object)), object);
 }
 
 /** @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated. */
@@ -133,7 +168,11 @@ function sendStatus<T extends KubeObject>(
     seen: seen.live,
     isPinned: resourceVersion !== undefined,
     send: async (live) => ({
-      result: await applyResolving(client, locked(request, lockOn(live)), live),
+      result: await applyResolving(
+        client,
+        locked({ ...request, desired: request.rebase?.(live) ?? desired }, lockOn(live)),
+        live,
+      ),
       guarded: live === seen.live,
     }),
     gone: () =>

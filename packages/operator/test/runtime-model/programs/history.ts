@@ -103,7 +103,7 @@ export interface Step {
   readonly wait: 'second' | 'rest';
 }
 
-/** The last phase of a history, in which two writers undo each other: two Teams, or a Team and another client. */
+/** The last phase of a history, in which two writers undo each other: two Teams, a Team and another client, or a Team and itself. */
 export const contests = [
   { call: 'patch', against: 'team' },
   { call: 'patch', against: 'client' },
@@ -115,6 +115,7 @@ export const contests = [
   { call: 'applyChild', against: 'client' },
   { call: 'delete', against: 'client' },
   { call: 'setCondition', against: 'client' },
+  { call: 'applyAndDelete', against: 'itself' },
 ] as const;
 export type Contest = (typeof contests)[number];
 

@@ -1,4 +1,5 @@
 /** The invariants of the generated programs, checked with live reads and the responses to writes. Shares no code with the runtime. */
+import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, ListOptions, StoredCondition } from '@k8sop/runtime';
 import { isSameRead, missingEffect } from './effects.ts';
 import { foreignStamp } from './kinds.ts';
@@ -24,6 +25,8 @@ export interface Violation {
 }
 
 const idOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
+
+const dataOf = (object: object | undefined): object => Object(object).data ?? {};
 
 export class Invariants {
   readonly violations: Violation[] = [];
@@ -62,6 +65,8 @@ export class Invariants {
     const isLeft = live !== undefined && (target.name === 'stray' || live.metadata.ownerReferences !== undefined);
     this.expect(wanted !== undefined || !isLeft, 'effect', `${target.kind} ${target.name} was not deleted`);
     check(live, 'the stored');
+    const isSameData = returned === undefined || isDeepStrictEqual(dataOf(returned), dataOf(live));
+    this.expect(isSameData, 'reads', `a write returns other data than ${target.kind} ${target.name} has`);
   }
 
   async read(

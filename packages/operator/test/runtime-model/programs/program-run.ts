@@ -83,7 +83,7 @@ export class ProgramRun {
       case 'apply':
         if (call.target === 'child') return this.#applyChild(call);
         return call.target === 'self'
-          ? this.#apply(self, { metadata: { annotations: { applied: stampOf(this.#team) } } })
+          ? this.#apply(self, { spec: { entries: { applied: stampOf(this.#team) } } })
           : this.#apply({ kind: call.kind, name: 'shared-b' }, withEntries(call.kind, { used: 'yes' }), call.options);
       case 'patch':
         return this.#patch(call);
@@ -251,6 +251,7 @@ export class ProgramRun {
       applyKey: () => ctx.apply(widget({ [ctx.name]: 'yes' }), { owned: false }),
       applyChild: () => ctx.apply(widget({ holder: ctx.name })),
       delete: () => ctx.delete(kinds.Widget, 'contested', { owned: false }),
+      applyAndDelete: () => ctx.apply(widget({})).then(() => ctx.delete(kinds.Widget, 'contested', { owned: true })),
       setCondition: () => ctx.setCondition(Condition.custom('Theirs', true, 'Held')),
     };
     return calls[call]();

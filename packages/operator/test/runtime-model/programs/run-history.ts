@@ -237,7 +237,7 @@ class Run {
     this.#resync();
     for (let second = 0; second < contestSeconds; second++) await this.#wait(1);
     const isSlow = this.#contest !== undefined;
-    const isLogged = this.#logged.some((message) => message.includes('undoes'));
+    const isLogged = this.#logged.some((message) => message.includes('the next reconcile waits'));
     const { spec } =
       ((await this.#user.get(contested)) as { readonly spec?: { readonly entries?: object } } | undefined) ?? {};
     const invariants = this.#invariants;
@@ -246,8 +246,8 @@ class Run {
       const isWarned = (await this.#user.warnings()).some(({ note }) => note.includes('ctx.patch'));
       invariants.expect(isWarned, 'keeps-fields', `only ${JSON.stringify(spec?.entries)} is left, without a warning`);
     }
-    invariants.expect(isSlow, 'fight', `${contest.call} against a ${contest.against} is not slowed down`);
-    invariants.expect(isLogged, 'fight', `${contest.call} against a ${contest.against} is not logged`);
+    invariants.expect(isSlow, 'fight', `${contest.call} (against: ${contest.against}) is not slowed down`);
+    invariants.expect(isLogged, 'fight', `${contest.call} (against: ${contest.against}) is not logged`);
   }
 
   /** The other client of a contest. */

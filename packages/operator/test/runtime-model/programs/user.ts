@@ -96,6 +96,8 @@ export class User {
       case 'edit': {
         if ((await this.get(target)) === undefined) return this.create(target, body);
         if (kind === 'Team') return this.patch(target, body);
+        if (kind === 'Widget' && spec.value === 'v1')
+          return this.patch(target, { metadata: { labels: { edited: 'yes' } }, spec: { ports: [{ name: 'theirs' }] } });
         const conflict = spec.keys.length === 1 ? { metadata: { labels: { edited: 'yes' } } } : {};
         const entries =
           spec.keys.length === 1 ? { x: 'theirs' } : { theirs: spec.keys.length === 0 ? null : spec.value };

@@ -9,10 +9,12 @@
  */
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isServerStatus } from '../../client/status-error.ts';
+import { kindOf } from '@k8sop/builders/kinds';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, objectId } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
+import { contentManagers } from '../../write/field-set.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
@@ -30,7 +32,7 @@ const maxTracked = 10_000;
 /** The messages of Kubernetes for Jobs, pods, storage classes, role bindings, and priority classes. */
 const immutability = /immutable|may not change|updates to .* are forbidden|cannot change|may not be changed/;
 
-/** Whether the error message says that a field is immutable. Used only to log advice. */
+/** Whether the error message says that a field is immutable. The rules of a custom resource may have any message. */
 export function isImmutable(rejection: unknown): boolean {
   return isServerStatus(rejection, 422) && immutability.test(rejection.message);
 }
@@ -98,11 +100,14 @@ export class ChildReplacement {
   async replace(change: RejectedUpdate, write: WriteOptions): Promise<never> {
     const { kind, desired, present, actor, onImmutable, rejection } = change;
     const { owner } = actor;
+    const isBuiltIn = kindOf(kind.apiVersion, kind.kind) !== undefined;
     const isOurs = (object: KubeObject): boolean => accessTo(object, actor).claim === 'owned';
     if (
       !isServerStatus(rejection, 422) ||
       present === undefined ||
       !isOurs(present) ||
+      // The manifest may be valid only without the fields of other managers, which a replacement would discard.
+      (isBuiltIn && !isImmutable(rejection) && contentManagers(present, actor.spec).length > 0) ||
       !(await this.#isAcceptedAsNew(kind, desired, write))
     )
       throw rejection;

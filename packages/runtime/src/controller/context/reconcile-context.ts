@@ -54,6 +54,7 @@ import type { ObjectReader } from './object-reader.ts';
 import { ObjectExistence } from './object-existence.ts';
 import { LiveReads } from './live-reads.ts';
 import { assertPatchable, patchObject } from './patch-object.ts';
+import { withoutStringData } from './string-data.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
@@ -234,6 +235,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       object = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead: !adoptExisting });
     } catch (rejection) {
       if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
+      const isInvalid = isStatusError(rejection, 422) && !isImmutable(rejection);
+      if (isInvalid && existing !== undefined) this.#advice.onInvalidChild(existing);
       if (onImmutable !== 'fail') {
         return replacement.replace({ kind, desired, present: existing, actor, onImmutable, rejection }, this.#write);
       }
@@ -269,6 +272,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     });
     const overwritten = sharedApplies.note(desired, keyOf(this.#object));
     const object = await sent;
+    if ('spec' in desired) this.#requeueForSpec(object);
     if (overwritten !== undefined) await this.#reportOverwritten(object, overwritten);
     return object;
   }
@@ -348,12 +352,15 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     });
     if (liveRead !== undefined && patched !== liveRead.object) this.#liveReads?.replace(patched);
     this.#advice.onPatched(patched, patch, subresource);
-    const { uid, generation } = this.#object.metadata;
-    // The watch event of an own write triggers no reconcile, but this one began with the earlier spec.
-    if ('spec' in patch && patched.metadata.uid === uid && patched.metadata.generation !== generation) {
-      this.#environment.queue.add(keyTextOf(patched), { trigger: { reason: 'updated' } });
-    }
+    if ('spec' in patch) this.#requeueForSpec(patched);
     return copyForAuthor(patched) as T;
+  }
+
+  /** The watch event of an own write triggers no reconcile, but this one began with the earlier spec. */
+  #requeueForSpec(written: KubeObject): void {
+    const { uid, generation } = this.#object.metadata;
+    if (written.metadata.uid !== uid || written.metadata.generation === generation) return;
+    this.#environment.queue.add(keyTextOf(written), { trigger: { reason: 'updated' } });
   }
 
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {
@@ -476,12 +483,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   #statusWriter(): StatusWriter<KubeObject> {
     this.#advice.onWrite();
-    const { spec, writer, clock } = this.#environment;
+    const { spec, writer, clock, informers } = this.#environment;
     this.#status ??= new StatusWriter({
       writer,
       clock,
       kind: spec.kind,
       object: this.#object,
+      cached: () => informers.locate(spec.kind, keyOf(this.#object))?.get(keyOf(this.#object)),
       exists: () => this.#exists(),
       fieldManager: spec.fieldManager,
       write: this.#write,
@@ -517,7 +525,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   #read<T extends KubeObject>(manifest: Manifestable<T>): { readonly kind: ResourceKind<T>; readonly placed: T } {
     try {
-      const object = toObject(manifest);
+      const object = withoutStringData(toObject(manifest));
       const kind = this.#environment.kinds.resolve(object) as ResourceKind<T>;
       return { kind, placed: this.#placed(object, kind) };
     } catch (error) {

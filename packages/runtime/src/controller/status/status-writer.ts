@@ -3,7 +3,8 @@
  *
  * Server-side apply removes what a manager applied before and omits now. That is intended for a field left out of
  * `setStatus`, but not for the rest; so each write includes what this manager applied earlier. Fields of other managers
- * are omitted: including them would undo their later changes, and keep them from removing those fields.
+ * are omitted: including them would undo their later changes, and keep them from removing those fields. What is carried over
+ * comes from the very version that the write replaces.
  */
 
 import { isObject } from '../../write/desired-match.ts';
@@ -22,6 +23,7 @@ import { isServerStatus, type StatusCause, type StatusError } from '../../client
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isNewerVersion } from '../../object/resource-version.ts';
 import { isPermanentlyInvalid } from '../loop/reconcile-outcome.ts';
 
 export interface StatusWriterOptions<T extends KubeObject> {
@@ -31,6 +33,8 @@ export interface StatusWriterOptions<T extends KubeObject> {
   readonly object: T;
   /** The write fails with 409 unless the object is still at this resourceVersion. @default false */
   readonly demandsVersion?: boolean;
+  /** The newest known state. It spares a conflict. @default `object` */
+  readonly cached?: () => T | undefined;
   /** Whether the object still exists with this UID. */
   readonly exists: () => Promise<boolean>;
   readonly fieldManager: string;
@@ -49,7 +53,9 @@ interface Status {
 /** The status of one object during one reconcile. Writes are serialized. */
 export class StatusWriter<T extends KubeObject> {
   readonly #options: StatusWriterOptions<T>;
-  /** The object with only the status fields that this manager applied before the reconcile. */
+  /** The newest known state of the object. */
+  #base: T;
+  /** `#base` with only the status fields that this manager has applied. */
   #earlier: KubeObject;
   /** The fields that the reconcile set last, apart from conditions. */
   #fields: object | undefined;
@@ -57,10 +63,12 @@ export class StatusWriter<T extends KubeObject> {
   #conditions: readonly StoredCondition[];
   /** Types of the conditions that the reconcile has set. */
   #set: ReadonlySet<string> = new Set();
+  /** Types of the conditions that the reconcile has removed. */
+  readonly #removed = new Set<string>();
+  /** Whether the API server replaces the list of conditions whole, so that a write has to hold those of all managers. */
+  #isAtomic = false;
   /** The rejection of conditions that are deferred until `setStatus` adds the required fields. */
   #postponed: StatusError | undefined;
-  /** The object after the last write. */
-  #written: T | undefined;
   #isOver = false;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -74,6 +82,7 @@ export class StatusWriter<T extends KubeObject> {
       ...(uid === undefined ? {} : { uid }), // so that an object recreated under the same name is not written
       ...(options.demandsVersion === true ? { resourceVersion } : {}),
     };
+    this.#base = object;
     this.#conditions = statusOf(object).conditions ?? [];
     this.#earlier = withStatus(
       { apiVersion: kind.apiVersion, kind: kind.kind, metadata },
@@ -102,6 +111,8 @@ export class StatusWriter<T extends KubeObject> {
   /** Stops applying these conditions. `patch` replaces the list if one is left, such as a condition of another field manager. */
   removeConditions(types: readonly string[], patch: (object: T, status: Status) => Promise<T>): Promise<void> {
     return this.#serialized(async () => {
+      this.#rebase(this.#options.cached?.());
+      for (const type of types) this.#removed.add(type);
       const isRemoved = ({ type }: StoredCondition): boolean => types.includes(type);
       const wasApplied = statusOf(this.#configuration()).conditions?.some(isRemoved) === true;
       this.#conditions = this.#conditions.filter((condition) => !isRemoved(condition));
@@ -109,9 +120,9 @@ export class StatusWriter<T extends KubeObject> {
       // An apply that removes the last field makes the status null, which the API server rejects.
       if (wasApplied && this.#postponed === undefined && Object.keys(rest).length > 0) await this.#send();
       if (rest.conditions === undefined) this.#postponed = undefined;
-      const object = this.#written ?? this.#options.object;
+      const object = this.#base;
       const conditions = conditionsOf(object).filter((condition) => !isRemoved(condition));
-      if (conditions.length < conditionsOf(object).length) this.#written = await patch(object, { conditions });
+      if (conditions.length < conditionsOf(object).length) this.#rebase(await patch(object, { conditions }));
     });
   }
 
@@ -136,6 +147,7 @@ export class StatusWriter<T extends KubeObject> {
   async #write(given: readonly ConditionInput[], fields = this.#fields): Promise<void> {
     const { explain } = this.#options;
     const changes = explain === undefined ? given : await Promise.all(given.map(explain));
+    this.#rebase(this.#options.cached?.());
     const before = [this.#fields, this.#conditions, this.#set] as const;
     this.#fields = fields;
     this.#mergeChanges(changes);
@@ -156,6 +168,25 @@ export class StatusWriter<T extends KubeObject> {
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     });
     this.#set = new Set([...this.#set, ...changes.map(({ type }) => type)]);
+    for (const { type } of changes) this.#removed.delete(type);
+  }
+
+  /** Carries over from `object`, if that is a newer state of the reconciled object. */
+  #rebase(object: T | undefined): void {
+    const { uid, resourceVersion } = this.#base.metadata;
+    if (
+      object === undefined ||
+      object.metadata.uid !== uid ||
+      !isNewerVersion(object.metadata.resourceVersion, resourceVersion)
+    )
+      return;
+    const ours = this.#conditions.filter(({ type }) => this.#set.has(type));
+    const stored = statusOf(object).conditions ?? [];
+    const merged = stored.map((condition) => ours.find(({ type }) => type === condition.type) ?? condition);
+    this.#conditions = [...new Set([...merged, ...ours])].filter(({ type }) => !this.#removed.has(type));
+    this.#earlier = withStatus(this.#earlier, ownStatus(object, this.#options.fieldManager));
+    this.#isAtomic ||= stored.length > 0 && ownsWholeList(object);
+    this.#base = object;
   }
 
   async #send(): Promise<void> {
@@ -175,12 +206,16 @@ export class StatusWriter<T extends KubeObject> {
     const { object } = await writer.apply({
       kind,
       desired,
+      rebase: (live) => {
+        this.#rebase(live);
+        return this.#configuration() as T;
+      },
       fieldManager,
       ...conflicts,
       ...write,
       subresource: 'status',
     });
-    this.#written = object;
+    this.#rebase(object);
     this.#postponed = undefined;
   }
 
@@ -190,7 +225,9 @@ export class StatusWriter<T extends KubeObject> {
   #configuration(): KubeObject {
     const { conditions: earlier = [], ...fields } = statusOf(this.#earlier);
     const conditions = this.#conditions.flatMap((condition) =>
-      this.#set.has(condition.type) ? [condition] : earlier.filter(({ type }) => type === condition.type),
+      this.#isAtomic || this.#set.has(condition.type)
+        ? [condition]
+        : earlier.filter(({ type }) => type === condition.type),
     );
     return withStatus(this.#earlier, {
       ...(this.#fields ?? fields),
@@ -204,9 +241,7 @@ export class StatusWriter<T extends KubeObject> {
    */
   #yieldCarriedOver(conflicts: readonly FieldConflict[]): void {
     this.#earlier = withoutFields(this.#earlier, conflicts);
-    if (conflicts.some(({ field }) => field === '.status.conditions')) {
-      this.#earlier = withStatus(this.#earlier, { ...statusOf(this.#earlier), conditions: this.#conditions });
-    }
+    this.#isAtomic ||= conflicts.some(({ field }) => field === '.status.conditions');
   }
 
   /** A list that holds the conditions of all managers removes none of them. */
@@ -238,6 +273,13 @@ export function lacksStatusFields(error: unknown): error is StatusError {
 
 function statusOf(object: KubeObject): Status {
   return (asJson(object)['status'] ?? {}) as Status;
+}
+
+function ownsWholeList({ metadata }: KubeObject): boolean {
+  const nodes = (metadata.managedFields ?? []).flatMap(
+    ({ fieldsV1 }) => (fieldsV1 as FieldSet | undefined)?.['f:status']?.['f:conditions'] ?? [],
+  );
+  return nodes.length > 0 && nodes.every((node) => Object.keys(node).length === 0);
 }
 
 function withStatus(object: KubeObject, status: Status): KubeObject {
