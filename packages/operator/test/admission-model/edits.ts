@@ -84,6 +84,10 @@ export const edits: Readonly<Record<string, Edit>> = {
       ),
     isIn: (spec) => ['NODE', 'CORES', 'MEGABYTES'].every((name) => hasVariable(spec, name)),
   },
+  equalizedItems: {
+    apply: (spec) => app(spec).envFrom?.map((source) => (source.prefix ??= 'APP_')),
+    isIn: (spec) => app(spec).envFrom?.filter(({ prefix }) => prefix === 'APP_').length === 2,
+  },
   quantity: {
     apply: (spec) => (((app(spec).resources ??= {}).requests ??= {})['cpu'] = '0.5'),
     isIn: (spec) => app(spec).resources?.requests?.['cpu'] === '500m',

@@ -118,7 +118,14 @@ function numbered(configuration: KubeObject, cluster: AdmissionCluster): KubeObj
   return { ...configuration, webhooks } as KubeObject;
 }
 
-const app = { name: 'app', image: 'app:1', ports: [{ containerPort: 80 }], env: [{ name: 'LEVEL', value: 'info' }] };
+const envFrom = [{ configMapRef: { name: 'a' }, prefix: 'APP_' }, { configMapRef: { name: 'a' } }];
+const app = {
+  envFrom,
+  name: 'app',
+  image: 'app:1',
+  ports: [{ containerPort: 80 }],
+  env: [{ name: 'LEVEL', value: 'info' }],
+};
 const template = { metadata: { labels: { app: 'shop' } }, spec: { containers: [app] } };
 const contents = {
   Pod: { spec: template.spec },

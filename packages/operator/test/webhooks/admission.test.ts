@@ -65,6 +65,27 @@ describe('testOperator', () => {
     expect((await t.apply(finding('false'))).spec.script).toBe('1Gi');
   });
 
+  it('does not default over the values of an incomplete object, which up cannot convert', async () => {
+    const App = customResource({
+      group: 'example.com',
+      kind: 'App',
+      version: 'v2',
+      spec: Type.Object({ image: Type.String() }),
+      versions: {
+        v1: {
+          spec: Type.Object({ repository: Type.String(), tag: Type.String() }),
+          up: ({ spec }) => ({ spec: { image: `${spec.repository}:${spec.tag}` } }),
+          down: ({ spec }) => ({
+            spec: { repository: spec.image.replace(/:.*/, ''), tag: spec.image.replace(/.*:/, '') },
+          }),
+        },
+      },
+    });
+    const operator = new Operator(App).defaults(() => ({ spec: { image: 'debian:stable' } })).reconcile(async () => {});
+    await using t = await testOperator(operator, { within });
+    await expect(t.apply({ ...v1({ repository: 'ubuntu' }), kind: 'App' })).rejects.toThrow('spec.tag: Required value');
+  });
+
   it('rejects a write that would be stored as a stand-in', async () => {
     await using t = await testOperator(databaseOperator(Database), { within });
     await expect(t.apply(v1({ size: '13Gi' }))).rejects.toThrow(/cannot convert Database from v1.*unlucky size/);

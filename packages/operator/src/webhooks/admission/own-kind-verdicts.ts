@@ -46,21 +46,28 @@ export async function applyDefaults(review: ReviewRequest, context: AdmissionCon
   const sent = inOwnVersion(review.object, converter);
   if (conversionFailureOf(sent) !== undefined) return allowed; // validation reports it
   const request = await changeOf(sent, review, context);
+  // Schema validation comes next, and has the better message for such an object.
+  const isInvalid = (): boolean => {
+    const { spec, apiVersion } = review.object;
+    return valueProblem(spec === undefined ? {} : { spec }, converter.version(apiVersion).schema) !== undefined;
+  };
   let object: VersionedObject;
   try {
     object = await withDefaulters(request, context.spec.defaulters ?? []);
   } catch (error) {
-    const { spec } = review.object;
-    const { schema } = converter.version(review.object.apiVersion);
-    if (valueProblem(spec === undefined ? {} : { spec }, schema) === undefined) throw error;
-    return allowed; // schema validation comes next, and has the better message
+    if (isInvalid()) return allowed;
+    throw error;
   }
   if (sameJson(object, sent)) return allowed;
   const writable = ({ spec, metadata: { labels, annotations } }: VersionedObject): object => ({
     spec,
     metadata: { labels, annotations },
   });
-  return patched(jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion))));
+  const patch = jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion)));
+  // The conversion of an incomplete object loses the values that `up` combines with a missing one.
+  return patch.some(({ op, path }) => op !== 'add' && path.startsWith('/spec')) && isInvalid()
+    ? allowed
+    : patched(patch);
 }
 
 function changeOf(

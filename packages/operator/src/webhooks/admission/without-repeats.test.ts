@@ -1,6 +1,7 @@
 import { customResource } from '@k8sop/builders/crd';
 import { Ingress, NetworkPolicy, Pod, RoleBinding, Service, StatefulSet } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
+import fc from 'fast-check';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { shapeOfKind } from './shape.ts';
@@ -78,6 +79,37 @@ const inPod = (before: object, after: object) => withoutRepeats({ spec: before }
 it('leaves an item in its place if a mutator puts it in front again', () => {
   const [a, b] = [{ key: 'a' }, { key: 'b' }];
   expect(inPod({ tolerations: [b, a] }, { tolerations: [a, b, a] })).toEqual({ spec: { tolerations: [b, a] } });
+});
+
+it('never shortens a list of a custom resource whose items a mutator only edits', () => {
+  const item = fc.record({ name: fc.constantFrom('a', 'b'), host: fc.constantFrom('a', 'b') }, { requiredKeys: [] });
+  fc.assert(
+    fc.property(
+      fc.array(fc.tuple(item, item), { maxLength: 4 }),
+      fc.constantFrom<AnyKind>(Site, Foreign),
+      (pairs, kind) => {
+        const [before, after] = [0, 1]
+          .map((side) => pairs.map((pair) => pair[side]))
+          .map((list) => ({ spec: { routes: list, hosts: list } }));
+        expect(withoutRepeats(before, after, shapeOfKind(kind))).toEqual(after);
+      },
+    ),
+    { numRuns: 300 },
+  );
+});
+
+it('leaves it to the API server to reject an edit that duplicates a name', () => {
+  const withPorts = (fields: object) => ({
+    containers: [{ ports: [80, 81].map((containerPort) => ({ containerPort, ...fields })) }],
+  });
+  expect(inPod(withPorts({}), withPorts({ name: 'http' }))).toEqual({ spec: withPorts({ name: 'http' }) });
+});
+
+it('does not take a repeated item for an edit of the item that the mutator removes', () => {
+  const containers = [proxy, { name: 'legacy', image: 'legacy:1' }];
+  expect(inPod({ containers }, { containers: [proxy, { ...proxy, image: 'proxy:2' }] })).toEqual({
+    spec: { containers: [proxy] },
+  });
 });
 
 it('keeps a quantity that a mutator only spells differently', () => {

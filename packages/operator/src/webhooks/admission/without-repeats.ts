@@ -49,12 +49,19 @@ function listWithoutRepeats(before: readonly unknown[], after: readonly unknown[
   const shape = list.at('');
   const keysOf = (item: unknown): readonly string[] =>
     (list.keys ?? []).flatMap((fields) => keyOf(item, fields, shape));
-  const { origins, kept } = pairItems(before, after, (item) => keysOf(item)[0] ?? memberOf(item, 'name'));
+  const identify = (item: unknown): unknown => keysOf(item)[0] ?? memberOf(item, 'name');
+  const origins = pairItems(before, after, identify);
+  // An edited item must stay. In a built-in kind, an item that shares neither a key nor a field with its origin has replaced it.
+  const isKept = (item: unknown, index: number): boolean => {
+    const origin = origins.get(index);
+    const isEdited = shape.type === undefined || identify(item) === identify(origin) || likeness(origin, item) > 0;
+    return origins.has(index) && isEdited;
+  };
   const items = after.map((item, index) => withoutRepeats(origins.get(index), item, shape));
-  const old = items.filter((_, index) => kept.has(index));
+  const old = items.filter(isKept);
   const taken = new Set(old.flatMap(keysOf));
   return items.filter((item, index) => {
-    if (kept.has(index)) return true;
+    if (isKept(item, index)) return true;
     const keys = keysOf(item);
     // Strings may repeat, as in `args`.
     if (keys.some((key) => taken.has(key)) || (isJsonObject(item) && old.some((one) => has(one, item, shape))))
@@ -64,12 +71,12 @@ function listWithoutRepeats(before: readonly unknown[], after: readonly unknown[
   });
 }
 
-/** `origins` has the item of `before` for an index of `after`. `kept` are the indexes whose item has also kept its identity. */
+/** By index of `after`, the item of `before` that it stems from: an equal one, else one with its identity, else the most alike. */
 function pairItems(
   before: readonly unknown[],
   after: readonly unknown[],
   identify: (item: unknown) => unknown,
-): { readonly origins: ReadonlyMap<number, unknown>; readonly kept: ReadonlySet<number> } {
+): ReadonlyMap<number, unknown> {
   const origins = new Map<number, unknown>();
   let [start, end] = [0, before.length];
   // The untouched start and end come first, so that a repeated item does not move the one that it repeats.
@@ -95,9 +102,8 @@ function pairItems(
     pairBy(before.slice(start, end), (item) => stringify(item)),
     identify,
   );
-  const kept = new Set(origins.keys());
   pairBy(left.filter(isJsonObject), () => 0);
-  return { origins, kept };
+  return origins;
 }
 
 /** An edited item has more of its old fields than a new item of its name. */
