@@ -60,17 +60,17 @@ describe('OwnWrites', () => {
     attributed(updated(7));
     first.settle(own(6));
     second.settle(own(7));
-    expect(writers).toEqual(['default/x', undefined]);
+    expect(writers).toEqual(['default/x', undefined, undefined]);
   });
 
-  it('delivers one merged update when a foreign write is among the held ones', () => {
+  it('delivers each held update when a foreign write is among them, so that a predicate sees a reversal', () => {
     const write = begin();
     deliver(updated(5));
     deliver(updated(6));
     deliver(updated(7));
     expect(seen).toEqual([]);
     write.settle(own(6));
-    expect(seen).toEqual(['updated 4→7']);
+    expect(seen).toEqual(['updated 4→5', 'updated 5→6', 'updated 6→7']);
   });
 
   it('holds while any write of the object is in flight', () => {

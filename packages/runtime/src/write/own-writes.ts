@@ -5,7 +5,8 @@
  *
  * Guarantees: DELETED is never held; an event is held 2 s at most; a change whose resourceVersion is not known to be
  * our own write is always delivered; a lost response records nothing, so it costs an extra reconcile, never a missed
- * one; the results of a relist are always delivered.
+ * one; the results of a relist are always delivered; changes are never merged, because a write and its reversal would
+ * then pass no predicate.
  */
 import type { Clock, Timer } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
@@ -207,19 +208,19 @@ export class OwnWrites {
       }
     }
     if (foreign) {
-      handler(merge(changes));
+      for (const change of changes) handler(change);
       return;
     }
     this.#suppressed.inc({ controller }, changes.length);
     if (runOf !== undefined) {
-      handler(merge(changes), runOf);
+      for (const change of changes) handler(change, runOf);
     }
   }
 
   /** Delivers everything held, unclassified. */
   #flush(window: Window): void {
     for (const [handler, changes] of takeHeld(window)) {
-      handler(merge(changes));
+      for (const change of changes) handler(change);
     }
   }
 
@@ -264,21 +265,4 @@ function takeHeld(window: Window): Iterable<[AttributedHandler<KubeObject>, read
 
 function windowId(controller: string, kind: ResourceKind, keyText: string): string {
   return `${controller}|${kindId(kind)}|${keyText}`;
-}
-
-/** Several changes of one UID as one: first old state, last new state. */
-function merge(changes: readonly Change<KubeObject>[]): Change<KubeObject> {
-  const first = changes[0] as Change<KubeObject>;
-  if (changes.length === 1) {
-    return first;
-  }
-  const last = changes.at(-1) as Change<KubeObject>;
-  const flags = {
-    initial: changes.every((change) => change.initial),
-    ...(changes.some((change) => change.relisted === true) ? { relisted: true as const } : {}),
-  };
-  if (first.type === 'updated') {
-    return { type: 'updated', object: last.object, previous: first.previous, ...flags };
-  }
-  return { type: first.type, object: last.object, ...flags };
 }

@@ -184,7 +184,9 @@ class Run {
     const response = (await send()) as { readonly object?: KubeObject };
     this.#invariants.responded(name, response.object);
     if (this.#contest !== undefined && this.#writes > maxContestWrites) this.#contest = undefined;
-    if (this.#contest?.against === 'client') await this.#undo(this.#contest.call);
+    if (this.#contest?.against !== 'client') return response;
+    await this.#undo(this.#contest.call);
+    if (this.#history.seed % 2 === 1) await this.#cluster.delivery(1); // the events overtake the response
     return response;
   }
 
