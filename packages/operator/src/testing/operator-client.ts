@@ -1,6 +1,7 @@
 /** The client of an operator under test. It reports its traffic, lets a test interfere with it, and sends no write after a crash. */
 import { addAbortListener } from 'node:events';
 import {
+  type Action,
   type Clock,
   currentReconcile,
   HttpKubeClient,
@@ -12,6 +13,8 @@ import {
   type ResourceKind,
   sleep,
 } from '@k8sop/runtime';
+
+export type HandlerResult = { readonly action: Action | void } | { readonly error: unknown };
 
 /** How a test interferes with the operator's requests. */
 export interface Interference {
@@ -27,8 +30,8 @@ export interface Interference {
   read?(name: string, send: () => Promise<unknown>): Promise<unknown>;
   /** Called for each batch of watch events, which is delivered once the result has resolved. */
   stall?(kind: ResourceKind): Promise<void> | undefined;
-  /** Called when a handler has returned or, with `failure`, has thrown. */
-  handled?(object: KubeObject, failure?: { readonly error: unknown }): void;
+  /** Called when a handler has returned or thrown. */
+  handled?(object: KubeObject, result: HandlerResult): void;
 }
 
 export interface Traffic {

@@ -135,7 +135,7 @@ function observed(spec: ControllerSpec, interference: Interference | undefined):
       const object = ctx.resource as KubeObject;
       try {
         const action = await handler(ctx);
-        interference.handled?.(object);
+        interference.handled?.(object, { action });
         return action;
       } catch (error) {
         if (!ctx.signal.aborted) interference.handled?.(object, { error });

@@ -97,6 +97,14 @@ const restartsTwo = sites(async (ctx) => {
   for (const { metadata } of status === undefined ? [] : await ctx.list(Pod)) await ctx.delete(Pod, metadata.name);
 });
 
+const polls = { count: 0 };
+const pollsFirst = new Operator(Site).owns(ConfigMap).reconcile(async (ctx) => {
+  if (ctx.resource.status !== undefined) return undefined;
+  if (++polls.count < 25) return Action.requeue('10s');
+  await ctx.setStatus({ size: 1 });
+  return void (await ctx.apply(new ConfigMap('page')));
+});
+
 const startsOver = sites(async (ctx) => {
   if (ctx.resource.status === undefined) await ctx.delete(PersistentVolumeClaim, 'data');
   await ctx.apply(new PersistentVolumeClaim('data', '1Gi'));
@@ -480,6 +488,20 @@ describe('checkRecovery', { timeout: 120_000 }, () => {
   it("finds a restart that reaches only some of a Deployment's pods", async () => {
     await expect(checkRecovery(restartsTwo, sizes(1, 2), { workloads: true, only: 'crash-before-5' })).rejects.toThrow(
       /Pod default\/web-\S+\* history: not replaced after step 2/,
+    );
+  });
+
+  it.each([
+    { when: 'after the scenario', wait: async () => {} },
+    { when: 'in t.until', wait: (t: OperatorTest) => t.until(Site, 'shop', ({ status }) => status, { within: '1s' }) },
+  ])('follows an operator that polls $when', async ({ wait }) => {
+    const scenario = async (t: OperatorTest) => {
+      polls.count = 0;
+      await t.apply(site(1));
+      await wait(t);
+    };
+    await expect(checkRecovery(pollsFirst, scenario, { only: 'crash-after-1' })).rejects.toThrow(
+      'ConfigMap default/page is missing',
     );
   });
 

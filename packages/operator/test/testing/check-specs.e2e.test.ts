@@ -9,6 +9,7 @@ import {
   type HandlerContext,
   immutable,
   Operator,
+  RequeueError,
   TerminalError,
 } from '@k8sop/operator';
 import { BuiltIn } from '@k8sop/builders/crd';
@@ -50,6 +51,12 @@ const restless = databases(async (ctx, { backup }) => backup || once(ctx.signal,
 
 const keepsSelector = databases(async (ctx, { nodeSelector = {} }) => {
   if (Object.keys(nodeSelector).length > 0) await ctx.apply(new ConfigMap('placement'));
+});
+
+const creeps = databases(async (ctx, { size }) => {
+  const { size: present = size * 20 } = ctx.resource.status ?? {};
+  await ctx.setStatus({ size: present + Math.sign(size * 20 - present) });
+  if (present !== size * 20) throw new RequeueError('one member at a time', { after: '10s' });
 });
 
 const grows = (declines: boolean) =>
@@ -192,6 +199,10 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
     expect(report).toMatchObject({ changes: [expect.stringContaining('spec.secret')], fieldsWithoutEffect: [] });
   });
 
+  it('passes an operator that reaches a spec in many small steps', async () => {
+    expect((await check(creeps, 'spec.size')).changesNotCompared).toEqual([]);
+  });
+
   it('returns the fields without effect, and skips what a CEL rule or a webhook rejects', async () => {
     expect(await check(named, ['spec.backup', 'spec.engine', 'spec.size', 'spec.tag'], { skip: 'spec.tag' })).toEqual({
       fieldsWithoutEffect: ['spec.backup'],
@@ -204,6 +215,7 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
   it('rejects an example that does not work, and names that match no field', async () => {
     const waits = databases(() => Promise.reject(new Error('Secret auth is missing')));
     await expect(check(waits, 'spec.size')).rejects.toThrow(/^The example fails.*Secret auth is missing.*`setUp`/s);
+    await expect(check(waits, [])).rejects.toThrow('only is empty');
     await expect(check(waits, 'size')).rejects.toThrow("only 'size' matches no field; choose from spec.backup, ");
     await expect(checkSpecs(waits, Database.manifest('shop', { spec: { ...spec, size: 0 } }))).rejects.toThrow(
       'the example is rejected: ',

@@ -155,7 +155,8 @@ class RecoveryCheck<K extends AnyKind> {
       const message = `${describeFault(fault, run.log, planned)}, ${what}\nRepeat only this run: { only: '${nameOf(fault)}' }`;
       return new RuntimeError('RECOVERY_FAILED', message, { details: { fault: nameOf(fault) }, cause });
     };
-    const errors = (): string[] => run.failures.filter(({ error }) => isProgrammingError(error)).map(describeFailure);
+    const errors = (): string[] =>
+      run.handlers.failures.filter(({ error }) => isProgrammingError(error)).map(describeFailure);
     const step = earlyStepOf(fault);
     const verdict = () => (this.#withNewObjects.get(step) === 'failed' ? 'inconclusive' : 'passed');
     const outcomes = new Map<number, Outcome>();
@@ -248,7 +249,7 @@ class RecoveryCheck<K extends AnyKind> {
 }
 
 /** An operator that does nothing would end alike in all runs. */
-function assertWorks({ failures, hasSucceeded, log, logged }: ScenarioRun): void {
+function assertWorks({ handlers: { failures, hasSucceeded }, log, logged }: ScenarioRun): void {
   const hasWorked = hasSucceeded || log.writes.length > 0;
   const broken = failures.filter(
     ({ error }) =>

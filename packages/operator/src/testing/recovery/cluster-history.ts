@@ -1,4 +1,5 @@
 /** Records a test's cluster, and reduces it to the state that is compared between runs. */
+import { isDeepStrictEqual } from 'node:util';
 import type { StoredChange } from '@k8sop/apiserver';
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import { kindOf } from '@k8sop/builders/kinds';
@@ -51,6 +52,8 @@ interface WithStatus extends KubeObject {
 export class ClusterHistory {
   /** Changes of objects that are compared. */
   changeCount = 0;
+  /** Those of them that created an object, or changed a compared field. */
+  progressCount = 0;
   /** The step of the scenario that is in progress. */
   step = 0;
   /** All objects that exist, also those that are not compared. */
@@ -96,13 +99,14 @@ export class ClusterHistory {
       const lifecycleId = lifecycleIdOf(id, object);
       this.#lifecycles.set(lifecycleId, afterChange(this.#lifecycles.get(lifecycleId), change, this.step));
     }
+    const known = this.#objects.get(id);
     this.#objects.delete(id);
     this.#isObserved.delete(id);
     if (change.after === undefined || isMadeByCluster(object)) return;
     const onLeaf = (path: string, leaf: Leaf): void => {
-      const known = this.#values.get(`${id} ${path}`) ?? [];
+      const values = this.#values.get(`${id} ${path}`) ?? [];
       const isAssigned = [leaf, ...(String(leaf).match(ipAddress) ?? [])].some((part) => this.#assigned.has(part));
-      if (!known.includes(leaf) && !isAssigned) this.#values.set(`${id} ${path}`, [...known, leaf]);
+      if (!values.includes(leaf) && !isAssigned) this.#values.set(`${id} ${path}`, [...values, leaf]);
     };
     const hasOwnStatus =
       !isBuiltIn || this.#options.reconciled.some((other) => this.#nameOf(other) === this.#nameOf(object));
@@ -110,6 +114,7 @@ export class ClusterHistory {
     // An empty selector selects everything, and a custom resource may give any empty object a meaning.
     const keepsEmpty = (path: string): boolean => (isBuiltIn ? /[sS]elector$/ : /^spec\./).test(path);
     this.#objects.set(id, toTree(part, '', { isIgnored, onLeaf, keepsEmpty }) ?? {});
+    this.progressCount += Number(!isDeepStrictEqual(known, this.#objects.get(id)));
     const observations = hasOwnStatus && !isExcluded('status') ? observationsOf(object) : [];
     this.#isObserved.set(
       id,
@@ -159,10 +164,7 @@ function comparable(
   { isBuiltIn, hasOwnStatus }: { isBuiltIn: boolean; hasOwnStatus: boolean },
 ): object {
   const { status, data, ...rest } = object as WithStatus & { data?: object };
-  const decoded = Object.entries(data ?? {}).map(([key, value]) => [
-    key,
-    Buffer.from(String(value), 'base64').toString(),
-  ]);
+  const decoded = Object.entries(data ?? {}).map(([key, value]) => [key, Buffer.from(String(value), 'base64')]);
   // `.degradedCondition()` leaves this condition behind after failures.
   const conditions = Array.isArray(status?.conditions)
     ? status.conditions.filter((condition) => condition?.type !== 'Degraded' || condition.status !== 'False')

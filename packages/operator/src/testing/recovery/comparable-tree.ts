@@ -1,4 +1,5 @@
 /** Turns an object of the cluster, or the result of a scenario, into plain data that can be compared between runs. */
+import { isUtf8 } from 'node:buffer';
 
 export type Leaf = string | number | boolean | null;
 export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree };
@@ -22,7 +23,8 @@ const dayMs = 86_400_000;
 /** A copy of `value` with sorted keys, without ignored fields, empty maps and empty lists, and with one word for all timestamps. */
 export function toTree(value: unknown, path: string, options: TreeOptions): Tree | undefined {
   if (value === undefined || typeof value === 'function' || options.isIgnored(path)) return undefined;
-  if (value instanceof Uint8Array) return toTree(Buffer.from(value).toString(), path, options);
+  if (value instanceof Uint8Array)
+    return toTree(Buffer.from(value).toString(isUtf8(value) ? 'utf8' : 'hex'), path, options);
   if (typeof Object(value).toJSON === 'function') return toTree(Object(value).toJSON(), path, options);
   if (typeof value !== 'object' || value === null) {
     const leaf = toLeaf(value);

@@ -88,11 +88,24 @@ describe('the comparison of runs', () => {
   it.each([
     ['a changed line', 'tls false\n', 'tls true\n'],
     ['an added line', '', 'tls false\n'],
+    ['an added entry', '', 'guest guest, '],
     ['a removed line', 'tls false\n', ''],
   ])('reports %s between two generated values', (_, usual, faulty) => {
     const run = (middle: string) => () => ({ result: `user ${randomUUID()}\n${middle}admin ${randomUUID()}\n` });
     expect(differences(run(usual), run(usual))).toEqual([]);
     expect(differences(run(usual), run(faulty))).toHaveLength(1);
+  });
+
+  it('matches binary keys, and passwords with punctuation', () => {
+    const run: Run = () => {
+      const key = randomBytes(32);
+      const password = String.fromCodePoint(...randomBytes(48).map((byte) => 33 + (byte % 94)));
+      return {
+        objects: [{ ...secret('auth', ''), data: { key: key.toString('base64'), password: btoa(password) } }],
+        result: key,
+      };
+    };
+    expect(Array.from({ length: 20 }, () => differences(run, run)).flat()).toEqual([]);
   });
 
   const policy = (ingress: unknown) => ({

@@ -15,7 +15,7 @@ import type { ObjectOptions } from '../test-objects.ts';
 import { instanceOf, type OperatorSource, type OperatorTest, runOperator } from '../test-operator.ts';
 import { ClusterHistory, type HistoryOptions, type Outcome } from './cluster-history.ts';
 import { type Fault, outageMs, type Request, type RunLog, type Step } from './faults.ts';
-import type { HandlerFailure } from './handler-errors.ts';
+import { HandlerResults } from './handler-results.ts';
 
 export interface RunOptions extends TestOptions, Pick<HistoryOptions, 'view'> {
   readonly ignore?: readonly string[];
@@ -44,14 +44,16 @@ const maxTicks = 20;
 /** `t.until` waits for up to 20 minutes of virtual time. */
 const maxUntilTicks = 10;
 const outageTicks = 10;
+/** After each step, time stops at this many requeues, and at fewer of an operator that polls without any change. */
+const maxRequeues = 200;
+const maxIdleRequeues = 30;
 
 export class ScenarioRun implements AsyncDisposable {
   readonly log: RunLog = { writes: [], reads: [], steps: [], watched: new Set() };
   /** The scenario's view of the cluster. */
   readonly t: OperatorTest;
   readonly history: ClusterHistory;
-  /** Whether a handler has ever returned. */
-  hasSucceeded = false;
+  readonly handlers: HandlerResults;
   /** Whether a read has returned its result in the run without faults. */
   hasReplayed = false;
   readonly #cluster: TestCluster;
@@ -60,8 +62,8 @@ export class ScenarioRun implements AsyncDisposable {
   readonly #operator: ReturnType<typeof runOperator>;
   /** The longest time for which `.queue()` holds back a reconcile. */
   readonly #pacingMs: number;
-  /** By UID. */
-  readonly #failures = new Map<string | undefined, HandlerFailure>();
+  /** Requeues since the last step, and since the compared state last changed. */
+  #requeues = { inStep: 0, idle: 0 };
   /** The step that the scenario makes without waiting for the operator, until that step has happened. */
   #earlyStep: number | undefined;
   #hasDiverged = false;
@@ -114,6 +116,7 @@ export class ScenarioRun implements AsyncDisposable {
     const fault = deviation?.fault;
     this.#cluster = cluster;
     this.history = history;
+    this.handlers = new HandlerResults(history);
     this.#pacingMs = pacingMs;
     this.#fault = fault;
     this.#planned = deviation?.planned.steps ?? [];
@@ -126,11 +129,7 @@ export class ScenarioRun implements AsyncDisposable {
       },
       stall: ({ plural }) =>
         fault?.type === 'stalled' && fault.resource !== plural ? undefined : this.#stall?.promise,
-      handled: (object, failure) => {
-        this.hasSucceeded ||= failure === undefined;
-        if (failure === undefined) this.#failures.delete(object.metadata.uid);
-        else this.#failures.set(object.metadata.uid, { id: history.idOf(object), ...failure });
-      },
+      handled: (object, result) => this.handlers.record(object, result, this.nowMs),
     });
     this.t = this.#scenarioView(this.#operator.t);
   }
@@ -149,13 +148,6 @@ export class ScenarioRun implements AsyncDisposable {
     return this.#earlyStep !== undefined || this.#hasDiverged;
   }
 
-  /** The objects whose last reconcile has thrown. */
-  get failures(): readonly HandlerFailure[] {
-    return [...this.#failures].flatMap(([uid, failure]) =>
-      this.history.stored.get(failure.id)?.metadata.uid === uid ? [failure] : [],
-    );
-  }
-
   /** A step that replaces the spec of `object`. */
   replaceSpec(object: KubeObject, spec: unknown): Promise<void> {
     return this.#step('edit', () => this.#cluster.objects.replaceSpec(object, spec), object);
@@ -163,8 +155,8 @@ export class ScenarioRun implements AsyncDisposable {
 
   /** Advances the clock to `wallMs`, and lets the operator settle. `result` may be a function that returns it. */
   async outcomeAt(wallMs: number, result: unknown): Promise<Outcome> {
-    if (wallMs > this.nowMs) this.#cluster.clock.advance(wallMs - this.nowMs);
-    await this.settle();
+    do await this.#advanceTowards(wallMs);
+    while (this.nowMs < wallMs);
     return this.history.outcome(typeof result === 'function' ? await result() : result);
   }
 
@@ -189,6 +181,18 @@ export class ScenarioRun implements AsyncDisposable {
     await this.#restarted?.catch(() => {}); // thrown by the step that waited for it
     await this.#operator.current().crash();
     await this.#operator.t[Symbol.asyncDispose]();
+  }
+
+  /** Stops at the next requeue, because one jump of the clock would run only one reconcile of an operator that polls. */
+  async #advanceTowards(wallMs: number): Promise<void> {
+    const { inStep, idle } = this.#requeues;
+    const { progressCount } = this.history;
+    const isFollowed = inStep < maxRequeues && idle < maxIdleRequeues;
+    const stopMs = Math.min(wallMs, isFollowed ? this.handlers.nextRequeueMs(this.nowMs) : wallMs);
+    if (stopMs > this.nowMs) this.#cluster.clock.advance(stopMs - this.nowMs);
+    await this.settle();
+    const count = Number(stopMs < wallMs);
+    this.#requeues = { inStep: inStep + count, idle: this.history.progressCount === progressCount ? idle + count : 0 };
   }
 
   #scenarioView(t: OperatorTest): OperatorTest {
@@ -256,6 +260,7 @@ export class ScenarioRun implements AsyncDisposable {
     const planned = this.#planned[number - 1];
     const fault = this.#fault;
     this.history.step = number;
+    this.#requeues = { inStep: 0, idle: 0 };
     if (fault !== undefined && 'step' in fault && number === (fault.type === 'new-objects' ? 1 : fault.step)) {
       this.#earlyStep = fault.type === 'missed' || fault.type === 'stalled' ? number + 1 : fault.step;
       if (fault.type === 'stalled') this.#stall = Promise.withResolvers();
@@ -307,13 +312,11 @@ export class ScenarioRun implements AsyncDisposable {
     const entry: Step['reads'][number] = {};
     const index = (steps.at(-1)?.reads.push(entry) ?? 0) - 1;
     const planned = this.#planned[steps.length - 1]?.reads[index]?.result;
-    for (
-      let ticks = 0;
-      ticks < maxUntilTicks && this.#earlyStep === undefined && !(await isMet().catch(() => false));
-      ticks++
-    ) {
-      this.#cluster.clock.advance(tickMs * 2 ** ticks);
-      await this.settle();
+    const isWaiting = async (): Promise<boolean> =>
+      this.#earlyStep === undefined && !(await isMet().catch(() => false));
+    for (let ticks = 0, endMs = this.nowMs + tickMs; ticks < maxUntilTicks && (await isWaiting()); ) {
+      await this.#advanceTowards(endMs);
+      if (this.nowMs >= endMs) endMs = this.nowMs + tickMs * 2 ** ++ticks;
     }
     if (this.#earlyStep === undefined) {
       const value = await read();

@@ -291,6 +291,8 @@ async function specSchemaOf<K extends AnyKind>(
 }
 
 function assertFields(fields: readonly string[], options: SpecsOptions): void {
+  if (options.only?.length === 0)
+    throw new RuntimeError('OPTION_INVALID', `checkSpecs: only is empty; omit it, or choose from ${fields.join(', ')}`);
   for (const option of ['only', 'skip'] as const) {
     const unknown = [options[option] ?? []]
       .flat()

@@ -15,6 +15,12 @@ describe('the managed part of an object', () => {
     expect(partOf(port, { 'f:spec': { 'f:type': {} } })).toMatchObject({ spec: { type: 'ClusterIP' } });
   });
 
+  it('has the data of a Secret that was applied as stringData', () => {
+    const metadata = { name: 'a', managedFields: [{ fieldsV1: { 'f:stringData': { 'f:level': {} } } }] };
+    const data = { level: btoa('info') };
+    expect(managedPart({ apiVersion: 'v1', kind: 'Secret', metadata, data } as never)).toMatchObject({ data });
+  });
+
   it('has only the name once the last managed field is removed', () => {
     expect(partOf()).toEqual({ ...type, metadata: { name: 'a' } });
   });

@@ -12,6 +12,8 @@ export function managedPart(object: KubeObject): KubeObject {
   const part = (sets.length === 0 ? {} : partOf(object, sets)) as Partial<KubeObject>;
   return {
     ...part,
+    // A manager that has applied `stringData` owns that field, which the server stores as `data`.
+    ...(kind === 'Secret' && 'data' in object ? { data: object.data } : {}),
     apiVersion,
     kind,
     metadata: { ...part.metadata, name, namespace, deletionTimestamp },

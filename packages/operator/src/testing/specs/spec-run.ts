@@ -64,14 +64,15 @@ export async function runSpecs<K extends AnyKind>(
       before = outcome.state;
       outcome = await outcomeAt(startMs + resync * resyncMs);
     }
+    outcome = await outcomeAt(startMs + periodMs);
     const { stored } = run.history;
     const { status } = (stored.get(run.history.idOf(applied)) ?? {}) as {
       status?: { conditions?: readonly StoredCondition[] };
     };
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
     results.push({
-      outcome: await outcomeAt(startMs + periodMs),
-      failures: run.failures,
+      outcome,
+      failures: run.handlers.failures,
       stuckPods:
         options.workloads === true ? [...stored].flatMap(([id, object]) => (isStuckPod(object) ? [id] : [])) : [],
       unreadyReason: ready?.status === 'True' ? undefined : ready?.reason,
