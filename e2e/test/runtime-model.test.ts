@@ -13,7 +13,7 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => resources.disposeAsync());
 
-it.concurrent.each([7, 8, 10, 23, 26, 27, 259, 269])(
+it.concurrent.each([7, 8, 23, 26, 27, 87, 138, 259, 269, 301])(
   'a generated handler keeps all invariants in the history of seed %i',
   async (seed) => {
     expect(await runHistory(generateHistory(seed), cluster)).toBeUndefined();
