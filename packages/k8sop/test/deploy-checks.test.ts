@@ -206,12 +206,12 @@ it('leaves the webhook of a rule as it is until the new pods run', async () => {
   const events: string[] = [];
   await using t = await simulatedCluster({
     onChange: ({ after }) =>
-      events.push(...Array.from(`${JSON.stringify(after)}`.matchAll(/(?<="key":")team-\w|"shop:2"/g), String)),
+      events.push(...Array.from(`${JSON.stringify(after)}`.matchAll(/(?<="key":")team-\w|"kind":"Pod"/g), String)),
   });
   await t.deploy(await release({ RULE: 'team-a' }));
   await t.deploy(await release({ RULE: 'team-b' }, { image: 'shop:2' }));
   expect(events.slice(events.indexOf('team-b'))).toEqual(['team-b']);
-  expect(events).toContain('"shop:2"');
+  expect(events).toContain('"kind":"Pod"');
 });
 
 it.each([

@@ -80,6 +80,20 @@ it('takes an image whose pods run for the previous one, although no command has 
   await expect(t.deploy(await release(lease, { image: 'shop:2' }))).rejects.toThrow('k8sop deploy --image shop:1');
 });
 
+it('prints a wait that lasts once, and the old image as the way back from a resumed rollout', async () => {
+  await using t = await installed();
+  const next = await release({ VALIDATE: 'true' }, { image: 'shop:2' });
+  t.api.inject(
+    { resource: 'validatingwebhookconfigurations.admissionregistration.k8s.io', verb: 'list' },
+    { status: 403 },
+  ); // no caBundle
+  await expect(t.deploy(next)).rejects.toThrow('k8sop deploy --image shop:1');
+  expect(t.lines.filter((line) => line.startsWith('wait'))).toEqual([
+    'wait ValidatingWebhookConfiguration shop has no caBundle',
+  ]);
+  await expect(t.deploy(next)).rejects.toThrow('k8sop deploy --image shop:1');
+});
+
 it('waits through an outage, and through the denials of an API server that has just started', async () => {
   await using t = await installed();
   const command = t.start(await release(lease, { image: 'shop:2' }));

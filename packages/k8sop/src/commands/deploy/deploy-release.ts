@@ -84,7 +84,7 @@ function withWayBack(
 ): unknown {
   const code = cause instanceof CommandError ? cause.code : 'DEPLOY_WRITE_FAILED';
   if (cluster.signal.aborted || code === 'DEPLOY_UNREACHABLE' || code === 'DEPLOY_OVERTAKEN') return cause;
-  const working = workingImage(installation);
+  const working = workingImage(release, installation);
   const wayBack =
     working === undefined
       ? `No earlier release is known to have run; to remove this one, run:\n  ${cluster.k8sop(['uninstall'], nameOf(release.workload))}`

@@ -5,7 +5,7 @@ import type { Installation, Release } from './installation.ts';
 import { isReady, restartsOf } from './pods.ts';
 
 const previousAnnotation = 'k8sop.dev/previous-image';
-/** Present until the pods of the workload's image have stayed ready. Such an image never becomes the previous one. */
+/** Present until the rollout of the workload's image has finished. */
 const unverifiedAnnotation = 'k8sop.dev/unverified-image';
 
 export function imageOf({ spec }: Workload): string | undefined {
@@ -17,21 +17,26 @@ export function previousImageOf({ metadata }: KubeObject): string | undefined {
 }
 
 /** The image of the last release that ran. kubectl and k8sop 0.3 record nothing, so ready pods count for more than their workload. */
-export function workingImage({ workloads: [installed], pods }: Installation): string | undefined {
+export function workingImage(
+  { workload }: Release,
+  { workloads: [installed], pods }: Installation,
+): string | undefined {
   if (installed === undefined) return undefined;
+  const isResumed = isUnverified(installed) && imageOf(installed) === imageOf(workload);
   const ready = pods.filter(isReady).map(({ spec }) => spec?.containers.find(({ name }) => name === 'operator')?.image);
   // `kubectl rollout undo` restores the annotations from before the verification, and a killed command leaves them.
   const isCalm = pods.length > 0 && ready.length === pods.length && pods.every((pod) => restartsOf(pod) === 0);
   const hasRun = isCalm && ready.every((image) => image === imageOf(installed));
   if (isUnverified(installed) && !hasRun) return previousImageOf(installed);
+  if (isResumed) return previousImageOf(installed) ?? imageOf(installed);
   return ready.includes(imageOf(installed)) ? imageOf(installed) : (ready[0] ?? imageOf(installed));
 }
 
 /** The annotations are part of the workload's manifest, so they change in the same write as its image. */
-export function imageAnnotations({ workload }: Release, installation: Installation): Record<string, string> {
+export function imageAnnotations(release: Release, installation: Installation): Record<string, string> {
   const [installed] = installation.workloads;
-  const isSame = installed !== undefined && imageOf(installed) === imageOf(workload);
-  const previous = isSame ? previousImageOf(installed) : workingImage(installation);
+  const isSame = installed !== undefined && imageOf(installed) === imageOf(release.workload);
+  const previous = isSame ? previousImageOf(installed) : workingImage(release, installation);
   return {
     ...(previous === undefined ? {} : { [previousAnnotation]: previous }),
     ...(isSame && !isUnverified(installed) ? {} : { [unverifiedAnnotation]: 'true' }),
@@ -42,7 +47,7 @@ export function isUnverified({ metadata }: KubeObject): boolean {
   return metadata.annotations?.[unverifiedAnnotation] !== undefined;
 }
 
-/** The merge patch for a workload whose pods have stayed ready. After a rollback, the previous image is its own. */
+/** The merge patch for a workload whose rollout has finished. After a rollback, the previous image is its own. */
 export function verifiedPatch(workload: Workload): object {
   const isRollback = previousImageOf(workload) === imageOf(workload);
   return {

@@ -81,7 +81,6 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     ...(isFreshStart || isChanged ? [apply(workload)] : []),
     ...(isFreshStart ? [] : stuckPods(installation, isChanged).map(remove)),
     step('await-ready')(workload),
-    ...(isUnverified(workload) ? [step('mark-verified')(workload)] : []),
   ];
   const narrowCrdsAndRbac = others.flatMap(({ interim, wanted }) =>
     isDeepStrictEqual(interim, wanted) ? [] : [apply(wanted)],
@@ -97,6 +96,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     ...narrowCrdsAndRbac,
     ...addWebhooks,
     ...removeDroppedObjects,
+    ...(isUnverified(workload) ? [step('mark-verified')(workload)] : []),
   ];
 }
 

@@ -19,6 +19,8 @@ export interface StepOptions {
 }
 
 const pollMs = 500;
+/** A longer wait is printed, because a CI log shows no progress line. */
+const quietMs = 30_000;
 
 /** @throws CommandError; StatusError; `signal.reason` */
 export async function runSteps(
@@ -47,10 +49,16 @@ export async function runSteps(
 
 async function waitFor(check: () => Promise<Pending | undefined>, { session, signal }: Cluster): Promise<void> {
   const { clock, timeoutMs } = session;
-  const endMs = clock.nowMs() + timeoutMs;
+  const startMs = clock.nowMs();
+  const printed = new Set<string>();
   for (let pending; (pending = await check()) !== undefined; await sleep(clock, pollMs, { signal })) {
     session.progress(pending.text);
-    if (clock.nowMs() < endMs || pending.isSettling === true) continue;
+    const waitedMs = clock.nowMs() - startMs;
+    if (waitedMs >= quietMs && !printed.has(pending.text)) {
+      printed.add(pending.text);
+      session.print('wait', pending.text);
+    }
+    if (waitedMs < timeoutMs || pending.isSettling === true) continue;
     const message = `after ${timeoutMs / 1000} s (--timeout), ${pending.text}${(await pending.explain?.()) ?? ''}`;
     throw new CommandError('DEPLOY_TIMEOUT', message);
   }
