@@ -1,5 +1,6 @@
 /** The differences between two objects, field by field, and their description in a few words. */
 import { sameJson } from '@k8sop/builders/syntax';
+import { isJsonObject } from '../../webhooks/json-object.ts';
 import type { FieldChange } from '../plan.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -13,7 +14,7 @@ const shownCharacters = 40;
 
 export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
   if (sameJson(before, after)) return [];
-  const opens = (value: unknown): boolean => isMap(value) || (value === undefined && openedMap.test(path));
+  const opens = (value: unknown): boolean => isJsonObject(value) || (value === undefined && openedMap.test(path));
   if (opens(before) && opens(after)) {
     const [one = {}, other = {}] = [before, after] as (Fields | undefined)[];
     const own = (map: Fields, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
@@ -29,7 +30,7 @@ function itemChanges(before: unknown, after: unknown, path: string): FieldChange
   if (!Array.isArray(before) || !Array.isArray(after) || before.length + after.length === 0) return undefined;
   const keyers = path.endsWith('finalizers')
     ? [(item: unknown) => item]
-    : listKeys.map((key) => (item: unknown) => (isMap(item) ? item[key] : undefined));
+    : listKeys.map((key) => (item: unknown) => (isJsonObject(item) ? item[key] : undefined));
   for (const keyOf of keyers) {
     const [one, other] = [before, after].map((list) => new Map(list.map((item) => [keyOf(item), item as unknown])));
     if (one?.size !== before.length || other?.size !== after.length) continue;
@@ -49,10 +50,6 @@ function change(path: string, before: unknown, after: unknown): FieldChange {
 function pathTo(path: string, key: string): string {
   if (!/^[\w-]+$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
   return path === '' ? key : `${path}.${key}`;
-}
-
-function isMap(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** How people refer to fields, applied in this order. */

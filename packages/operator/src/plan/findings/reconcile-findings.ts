@@ -1,5 +1,6 @@
 /** Findings about reconciles rather than objects: failures, loops, and the reasons why a reconcile cannot be predicted. */
 import { type ControllerSpec, type KubeObject, RequeueError } from '@k8sop/runtime';
+import { messageOf } from '../../message-of.ts';
 import { groupKind } from '../identity.ts';
 import { type Finding, note, type PlanSubject, pluralOf } from '../plan.ts';
 import type { ObjectRecord } from '../simulation/reconcile-monitor.ts';
@@ -34,7 +35,7 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
     if (unknowns.has(id)) continue;
     if (stopped === 'loops') findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
     if (error === undefined || stopped !== undefined) continue;
-    const message = error instanceof Error ? error.message : String(error as string);
+    const message = messageOf(error);
     if (ofNetwork.test(message))
       findings.push(note('unknown', `depends on the cluster's network: ${message}`, subjectOf(id)));
     else if (!(error instanceof RequeueError)) findings.push(failure(note('fails', message, subjectOf(id))));

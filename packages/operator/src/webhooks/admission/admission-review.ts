@@ -78,7 +78,7 @@ export function admissionRoute(admit: Decide): Route {
     const request = memberOf(review.value, 'request');
     const [uid, next, old] = ['uid', 'object', 'oldObject'].map((name) => memberOf(request, name) ?? undefined);
     const object = memberOf(request, 'operation') === 'DELETE' ? old : next;
-    if (typeof uid !== 'string' || !isObject(object) || (old !== undefined && !isObject(old))) {
+    if (typeof uid !== 'string' || !isVersionedObject(object) || (old !== undefined && !isVersionedObject(old))) {
       return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
     }
     const verdict = await admit({ ...(request as ReviewRequest), object });
@@ -92,6 +92,6 @@ export function admissionRoute(admit: Decide): Route {
   };
 }
 
-function isObject(value: unknown): value is VersionedObject {
+function isVersionedObject(value: unknown): value is VersionedObject {
   return typeof memberOf(value, 'apiVersion') === 'string' && isJsonObject(memberOf(value, 'metadata'));
 }

@@ -33,7 +33,12 @@ export function conversionRoute(converters: readonly Converter[], outcomes: Revi
     if (review === undefined) return notJson;
     const request = memberOf(review.value, 'request');
     const [uid, objects, desired] = ['uid', 'objects', 'desiredAPIVersion'].map((name) => memberOf(request, name));
-    if (typeof uid !== 'string' || typeof desired !== 'string' || !Array.isArray(objects) || !objects.every(isObject)) {
+    if (
+      typeof uid !== 'string' ||
+      typeof desired !== 'string' ||
+      !Array.isArray(objects) ||
+      !objects.every(hasApiVersion)
+    ) {
       return { code: 400, body: 'expected a ConversionReview with request.uid, desiredAPIVersion and objects' };
     }
     // Each object is parsed on its own, so that its result does not depend on the large integers of the others.
@@ -56,7 +61,7 @@ function withoutNullMetadata(object: VersionedObject): VersionedObject {
 }
 
 /** An apply may prune even the metadata. */
-function isObject(value: unknown): value is VersionedObject {
+function hasApiVersion(value: unknown): value is VersionedObject {
   return typeof memberOf(value, 'apiVersion') === 'string';
 }
 

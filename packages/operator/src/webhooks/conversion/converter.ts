@@ -14,6 +14,7 @@ import {
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
+import { messageOf } from '../../message-of.ts';
 import type { DefinedKind } from '../defined-kind.ts';
 import {
   conversionFailureOf,
@@ -77,7 +78,7 @@ export class Converter implements Versions {
     try {
       return this.#encode(object, from, to, purpose);
     } catch (error) {
-      const message = (error instanceof Error ? error.message : String(error)).slice(0, maxErrorLength);
+      const message = messageOf(error).slice(0, maxErrorLength);
       if (purpose.isApply !== true || isComplete({ spec: object.spec, status: object.status }, from.schema)) {
         return standIn(object, from, to, message);
       }

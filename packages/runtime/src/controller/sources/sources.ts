@@ -455,7 +455,7 @@ function* mappedObjects(
  * @throws RuntimeError `OPTION_INVALID` for a key that cannot name a primary; it would silently reconcile nothing.
  */
 function primaryKey(kind: ResourceKind, target: MappedObject, caller: string): ObjectKey | undefined {
-  const key = isObject(target) ? keyOf(target) : (Object(target) as Partial<ObjectKey>);
+  const key = hasMetadata(target) ? keyOf(target) : (Object(target) as Partial<ObjectKey>);
   const { namespace, name } = key;
   if (name === '') return undefined;
   const placed = kind.namespaced ? namespace !== undefined && namespace !== '' : namespace === undefined;
@@ -464,6 +464,6 @@ function primaryKey(kind: ResourceKind, target: MappedObject, caller: string): O
   throw new RuntimeError('OPTION_INVALID', `${caller} named ${JSON.stringify(key)}; name a ${kind.kind} by ${wanted}`);
 }
 
-function isObject(target: MappedObject): target is KubeObject {
+function hasMetadata(target: MappedObject): target is KubeObject {
   return 'metadata' in Object(target);
 }

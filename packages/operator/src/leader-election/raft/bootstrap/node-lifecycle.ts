@@ -15,6 +15,7 @@ import {
   ordinalOf,
 } from '@k8sop/raft-core';
 import { type Clock, sleep } from '@k8sop/runtime';
+import { messageOf } from '../../../message-of.ts';
 import { beginningOf, decideBeginning, bootstrapRecord } from './begin-node.ts';
 import { bootstrapVerdict } from './bootstrap-rule.ts';
 import { signOfLife } from './other-cluster.ts';
@@ -451,8 +452,4 @@ function describe({ hello, empty, leaderId, leaderSeenMsAgo, electorate }: Ident
 function isFatal(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return typeof code === 'string' && (code.startsWith('STORAGE_') || code === 'RAFT_STOPPED');
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
