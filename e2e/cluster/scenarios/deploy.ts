@@ -41,7 +41,7 @@ export const scenarios: readonly Scenario[] = [
       await deploy(install, { RELEASE: '4' });
 
       assert.match(
-        await deploy(install, { VALIDATE: '', ELECTION: 'lease' }),
+        await deploy(install, { VALIDATE: '', ELECTION: 'lease' }, '--accept=lost-settings'),
         /removed \(ValidatingWebhookConfiguration/,
       );
       // The plan cannot predict a reconcile that uses ctx.replicated.

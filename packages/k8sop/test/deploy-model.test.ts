@@ -10,6 +10,7 @@ it.each([
   [29, 'a release that crashes as soon as it leads'],
   [18, 'a rename of an operator with a conversion'],
   [13, 'an uninstall by a user who may not read ClusterRoles'],
+  [454, 'an uninstall after a failed release with another finalizer'],
   [20, 'a killed uninstall'],
 ])('keeps invariant 13 in history %i, which has %s', async (seed) => {
   expect(await runHistory(generateHistory(seed))).toEqual([]);

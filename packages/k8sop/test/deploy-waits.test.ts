@@ -94,6 +94,16 @@ it('prints a wait that lasts once, and the old image as the way back from a resu
   await expect(t.deploy(next)).rejects.toThrow('k8sop deploy --image shop:1');
 });
 
+it('replaces the pods if only an annotation of the service account changes', async () => {
+  await using t = await installed();
+  const names = new Set<string | undefined>();
+  for (const role of ['reader', 'writer']) {
+    await t.deploy(await release(lease, { serviceAccountAnnotations: { 'example.com/role': role } }));
+    for (const { metadata } of await t.cluster.list(Pod)) names.add(metadata.name);
+  }
+  expect(names.size).toBe(4);
+});
+
 it('waits through an outage, and through the denials of an API server that has just started', async () => {
   await using t = await installed();
   const command = t.start(await release(lease, { image: 'shop:2' }));

@@ -79,6 +79,13 @@ describe('the settings', () => {
     expect(literalVariables(manifests.env)).toEqual({ LOG: 'debug', REGION: 'eu' });
   });
 
+  it('put a variable after those that it refers to', async () => {
+    const targets = { prod: { env: { HOST: 'db', URL: '$(USER)@$(HOST)', USER: 'shop' } } };
+    const module = await project({ env: { USER: 'dev', URL: 'local', LINK: '$(URL)' }, targets });
+    const { manifests } = await resolveSettings({ target: 'prod' }, [module]);
+    expect(Object.keys(literalVariables(manifests.env))).toEqual(['USER', 'HOST', 'URL', 'LINK']);
+  });
+
   it('resolve paths from the folder of the file', async () => {
     const module = await project({ operator: 'src/operator.ts', containerfile: '../Containerfile' });
     using _ = vi.spyOn(process, 'cwd').mockReturnValue(dirname(module));
@@ -101,6 +108,11 @@ describe('the settings', () => {
     const { manifests, warnings } = await resolveSettings({ env: [`A=${value}`] }, [await project({})]);
     expect(manifests.env).toEqual([{ name: 'A', value: value.replace(/\$\$+/, (run) => run + run) }]);
     expect({ variables: literalVariables(manifests.env), warnings }).toEqual({ variables: { A: value }, warnings: [] });
+  });
+
+  it('give no advice about Raft for a Secret volume of their own', async () => {
+    const extraVolumes = [{ name: 'keys', secret: { secretName: 'keys' } }];
+    expect((await runIn(await project({ ...config, extraVolumes }), 'manifests')).err).not.toContain('Secret keys');
   });
 
   it('keep a reference in --env, and warn of it', async () => {
@@ -172,6 +184,10 @@ describe('the commands', () => {
     [{ context: '' }, 'context must be a string that is not empty'],
     [{ envFrom: ['secret/keys'] }, 'envFrom must be a list of objects'],
     ['export default { env: { TOKEN: process.env.NEVER_SET } };', 'env.TOKEN must be a string, and is undefined'],
+    [
+      'export default { env: [{ name: "TOKEN", value: process.env.NEVER_SET }] };',
+      'env.TOKEN must be a string, and is undefined',
+    ],
     ['export default { targets: { a: { context: process.env.NEVER_SET } } };', 'targets.a.context must be a string'],
     ['export const config = {};', 'it exports no settings; write export default defineConfig'],
     ['throw new Error("no VERSION");', 'no VERSION [CONFIG_INVALID]'],

@@ -11,6 +11,7 @@ const settings = {
   env: { TOKEN: 'hunter2' },
   envFrom: [{ secretRef: { name: 'api' } }],
   imagePullSecrets: [{ name: 'registry' }],
+  extraVolumes: [{ name: 'tls', emptyDir: {} }],
   tolerations: [{ key: 'dedicated', operator: 'Exists' }],
   podAnnotations: { 'example.com/key': 'hunter2' },
   serviceAccountAnnotations: { 'example.com/role': 'shop' },
@@ -34,7 +35,9 @@ it.each([
   [{}, []],
   [{ image: 'shop:2', replicas: 4 }, ['replicas: 3 → 4', 'image: shop:1 → shop:2']],
   [{ env: { TOKEN: 'swordfish', MORE: 'swordfish' } }, ['env TOKEN changed', 'env MORE added']],
-  [{ env: { TOKEN: '' } }, ['env TOKEN changed']],
+  [{ env: { TOKEN: '' } }, ['loses env TOKEN removed']],
+  [{ env: [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'api', key: 'token' } } }] }, ['env TOKEN changed']],
+  [{ extraVolumes: undefined }, ['loses volumes[tls] removed']],
   [{ podAnnotations: { 'example.com/key': 'swordfish' } }, ['pod annotation example.com/key changed']],
   [{ replicas: undefined, env: {} }, ['loses replicas: 3 → 2', 'loses env TOKEN removed']],
   [
@@ -52,8 +55,10 @@ it.each([
 });
 
 it('counts no field that follows from the code as a lost setting', async () => {
-  const lines = await linesFor({}, { ELECTION: 'raft' });
-  expect(lines).toContain('kind: Deployment → StatefulSet');
+  const options = { ...settings, extraVolumes: [], name: 'raft' };
+  await applyAll((await release({ ELECTION: 'raft', VALIDATE: 'true' }, options)).objects, t.cluster);
+  const lines = await linesFor(options, { ELECTION: 'lease' });
+  expect(lines).toEqual(expect.arrayContaining(['kind: StatefulSet → Deployment', 'volumes[tls] removed']));
   expect(lines.filter((line) => line.startsWith('loses'))).toEqual([]);
 });
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { loadModule } from '@k8sop/builders/command';
+import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import { closest } from '@k8sop/builders/schema';
 import type { Config, TargetConfig } from '../config.ts';
 import { CommandError } from './command-error.ts';
@@ -107,7 +108,10 @@ function* settingProblems(settings: Readonly<Record<string, unknown>>, prefix: s
     const shape = key === 'env' && Array.isArray(value) ? list : shapes[key as keyof TargetConfig];
     const [description, accepts] = shape;
     if (!accepts(value)) yield `${prefix}${key} must be ${description}`;
-    for (const [name, member] of shape === strings ? Object.entries(Object(value)) : []) {
+    const isVariableList = key === 'env' && shape === list && accepts(value);
+    const literals = isVariableList ? (value as V1EnvVar[]).filter((one) => 'value' in one && !one.valueFrom) : [];
+    const members = shape === strings ? Object.entries(Object(value)) : literals.map((one) => [one.name, one.value]);
+    for (const [name, member] of members) {
       if (typeof member !== 'string') yield `${prefix}${key}.${name} must be a string, and is ${typeof member}`;
     }
   }

@@ -1,5 +1,6 @@
 /** The settings of a command: those of `k8sop.config.ts`, overridden by its target, overridden by the flags. */
 import { dirname, relative, resolve } from 'node:path';
+import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import type { DeployOptions } from '@k8sop/operator';
 import { readEnvironment } from '@k8sop/operator/plan';
 import { type ClusterAuth, openClusterAuth } from '@k8sop/runtime';
@@ -119,8 +120,21 @@ function targetsOfInstallation(found: ConfigFile, { name, namespace }: DeployOpt
 
 function overridden(base: TargetConfig, override: TargetConfig): TargetConfig {
   const variables = [base, override].flatMap(({ env }) => variableList(env));
-  const env = [...new Map(variables.map((variable) => [variable.name, variable])).values()];
+  const byName = new Map(variables.map((variable) => [variable.name, variable]));
+  const env = variableList(base.env).length === 0 ? [...byName.values()] : inOrderOfUse(byName);
   return { ...(merged(base, override) as TargetConfig), env };
+}
+
+/** The kubelet replaces `$(NAME)` only with an earlier variable, and an override keeps the position of the variable that it replaces. */
+function inOrderOfUse(byName: ReadonlyMap<string, V1EnvVar>): V1EnvVar[] {
+  const seen = new Set<string>();
+  const withUsed = (name = ''): V1EnvVar[] => {
+    const variable = seen.has(name) ? undefined : byName.get(name);
+    seen.add(name);
+    const used = Array.from(variable?.value?.matchAll(/\$\$|\$\(([^)]+)\)/g) ?? [], ([, other]) => other);
+    return variable === undefined ? [] : [...used.flatMap(withUsed), variable];
+  };
+  return [...byName.keys()].flatMap(withUsed);
 }
 
 /** Objects merge by key. Any other value replaces the earlier one, and `undefined` counts as absent. */

@@ -1,5 +1,6 @@
 /** Finds the operator's workload, and the Role of its leader election, among its manifests. */
-import type { KubeObject } from '@k8sop/builders';
+import { createHash } from 'node:crypto';
+import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
 import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import { electionRoles } from '@k8sop/operator/plan';
 
@@ -27,4 +28,17 @@ export function isElectionRole(object: KubeObject, { metadata: { name } }: KubeO
 export function oldestKubernetes(objects: readonly KubeObject[]): string {
   if (objects.some(({ kind }) => kind === 'ValidatingAdmissionPolicy')) return '1.30';
   return objects.some(({ kind }) => kind.endsWith('WebhookConfiguration')) ? '1.28' : '1.26';
+}
+
+/** A cloud's webhook reads the annotations of the service account when it admits a pod, so a change of them must replace the pods. */
+export function withAccountChecksum(bundle: Manifests): Manifests {
+  const entries = Object.entries(
+    bundle.objects.find(({ kind }) => kind === 'ServiceAccount')?.metadata.annotations ?? {},
+  );
+  if (entries.length === 0) return bundle;
+  const checksum = createHash('sha256').update(entries.map(String).sort().join('\n')).digest('hex').slice(0, 16);
+  const objects = structuredClone(bundle.objects);
+  for (const { metadata } of objects.filter(isWorkload).map(({ spec }) => spec.template))
+    metadata.annotations = { ...metadata.annotations, 'k8sop.dev/service-account': checksum };
+  return manifests(objects);
 }

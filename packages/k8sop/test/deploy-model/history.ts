@@ -56,7 +56,7 @@ export function generateHistory(seed: number): History {
       DEFAULT: pick('', '', '', 'true'),
       SECRETS: pick('', 'true'),
       WATCH: pick('', '', 'default'),
-      FINALIZER: 'true',
+      FINALIZER: image === 'good' ? 'true' : 'example.com/of-a-failed-release',
     };
     return {
       env: { ...env, STATUS: env.SECRETS },

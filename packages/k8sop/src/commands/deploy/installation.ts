@@ -4,7 +4,7 @@ import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/b
 import * as kinds from '@k8sop/builders/kinds';
 import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
-import { isElectionRole, isWorkload, type Workload } from '../workload.ts';
+import { isElectionRole, isWorkload, withAccountChecksum, type Workload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import {
   type InstallationName,
@@ -48,7 +48,7 @@ export const workloadKinds: readonly kinds.Kind<KubeObject>[] = [kinds.Deploymen
 const configurationKinds = inventoryKinds.filter(isConfiguration);
 
 export function releaseOf(bundle: Manifests): Release {
-  const { objects } = withInventory(bundle);
+  const { objects } = withInventory(withAccountChecksum(bundle));
   const workload = objects.find(isWorkload);
   if (workload !== undefined) return { objects, workload };
   throw new CommandError('MODULE_INVALID', 'the manifests have no Deployment or StatefulSet');

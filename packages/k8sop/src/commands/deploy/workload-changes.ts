@@ -14,11 +14,13 @@ export interface WorkloadChange {
 }
 
 /** The fields that follow from the operator's code, so that no setting is lost with them. */
-const derivedField =
-  /\.env\[(K8SOP_WEBHOOK_NAME|K8SOP_RAFT_(DATA|TLS)_\w+|UV_THREADPOOL_SIZE)\]$|\[operator\]\.(ports|\w+Probe)|\.volume(s|Mounts)\[(tls|data)\]|\.(topologySpreadConstraints|securityContext)/;
-/** The version repeats the image's tag, and the other is the trace of `kubectl rollout restart`. */
+const derivedField = /\.env\[K8SOP_WEBHOOK_NAME\]$|\[operator\]\.(ports|\w+Probe)|\.topologySpreadConstraints/;
+/** The same, but only if the release drops Raft. Otherwise they are the user's. */
+const raftField =
+  /\.env\[(K8SOP_RAFT_(DATA|TLS)_\w+|UV_THREADPOOL_SIZE)\]$|\.volume(s|Mounts)\[(tls|data)\]|\.securityContext/;
+/** These repeat another change, or are the trace of `kubectl rollout restart`. */
 const ignoredField =
-  /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/applied-as)"\]$/;
+  /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/(applied-as|service-account))"\]$/;
 const shownValue = /\.(replicas|resources\..*|nodeSelector.*|terminationGracePeriodSeconds|containerPort)$/;
 /** The settings that add objects. */
 const settingOfKind: Readonly<Record<string, string>> = { PodMonitor: 'monitoring', Certificate: 'cert-manager' };
@@ -27,10 +29,11 @@ export function workloadChanges({ release, installation, results }: Rollout): re
   const [installed] = installation.workloads;
   const next = results.get(titleOf(release.workload));
   if (installed === undefined || next === undefined || !isWorkload(next)) return [];
+  const dropsRaft = installed.kind === 'StatefulSet' && next.kind !== installed.kind;
   const compare = (before: object, after: object, prefix = ''): WorkloadChange[] =>
     fieldChanges(before, after)
       .filter(({ path }) => !ignoredField.test(path))
-      .map((field) => changeOf(field, prefix));
+      .map((field) => changeOf(field, prefix, dropsRaft));
   const compareMetadata = (kind: string, field: 'labels' | 'annotations'): WorkloadChange[] => {
     const [before, after] = [installation.current, results].map(
       (all) => all.get(titleOf({ ...installed, kind }))?.metadata,
@@ -51,8 +54,12 @@ export function workloadChanges({ release, installation, results }: Rollout): re
 
 /** The entries of `envFrom` and `tolerations` get names, so that a change names the entry. */
 function settingsOf({ kind, spec: { replicas, template } }: Workload): object {
-  const named = ({ envFrom, ...container }: V1Container): object => ({
+  const named = ({ env, envFrom, ...container }: V1Container): object => ({
     ...container,
+    // An empty variable counts as none, because that is what a CI system makes of a missing secret.
+    env: env
+      ?.filter((one) => one.value || one.valueFrom)
+      .map(({ name, ...source }) => ({ name, value: JSON.stringify(source) })),
     envFrom: envFrom?.map(({ secretRef, configMapRef, prefix }) => ({
       name: secretRef ? `secret/${secretRef.name}` : `configmap/${configMapRef?.name}`,
       prefix,
@@ -66,14 +73,12 @@ function settingsOf({ kind, spec: { replicas, template } }: Workload): object {
   return JSON.parse(JSON.stringify({ kind, spec: { replicas, template: { ...template, spec } } })) as object;
 }
 
-function changeOf(field: FieldChange, prefix: string): WorkloadChange {
+function changeOf(field: FieldChange, prefix: string, dropsRaft: boolean): WorkloadChange {
   const { path, before, after } = field;
-  // The API server omits an empty value, and a variable may move from `value` to `valueFrom`.
-  if (/\.env\[[^\]]*\]\./.test(path))
-    return { text: `env ${printable(/\.env\[([^\]]*)/.exec(path)?.[1] ?? '')} changed`, isLoss: false };
   const [from, to] = [before, after].map((value) => parseQuantity(String(value)));
   const isLowered = /\.(replicas|resources\..*)$/.test(path) && from && to && compareQuantities(to, from) < 0;
-  const isLoss = isLowered === true || (after === undefined && !derivedField.test(path));
+  const isLoss =
+    isLowered === true || (after === undefined && !derivedField.test(path) && !(dropsRaft && raftField.test(path)));
   const isFull = /^kind$|\[operator\]\.image$/.test(path);
   const text = isFull
     ? `${path.split('.').at(-1)}: ${String(before)} → ${String(after)}`

@@ -18,6 +18,7 @@ import { CommandError } from '../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
 import { type Inventory, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
 import { identityAnnotation, type InstallationName, inventoryLabel, inventoryOf } from '../deploy/inventory.ts';
+import { isUnverified } from '../deploy/previous-image.ts';
 import { type Crd, storedKind } from '../deploy/refusals.ts';
 import { namesText } from '../plan/plan-rows.ts';
 import { printable } from '../terminal.ts';
@@ -41,9 +42,7 @@ export async function assertNothingAbandoned(
     );
   const { workloads, unlisted } = inventory;
   const hidden = unlisted.filter((kind) => kind.includes('Role'));
-  const hasNoFinalizer =
-    workloads[0]?.metadata.annotations?.[identityAnnotation] !== undefined && finalizersOf(inventory) === undefined;
-  if (hidden.length > 0 && !hasNoFinalizer) {
+  if (hidden.length > 0 && allFinalizersOf(inventory)?.length !== 0) {
     const what = `cannot list ${hidden.map(pluralOf).join(', ')} in all namespaces (forbidden), which show where objects may have the operator's finalizer`;
     throw blocked(what, ['use a context with permission to list them']);
   }
@@ -95,8 +94,16 @@ function finalizersOf({ workloads }: Inventory): readonly string[] | undefined {
   return workloads[0]?.metadata.annotations?.[finalizersAnnotation]?.split(',');
 }
 
+/** Undefined if unknown: k8sop 0.3 recorded none, and after an unfinished rollout the workload lacks those of the old pods. */
+function allFinalizersOf(inventory: Inventory): readonly string[] | undefined {
+  const [workload] = inventory.workloads;
+  if (workload?.metadata.annotations?.[identityAnnotation] === undefined || isUnverified(workload)) return undefined;
+  const { replicas, updatedReplicas } = (workload as KubeObject as V1Deployment).status ?? {};
+  return (replicas ?? 0) > (updatedReplicas ?? 0) ? undefined : (finalizersOf(inventory) ?? []);
+}
+
 async function heldObjects(inventory: Inventory, cluster: Cluster): Promise<Held[]> {
-  const recorded = finalizersOf(inventory);
+  const recorded = allFinalizersOf(inventory);
   const lists = grantsOf(inventory).map(async ({ resource, namespace, verbs }) => {
     const builtIn = Object.values(kinds).find(
       (kind): kind is typeof kind & kinds.Kind<KubeObject> => 'plural' in kind && resourceNameOf(kind) === resource,
@@ -110,11 +117,12 @@ async function heldObjects(inventory: Inventory, cluster: Cluster): Promise<Held
         } as Crd);
     const kind: kinds.Kind<KubeObject> | undefined = builtIn ?? (crd && storedKind(crd));
     if (kind === undefined) return [];
-    // k8sop 0.3 recorded no finalizers. On its own kind any may be the operator's, and on others the default names show it.
+    // Without a record, any finalizer on its own kind may be the operator's, and on others the default names show it.
     const isOwnKind = !verbs.includes('create') && crd?.metadata.labels?.['app.kubernetes.io/managed-by'] === 'k8sop';
     const isOurs = (finalizer: string, { metadata: { managedFields = [] } }: KubeObject): boolean =>
       recorded?.includes(finalizer) ??
-      (finalizer.startsWith(defaultFinalizer(kind, '')) ||
+      (finalizersOf(inventory)?.includes(finalizer) ||
+        finalizer.startsWith(defaultFinalizer(kind, '')) ||
         (isOwnKind && finalizer.includes('/')) ||
         managedFields.some(
           ({ manager = '', fieldsV1 }) =>
