@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { Container, Deployment, Volume } from '@k8sop/builders';
-import type { V1Container } from '@k8sop/builders/k8s/core/v1';
-import { ConfigMap, Secret } from '@k8sop/builders/kinds';
-import { type AnyKind, Condition, type Context, type KubeObject, Operator } from '@k8sop/operator';
+import type { V1Container, V1Secret } from '@k8sop/builders/k8s/core/v1';
+import { ConfigMap, Secret, Service } from '@k8sop/builders/kinds';
+import { type AnyKind, Condition, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
@@ -107,7 +107,10 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     afterAll(() => resources.disposeAsync(), 60_000);
 
     /** Runs `steps` as one reconcile of the Thing `owner`. */
-    async function inReconcile(steps: (ctx: Context<AnyKind>) => Promise<void>, ...owned: AnyKind[]): Promise<void> {
+    async function inReconcile(
+      steps: (ctx: HandlerContext<AnyKind>) => Promise<void>,
+      ...owned: AnyKind[]
+    ): Promise<void> {
       const ended = Promise.withResolvers<void>();
       let first: Promise<void> | undefined;
       const operator = new Operator(Thing).reconcile((ctx) => (first ??= steps(ctx).then(ended.resolve, ended.reject)));
@@ -115,6 +118,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         kubeconfig,
         operator
           .selector('', 'metadata.name=owner')
+          .withFinalizer()
           .owns(Thing, ...owned)
           .probes(false),
       );
@@ -123,7 +127,12 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     const specOf = async (name: string): Promise<unknown> => (await api.get(`${things}/${name}`))?.['spec'];
 
     /** Patches a Thing as another field manager, and waits until the operator's cache shows the result. */
-    async function patchAsOther(ctx: Context<AnyKind>, name: string, patch: object, subresource = ''): Promise<void> {
+    async function patchAsOther(
+      ctx: HandlerContext<AnyKind>,
+      name: string,
+      patch: object,
+      subresource = '',
+    ): Promise<void> {
       const path = `${things}/${name}${subresource}?fieldManager=other`;
       const { resourceVersion } = (await api.patch(path, patch)).metadata;
       await expect
@@ -173,7 +182,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
 
     /** Applies a Deployment, which another manager then edits with a JSON patch. */
     async function editedDeployment(
-      ctx: Context<AnyKind>,
+      ctx: HandlerContext<AnyKind>,
       manifest: Deployment<never>,
       ...operations: object[]
     ): Promise<string> {
@@ -256,6 +265,44 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         });
         const data = { ann: btoa('a'), token: btoa('t') };
         expect([(await apply({ ann: 'a' })).data, (await apply({ ann: 'a' })).data]).toEqual([data, data]);
+      }, Secret));
+
+    it("patches a Secret's stringData again after another manager has changed the key", () =>
+      inReconcile(async (ctx) => {
+        const path = '/api/v1/namespaces/default/secrets/patched';
+        await ctx.apply(Secret.manifest('patched', {}));
+        for (const _ of [1, 2]) {
+          await api.patch(`${path}?fieldManager=other`, { data: { key: btoa('wrong') } });
+          await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { key: 'right' } });
+          expect((await api.get(path))?.['data']).toEqual({ key: btoa('right') });
+        }
+      }, Secret));
+
+    it('replaces a Service that holds the node port of its successor', () =>
+      inReconcile(async (ctx) => {
+        const service = (loadBalancerClass: string, port: object = {}) =>
+          Service.manifest('balanced', {
+            spec: { type: 'LoadBalancer', loadBalancerClass, ports: [{ port: 80, ...port }] },
+          });
+        const { spec } = await ctx.apply(service('example.com/old'));
+        const successor = service('example.com/new', { nodePort: spec?.ports?.[0]?.nodePort });
+        await expect(ctx.apply(successor, { onImmutable: 'replace' })).rejects.toThrow('is being replaced');
+      }, Service));
+
+    it('replaces a child that takes the last place in a quota', () =>
+      inReconcile(async (ctx) => {
+        await api.create('/api/v1/namespaces', { metadata: { name: 'one-secret' } });
+        const path = '/api/v1/namespaces/one-secret';
+        await api.create(`${path}/resourcequotas`, {
+          metadata: { name: 'q' },
+          spec: { hard: { 'count/secrets': '1' } },
+        });
+        await api.until(`${path}/resourcequotas`, (all) => JSON.stringify(all.get('q')).includes('"used"'));
+        const secret = (type: string) => Secret.manifest('only', { metadata: { namespace: 'one-secret' }, type });
+        await ctx.apply(secret('example.com/old'));
+        await expect(ctx.apply(secret('example.com/new'), { onImmutable: 'replace' })).rejects.toThrow(
+          'is being replaced',
+        );
       }, Secret));
 
     it("adds a list item with a defaulted key under onConflict: 'yield', to a list that another manager emptied", () =>

@@ -90,6 +90,14 @@ it('warns of a patch of the status without its subresource', async () => {
   expect(t.warnings).toEqual([expect.stringContaining("{ subresource: 'status' }")]);
 });
 
+it('warns of a list with an empty namespace', async () => {
+  await using t = await run(
+    logins((ctx) => ctx.list(Login, { namespace: '' })),
+    'a',
+  );
+  expect(t.warnings).toEqual([expect.stringContaining('{ allNamespaces: true }')]);
+});
+
 it('records a Warning event after too many Normal events, and logs the dropped ones once', async () => {
   const operator = logins(async (ctx) => {
     for (let count = 0; count < 27; count++) await ctx.event('Joined', `member ${count}`);

@@ -102,6 +102,30 @@ describe('ctx.patch', () => {
       await expect(ctx.patch(ctx.resource, claim)).rejects.toBeInstanceOf(RequeueError);
     }));
 
+  it('removes a list with null only while it is as it was read', () =>
+    inReconcile(async (ctx, t) => {
+      await t.apply(new ConfigMap('theirs'));
+      const old = await read(ctx, 'theirs');
+      await ctx.patch(old, { metadata: { finalizers: ['example.com/other'] } });
+      await expect(ctx.patch(old, { metadata: { finalizers: null } })).rejects.toThrow(
+        /has another metadata.finalizers/,
+      );
+    }));
+
+  it('replaces a list that the handler has edited in the result of a write, after other fields have changed', () =>
+    inReconcile(async (ctx) => {
+      const result = await ctx.patch(ctx.resource as ReturnType<typeof note>, { metadata: { labels: { a: '1' } } });
+      await ctx.setStatus({ seen: 1 });
+      result.spec.tags.push('y');
+      expect((await ctx.patch(result, { spec: result.spec })).spec.tags).toEqual(['x', 'y']);
+    }));
+
+  it('sends a field again that the API server has dropped, because its CRD may gain it', () =>
+    inReconcile(async (ctx, t) => {
+      for (const _ of [1, 2]) await ctx.patch(ctx.resource, { spec: { unknown: 'a' } } as never);
+      expect(t.writes()).toHaveLength(2);
+    }));
+
   it('rejects a manifest as the object, and a JSON patch as the patch', () =>
     inReconcile(async (ctx) => {
       await expect(ctx.patch(note(), {})).rejects.toThrow(/has no uid or resourceVersion; pass ctx.resource/);

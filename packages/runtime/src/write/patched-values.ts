@@ -15,6 +15,8 @@ const maxFields = 50_000;
 interface LastPatch {
   readonly sent: string;
   readonly stored: string;
+  /** Whether the server has kept every part of the value. It may keep a part that it dropped once its CRD has the field. */
+  readonly isKept: boolean;
   readonly resourceVersion: string | undefined;
 }
 
@@ -31,12 +33,10 @@ export class PatchedValues {
   isNoOp(fields: readonly PatchedField[], current: Current, by: WriteOptions): boolean {
     const { object } = current;
     return fields.every((field) => {
-      const isShown = current.shows(field.path);
-      if (isShown && isPatched(asJson(object), field)) return true;
+      if (current.shows(field.path) && isPatched(asJson(object), field)) return true;
       const last = this.#fields.get(idOf(object, field, by));
-      if (last?.sent !== digestOf(field.value)) return false;
       return (
-        last.resourceVersion === object.metadata.resourceVersion || (isShown && last.stored === storedIn(object, field))
+        last?.sent === digestOf(field.value) && last.isKept && last.resourceVersion === object.metadata.resourceVersion
       );
     });
   }
@@ -56,7 +56,8 @@ export class PatchedValues {
       const id = idOf(after, field, by);
       const last = this.#fields.get(id);
       const [sent, stored] = [digestOf(field.value), storedIn(after, field)];
-      this.#fields.set(id, { sent, stored, resourceVersion: after.metadata.resourceVersion });
+      const isKept = hasParts(valueAt(asJson(after), field.path), field.value);
+      this.#fields.set(id, { sent, stored, isKept, resourceVersion: after.metadata.resourceVersion });
       if (last === undefined || before?.shows(field.path) !== true) continue;
       const found = storedIn(before.object, field);
       const isUndone = found !== last.stored && found !== stored && (!Array.isArray(field.value) || sent === last.sent);
@@ -72,6 +73,12 @@ function idOf(
   { controller, runOf, subresource }: WriteOptions,
 ): string {
   return [metadata.uid, subresource, controller, runOf, ...path].join('|');
+}
+
+/** Built-in kinds are stored without empty values. */
+function hasParts(stored: JsonValue | undefined, sent: JsonValue | undefined): boolean {
+  if (typeof sent !== 'object' || sent === null) return !sent || stored !== undefined;
+  return Object.entries(sent).every(([name, part]) => hasParts(Object(stored)[name] as JsonValue | undefined, part));
 }
 
 function digestOf(value: JsonValue | undefined): string {

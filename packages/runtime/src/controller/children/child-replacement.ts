@@ -20,6 +20,7 @@ import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import { deleteIf } from './child-deletion.ts';
 import { accessTo, type Actor } from './object-access.ts';
+import { assertAcceptedAsNew } from './successor-check.ts';
 import type { OnImmutable } from '../context/context.ts';
 
 /** The backoff after the first replacement of a child; each consecutive replacement doubles it. */
@@ -95,7 +96,7 @@ export class ChildReplacement {
   /**
    * Deletes the child, so that a later reconcile recreates it.
    * @throws RequeueError once that has begun, or while it has to wait; the original error if a new child would not
-   * help.
+   * help; the rejection of the new child.
    */
   async replace(change: RejectedUpdate, write: WriteOptions): Promise<never> {
     const { kind, desired, present, actor, onImmutable, rejection } = change;
@@ -107,10 +108,10 @@ export class ChildReplacement {
       present === undefined ||
       !isOurs(present) ||
       // The manifest may be valid only without the fields of other managers, which a replacement would discard.
-      (isBuiltIn && !isImmutable(rejection) && contentManagers(present, actor.spec).length > 0) ||
-      !(await this.#isAcceptedAsNew(kind, desired, write))
+      (isBuiltIn && !isImmutable(rejection) && contentManagers(present, actor.spec).length > 0)
     )
       throw rejection;
+    await assertAcceptedAsNew(this.#ports.client, { kind, desired, present }, write);
     const key = keyOf(desired);
     const child = `${kind.kind} ${formatKey(key)}`;
     const backoffMs = this.#backoffMs(objectId(desired), owner.metadata.generation);
@@ -125,18 +126,6 @@ export class ChildReplacement {
       after: pollInterval,
       cause: rejection,
     });
-  }
-
-  /** A dry-run create: the server validates an object before it reports AlreadyExists. */
-  async #isAcceptedAsNew(kind: ResourceKind, desired: KubeObject, write: WriteOptions): Promise<boolean> {
-    try {
-      await this.#ports.client.create(kind, desired, { ...write, dryRun: true });
-      return true;
-    } catch (error) {
-      if (isServerStatus(error, 409)) return true;
-      if (isServerStatus(error, 422)) return false;
-      throw error;
-    }
   }
 
   #noteReplicas(child: KubeObject): void {

@@ -14,11 +14,12 @@ import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import { isObject } from '../../write/desired-match.ts';
-import { isPatched, patchedFields, valueAt } from '../../write/merge-patch.ts';
+import { isPatched, type PatchedField, patchedFields, valueAt } from '../../write/merge-patch.ts';
 import type { MergePatchOptions, ObjectWriter } from '../../write/object-writer.ts';
 import { writeToSameObject } from '../../write/same-object.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import type { KindRegistry } from './kind-registry.ts';
+import { withoutStringData } from './string-data.ts';
 
 /** The maximum length of a field manager name. */
 const maxManagerLength = 128;
@@ -39,8 +40,8 @@ export async function patchObject(
   write: MergePatchOptions<KubeObject>,
 ): Promise<KubeObject> {
   const kind = ports.kinds.resolve(read);
-  const patch = JSON.parse(JSON.stringify(given)) as JsonObject; // the caller may mutate it while the write is pending
-  const lists = patchedFields(patch).filter(({ value }) => Array.isArray(value));
+  const patch = JSON.parse(JSON.stringify(withoutStringData(read, given))) as JsonObject; // the caller may mutate it while the write is pending
+  const lists = patchedFields(patch).filter((field) => replacesList(field, read));
   const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
   const { uid, resourceVersion } = read.metadata;
   const key = keyOf(read);
@@ -91,6 +92,12 @@ async function send(
   const own = fieldManager.slice(0, maxManagerLength - managerSuffix.length) + managerSuffix;
   const request = [kind, keyOf(object), patch, { ...write, fieldManager: own }] as const;
   return (await writer.mergePatch?.(...request)) ?? (await client.mergePatch(...request)).object;
+}
+
+/** `null` removes a list whole. The metadata's lists are absent while they are empty. */
+function replacesList({ path, value }: PatchedField, read: KubeObject): boolean {
+  if (value !== null) return Array.isArray(value);
+  return Array.isArray(valueAt(asJson(read), path)) || /^metadata\.(finalizers|ownerReferences)$/.test(path.join('.'));
 }
 
 function isOtherUid(error: unknown): boolean {

@@ -112,6 +112,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   #unreadable: { readonly error: unknown } | undefined;
   #inventory: InventoryWriter | undefined;
   #liveReads: LiveReads | undefined;
+  /** By UID, the result of the last apply or patch. The handler has a copy, which it may edit. */
+  readonly #results = new Map<string | undefined, KubeObject>();
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -201,7 +203,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     };
     const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
     const object = await (isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options));
-    const result = copyForAuthor(object); // the cache keeps parts of it
+    const result = this.#copyOfResult(object);
     await this.#environment.statusless.mark(target.kind, result, this.signal);
     return result as Stored<T>;
   }
@@ -344,7 +346,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     assertPatchable(object, patch);
     const liveRead = this.#liveReads?.get(object);
     // The handler may have edited its object.
-    const read = [this.#object, liveRead?.object].find((known) => known && isSameVersion(known, object)) ?? object;
+    const originals = [this.#object, liveRead?.object, this.#results.get(object.metadata.uid)];
+    const read = originals.find((known) => known && isSameVersion(known, object)) ?? object;
     const write = { ...this.#write, liveRead, ...(subresource && { subresource }) };
     const patched = await patchObject(this.#environment, read, patch, write).catch((error: unknown) => {
       this.#liveReads?.forget(object, object.metadata); // it may have been carried out
@@ -353,7 +356,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     if (liveRead !== undefined && patched !== liveRead.object) this.#liveReads?.replace(patched);
     this.#advice.onPatched(patched, patch, subresource);
     if ('spec' in patch) this.#requeueForSpec(patched);
-    return copyForAuthor(patched) as T;
+    return this.#copyOfResult(patched) as T;
+  }
+
+  /** The cache keeps parts of a result. */
+  #copyOfResult(object: KubeObject): KubeObject {
+    this.#results.set(object.metadata.uid, object);
+    return copyForAuthor(object);
   }
 
   /** The watch event of an own write triggers no reconcile, but this one began with the earlier spec. */
@@ -415,6 +424,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly Stored<T>[]> {
+    if (options.namespace === '' && kind.namespaced) this.#advice.onEmptyNamespace(kind);
     const own = options.allNamespaces === true ? undefined : this.#object.metadata.namespace;
     const namespace = kind.namespaced ? (options.namespace ?? own) : undefined;
     const ownerUid = options.owned === true ? (this.#object.metadata.uid ?? '') : undefined;
@@ -525,7 +535,8 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   #read<T extends KubeObject>(manifest: Manifestable<T>): { readonly kind: ResourceKind<T>; readonly placed: T } {
     try {
-      const object = withoutStringData(toObject(manifest));
+      const given = toObject(manifest);
+      const object = withoutStringData(given, given);
       const kind = this.#environment.kinds.resolve(object) as ResourceKind<T>;
       return { kind, placed: this.#placed(object, kind) };
     } catch (error) {

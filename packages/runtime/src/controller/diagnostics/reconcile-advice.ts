@@ -56,6 +56,12 @@ export class ReconcileAdvice {
     this.#ports.advice.give(`merge ${kindId(present)}`, message, present);
   }
 
+  onEmptyNamespace(kind: ResourceKind): void {
+    const message =
+      'ctx.list got an empty namespace, which may list all namespaces; pass a name, or { allNamespaces: true }';
+    this.#ports.advice.give(`namespace ${kindId(kind)}`, message, kind);
+  }
+
   onImmutableChild(kind: ResourceKind): void {
     const message =
       "a field of a child is immutable; ctx.apply(child, { onImmutable: 'replace' }) would recreate the child";
