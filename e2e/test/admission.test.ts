@@ -1,6 +1,6 @@
 /** Admission on built-in kinds, against a real API server. The webhooks select only this file's namespaces. */
 import { randomUUID } from 'node:crypto';
-import { Namespace, Pod } from '@k8sop/builders/kinds';
+import { ConfigMap, Namespace, Pod } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { partsOf } from '../../packages/operator/src/operator-settings.ts';
@@ -14,7 +14,10 @@ import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-c
 const id = `admission-${randomUUID().slice(0, 8)}`;
 const [shop, own] = [`${id}-shop`, `${id}-own`];
 const selected = { namespaceSelector: `test=${id}` };
-const operator = new Operator(Pod)
+const operator = new Operator(ConfigMap)
+  .namespaces(shop)
+  .selector('checked')
+  .validate(({ previous }) => previous && { message: 'is frozen' })
   .mutate(
     Pod,
     { on: ['CREATE'], labels: 'inject', ...selected, failurePolicy: 'Fail', reinvocationPolicy: 'IfNeeded' },
@@ -77,6 +80,14 @@ it("covers the operator's namespace only if a rule names it, and never the opera
   expect((await create(own, { generateName: 'k8sop-local-7d9f-' })).metadata.annotations).toBeUndefined();
 });
 
+it('validates a change of the content of a kind without a spec, but not of its metadata', async () => {
+  const path = `/api/v1/namespaces/${shop}/configmaps`;
+  await admin.create(path, { metadata: { name: 'a', labels: { checked: '' } }, data: { a: '1' } });
+  for (const change of [{ data: { a: '2' } }, { data: null }, { immutable: true }])
+    await eventually(() => expect(admin.patch(`${path}/a?dryRun=All`, change)).rejects.toThrow('is frozen'));
+  await admin.patch(`${path}/a`, { metadata: { labels: { team: 'a' } } });
+});
+
 it('denies the deletion of a namespace', async () => {
   await eventually(() =>
     expect(admin.delete(`/api/v1/namespaces/${shop}?dryRun=All`)).rejects.toThrow(`${shop} is protected`),
@@ -85,7 +96,7 @@ it('denies the deletion of a namespace', async () => {
 
 it('blocks only the selected pods of a rule with failurePolicy Fail while the operator is down', async () => {
   await webhooks[Symbol.asyncDispose]();
-  await expect(create(shop, labelled)).rejects.toThrow('failed calling webhook "mutate-1.pods.pods"');
+  await expect(create(shop, labelled)).rejects.toThrow('failed calling webhook "mutate-1.pods.configmaps"');
   await create(shop, { name: 'plain' });
   await create(own, labelled);
 });

@@ -223,6 +223,17 @@ describe('an operator with rules for other kinds', () => {
     await Promise.all(write('otel:3', { id: 'other' }).map((edit) => expect(edit).rejects.toThrow('id is immutable')));
   });
 
+  it('does not call .validate(fn) of a kind without a spec for a change of metadata', async () => {
+    const findings: { message: string }[] = [];
+    const operator = new Operator(ConfigMap).reconcile(async () => {}).validate(() => findings);
+    await using t = await testOperator(operator, options);
+    await t.apply(ConfigMap.manifest('a', { metadata: { finalizers: ['example.com/a'] }, data: { a: '1' } }));
+    findings.push({ message: 'is invalid now' });
+    await t.apply(ConfigMap.manifest('a', { data: { a: '1' } }));
+    for (const content of [{ data: { a: '2' } }, {}, { data: { a: '1' }, immutable: true }])
+      await expect(t.apply(ConfigMap.manifest('a', content))).rejects.toThrow('is invalid now');
+  });
+
   it('denies a request if a finding has both a message and a warning', async () => {
     const operator = new Operator(Pod).validate(Pod, onCreate, () => ({ message: 'is denied', warning: 'hint' }));
     await using t = await testOperator(operator, options);
@@ -237,6 +248,51 @@ describe('an operator with rules for other kinds', () => {
     await using t = await testOperator(operator, options);
     await t.apply({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'db' }, spec: { size: '1Gi' } });
     expect((await t.get(Database, 'db'))?.spec.storage).toEqual({ size: '1Gi', class: 'fast' });
+  });
+});
+
+describe('a stored object whose conversion throws in a later release', () => {
+  async function withStandIn() {
+    const release = { parse: (size: string): number => Number.parseInt(size, 10) };
+    const Volume = customResource({
+      group: 'example.com',
+      kind: 'Volume',
+      version: 'v2',
+      stored: 'v1',
+      spec: Type.Object({ gigabytes: Type.Integer() }),
+      versions: {
+        v1: {
+          spec: Type.Object({ size: Type.String() }),
+          up: ({ spec }) => ({ spec: { gigabytes: release.parse(spec.size) } }),
+          down: ({ spec }) => ({ spec: { size: String(spec.gigabytes) } }),
+        },
+      },
+    });
+    const operator = new Operator(Volume)
+      .validate(
+        Volume,
+        { on: ['UPDATE'] },
+        ({ object: { spec }, previous }) =>
+          (spec.gigabytes < previous.spec.gigabytes || spec.gigabytes > 9) && { message: 'is out of range' },
+      )
+      .validate(Volume, { on: ['DELETE'] }, ({ previous }) => ({ message: `${previous.metadata.name} is protected` }));
+    const t = await testOperator(operator, options);
+    const write = (size: string) =>
+      t.apply({ apiVersion: 'example.com/v1', kind: 'Volume', metadata: { name: 'a' }, spec: { size } });
+    await write('5Gi');
+    release.parse = (size) => Number(BigInt(size));
+    return Object.assign(t, { write, remove: () => t.delete(Volume.version('v1'), 'a') });
+  }
+
+  it('can be corrected, as far as a rule on UPDATE admits the new spec', async () => {
+    await using t = await withStandIn();
+    await expect(t.write('50')).rejects.toThrow('is out of range');
+    await t.write('5');
+  });
+
+  it('is still protected by a rule on DELETE', async () => {
+    await using t = await withStandIn();
+    await expect(t.remove()).rejects.toThrow('a is protected');
   });
 });
 

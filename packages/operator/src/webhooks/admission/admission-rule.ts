@@ -96,7 +96,7 @@ export interface AdmissionRule extends Omit<MutateOptions<Operation>, 'timeout'>
   readonly kind: AnyKind;
   readonly failurePolicy: 'Fail' | 'Ignore';
   readonly timeoutSeconds: number;
-  /** Skips the updates that leave `spec` as it is. */
+  /** Skips the updates that change only `metadata` or `status`. */
   readonly isForSpec?: boolean;
   readonly handler: (request: AdmissionRequest<ResourceKind>) => unknown;
 }

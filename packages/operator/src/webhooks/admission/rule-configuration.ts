@@ -126,5 +126,7 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
   };
 }
 
-/** CEL. A kind without a spec has its content elsewhere. */
-const specChanged = 'oldObject == null || !has(object.spec) || !has(oldObject.spec) || object.spec != oldObject.spec';
+/** CEL: a field other than `metadata` and `status` has changed. A kind without a spec has its content in other fields. */
+const specChanged =
+  'oldObject == null || [dyn(object), dyn(oldObject)].exists(o, o.exists(k, ' +
+  "!(k in ['metadata', 'status']) && !(k in dyn(object) && k in dyn(oldObject) && dyn(object)[k] == dyn(oldObject)[k])))";

@@ -33,12 +33,13 @@ export function ruleDecision(
 
   return async (review, { cache, signalOf, serverResult }) => {
     const { object, operation } = review;
-    const previous = review.oldObject ?? undefined;
-    // A stand-in has no spec. One that is already stored can still be finalized and deleted.
-    const failure = failureOf(object);
+    const stored = review.oldObject ?? undefined;
+    // A stand-in has no spec. One that is already stored can still be finalized, and its correction counts as no change of the spec.
+    const failure = operation === 'DELETE' ? undefined : failureOf(object);
     if (failure !== undefined) {
-      return rule.type === 'validate' && failureOf(previous) === undefined ? denied(422, failure) : allowed;
+      return rule.type === 'validate' && failureOf(stored) === undefined ? denied(422, failure) : allowed;
     }
+    const previous = failureOf(stored) === undefined ? stored : ({ ...stored, spec: object.spec } as KubeObject);
     const call = (next: KubeObject | undefined): unknown => {
       const request = {
         operation,

@@ -113,11 +113,12 @@ function selector(rule: RuleWebhook, ownNamespace = ''): (review: ReviewRequest)
     const wanted = (kind.namespaced ? (sent ?? namespace) : name) ?? 'default';
     return !hasNamespace(kind) || (namespaces?.includes(wanted) ?? !excluded.includes(wanted));
   };
+  const contentOf = (object: KubeObject): object => ({ ...object, metadata: undefined, status: undefined });
   return ({ operation, subResource, resource, namespace, object, oldObject }) =>
     (resource?.version ?? version) === version &&
     on.some((wanted) => wanted === operation) &&
     (!subResource || subresources.some((wanted) => wanted === subResource)) &&
     [object, oldObject].some((state) => state && hasLabels(state.metadata.labels ?? {})) &&
     isWithin(object.metadata, namespace) &&
-    !(isForSpec === true && object.spec !== undefined && sameJson(object.spec, oldObject?.spec));
+    !(isForSpec === true && oldObject && sameJson(contentOf(object), contentOf(oldObject)));
 }
