@@ -1,7 +1,7 @@
 /** `checkRecovery` finds planted bugs, and passes their fixes. Each test injects only the type of fault that it is about. */
 import { randomUUID } from 'node:crypto';
 import { ConfigMap, Container, Deployment, Job, Namespace, PersistentVolumeClaim, Pod, Secret } from '@k8sop/builders';
-import { Action, customResource, type HandlerContext, Operator, RequeueError } from '@k8sop/operator';
+import { Action, customResource, type HandlerContext, Manager, Operator, RequeueError } from '@k8sop/operator';
 import { checkRecovery, type OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it, vi } from 'vitest';
@@ -104,6 +104,12 @@ const pollsFirst = new Operator(Site).owns(ConfigMap).reconcile(async (ctx) => {
   await ctx.setStatus({ size: 1 });
   return void (await ctx.apply(new ConfigMap('page')));
 });
+
+const addsCacheLater = sites(async (ctx) => {
+  const hasCache = ctx.now().getTime() > Date.parse(ctx.resource.metadata.creationTimestamp ?? '') + 120_000;
+  await ctx.setStatus({ size: Number(hasCache) });
+  await ctx.apply(new Deployment('web').container(new Container('web', 'web:1').env('CACHE', String(hasCache))));
+}).requeueAfter('1m');
 
 const startsOver = sites(async (ctx) => {
   if (ctx.resource.status === undefined) await ctx.delete(PersistentVolumeClaim, 'data');
@@ -503,6 +509,26 @@ describe('checkRecovery', { timeout: 120_000 }, () => {
     await expect(checkRecovery(pollsFirst, scenario, { only: 'crash-after-1' })).rejects.toThrow(
       'ConfigMap default/page is missing',
     );
+  });
+
+  it("finds one controller's TypeError although another controller of the kind succeeds", async () => {
+    const broken = sites(() => Promise.reject(new TypeError('no host'))).named('dns');
+    const manager = new Manager({ name: 'sites' }).add(broken).add(workFirst);
+    await expect(checkRecovery(manager, sizes(1))).rejects.toThrow('keeps throwing TypeError: no host');
+  });
+
+  it('warns if the operator reconciles no object', async () => {
+    using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    await checkRecovery(idle.namespaces('other'), sizes(1), { only: 'down' });
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('reconciled no object'));
+  });
+
+  it('passes a workload that needs no rollout, because it is created after an outage', async () => {
+    const scenario = async (t: OperatorTest) => {
+      await t.apply(site(1));
+      await t.advance('3m');
+    };
+    await checkRecovery(addsCacheLater, scenario, { only: 'outage-1' });
   });
 
   it('compares what a returned function returns, and warns of a result that it cannot read', async () => {

@@ -139,7 +139,10 @@ class RecoveryCheck<K extends AnyKind> {
       logs.push({ ...run.log, writes: [...run.log.writes], reads: [...run.log.reads] });
     }
     assertWorks(run);
-    if (this.#baselines.length === 0) warnOfUnreadableResult('checkRecovery', outcomes[0] as Outcome);
+    if (this.#baselines.length === 0) {
+      warnOfUnreadableResult('checkRecovery', outcomes[0] as Outcome);
+      warnIfNothingReconciled(run);
+    }
     const settledAt = outcomes.findLastIndex(({ state }) => !isDeepStrictEqual(state, outcomes.at(-1)?.state)) + 1;
     // An operator that never stops writing, as on a schedule, gets its faults during the scenario.
     const log = logs[settledAt < resyncCount ? settledAt : 0] as RunLog;
@@ -204,11 +207,13 @@ class RecoveryCheck<K extends AnyKind> {
     const mayLack = (path: Path): boolean =>
       (path.length === 1 || path[0] === 'result') &&
       optional.some((part) => part.every((key, index) => key === path[index]));
+    // After an outage, an object may be created in its final form.
+    const beforeStep = fault.type === 'outage' ? fault.request.step : undefined;
     const usual = this.#outcomes(resync).map(({ lifecycles }) => lifecycles);
     return [
       ...expectation.differences(outcome, { mayLack }),
       ...extraDeletions(outcome.lifecycles, usual),
-      ...(step === undefined ? skippedReplacements(outcome.lifecycles, usual) : []),
+      ...(step === undefined ? skippedReplacements(outcome.lifecycles, usual, beforeStep) : []),
     ].filter((difference) => fault.type !== 'outage' || this.#timeDependent?.includes(kindIn(difference)) !== true);
   }
 
@@ -258,6 +263,14 @@ function assertWorks({ handlers: { failures, hasSucceeded }, log, logged }: Scen
   if (broken.length === 0) return;
   const message = `Without any fault, the operator fails:${listed(broken.map(describeFailure))}${logged}`;
   throw new RuntimeError('RECOVERY_FAILED', message, { cause: broken[0]?.error });
+}
+
+/** An operator that has only webhooks watches nothing. */
+function warnIfNothingReconciled({ handlers, log }: ScenarioRun): void {
+  if (handlers.hasRun || log.watched.size === 0 || log.steps.length === 0) return;
+  process.emitWarning(
+    'checkRecovery: the operator reconciled no object; apply one in a namespace and with labels that it selects',
+  );
 }
 
 /** A difference begins with its kind, or with `result`. */

@@ -5,11 +5,10 @@
 import { Alignment, type Changed, minRelatedLength, type Part, type Path } from './align-trees.ts';
 import type { Outcome } from './cluster-history.ts';
 import type { Leaf, Tree } from './comparable-tree.ts';
+import { fits } from './generated-string.ts';
 
 const maxShownLength = 120;
 const maxShownDifferences = 10;
-/** The separators are those of lists and configuration files. Few random values have any. */
-const betweenSeparators = /[^\s"',;:|{}[\]<>]+/g;
 
 /** Differences that do not count. */
 export interface Tolerance {
@@ -163,26 +162,6 @@ function positionOf({ path, isKey }: Changed): string {
 /** Booleans, counts, and words such as `Ready` are never random. */
 function mayBeGenerated(value: Leaf): boolean {
   return value !== null && !/^(true|false|-?\d{0,3}|([A-Z][a-z]{2,})+|<time>)$/.test(String(value));
-}
-
-/** Whether `value` has the words that all samples of a generated value share, begins and ends with those that they do, and has their separators. */
-function fits(value: string, samples: readonly string[] | undefined): boolean {
-  if (samples === undefined) return false;
-  const [actual = [], first = [], ...others] = [value, ...samples].map((text) => text.split(/(\W)/).filter(Boolean));
-  const sharesEdge = (at: (index: number) => number): boolean => {
-    const shared = first.findIndex((_, index) => others.some((words) => words.at(at(index)) !== first.at(at(index))));
-    return first.slice(0, Math.max(0, shared)).every((_, index) => actual.at(at(index)) === first.at(at(index)));
-  };
-  const count = (words: readonly string[], word: string): number => words.filter((other) => other === word).length;
-  const counts = (word: string): number[] => [first, ...others].map((words) => count(words, word));
-  const [shape, ...shapes] = [value, ...samples].map((text) => text.replaceAll(betweenSeparators, 'x'));
-  const isIrregular = value.includes('-----BEGIN') || new Set(shapes).size > 1; // as keys and passwords with punctuation are
-  const isFixed = (word: string): boolean => /\w/.test(word) && word.length > (isIrregular ? 2 : 0);
-  const hasSharedWords = [...new Set(first)]
-    .filter(isFixed)
-    .every((word) => count(actual, word) >= Math.min(...counts(word)));
-  const hasShape = isIrregular || shape === shapes[0];
-  return hasSharedWords && hasShape && sharesEdge((index) => index) && sharesEdge((index) => -1 - index);
 }
 
 /** As the option `ignore` accepts it. */

@@ -1,11 +1,12 @@
 /** How the last reconcile of each object ended. */
-import { CONTROLLER_DEFAULTS, type KubeObject, RequeueError } from '@k8sop/runtime';
+import { CONTROLLER_DEFAULTS, currentReconcile, type KubeObject, RequeueError } from '@k8sop/runtime';
 import type { HandlerResult } from '../operator-client.ts';
 import type { ClusterHistory } from './cluster-history.ts';
 import type { HandlerFailure } from './handler-errors.ts';
 
 interface Entry {
   readonly id: string;
+  readonly uid: string | undefined;
   readonly result: HandlerResult;
   readonly atMs: number;
 }
@@ -17,7 +18,8 @@ export class HandlerResults {
   /** Whether a handler has ever returned. */
   hasSucceeded = false;
   readonly #history: ClusterHistory;
-  readonly #byUid = new Map<string | undefined, Entry>();
+  /** By controller and UID. */
+  readonly #last = new Map<string, Entry>();
 
   constructor(history: ClusterHistory) {
     this.#history = history;
@@ -25,7 +27,12 @@ export class HandlerResults {
 
   record(object: KubeObject, result: HandlerResult, atMs: number): void {
     this.hasSucceeded ||= 'action' in result;
-    this.#byUid.set(object.metadata.uid, { id: this.#history.idOf(object), result, atMs });
+    const { uid } = object.metadata;
+    this.#last.set(`${currentReconcile()?.controller} ${uid}`, { id: this.#history.idOf(object), uid, result, atMs });
+  }
+
+  get hasRun(): boolean {
+    return this.#last.size > 0;
   }
 
   get failures(): readonly HandlerFailure[] {
@@ -39,9 +46,7 @@ export class HandlerResults {
   }
 
   get #current(): readonly Entry[] {
-    return [...this.#byUid].flatMap(([uid, entry]) =>
-      this.#history.stored.get(entry.id)?.metadata.uid === uid ? [entry] : [],
-    );
+    return [...this.#last.values()].filter(({ id, uid }) => this.#history.stored.get(id)?.metadata.uid === uid);
   }
 }
 

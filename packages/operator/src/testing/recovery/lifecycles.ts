@@ -61,8 +61,15 @@ export function extraDeletions(actual: Lifecycles, usual: readonly Lifecycles[])
   });
 }
 
-/** One sentence for each object that still exists, and lacks the last replacement that it had in all `usual` runs. */
-export function skippedReplacements(actual: Lifecycles, usual: readonly Lifecycles[]): readonly string[] {
+/**
+ * One sentence for each object that still exists, and lacks the last replacement that it had in all `usual` runs. Only objects from before
+ * `beforeStep` count.
+ */
+export function skippedReplacements(
+  actual: Lifecycles,
+  usual: readonly Lifecycles[],
+  beforeStep: number = Infinity,
+): readonly string[] {
   const replacements = ({ deletions, rollouts }: Lifecycle): number => deletions + rollouts;
   const oldest = ({ renewedInStep }: Lifecycle): number => Math.min(...renewedInStep.values());
   return [...actual].flatMap(([id, lifecycle]) => {
@@ -73,7 +80,9 @@ export function skippedReplacements(actual: Lifecycles, usual: readonly Lifecycl
     const step = Math.min(...others.map(oldest));
     const exists = others.every(({ renewedInStep }) => renewedInStep.size > 0);
     const what = others.some(({ rollouts }) => rollouts > lifecycle.rollouts) ? 'rolled out' : 'replaced';
-    return isSkipped && exists ? [`${id} history: not ${what} after step ${step}, and it is without the fault`] : [];
+    return isSkipped && exists && oldest(lifecycle) < beforeStep
+      ? [`${id} history: not ${what} after step ${step}, and it is without the fault`]
+      : [];
   });
 }
 
