@@ -267,7 +267,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         expect([(await apply({ ann: 'a' })).data, (await apply({ ann: 'a' })).data]).toEqual([data, data]);
       }, Secret));
 
-    it("patches a Secret's stringData again after another manager has changed the key", () =>
+    it("patches a Secret's stringData again after another manager has changed the key, and removes the key with null", () =>
       inReconcile(async (ctx) => {
         const path = '/api/v1/namespaces/default/secrets/patched';
         await ctx.apply(Secret.manifest('patched', {}));
@@ -276,6 +276,8 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
           await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { key: 'right' } });
           expect((await api.get(path))?.['data']).toEqual({ key: btoa('right') });
         }
+        await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { key: null } });
+        expect((await api.get(path))?.['data']).toBeUndefined();
       }, Secret));
 
     it('replaces a Service that holds the node port of its successor', () =>

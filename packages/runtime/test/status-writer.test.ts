@@ -126,7 +126,25 @@ describe('StatusWriter', () => {
     expect(Object.keys(Object((await live()).status)).toSorted()).toEqual(['conditions', 'size']);
   });
 
+  it('does not restore a condition that the reconcile has changed, when the status is a copy of the old one', async () => {
+    await site();
+    await reconcile(await live()).setConditions([Condition.ready(true, 'Up')]);
+    const before = await live();
+    const writer = reconcile(before);
+    await writer.setConditions([Condition.ready(false, 'Down')]);
+    await writer.setStatus({ ...before.status, url: 'new' });
+    expect(await states()).toEqual({ Ready: 'False' });
+  });
+
   describe('conditions of other field managers', () => {
+    it('keep their observedGeneration when the status is a copy of the old one', async () => {
+      await site();
+      await other({ conditions: [{ ...condition('Ready', 'True'), observedGeneration: 0 }] });
+      const before = await live();
+      await reconcile(before).setStatus({ ...before.status, url: 'new' });
+      expect((await live()).status).toEqual({ ...before.status, url: 'new' });
+    });
+
     it('stay in an atomic list, also if they were added during the reconcile', async () => {
       await site(atomicList);
       const writer = reconcile(await live());

@@ -1,6 +1,6 @@
 /** What happens to the children outside an owner's namespace when the owner is deleted, also across versions of the operator. */
 import { ConfigMap } from '@k8sop/builders';
-import { Action, type KubeObject, Operator } from '@k8sop/operator';
+import { Action, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { applyPages, freezeWatch, map, Site, site, sites, sitesPath } from './child-fixtures.ts';
 import { RunningOperator } from '../running-operator.ts';
@@ -89,6 +89,22 @@ describe('an orphan deletion', { timeout: 60_000 }, () => {
     await cluster.delete(shop);
     await untilGone();
     expect(await names(elsewhere)).toEqual([]);
+  });
+
+  it.each([
+    { call: 'apply', release: (ctx: HandlerContext) => ctx.apply(map('near'), { owned: false }) },
+    {
+      call: 'patch',
+      release: async (ctx: HandlerContext) =>
+        ctx.patch((await ctx.get(ConfigMap, 'near')) as KubeObject, { metadata: { ownerReferences: null } }),
+    },
+  ])('is not inferred from a child that onDelete keeps with ctx.$call', async ({ release }) => {
+    await reconcileOnce('other/far', 'near');
+    const keeping = operator.onDelete(async (ctx) => void (await release(ctx as unknown as HandlerContext)));
+    await using _running = await RunningOperator.start(cluster, keeping);
+    await cluster.delete(shop);
+    await untilGone();
+    expect([await names(elsewhere), await names('/api/v1/namespaces/default/configmaps')]).toEqual([[], ['near']]);
   });
 
   it('is not undone by a reconcile that has not seen the deletion', async () => {

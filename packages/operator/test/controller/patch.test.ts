@@ -126,10 +126,11 @@ describe('ctx.patch', () => {
       expect(t.writes()).toHaveLength(2);
     }));
 
-  it('rejects a manifest as the object, and a JSON patch as the patch', () =>
+  it('rejects a manifest as the object, a JSON patch as the patch, and NaN as a value', () =>
     inReconcile(async (ctx) => {
       await expect(ctx.patch(note(), {})).rejects.toThrow(/has no uid or resourceVersion; pass ctx.resource/);
       await expect(ctx.patch(ctx.resource, [] as never)).rejects.toThrow(/the patch is a list/);
+      await expect(ctx.patch(ctx.resource, { status: { seen: Number.NaN } })).rejects.toThrow(/seen is NaN/);
     }));
 
   it('reconciles once more after a patch of the spec, not after a patch of metadata, and then sends nothing', async () => {

@@ -53,6 +53,16 @@ export class InventoryWriter {
     return this.#update((inventory) => withChild(inventory, kind, key, this.#ports.spec));
   }
 
+  /** Before `.onDelete()` removes a child's owner reference: that must not count as evidence of an orphan deletion. */
+  release(child: KubeObject): Promise<void> {
+    return this.#update(({ children, witness }, owner) => {
+      const { namespace, name } = child.metadata;
+      const isWitness =
+        witness?.name === name && namespace === owner.metadata.namespace && witness?.kind === child.kind;
+      return { children, witness: isWitness ? undefined : witness };
+    });
+  }
+
   /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. */
   settle(): Promise<void> {
     return this.#update((inventory, owner) => {

@@ -241,8 +241,8 @@ export interface Context<K = AnyKind> {
     options?: ListOptions,
   ): Promise<readonly Stored<T | ObjectOf<U>>[]>;
   /**
-   * Sets the whole status except its conditions: a field set before and omitted now is removed. An equal status
-   * is not sent. `conditions` are merged as by `setCondition`, in the same write.
+   * Sets the whole status except its conditions: a field set before and omitted now is removed, unless
+   * `patch` or another client has also written it. An equal status is not sent. `conditions` are merged as by `setCondition`, in the same write.
    */
   setStatus(status: StatusInput<StatusOf<K>>): Promise<void>;
   /** Merges by type; `lastTransitionTime` changes only with the condition's `status`. */

@@ -36,11 +36,10 @@ export interface PatchPorts {
 export async function patchObject(
   ports: PatchPorts,
   read: KubeObject,
-  given: object,
+  patch: JsonObject,
   write: MergePatchOptions<KubeObject>,
 ): Promise<KubeObject> {
   const kind = ports.kinds.resolve(read);
-  const patch = JSON.parse(JSON.stringify(withoutStringData(read, given))) as JsonObject; // the caller may mutate it while the write is pending
   const lists = patchedFields(patch).filter((field) => replacesList(field, read));
   const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
   const { uid, resourceVersion } = read.metadata;
@@ -109,8 +108,20 @@ function outdated(object: KubeObject, what: string, cause?: unknown): RequeueErr
   return new RequeueError(message, { after: '1s', cause });
 }
 
-/** @throws RuntimeError `OPTION_INVALID` */
-export function assertPatchable(object: KubeObject, patch: unknown): void {
+/** A copy of the patch, because the caller may mutate it while the write is pending. @throws RuntimeError `OPTION_INVALID` */
+export function capturePatch(object: KubeObject, given: object): JsonObject {
+  assertArguments(object, given);
+  const text = JSON.stringify(withoutStringData(object, given, null), (name, value: unknown) => {
+    if (typeof value !== 'number' || Number.isFinite(value)) return value;
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `ctx.patch(): ${name} is ${value}, which would remove it; pass a finite number, or null`,
+    );
+  });
+  return JSON.parse(text) as JsonObject;
+}
+
+function assertArguments(object: KubeObject, patch: unknown): void {
   const { uid, resourceVersion } = Object(Object(object).metadata) as KubeObject['metadata'];
   if (uid === undefined || resourceVersion === undefined) {
     const fix = 'pass ctx.resource, or a result of ctx.get, ctx.list or ctx.apply';

@@ -53,7 +53,7 @@ import type { ReconcileFacts } from './reconcile-facts.ts';
 import type { ObjectReader } from './object-reader.ts';
 import { ObjectExistence } from './object-existence.ts';
 import { LiveReads } from './live-reads.ts';
-import { assertPatchable, patchObject } from './patch-object.ts';
+import { capturePatch, patchObject } from './patch-object.ts';
 import { withoutStringData } from './string-data.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
@@ -201,6 +201,11 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       isFresh: isBuilder(manifest) && Object.isFrozen(manifest), // our builders are frozen, and return a new object from each call
       inherited: fieldManagers.length > 0 ? await this.#inherited(kind, keyOf(placed)) : undefined,
     };
+    const release = options.owned === false ? this.#beforeRelease(placed) : undefined;
+    if (release !== undefined) {
+      target.desired = structuredClone(target.desired);
+      await release;
+    }
     const isChild = options.owned !== false && !isSelfOrOwner(target.desired, this.#object);
     const object = await (isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options));
     const result = this.#copyOfResult(object);
@@ -341,9 +346,10 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return refersToKind(kind, this.#object) && formatKey(key) === keyTextOf(this.#object);
   }
 
-  async patch<T extends KubeObject>(object: T, patch: object, { subresource }: PatchOptions = {}): Promise<T> {
+  async patch<T extends KubeObject>(object: T, given: object, { subresource }: PatchOptions = {}): Promise<T> {
     this.#advice.onWrite();
-    assertPatchable(object, patch);
+    const patch = capturePatch(object, given);
+    if ('ownerReferences' in Object(patch['metadata'])) await this.#beforeRelease(object);
     const liveRead = this.#liveReads?.get(object);
     // The handler may have edited its object.
     const originals = [this.#object, liveRead?.object, this.#results.get(object.metadata.uid)];
@@ -481,6 +487,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return hasInventory && !this.signal.aborted ? this.#inventoryWriter().settle() : undefined;
   }
 
+  /** `settleInventory` replaces a released witness, but not while the object is being deleted. */
+  #beforeRelease(child: KubeObject): Promise<void> | undefined {
+    const { deletionTimestamp, annotations } = this.#object.metadata;
+    const hasInventory = annotations?.[inventoryAnnotation(this.#environment.spec)] !== undefined;
+    return deletionTimestamp !== undefined && hasInventory ? this.#inventoryWriter().release(child) : undefined;
+  }
+
   #inventoryWriter(): InventoryWriter {
     this.#inventory ??= new InventoryWriter(this.#environment, this.#parent);
     return this.#inventory;
@@ -536,7 +549,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   #read<T extends KubeObject>(manifest: Manifestable<T>): { readonly kind: ResourceKind<T>; readonly placed: T } {
     try {
       const given = toObject(manifest);
-      const object = withoutStringData(given, given);
+      const object = withoutStringData(given, given, undefined);
       const kind = this.#environment.kinds.resolve(object) as ResourceKind<T>;
       return { kind, placed: this.#placed(object, kind) };
     } catch (error) {

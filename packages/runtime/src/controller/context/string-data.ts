@@ -2,17 +2,21 @@
 import type { KubeObject } from '../../object/kube-object.ts';
 
 /**
- * A manifest or a patch, with the `stringData` of a Secret moved into `data`. Other values than strings are left for the API server to
- * judge.
+ * A manifest or a patch, with the `stringData` of a Secret moved into `data`. `removal` replaces a `null`. Other values than
+ * strings are left for the API server to reject.
  */
 export function withoutStringData<T extends object>(
   { apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>,
   body: T,
+  removal: null | undefined,
 ): T {
   if (kind !== 'Secret' || apiVersion !== 'v1' || !('stringData' in body)) return body;
   const { stringData, ...rest } = body as Partial<Record<'data' | 'stringData', object>>;
   const entries = Object.entries(stringData ?? {}).filter(([, value]) => value !== undefined);
-  if (entries.some(([, value]) => typeof value !== 'string')) return body;
-  const encoded = entries.map(([key, value]) => [key, Buffer.from(value as string).toString('base64')]);
+  if (entries.some(([, value]) => typeof value !== 'string' && value !== null)) return body;
+  const encoded = entries.map(([key, value]) => [
+    key,
+    value === null ? removal : Buffer.from(value as string).toString('base64'),
+  ]);
   return { ...rest, data: { ...rest.data, ...Object.fromEntries(encoded) } } as T;
 }

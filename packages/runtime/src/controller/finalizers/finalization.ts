@@ -5,9 +5,10 @@
 
 import type { Informer } from '../../cache/informer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyTextOf } from '../../object/object-key.ts';
+import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import { ownerUidLabel } from '../../object/owner-ref.ts';
 import { resourceName } from '../../object/resource-kind.ts';
+import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
 import { orphansChildren } from './orphan-deletion.ts';
@@ -40,7 +41,11 @@ export async function finalizeObject(
     const action = await callHandler(environment, { ...facts, object }, spec.onDelete);
     checkAction(action); // before the finalizer is removed
     if (action?.type === 'requeue') return { action };
-    object = await orphans.annotate(object, write); // a second delete may have requested orphaning meanwhile
+    // A second delete may have requested orphaning meanwhile. The handler may have changed the witness in the inventory.
+    const cached = environment.informers.locate(spec.kind, keyOf(object))?.get(keyOf(object));
+    const isNewer =
+      cached?.metadata.uid === uid && isNewerVersion(cached.metadata.resourceVersion, object.metadata.resourceVersion);
+    object = await orphans.annotate(isNewer ? cached : object, write);
   }
   if (object === undefined) return { left: undefined };
   facts.active.signal.throwIfAborted();

@@ -57,7 +57,7 @@ const requeueJitter = 0.1;
 const turnBudgetMs = 1;
 const pausedRetryMs = 200;
 const sameNameHint =
-  'another process writes under the same name; give each controller of the kind its own name with .named()';
+  'another process writes under the same name, unless the handler patches what it applies; give each controller of the kind its own name with .named()';
 const reconcileChannel = tracingChannel('k8sop:reconcile');
 
 export class Workers {

@@ -7,6 +7,7 @@
  * comes from the very version that the write replaces.
  */
 
+import { sameJson } from '@k8sop/builders/syntax';
 import { isObject } from '../../write/desired-match.ts';
 import { withoutFields } from '../../write/field-conflicts.ts';
 import { type FieldSet, hasKeys, keyedItems, setItems } from '../../write/field-set.ts';
@@ -90,10 +91,24 @@ export class StatusWriter<T extends KubeObject> {
     );
   }
 
-  /** Replaces everything but the conditions; those in `status` are merged like `setConditions`. */
+  /**
+   * Replaces everything but the conditions; those in `status` are merged like `setConditions`. A condition that is only a copy from the
+   * reconciled object is ignored if it is another manager's or the reconcile has changed it: merging would date it to this generation.
+   */
   setStatus(status: object): Promise<void> {
     const { conditions = [], ...fields } = status as Status;
-    return this.#serialized(() => this.#write(conditions, fields));
+    const { object, fieldManager } = this.#options;
+    const isOutdatedCopy = (given: StoredCondition): boolean =>
+      conditionsOf(object).some((stored) => sameJson(stored, given)) &&
+      (this.#set.has(given.type) ||
+        this.#removed.has(given.type) ||
+        !(ownStatus(object, fieldManager).conditions ?? []).some(({ type }) => type === given.type));
+    return this.#serialized(() =>
+      this.#write(
+        conditions.filter((given) => !isOutdatedCopy(given)),
+        fields,
+      ),
+    );
   }
 
   /** Where the status has required fields and none is there yet, the conditions wait for `setStatus`. */
