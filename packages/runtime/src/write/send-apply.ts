@@ -49,24 +49,24 @@ const mustNotExist: Lock = { resourceVersion: '9007199254740991' };
  */
 const admittedAttempts = 3;
 
-/** Applies once more where the API server has rejected or dropped a map or a list that the apply empties. */
+/** Applies again where the API server has rejected or dropped a map or a list that the apply empties. */
 export async function sendApply<T extends KubeObject>(
   client: KubeClient,
   request: ApplyRequest<T>,
   seen: SeenObject<T>,
 ): Promise<Sent<T>> {
   const isRepeatable = request.dryRun !== true && request.desired.metadata.resourceVersion === undefined;
-  let live: T | undefined;
-  try {
-    const sent = await sendOverDefaults(client, request, seen);
-    if (!isRepeatable || sent.result.created || !hasLostContainer(request, sent.result.object)) return sent;
-    live = sent.result.object;
-  } catch (error) {
-    live = isRepeatable ? await withEmptiedContainers(client, request, seen, error) : undefined;
+  const again = async (live: T): Promise<Sent<T>> => {
+    const { result } = await sendOverDefaults(client, request, { live, metadataOnly: false, isCovered: true });
+    return { result, guarded: false };
+  };
+  const sent = await sendOverDefaults(client, request, seen).catch(async (error: unknown) => {
+    const live = isRepeatable ? await withEmptiedContainers(client, request, seen, error) : undefined;
     if (live === undefined) throw error;
-  }
-  const { result } = await sendOverDefaults(client, request, { live, metadataOnly: false, isCovered: true });
-  return { result, guarded: false };
+    return again(live);
+  });
+  const { created, object } = sent.result;
+  return isRepeatable && !created && hasLostContainer(request, object) ? again(object) : sent;
 }
 
 /** The object after `emptyContainers`; undefined where `rejection` has another cause. */
