@@ -104,6 +104,14 @@ it('replaces the pods if only an annotation of the service account changes', asy
   expect(names.size).toBe(4);
 });
 
+it('replaces the pods if a variable from a ConfigMap changes the manifests', async () => {
+  const options = { env: {}, envFrom: [{ configMapRef: { name: 'watch' } }] };
+  const releases = await Promise.all(['a', 'a', 'b'].map((WATCH) => release({ WATCH }, options)));
+  const [first, same, other] = releases.map(({ workload }) => workload.spec.template);
+  expect(same).toEqual(first);
+  expect(other).not.toEqual(first);
+});
+
 it('waits through an outage, and through the denials of an API server that has just started', async () => {
   await using t = await installed();
   const command = t.start(await release(lease, { image: 'shop:2' }));

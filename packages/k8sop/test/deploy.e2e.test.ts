@@ -176,6 +176,14 @@ describe.concurrent('k8sop deploy', () => {
     expect(await t.installedImage()).toBe('');
   });
 
+  it('stops if a variable of the shell changes what the operator watches', async () => {
+    await using t = await startCluster();
+    expect(await t.start(['env', 'WATCH=default', ...deploying('shop:1')]).ended).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('a variable of your shell changes the name, the kinds or the namespaces'),
+    });
+  });
+
   it('names the server that it cannot reach', async () => {
     await using t = await startCluster();
     await t.api.stop();

@@ -80,6 +80,17 @@ it.each([
   expect(await existing(t, installed.objects)).toEqual(installed.objects.map(titleOf));
 });
 
+it('stops if the rollout that gives another installation the namespace has failed', async () => {
+  await using t = await simulatedCluster();
+  const store = { ...finalizing, DEPLOY_AS: 'store', ELECTION: 'lease' };
+  await applyAll((await release(finalizing)).objects, t.cluster);
+  await t.deploy(await release({ ...store, WATCH: 'shop' }));
+  t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+  await expect(t.deploy(await release(store, { image: 'shop:2' }))).rejects.toThrow('ImagePullBackOff');
+  await createShop(t, [finalizer]);
+  await expect(t.uninstall()).rejects.toMatchObject({ code: 'UNINSTALL_BLOCKED' });
+});
+
 it('stops if no shard selects the namespace of an object with the finalizer', async () => {
   await using t = await simulatedCluster({ workloads: false });
   await applyAll((await release({ ...finalizing, SHARD: 'b' })).objects, t.cluster);

@@ -1,5 +1,5 @@
 /** What `k8sop deploy` shows of its own workload, and which changes count as lost settings. */
-import { Deployment } from '@k8sop/builders/kinds';
+import { Deployment, Namespace, ServiceAccount } from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { checkedRollout } from '../src/commands/deploy/preflight.ts';
@@ -70,4 +70,17 @@ it('shows the limit that --force-conflicts resets', async () => {
   ];
   await t.cluster.client.jsonPatch(Deployment, key, [{ op: 'replace', path, value: '4Gi' }], options);
   expect(await linesFor({}, code, true)).toEqual(['loses resources.limits.memory: 4Gi → 2Gi']);
+});
+
+it("leaves somebody else's namespace alone, and shows what their service account would lose", async () => {
+  const account = ServiceAccount.manifest('team', {
+    metadata: { namespace: 'team' },
+    imagePullSecrets: [{ name: 'registry' }],
+  });
+  await applyAll([Namespace.manifest('team'), account], t.cluster);
+  const rollout = await checkedRollout(await release({ NAME: 'team' }), t.cluster, false);
+  expect(rollout.steps.map(({ object }) => object.kind)).not.toContain('Namespace');
+  expect(workloadChanges(rollout)).toEqual([
+    { text: 'ServiceAccount team/team: imagePullSecrets[registry] removed', isLoss: true },
+  ]);
 });

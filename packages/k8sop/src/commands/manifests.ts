@@ -8,7 +8,7 @@ import { releaseNamespace } from './helm/chart-template.ts';
 import { writeChart } from './helm/write-chart.ts';
 import { loadWithEnvironment, manifestFlags, remindersOf } from './manifest-options.ts';
 import { operatorFile, resolveSettings } from './settings.ts';
-import { withAccountChecksum } from './workload.ts';
+import { withChecksum } from './workload.ts';
 
 export const manifestsCommand: Command = {
   usage: `Usage: k8sop manifests [FILE] [options]
@@ -74,7 +74,7 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     );
     if (helm === undefined) {
       const print = { directory: out, format: 'yaml', isWhole: true } as const;
-      await printManifests('k8sop manifests', withInventory(withAccountChecksum(bundle)), print, output);
+      await printManifests('k8sop manifests', withInventory(withChecksum(bundle)), print, output);
     } else {
       for (const path of await writeChart(helm, bundle, { version, onWarning })) output.out(`${path}\n`);
     }

@@ -30,15 +30,22 @@ export function oldestKubernetes(objects: readonly KubeObject[]): string {
   return objects.some(({ kind }) => kind.endsWith('WebhookConfiguration')) ? '1.28' : '1.26';
 }
 
-/** A cloud's webhook reads the annotations of the service account when it admits a pod, so a change of them must replace the pods. */
-export function withAccountChecksum(bundle: Manifests): Manifests {
-  const entries = Object.entries(
-    bundle.objects.find(({ kind }) => kind === 'ServiceAccount')?.metadata.annotations ?? {},
-  );
-  if (entries.length === 0) return bundle;
-  const checksum = createHash('sha256').update(entries.map(String).sort().join('\n')).digest('hex').slice(0, 16);
+/**
+ * Replaces the pods when something changes that they read only at their start. A cloud's webhook reads the annotations of the service
+ * account. Variables from Secrets and ConfigMaps must not be hashed, but the other manifests show what the module makes of them.
+ */
+export function withChecksum(bundle: Manifests): Manifests {
   const objects = structuredClone(bundle.objects);
-  for (const { metadata } of objects.filter(isWorkload).map(({ spec }) => spec.template))
-    metadata.annotations = { ...metadata.annotations, 'k8sop.dev/service-account': checksum };
+  const workload = objects.find(isWorkload);
+  if (workload === undefined) return bundle;
+  const { metadata, spec } = workload.spec.template;
+  const inputs = /"(envFrom|secretKeyRef|configMapKeyRef)"/.test(JSON.stringify(spec))
+    ? objects.map((object) => (object === workload ? object.metadata.annotations : object))
+    : Object.entries(objects.find(({ kind }) => kind === 'ServiceAccount')?.metadata.annotations ?? {})
+        .map(String)
+        .sort();
+  if (inputs.length === 0) return bundle;
+  const checksum = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16);
+  metadata.annotations = { ...metadata.annotations, 'k8sop.dev/checksum': checksum };
   return manifests(objects);
 }

@@ -28,7 +28,7 @@ export const deployCommand: Command = {
 async function deploy(args: DeployArguments, output: Output, signal: AbortSignal): Promise<void> {
   await using connection = await connect('deploy', args, output, signal);
   const { cluster } = connection;
-  const manifestsFor = await loadManifests(args.file, args.manifests, cluster);
+  const manifestsFor = await loadManifests(args.file, args.manifests, cluster, args.allowRead);
   const bundle = await manifestsFor(args.manifests.image);
   const unbuilt = releaseOf(bundle);
   connection.announce(nameOf(unbuilt.workload));

@@ -4,7 +4,7 @@ import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/b
 import * as kinds from '@k8sop/builders/kinds';
 import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
-import { isElectionRole, isWorkload, withAccountChecksum, type Workload } from '../workload.ts';
+import { isElectionRole, isWorkload, withChecksum, type Workload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import {
   type InstallationName,
@@ -48,7 +48,7 @@ export const workloadKinds: readonly kinds.Kind<KubeObject>[] = [kinds.Deploymen
 const configurationKinds = inventoryKinds.filter(isConfiguration);
 
 export function releaseOf(bundle: Manifests): Release {
-  const { objects } = withInventory(withAccountChecksum(bundle));
+  const { objects } = withInventory(withChecksum(bundle));
   const workload = objects.find(isWorkload);
   if (workload !== undefined) return { objects, workload };
   throw new CommandError('MODULE_INVALID', 'the manifests have no Deployment or StatefulSet');
@@ -64,6 +64,10 @@ export function isConfiguration({ kind }: Pick<KubeObject, 'kind'>): boolean {
 
 export function isCrd({ kind }: KubeObject): boolean {
   return kind === 'CustomResourceDefinition';
+}
+
+export function isOfK8sop({ metadata }: KubeObject): boolean {
+  return metadata.labels?.['app.kubernetes.io/managed-by'] === 'k8sop';
 }
 
 export function servesWebhooks(workloads: readonly KubeObject[]): boolean {

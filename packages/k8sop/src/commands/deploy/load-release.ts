@@ -1,17 +1,24 @@
 /** Loads the operator's module with the variables of its pods, including those from Secrets and ConfigMaps. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { DeployOptions } from '@k8sop/operator';
-import { environmentOf, type Finder, SecretMask } from '@k8sop/operator/plan';
+import { environmentOf, type Finder, operatorNeeds, SecretMask } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
-import { loadWithEnvironment, variableList, withEnvironment } from '../manifest-options.ts';
+import { literalVariables, loadWithEnvironment, variableList, withEnvironment } from '../manifest-options.ts';
+import { HandlerProcess } from '../plan/handler-process.ts';
 import { type Cluster, ignoring } from './cluster.ts';
 
-/** Returns a function that makes the manifests for an image. @throws CommandError `MODULE_INVALID` */
+/**
+ * Returns a function that makes the manifests for an image. The module also sees the user's shell, so a second load without it checks that
+ * the shell does not change what the operator watches.
+ * @throws CommandError `MODULE_INVALID`
+ */
 export async function loadManifests(
   file: string,
   options: DeployOptions,
   cluster: Cluster,
+  allowRead: readonly string[] = [],
 ): Promise<(image: string | undefined) => Promise<Manifests>> {
   const { envFrom = [], namespace = options.name } = options;
   const env = variableList(options.env).filter(
@@ -36,5 +43,26 @@ export async function loadManifests(
     const hint = `\nThe module was loaded without the pods' variables from Secrets and ConfigMaps (--env-from); ${why}. A placeholder in your shell works too.`;
     throw new CommandError('MODULE_INVALID', mask.text(messageOf(cause)) + (unresolved.size === 0 ? '' : hint));
   });
+  if (unresolved.size === 0) {
+    const { POD_NAME = 'operator-0', POD_NAMESPACE, NODE_ENV } = process.env; // the pods have these too
+    const env = {
+      POD_NAME,
+      ...(POD_NAMESPACE && { POD_NAMESPACE }),
+      ...(NODE_ENV && { NODE_ENV }),
+      ...variables,
+      ...literalVariables(options.env),
+    };
+    const guard = { allowRead, mask: new SecretMask(), onProgress() {}, signal: cluster.signal };
+    await using asInPod = new HandlerProcess({ file, env, deploy: options }, guard);
+    const needs = await asInPod.needs().catch(() => undefined); // the plan reports a module that fails there
+    if (needs !== undefined && !sameJson(needs, await inPod(() => operatorNeeds(operator, options)))) {
+      const message = `a variable of your shell changes the name, the kinds or the namespaces of ${file}, but the pods would not get it; unset it, or put it into env of k8sop.config.ts`;
+      throw new CommandError('MODULE_INVALID', message);
+    }
+  } else if (namespace !== undefined) {
+    cluster.session.warn(
+      `${file} was loaded without the variables that the command cannot read: ${[...unresolved.keys()].join(', ')}`,
+    );
+  }
   return (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) }));
 }

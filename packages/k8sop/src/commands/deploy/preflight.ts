@@ -8,7 +8,7 @@ import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, resourceOf, titleOf } from './cluster.ts';
-import { type Installation, nameOf, readInstallation, type Release } from './installation.ts';
+import { type Installation, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { imageAnnotations } from './previous-image.ts';
 import { assertDeployable, targetAnnotation } from './refusals.ts';
@@ -33,7 +33,12 @@ export interface Rollout {
 }
 
 /** Reads the installation, and sends each write as a dry run. @throws CommandError `DEPLOY_REJECTED`, `DEPLOY_WRITE_FAILED` */
-export async function checkedRollout(wanted: Release, cluster: Cluster, force: boolean): Promise<Rollout> {
+export async function checkedRollout(all: Release, cluster: Cluster, force: boolean): Promise<Rollout> {
+  // The release's Pod Security level could stop other pods in a namespace that somebody else has created.
+  const namespace = all.objects.find(({ kind }) => kind === 'Namespace');
+  const existing = namespace && (await cluster.get(namespace));
+  const isForeign = existing !== undefined && !isOfK8sop(existing) && existing.metadata.deletionTimestamp === undefined;
+  const wanted = { ...all, objects: all.objects.filter((object) => !isForeign || object !== namespace) };
   const installation = await readInstallation(wanted, cluster);
   await assertDeployable(wanted, installation, cluster);
   const { target } = cluster.session;

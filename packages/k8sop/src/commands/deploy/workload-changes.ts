@@ -5,6 +5,7 @@ import { describeFields, type FieldChange, fieldChanges } from '@k8sop/operator/
 import { printable } from '../terminal.ts';
 import { isWorkload, type Workload } from '../workload.ts';
 import { titleOf } from './cluster.ts';
+import { isCrd, isOfK8sop } from './installation.ts';
 import type { Rollout } from './preflight.ts';
 
 export interface WorkloadChange {
@@ -20,7 +21,7 @@ const raftField =
   /\.env\[(K8SOP_RAFT_(DATA|TLS)_\w+|UV_THREADPOOL_SIZE)\]$|\.volume(s|Mounts)\[(tls|data)\]|\.securityContext/;
 /** These repeat another change, or are the trace of `kubectl rollout restart`. */
 const ignoredField =
-  /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/(applied-as|service-account))"\]$/;
+  /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/(applied-as|checksum))"\]$/;
 const shownValue = /\.(replicas|resources\..*|nodeSelector.*|terminationGracePeriodSeconds|containerPort)$/;
 /** The settings that add objects. */
 const settingOfKind: Readonly<Record<string, string>> = { PodMonitor: 'monitoring', Certificate: 'cert-manager' };
@@ -28,7 +29,15 @@ const settingOfKind: Readonly<Record<string, string>> = { PodMonitor: 'monitorin
 export function workloadChanges({ release, installation, results }: Rollout): readonly WorkloadChange[] {
   const [installed] = installation.workloads;
   const next = results.get(titleOf(release.workload));
-  if (installed === undefined || next === undefined || !isWorkload(next)) return [];
+  // The field manager is that of `kubectl apply --server-side`, so an apply removes what people have applied to an object of its name.
+  const adopted = [...installation.current]
+    .filter(([title, object]) => !isOfK8sop(object) && !isCrd(object) && !isWorkload(object) && results.get(title))
+    .flatMap(([title, object]) =>
+      fieldChanges(object, results.get(title))
+        .filter(({ path, after }) => after === undefined && !path.startsWith('metadata.managedFields'))
+        .map((field) => changeOf(field, `${title}: `, false)),
+    );
+  if (installed === undefined || next === undefined || !isWorkload(next)) return adopted;
   const dropsRaft = installed.kind === 'StatefulSet' && next.kind !== installed.kind;
   const compare = (before: object, after: object, prefix = ''): WorkloadChange[] =>
     fieldChanges(before, after)
@@ -43,6 +52,7 @@ export function workloadChanges({ release, installation, results }: Rollout): re
       : [];
   };
   return [
+    ...adopted,
     ...compare(settingsOf(installed), settingsOf(next)),
     ...compareMetadata('ServiceAccount', 'annotations'),
     ...compareMetadata('PodMonitor', 'labels'),

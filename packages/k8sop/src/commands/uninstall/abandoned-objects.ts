@@ -16,7 +16,7 @@ import {
 import { defaultFinalizer, isStatusError, parseLabelSelector } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
-import { type Inventory, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
+import { type Inventory, isOfK8sop, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
 import { identityAnnotation, type InstallationName, inventoryLabel, inventoryOf } from '../deploy/inventory.ts';
 import { isUnverified } from '../deploy/previous-image.ts';
 import { type Crd, storedKind } from '../deploy/refusals.ts';
@@ -97,9 +97,13 @@ function finalizersOf({ workloads }: Inventory): readonly string[] | undefined {
 /** Undefined if unknown: k8sop 0.3 recorded none, and after an unfinished rollout the workload lacks those of the old pods. */
 function allFinalizersOf(inventory: Inventory): readonly string[] | undefined {
   const [workload] = inventory.workloads;
-  if (workload?.metadata.annotations?.[identityAnnotation] === undefined || isUnverified(workload)) return undefined;
-  const { replicas, updatedReplicas } = (workload as KubeObject as V1Deployment).status ?? {};
-  return (replicas ?? 0) > (updatedReplicas ?? 0) ? undefined : (finalizersOf(inventory) ?? []);
+  const isRecorded = workload?.metadata.annotations?.[identityAnnotation] !== undefined && isRolledOut(workload);
+  return isRecorded ? (finalizersOf(inventory) ?? []) : undefined;
+}
+
+function isRolledOut(workload: KubeObject): boolean {
+  const { replicas = 0, updatedReplicas = 0 } = (workload as V1Deployment).status ?? {};
+  return !isUnverified(workload) && updatedReplicas >= replicas;
 }
 
 async function heldObjects(inventory: Inventory, cluster: Cluster): Promise<Held[]> {
@@ -118,7 +122,7 @@ async function heldObjects(inventory: Inventory, cluster: Cluster): Promise<Held
     const kind: kinds.Kind<KubeObject> | undefined = builtIn ?? (crd && storedKind(crd));
     if (kind === undefined) return [];
     // Without a record, any finalizer on its own kind may be the operator's, and on others the default names show it.
-    const isOwnKind = !verbs.includes('create') && crd?.metadata.labels?.['app.kubernetes.io/managed-by'] === 'k8sop';
+    const isOwnKind = !verbs.includes('create') && crd !== undefined && isOfK8sop(crd);
     const isOurs = (finalizer: string, { metadata: { managedFields = [] } }: KubeObject): boolean =>
       recorded?.includes(finalizer) ??
       (finalizersOf(inventory)?.includes(finalizer) ||
@@ -142,7 +146,7 @@ function resourceNameOf({ apiVersion, plural }: kinds.Kind<KubeObject>): string 
   return [plural, ...apiVersion.split('/').slice(0, -1)].join('.');
 }
 
-/** The other installations that have a ready pod. */
+/** The other installations that have a ready pod. After an unfinished rollout, their roles do not show what their pods watch. */
 async function runningOthers(installation: InstallationName, cluster: Cluster): Promise<Inventory[]> {
   const labelSelector = `${inventoryLabel},${inventoryLabel}!=${inventoryOf({ metadata: installation })}`;
   const lists = await Promise.all(
@@ -150,7 +154,8 @@ async function runningOthers(installation: InstallationName, cluster: Cluster): 
   );
   const running = lists
     .flatMap((list = []) => list)
-    .filter((one) => (one as V1Deployment).status?.readyReplicas && one.metadata.deletionTimestamp === undefined);
+    .filter((one) => (one as V1Deployment).status?.readyReplicas && one.metadata.deletionTimestamp === undefined)
+    .filter(isRolledOut);
   return await Promise.all(running.map((workload) => readInventory(nameOf(workload), cluster)));
 }
 
