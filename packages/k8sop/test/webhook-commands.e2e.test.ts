@@ -87,7 +87,7 @@ describe('a chart with webhooks', () => {
     });
     const admission = 'validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicies';
     const { stdout } = await kubectl.run(['get', `crd,${admission}`, '-o', 'json']);
-    expect(stdout.match(/"namespace": ".*"/g)).toEqual(Array.from({ length: 7 }, () => '"namespace": "123"'));
+    expect(stdout.match(/"namespace": ".*"/g)).toEqual(Array.from({ length: 8 }, () => '"namespace": "123"'));
     expect(stdout).toContain('system:serviceaccount:123:database-operator');
 
     const migrated = await k8sop('migrate', operator, '--kubeconfig', await write('kubeconfig', api.kubeconfig()));
