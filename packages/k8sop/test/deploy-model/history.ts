@@ -56,7 +56,8 @@ export function generateHistory(seed: number): History {
       DEFAULT: pick('', '', '', 'true'),
       SECRETS: pick('', 'true'),
       WATCH: pick('', '', 'default'),
-      FINALIZER: image === 'good' ? 'true' : 'example.com/of-a-failed-release',
+      // Without a Lease, `crashes-as-leader` succeeds, and only the plan stops a release that abandons a finalizer.
+      FINALIZER: image === 'good' || image === 'crashes-as-leader' ? 'true' : 'example.com/of-a-failed-release',
     };
     return {
       env: { ...env, STATUS: env.SECRETS },
