@@ -85,6 +85,10 @@ export class Install implements AsyncDisposable {
     return this.k8sop('deploy', ...this.#options(), '--no-build', '--yes', ...flags);
   }
 
+  uninstall(): Promise<string> {
+    return this.k8sop('uninstall', ...this.#envFlags(), '--yes');
+  }
+
   /** Adds `env` to the environment, and applies the manifests with kubectl. */
   async apply(env: Readonly<Record<string, string>> = {}): Promise<void> {
     Object.assign(this.env, env);
@@ -194,7 +198,10 @@ export class Install implements AsyncDisposable {
   }
 
   #options(): readonly string[] {
-    const env = Object.entries(this.env).map(([name, value]) => `--env=${name}=${value}`);
-    return ['--image', this.build.image, ...env, ...this.flags];
+    return ['--image', this.build.image, ...this.#envFlags(), ...this.flags];
+  }
+
+  #envFlags(): readonly string[] {
+    return Object.entries(this.env).map(([name, value]) => `--env=${name}=${value}`);
   }
 }

@@ -150,7 +150,7 @@ export const scenarios: readonly Scenario[] = [
         assert.match(await install.deploy(), new RegExp(`^ready +2 of 2 pods[^]*^previous +${previous.image}`, 'm'));
         await traffic.verify();
       }
-      await assert.rejects(install.k8sop('uninstall', '--yes'), /UNINSTALL_BLOCKED/);
+      await assert.rejects(install.uninstall(), /UNINSTALL_BLOCKED/);
       await install.cluster.kubectl(
         'delete',
         `databases.${install.name}.example.com`,
@@ -158,7 +158,7 @@ export const scenarios: readonly Scenario[] = [
         '-n',
         install.objectNamespace,
       );
-      await install.k8sop('uninstall', '--yes');
+      await install.uninstall();
       assert.deepEqual([await inventory(install), await install.pods()], ['', []]);
     },
   },
