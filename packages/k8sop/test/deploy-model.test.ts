@@ -12,6 +12,7 @@ it.each([
   [13, 'an uninstall by a user who may not read ClusterRoles'],
   [454, 'an uninstall after a failed release with another finalizer'],
   [20, 'a killed uninstall'],
+  [875, 'an old Raft pod that begins to crash during the next rollout'],
 ])('keeps invariant 13 in history %i, which has %s', async (seed) => {
   expect(await runHistory(generateHistory(seed))).toEqual([]);
 });

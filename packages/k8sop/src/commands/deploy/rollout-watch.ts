@@ -34,6 +34,8 @@ export interface Pending {
   readonly explain?: () => Promise<string>;
   /** Only time has to pass, so the timeout does not apply. */
   readonly isSettling?: boolean;
+  /** Old pods that cannot start. A StatefulSet updates no pod until they are deleted. */
+  readonly blockers?: readonly Pod[];
 }
 
 const stableMs = 10_000;
@@ -98,8 +100,11 @@ export class RolloutWatch {
       const old = pods.length - fresh.length;
       const remain = old === 0 ? '' : `, and ${old} old ${old === 1 ? 'pod remains' : 'pods remain'}`;
       const awaited = [...fresh, ...this.lostPods, ...pods].find((pod) => !isReady(pod));
+      const pause = pauseOf(workload, cluster);
+      const isOrdered = kind === 'StatefulSet' && revision !== undefined && pause === undefined;
       return {
-        text: pauseOf(workload, cluster) ?? `${ready.length} of ${spec?.replicas} new pods are ready${remain}`,
+        blockers: isOrdered ? pods.filter((pod) => !fresh.includes(pod) && problemOf(pod) !== undefined) : [],
+        text: pause ?? `${ready.length} of ${spec?.replicas} new pods are ready${remain}`,
         explain: () => (awaited ? explainPod(awaited, cluster) : lastWarning([workload, ...sets], cluster)),
       };
     }

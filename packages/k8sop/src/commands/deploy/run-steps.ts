@@ -28,6 +28,14 @@ export async function runSteps(
   cluster: Cluster,
   { force, lock, watch }: StepOptions,
 ): Promise<void> {
+  const unblockedRollout = async (): Promise<Pending | undefined> => {
+    const pending = await watch?.pending();
+    for (const pod of pending?.blockers ?? []) {
+      await lock?.assertHeld();
+      await cluster.delete(pod).catch(ignoring(409)); // its successor exists already
+    }
+    return pending;
+  };
   const actions: Record<Step['action'], (object: KubeObject) => Promise<unknown>> = {
     async apply(object) {
       const applied = await cluster.apply(object, { force });
@@ -36,7 +44,7 @@ export async function runSteps(
     delete: (object) => cluster.delete(object),
     'disown-ca-bundle': (crd) => disownCaBundle(crd, cluster),
     'mark-verified': (workload) => patch(workload, verifiedPatch(workload as Workload), cluster),
-    'await-ready': () => waitFor(async () => await watch?.pending(), cluster),
+    'await-ready': () => waitFor(unblockedRollout, cluster),
     'await-no-pods': (workload) => waitFor(() => remainsOf(workload, cluster), cluster),
     'await-ca-bundle': (configuration) => waitFor(() => missingCaBundle(configuration, cluster), cluster),
   };
