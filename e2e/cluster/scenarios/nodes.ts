@@ -125,6 +125,18 @@ const withBoth: Readonly<Record<string, Run>> = {
       await stage.install.settled(3);
     }),
   ),
+
+  'node-lost-deploy': onThreeNodes(async (stage) => {
+    const { install, election, workers, node, leader } = stage;
+    await loseNode(stage);
+    install.env['REVISION'] = '2';
+    // A StatefulSet replaces no pod while another is unready.
+    if (election === 'raft')
+      await assert.rejects(install.deploy('--timeout=20s'), new RegExp(`${leader.metadata.name}\\b.*\\b${node}\\b`));
+    else assert.match(await install.deploy(), /^ready +3 of 3 pods/m);
+    await workers.restore(node);
+    assert.match(await install.deploy(), /^ready +3 of 3 pods/m);
+  }, 'deploy'),
 };
 
 const withRaft: Readonly<Record<string, Run>> = {
