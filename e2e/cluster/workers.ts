@@ -72,7 +72,7 @@ export class Workers implements AsyncDisposable {
         const { spec } = await this.#cluster.json<Node>('GET', `/api/v1/nodes/${node}`);
         return check((spec.taints ?? []).map(({ key }) => key));
       };
-      await until(`the taints of ${node} satisfy ${check}`, holds, this.#cluster.options.signal);
+      await until(`the taints of ${node} satisfy ${check.toString()}`, holds, this.#cluster.options.signal);
     }
   }
 }

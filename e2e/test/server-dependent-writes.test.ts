@@ -186,7 +186,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       manifest: Deployment<never>,
       ...operations: object[]
     ): Promise<string> {
-      const { name = '' } = (await ctx.apply(manifest)).metadata;
+      const { name } = (await ctx.apply(manifest)).metadata;
       const path = `/apis/apps/v1/namespaces/default/deployments/${name}`;
       const { generation } = (await api.patch(`${path}?fieldManager=other`, operations, 'json')).metadata;
       await expect

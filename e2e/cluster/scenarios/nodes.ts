@@ -29,7 +29,7 @@ function onThreeNodes(event: (stage: Stage) => Promise<void>, tool?: Tool): Run 
     await using workers = await Workers.open(install.cluster);
     await during(async (_, traffic) => {
       const leader = await leaderOnWorker(install, traffic);
-      assert.deepEqual((await install.pods()).map(({ spec }) => spec.nodeName).sort(), allNodes);
+      assert.deepEqual((await install.pods()).map(({ spec }) => spec.nodeName ?? '').sort(), allNodes);
       traffic.forgetGaps();
       await event({ install, election, traffic, workers, leader, node: leader.spec.nodeName ?? '' });
     }, tool)(install, election);

@@ -25,7 +25,7 @@ async function clientOf(present: ApiServer, past: ApiServer, resources: AsyncDis
     incoming.pipe(forwarded.on('error', () => response.destroy()));
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  resources.defer(() => void proxy.close().closeAllConnections());
+  resources.defer(() => proxy.close().closeAllConnections());
   const credentials = { server: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, tls: {}, headers: {} };
   return resources.use(
     new HttpKubeClient({ auth: { credentials: async () => credentials, refresh: async () => false } }),

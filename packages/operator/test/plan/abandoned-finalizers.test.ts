@@ -59,7 +59,8 @@ async function findings(
   return plan.findings
     .filter(({ summary }) => /hangs|may be its|abandon/.test(summary))
     .map(
-      ({ action, subject, summary }) => `${action} ${subject?.kind} ${subject?.namespace} ${/\S+\/\w+/.exec(summary)}`,
+      ({ action, subject, summary }) =>
+        `${action} ${subject?.kind} ${subject?.namespace} ${/\S+\/\w+/.exec(summary)?.[0] ?? null}`,
     );
 }
 

@@ -22,7 +22,7 @@ function specsOf(rules: Readonly<Record<string, WebhookOptions>>) {
 }
 
 const pathsOf = (...rules: WebhookOptions[]) =>
-  specsOf({ ...rules } as never)
+  specsOf(Object.fromEntries(rules.entries()) as never)
     .flatMap(ruleWebhooks)
     .map(({ path }) => path);
 

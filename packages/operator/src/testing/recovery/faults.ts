@@ -103,8 +103,8 @@ export function sampleOf(
   const random = seededRandom(seed);
   const groupOf = (fault: Fault): string => {
     if (!('request' in fault)) return 'resource' in fault ? fault.resource : '';
-    const next = fault.type === 'race' ? steps[fault.request.step]?.name.split(' ', 1) : '';
-    return `${fault.type} ${fault.request.name.split(' ', 2)} ${next}`;
+    const next = fault.type === 'race' ? steps[fault.request.step]?.name.split(' ', 1)[0] : '';
+    return `${fault.type} ${fault.request.name.split(' ', 2).join()} ${next}`;
   };
   const shuffled = faults
     .filter(({ type }) => sampledTypes.some((sampled) => sampled === type))
