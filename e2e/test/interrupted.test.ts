@@ -42,7 +42,7 @@ it.each([
   { program: 'chaos/main.ts', options: [], signal: 'SIGHUP', moment: 'its first namespace, or what comes next' },
   { program: 'chaos/main.ts', options: [], signal: 'SIGTERM', moment: 'its directory' },
   { program: 'chaos/main.ts', options: [], signal: 'SIGINT', moment: 'its replicas' },
-  { program: '../bench/rollout.ts', options: [], signal: 'SIGTERM', moment: 'its API server' },
+  { program: '../bench/failover.ts', options: [], signal: 'SIGTERM', moment: 'its API server' },
 ] as const)(
   '$program leaves nothing behind after a $signal at $moment',
   async (row) => {
