@@ -90,16 +90,21 @@ export async function lastWarning(objects: readonly KubeObject[], cluster: Clust
   return `\nthe last warning of ${event.involvedObject.name}: ${printable(`${event.reason}: ${event.message}`)}`;
 }
 
+/** The kubelet removes a container once its successor has exited too, and then responds with 200 and this text instead of its log. */
+const removedLog = /^(unable to retrieve container logs|failed to try resolving symlinks)/;
+
 /** Lines with the end of the log of a container that has restarted or is not ready. */
 export async function logOf(pod: Pod, { client, signal }: Cluster): Promise<string> {
   const containers = pod.status?.containerStatuses ?? [];
   const container = containers.find(({ restartCount }) => restartCount > 0) ?? containers.find(({ ready }) => !ready);
   if (container === undefined || (container.state?.waiting !== undefined && container.restartCount === 0)) return '';
   const exit = container.state?.terminated ?? container.lastState?.terminated;
-  const previous = exit !== undefined && container.state?.running !== undefined;
-  const log = await client
-    .podLog(keyOf(pod), { container: container.name, tailLines: 15, previous, signal })
-    .catch((error: unknown) => `(${messageOf(error)})`);
+  const read = (previous: boolean): Promise<string> =>
+    client
+      .podLog(keyOf(pod), { container: container.name, tailLines: 15, previous, signal })
+      .catch((error: unknown) => `(${messageOf(error)})`);
+  const first = await read(exit !== undefined && container.state?.running !== undefined);
+  const log = removedLog.test(first) ? await read(false) : first;
   const lines = log
     .split('\n')
     .filter(Boolean)
