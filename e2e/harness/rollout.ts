@@ -10,8 +10,6 @@ import type { Stage } from './stage.ts';
 export interface Continuity {
   /** For each change of leader: from the last write under the old token to the first under the new one, in ms. */
   readonly handoversMs: readonly number[];
-  /** The longest time without any write. */
-  readonly longestPauseMs: number;
 }
 
 /** From the last ordinal to the first; each is ready again, and votes, before the next one is terminated. */
@@ -50,10 +48,8 @@ async function watched(server: ApiProcess, work: () => Promise<void>): Promise<C
   const handoversMs: number[] = [];
   let { atMs: lastMs, fence } = await server.nextWrite(() => true);
   let { token } = parseStamp(fence);
-  let longestPauseMs = 0;
   const stopWatching = server.onWrite((write) => {
     const pauseMs = write.atMs - lastMs;
-    longestPauseMs = Math.max(longestPauseMs, pauseMs);
     const next = parseStamp(write.fence).token;
     if (next > token) handoversMs.push(pauseMs);
     if (next >= token) token = next;
@@ -65,5 +61,5 @@ async function watched(server: ApiProcess, work: () => Promise<void>): Promise<C
   } finally {
     stopWatching();
   }
-  return { handoversMs, longestPauseMs };
+  return { handoversMs };
 }
