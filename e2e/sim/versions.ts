@@ -16,6 +16,7 @@ import {
 } from '../../packages/operator/test/versions/run-histories.ts';
 import { openServer } from '../../packages/operator/test/versions/site-cluster.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
+import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 import { type Model, runSeeds } from './run-seeds.ts';
 
 await runSeeds('versions', { real: false }, async ({ real }, signal): Promise<Model<Script>> => {
@@ -24,7 +25,7 @@ await runSeeds('versions', { real: false }, async ({ real }, signal): Promise<Mo
   const events: Record<string, number> = {};
   return {
     cohortSize,
-    generate,
+    generate: (seed) => generate(seed, { hasRatcheting: !real || !isKubernetesBefore('1.30') }),
     runCohort: (scripts) => runCohort(server, scripts, events),
     smaller,
     describe: describeScript,

@@ -83,6 +83,9 @@ function differenceOf([real, embedded]: readonly Run[]): Problem | undefined {
 function outcomeOf({ request, after, calls }: Observation): unknown {
   if (after === undefined || request.do === 'delete') return { isAdmitted: after !== undefined };
   const { history: _, ...labels } = after.metadata.labels ?? {};
-  const content = JSON.stringify(after['spec'] ?? after['data']).replaceAll(/kube-api-access-\w{5}/g, 'token');
+  // Before 1.34, kube-apiserver serializes the unset `creationTimestamp` of a pod template as null.
+  const content = JSON.stringify(after['spec'] ?? after['data'], (name, value: unknown) =>
+    name === 'creationTimestamp' && value === null ? undefined : value,
+  ).replaceAll(/kube-api-access-\w{5}/g, 'token');
   return { calls: calls.map(({ id }) => id).sort(), labels, content: JSON.parse(content) as unknown };
 }

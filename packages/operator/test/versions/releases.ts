@@ -42,7 +42,7 @@ export function pick<T>(choices: readonly T[], random: Random): T {
 }
 
 /** Follows the guide: a new version is not stored yet, and `migrate` follows a rollback and precedes the removal of v1. */
-export function deployments(random: Random, count: number): Deployment[] {
+export function deployments(random: Random, count: number, strictKeepDays: number): Deployment[] {
   const own = pick([1, 2, 2, 2, 3, 3] as const, random);
   const first: Release = { own, stored: pick([1, own] as const, random), v1: 'served', maxKeepDays: 365 };
   const result: Deployment[] = [{ crd: first, pods: [first] }];
@@ -58,7 +58,7 @@ export function deployments(random: Random, count: number): Deployment[] {
     } else if (crd.own > 1 && migrates !== true && (choice > 0.85 || (crd.v1 === 'not served' && choice > 0.4))) {
       result.push({ crd, pods: [crd], migrates: true });
     } else {
-      const next = { ...crd, ...pick(changesOf(crd, migrates === true), random) };
+      const next = { ...crd, ...pick(changesOf(crd, migrates === true, strictKeepDays), random) };
       const keepsV1 = next.v1 !== 'removed' || crd.v1 === 'removed';
       if (versionsOf(crd).length > 1 && keepsV1 && random.next() < 0.5) {
         result.push({ crd: next, pods: pick([[crd], [crd, next]], random) });
@@ -70,7 +70,7 @@ export function deployments(random: Random, count: number): Deployment[] {
   return result;
 }
 
-function changesOf(release: Release, isMigrated: boolean): Partial<Release>[] {
+function changesOf(release: Release, isMigrated: boolean, strictKeepDays: number): Partial<Release>[] {
   const { own, stored, v1 } = release;
   if (own === 1) return [{ own: 2 }];
   const when = (condition: boolean, ...changes: Partial<Release>[]): Partial<Release>[] => (condition ? changes : []);
@@ -81,7 +81,7 @@ function changesOf(release: Release, isMigrated: boolean): Partial<Release>[] {
     ...when(release.retries === undefined, { retries: own }),
     ...when(v1 === 'served' && stored > 1, { v1: 'not served' }),
     ...when(v1 === 'not served' && isMigrated, { v1: 'removed' }, { v1: 'removed' }, { v1: 'removed' }),
-    { maxKeepDays: release.maxKeepDays === 365 ? 30 : 365 },
+    { maxKeepDays: release.maxKeepDays === 365 ? strictKeepDays : 365 },
   ];
 }
 

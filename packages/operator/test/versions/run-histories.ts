@@ -23,8 +23,9 @@ export interface Failure {
 
 export const cohortSize = 10;
 
-export function generate(seed: number): Script {
-  const timeline = deployments(seededRandom(~Math.floor(seed / cohortSize)), 4);
+/** A server without validation ratcheting rejects each write to an invalid object, so there a stricter schema still admits all values. */
+export function generate(seed: number, { hasRatcheting = true } = {}): Script {
+  const timeline = deployments(seededRandom(~Math.floor(seed / cohortSize)), 4, hasRatcheting ? 30 : 90);
   const random = seededRandom(seed);
   const isTopic = topicsOf(random);
   const all: Write[] = [];
