@@ -12,7 +12,7 @@ export interface Scenario {
   readonly needsPreviousRelease?: boolean;
   /** It builds images, and pushes them to the registry of the own nodes. */
   readonly needsRegistry?: boolean;
-  /** It opens the `Workers`, and so runs alone. All other scenarios share one node. */
+  /** It opens the `Workers`, which one scenario at a time may do. All other scenarios share one node. */
   readonly needsAllNodes?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
   run(install: Install): Promise<void>;
@@ -61,8 +61,10 @@ export async function runScenarios(
   };
   if (cluster.options.node !== undefined) await Workers.reset(cluster);
   const onOneNode = scenarios.filter(({ needsAllNodes }) => !needsAllNodes);
-  await Promise.all(Array.from({ length: concurrency }, () => work(onOneNode)));
-  await work(scenarios.filter(({ needsAllNodes }) => needsAllNodes));
+  await Promise.all([
+    work(scenarios.filter(({ needsAllNodes }) => needsAllNodes)).then(() => work(onOneNode)),
+    ...Array.from({ length: concurrency - 1 }, () => work(onOneNode)),
+  ]);
   return results;
 }
 

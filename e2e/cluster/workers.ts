@@ -1,6 +1,7 @@
-/** The two nodes without the control plane. They are cordoned, except while a scenario has them to itself. */
+/** The two nodes without the control plane. They run only the pods of the one scenario that has opened them. */
 import assert from 'node:assert/strict';
 import type { Cluster } from './cluster.ts';
+import type { Install } from './install.ts';
 import { until } from './shell.ts';
 
 interface Node {
@@ -18,15 +19,15 @@ export class Workers implements AsyncDisposable {
     this.#cluster = cluster;
   }
 
-  /** Lets pods onto all nodes. The disposal undoes every fault. */
-  static async open(cluster: Cluster): Promise<Workers> {
+  /** Lets the pods of the install onto all nodes. The disposal undoes every fault. */
+  static async open({ cluster, name }: Install): Promise<Workers> {
     const workers = new Workers(cluster);
-    await cluster.kubectl('uncordon', ...allNodes);
+    await cluster.kubectl('annotate', 'namespace', name, 'scheduler.alpha.kubernetes.io/node-selector=');
     await workers.#untilTaints(allNodes, (keys) => keys.length === 0);
     return workers;
   }
 
-  /** Leaves one schedulable node, whatever an earlier run has done. */
+  /** Undoes the faults of an earlier run. */
   static async reset(cluster: Cluster): Promise<void> {
     await new Workers(cluster)[Symbol.asyncDispose]();
   }
@@ -55,11 +56,9 @@ export class Workers implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const node of workerNodes) {
       await this.restore(node);
-      await this.#cluster.kubectl('patch', 'node', node, '--patch={"spec":{"unschedulable":true,"taints":null}}');
+      await this.#cluster.kubectl('patch', 'node', node, '--patch={"spec":{"taints":null}}');
     }
-    await this.#cluster.kubectl('uncordon', controlPlaneNode);
-    // Topology spread ignores a node only once it has the taint.
-    await this.#untilTaints(workerNodes, (keys) => keys.includes('node.kubernetes.io/unschedulable'));
+    await this.#cluster.kubectl('uncordon', ...allNodes);
   }
 
   #run(node: string, ...args: readonly string[]): Promise<string> {

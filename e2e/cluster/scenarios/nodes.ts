@@ -26,7 +26,7 @@ const [apiServerPort, raftPort] = [6443, 8080];
 
 function onThreeNodes(event: (stage: Stage) => Promise<void>, tool?: Tool): Run {
   return async (install, election) => {
-    await using workers = await Workers.open(install.cluster);
+    await using workers = await Workers.open(install);
     await during(async (_, traffic) => {
       const leader = await leaderOnWorker(install, traffic);
       assert.deepEqual((await install.pods()).map(({ spec }) => spec.nodeName ?? '').sort(), allNodes);
@@ -95,19 +95,19 @@ function loseNode(stage: Stage): Promise<void> {
   });
 }
 
-const withBoth: Readonly<Record<string, Run>> = {
-  'node-drain': onThreeNodes((stage) =>
-    withoutFailedWebhooks(stage, async () => {
-      const { install } = stage;
-      const options = [`--pod-selector=app=${install.name}`, '--delete-emptydir-data', `--timeout=${limitSeconds}s`];
-      for (const node of allNodes) {
-        await install.cluster.kubectl('drain', node, ...options);
-        await install.settled(3);
-        await install.cluster.kubectl('uncordon', node);
-      }
-    }),
-  ),
+const drain = onThreeNodes((stage) =>
+  withoutFailedWebhooks(stage, async () => {
+    const { install } = stage;
+    const options = [`--pod-selector=app=${install.name}`, '--delete-emptydir-data', `--timeout=${limitSeconds}s`];
+    for (const node of allNodes) {
+      await install.cluster.kubectl('drain', node, ...options);
+      await install.settled(3);
+      await install.cluster.kubectl('uncordon', node);
+    }
+  }),
+);
 
+const withBoth: Readonly<Record<string, Run>> = {
   // The old process resumes as a leader, and runs until its kubelet learns of the eviction.
   'node-returns': onThreeNodes(async (stage) => {
     await loseNode(stage);
@@ -174,10 +174,18 @@ const withRaft: Readonly<Record<string, Run>> = {
   },
 };
 
-export const scenarios: readonly Scenario[] = (['raft', 'lease'] as const).flatMap((election) =>
-  Object.entries({ ...withBoth, ...(election === 'raft' && withRaft) }).map(([name, run]) => ({
+function scenariosOf(election: Election, runs: Readonly<Record<string, Run>>): Scenario[] {
+  return Object.entries(runs).map(([name, run]) => ({
     name: `${election}-${name}`,
     needsAllNodes: true,
     run: (install) => run(install, election),
-  })),
-);
+  }));
+}
+
+/** The other scenarios run meanwhile, and finish first. Their load distorts a Lease's figures least, and a drain cordons their node. */
+export const scenarios: readonly Scenario[] = [
+  ...scenariosOf('lease', withBoth),
+  ...scenariosOf('raft', { ...withBoth, ...withRaft }),
+  ...scenariosOf('lease', { 'node-drain': drain }),
+  ...scenariosOf('raft', { 'node-drain': drain }),
+];
