@@ -276,6 +276,8 @@ for (const { server, title } of servers) {
         const [before] = await served();
         clock.advance(advanceMs);
         await eventually(async () => {
+          // The API server needs some of the skipped minutes to load a caBundle. So the clock advances at the pace of its conversions.
+          await apply(v1, 'busy', { size: 1 });
           clock.advance(20_000);
           expect((await stored('tls.crt'))[0]?.serialNumber).not.toBe(before);
         });
