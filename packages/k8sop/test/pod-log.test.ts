@@ -1,6 +1,6 @@
 /** The embedded API server has no kubelet, so a plain HTTP server responds to the requests for logs. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpKubeClient, systemClock } from '@k8sop/runtime';
 import { expect, it } from 'vitest';
@@ -16,14 +16,18 @@ const restarted = {
   },
 } as unknown as Pod;
 
+function kubelet(previous: string): Server {
+  return createServer(({ url }, response) =>
+    response.end(url?.includes('previous=true') ? previous : 'Error: second run'),
+  );
+}
+
 it.each([
   ['Error: first run', 'Error: first run'],
   ['unable to retrieve container logs for containerd://7e11', 'Error: second run'],
   ['failed to try resolving symlinks in path "/var/log/pods/shop/operator/0.log"', 'Error: second run'],
 ])('if the previous log of a restarted container is "%s", deploy prints "%s"', async (previous, printed) => {
-  await using server = createServer(({ url }, response) =>
-    response.end(url?.includes('previous=true') ? previous : 'Error: second run'),
-  );
+  await using server = kubelet(previous);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const credentials = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, tls: {}, headers: {} };
   const auth = { credentials: async () => credentials, refresh: async () => false };

@@ -24,7 +24,7 @@ export interface Failure {
 export const cohortSize = 10;
 
 /** A server without validation ratcheting rejects each write to an invalid object, so there a stricter schema still admits all values. */
-export function generate(seed: number, { hasRatcheting = true } = {}): Script {
+export function generate(seed: number, { hasRatcheting = true }: { hasRatcheting?: boolean } = {}): Script {
   const timeline = deployments(seededRandom(~Math.floor(seed / cohortSize)), 4, hasRatcheting ? 30 : 90);
   const random = seededRandom(seed);
   const isTopic = topicsOf(random);
