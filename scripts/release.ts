@@ -81,5 +81,5 @@ function isPublished(id: string): boolean {
 
 function runVisibly(program: string, ...args: string[]): void {
   if (spawnSync(program, args, { cwd: root, stdio: 'inherit' }).status !== 0)
-    throw new Error(`${program} ${args[0]} failed`);
+    throw new Error(`${program} ${args.slice(0, 2).join(' ')} failed`);
 }
