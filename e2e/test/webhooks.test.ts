@@ -272,12 +272,13 @@ for (const { server, title } of servers) {
           .map((text) => new X509Certificate(text));
       };
       const served = (): Promise<readonly string[]> => Promise.all(listening.map(servedSerial));
+      const pace = { apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'pace' }, spec: { size: 1 } };
       const nextLeaf = async (advanceMs: number): Promise<void> => {
         const [before] = await served();
         clock.advance(advanceMs);
         await eventually(async () => {
-          // The API server needs some of the skipped minutes to load a caBundle. So the clock advances at the pace of its conversions.
-          await apply(v1, 'busy', { size: 1 });
+          // The API server needs some of the skipped minutes to load a caBundle. So the clock advances at the pace of its webhook calls.
+          await admin.patch(`${v1}/pace?fieldManager=git&dryRun=All`, pace, 'apply');
           clock.advance(20_000);
           expect((await stored('tls.crt'))[0]?.serialNumber).not.toBe(before);
         });
