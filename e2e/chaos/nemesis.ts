@@ -112,6 +112,13 @@ export const scaling: Readonly<Record<string, Nemesis>> = {
     await stage.awaitVoters(5);
     await scaleDown(stage, 3, () => down.start());
   },
+  /** With the policy Parallel, pods stop in any order, also while the leader changes the voters. */
+  'scale 3 to 1 to 3 in parallel': async (stage) => {
+    await stage.scale(1);
+    await Promise.all([1, 2].map((ordinal) => sleepMs(randomInt(600)).then(() => end(stage.replica(ordinal)))));
+    await forgetSurplus(stage, 1, [1, 2]);
+    await stage.scale(3);
+  },
   /** The two new replicas are an empty majority, and must not bootstrap a second cluster. */
   'scale 1 to 3 while the only voter is down and the ConfigMap is deleted': async (stage) => {
     await scaleDown(stage, 1);
@@ -131,8 +138,16 @@ async function scaleDown(stage: Stage, replicas: number, afterStop = (): void =>
   await stage.scale(replicas);
   for (const replica of surplus.toReversed()) await end(replica);
   afterStop();
+  await forgetSurplus(
+    stage,
+    replicas,
+    surplus.map(({ ordinal }) => ordinal),
+  );
+}
+
+async function forgetSurplus(stage: Stage, replicas: number, surplus: readonly number[]): Promise<void> {
   await stage.record(({ voters }) => voters.length === replicas && voters.every(({ id }) => id <= replicas));
-  for (const { ordinal } of surplus) await stage.wipe(ordinal);
+  for (const ordinal of surplus) await stage.wipe(ordinal);
 }
 
 /** The replicas that are running, including those that a scale-up added. */

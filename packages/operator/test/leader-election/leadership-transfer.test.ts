@@ -1,31 +1,31 @@
 /** A leadership transfer over real sockets: what holds when it has completed. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { configurationOf } from '@k8sop/raft-core';
 import { RaftConfig } from '@k8sop/operator';
 import { describe, expect, it, vi } from 'vitest';
 import { KvStateMachine } from '../../src/leader-election/raft/raft-thread/kv-state-machine.ts';
-import { RaftNode } from '../../src/leader-election/raft/raft-thread/raft-node.ts';
+import { RaftNode, type RaftNodePorts } from '../../src/leader-election/raft/raft-thread/raft-node.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
 
 const bounds = { timeout: 20_000, interval: 5 };
 
-/** Three voters, and the terms whose leadership was revoked. */
+type Ports = Partial<RaftNodePorts>;
+
+/** Three voters. */
 class Nodes implements AsyncDisposable {
   readonly nodes: readonly RaftNode[];
-  readonly revoked: readonly number[];
 
-  private constructor(nodes: readonly RaftNode[], revoked: readonly number[]) {
+  private constructor(nodes: readonly RaftNode[]) {
     this.nodes = nodes;
-    this.revoked = revoked;
   }
 
-  static async start(): Promise<Nodes> {
+  static async start(portsOf: (id: number) => Ports = () => ({})): Promise<Nodes> {
     const peers = Object.fromEntries((await freePorts(3)).map((port, ordinal) => [ordinal, `127.0.0.1:${port}`]));
-    const revoked: number[] = [];
-    const nodes = await Promise.all([0, 1, 2].map((ordinal) => openNode(ordinal, peers, (term) => revoked.push(term))));
+    const nodes = await Promise.all([0, 1, 2].map((ordinal) => openNode(ordinal, peers, portsOf(ordinal + 1))));
     const members = nodes.map(({ storage: { id, identity } }) => ({ id, uuid: identity.uuid }));
     const bootstrap = { clusterId: 'group', generation: 1, configuration: configurationOf(members) };
     await Promise.all(nodes.map((node) => node.start(bootstrap)));
-    return new Nodes(nodes, revoked);
+    return new Nodes(nodes);
   }
 
   /** The node that holds a lease. */
@@ -38,11 +38,7 @@ class Nodes implements AsyncDisposable {
   }
 }
 
-async function openNode(
-  ordinal: number,
-  peers: Readonly<Record<number, string>>,
-  revoke: (term: number) => void,
-): Promise<RaftNode> {
+async function openNode(ordinal: number, peers: Readonly<Record<number, string>>, ports: Ports): Promise<RaftNode> {
   const settings = new RaftConfig('group')
     .nodeId(ordinal)
     .peers(peers)
@@ -51,10 +47,11 @@ async function openNode(
     .settings();
   return await RaftNode.open(settings, {
     stateMachine: new KvStateMachine(),
-    leadership: { lease: () => {}, revoke },
+    leadership: { lease: () => {}, revoke: () => {} },
     problem: () => {},
     failed: () => {},
     record: async () => undefined,
+    ...ports,
   });
 }
 
@@ -70,4 +67,46 @@ describe('a leadership transfer', () => {
     expect({ role, lastTerm, commit }).toEqual({ role: 'follower', lastTerm: term, commit: lastIndex });
     expect(term).toBeGreaterThan(before.term);
   }, 60_000);
+});
+
+/**
+ * Scales three voters down to one. Of two voters, the leader demotes the other; it is told to stop `turns` turns of the event loop
+ * after it has recorded that plan, or before that if `turns` is negative.
+ */
+async function scaleDownDuringDemotion(turns: number): Promise<{ voters: number[]; survivor: number }> {
+  const stopping = [new AbortController(), new AbortController(), new AbortController()];
+  const planned = Promise.withResolvers<void>();
+  await using group = await Nodes.start((id) => ({
+    stopping: stopping[id - 1]!.signal,
+    record: async ({ pendingVoters }) => {
+      if (pendingVoters?.length !== 1) return undefined;
+      planned.resolve();
+      for (let turn = turns; turn < 0; turn++) await nextTurn();
+      return undefined;
+    },
+  }));
+  const { signal } = new AbortController();
+  const first = await group.leader();
+  await group.nodes.find((node) => node !== first)!.leave(bounds.timeout, signal);
+  await planned.promise;
+  const leader = group.nodes.find((node) => node.driver.status().role === 'leader')!;
+  const { id, configuration } = leader.driver.status();
+  const survivor = group.nodes[configuration.voters.find((voter) => voter.id !== id)!.id - 1]!;
+  for (let turn = 0; turn < turns; turn++) await nextTurn();
+
+  stopping[id - 1]!.abort();
+  expect(await leader.transferLeadership({ work: 'over', permanently: true })).toBe(true);
+  await leader.leave(5_000, signal);
+  await leader[Symbol.asyncDispose]();
+
+  await vi.waitUntil(() => survivor.driver.status().leaseUntilMs > 0, bounds);
+  const status = survivor.driver.status();
+  return { voters: status.configuration.voters.map((voter) => voter.id), survivor: status.id };
+}
+
+describe('a leader that stops permanently while it demotes the only other voter', { timeout: 60_000 }, () => {
+  it.concurrent.each([-8, -1, 0, 1, 2, 4, 8, 16])('leaves that member as the voter: %i turns later', async (turns) => {
+    const { voters, survivor } = await scaleDownDuringDemotion(turns);
+    expect(voters).toEqual([survivor]);
+  });
 });

@@ -162,7 +162,8 @@ class RaftElection implements OpenElection {
     if (this.#failure === undefined) {
       // A second time: another replica that is stopping may have transferred leadership to this process meanwhile.
       const transferred =
-        (await this.#transferOnce('ends')) && (await thread.transfer({ work: 'over' }).catch(() => false));
+        (await this.#transferOnce('ends')) &&
+        (await thread.transfer({ work: 'over', permanently: this.#stopsPermanently }).catch(() => false));
       this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // stops the join requests
       const left = transferred && (await this.#leave(thread));
       this.#logger.info('raft: node stops', { transferred, left });
@@ -196,11 +197,15 @@ class RaftElection implements OpenElection {
     return typeof reading === 'object' && reading.replicas > 0 && !wants(reading, ordinalOf(this.#settings.id));
   }
 
-  /** Removes this member if its log will not come back: the log was only in memory, or the pod was scaled away. */
+  /** This member's log will not come back: it was only in memory, or the pod was scaled away. */
+  get #stopsPermanently(): boolean {
+    return this.#settings.dataDir === undefined || this.#scaledAway;
+  }
+
+  /** Removes this member if it stops permanently. */
   async #leave(thread: RaftThread): Promise<boolean> {
-    const inMemory = this.#settings.dataDir === undefined;
-    if (!(inMemory || this.#scaledAway) || this.#view === undefined || this.#view.member === 'none') return false;
-    const limitMs = inMemory ? leaveLimitMs.memory : leaveLimitMs.scaledAway;
+    if (!this.#stopsPermanently || this.#view === undefined || this.#view.member === 'none') return false;
+    const limitMs = this.#scaledAway ? leaveLimitMs.scaledAway : leaveLimitMs.memory;
     return await thread.leave(limitMs).catch(() => false); // the node has failed: there is nothing to leave with
   }
 

@@ -11,6 +11,7 @@ import {
   type RaftDriver,
   type RaftStatus,
 } from '@k8sop/raft-core';
+import type { MembershipLoop } from './membership-loop.ts';
 import type { PeerReachability } from './peer-reachability.ts';
 
 export interface TransferRequest {
@@ -24,8 +25,7 @@ export interface LeadershipTransferOptions {
   /** The running driver. @throws `RAFT_STOPPED` once the node has stopped: a successor no longer matters then. */
   readonly driver: () => RaftDriver;
   readonly reachability: PeerReachability;
-  /** Makes one membership change as leader. */
-  readonly changeMembership: (change: ConfigurationChange) => Promise<unknown>;
+  readonly membership: Pick<MembershipLoop, 'change' | 'isProposing'>;
   /** Called with each problem that a person has to solve. */
   readonly problem: (message: string) => void;
 }
@@ -49,7 +49,10 @@ export class LeadershipTransfer {
     const driver = this.#options.driver();
     const { role, term, timing } = driver.status();
     if (role !== 'leader') return true;
-    if (permanently) await this.#promoteSuccessor();
+    if (permanently) {
+      await this.#changeMade(monotonicClock.nowMs() + 4 * timing.electionTimeoutMs); // it may demote the last other voter
+      await this.#promoteSuccessor();
+    }
     const limitAtMs = monotonicClock.nowMs() + 4 * timing.electionTimeoutMs;
     await this.#changeMade(limitAtMs);
     for (let target: NodeId = 0; monotonicClock.nowMs() < limitAtMs; ) {
@@ -115,7 +118,7 @@ export class LeadershipTransfer {
     }
     if (best === undefined) return;
     const change: ConfigurationChange = { transition: 'auto', steps: [{ type: 'addVoter', member: best.member }] };
-    const changed = this.#options.changeMembership(change).catch((error: Error) => {
+    const changed = this.#options.membership.change(change).catch((error: Error) => {
       this.#options.problem(
         `this node is stopping, and there is no member to transfer leadership to: ${error.message}`,
       );
@@ -167,7 +170,7 @@ export class LeadershipTransfer {
         await sleep(5);
       }
     };
-    await until(({ configuration }) => configuration.outgoing.length === 0);
+    await until(({ configuration }) => configuration.outgoing.length === 0 && !this.#options.membership.isProposing);
     await until(({ configuration, configurationIndex, peers }) => {
       const knows = new Set(peers.filter((peer) => peer.knownCommit >= configurationIndex).map(({ id }) => id));
       return (

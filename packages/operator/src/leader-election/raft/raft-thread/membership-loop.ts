@@ -37,6 +37,8 @@ export interface MembershipLoopOptions {
   readonly record: RecordVoters;
   readonly replicas: () => WantedReplicas;
   readonly problem: (message: string) => void;
+  /** Once it is aborted, the loop proposes no change of its own: a demotion would take away this leader's successor. */
+  readonly stopping?: AbortSignal | undefined;
   /** @default the consensus clock */
   readonly clock?: Clock;
 }
@@ -78,6 +80,7 @@ export class MembershipLoop {
   /** Changes run one after the other, whichever caller requests them. */
   #queue: Promise<unknown> = Promise.resolve();
   #reconciling = false;
+  #isProposing = false;
   #settled = '';
   #checking = false;
   #checkAtMs = 0;
@@ -111,6 +114,11 @@ export class MembershipLoop {
     return this.#clock.nowMs() < this.#displacedUntilMs;
   }
 
+  /** A change is in the log, and may not be in force yet. */
+  get isProposing(): boolean {
+    return this.#isProposing;
+  }
+
   /**
    * Whether the leader may act on a lease that lasts until then. A displaced leader may not. No peer confirms the lease of an only
    * voter, and replicas that cannot reach it may bootstrap another cluster, so its lease also needs a recent read of the ConfigMap.
@@ -124,11 +132,11 @@ export class MembershipLoop {
   }
 
   /**
-   * Makes one change, recorded before it is proposed and after it is in force.
+   * Makes one change, recorded before it is proposed and after it is in force. It is not proposed once `signal` is aborted.
    * @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`; whatever keeps the ConfigMap from being written.
    */
-  change(change: ConfigurationChange): Promise<void> {
-    const next = this.#queue.then(() => this.#make(change));
+  change(change: ConfigurationChange, signal?: AbortSignal): Promise<void> {
+    const next = this.#queue.then(() => this.#make(change, signal));
     this.#queue = next.catch(() => {}); // reported to the caller
     return next;
   }
@@ -153,7 +161,7 @@ export class MembershipLoop {
   }
 
   async #reconcile(status: RaftStatus): Promise<void> {
-    const { driver, maxVoters, replicas } = this.#options;
+    const { driver, maxVoters, replicas, stopping } = this.#options;
     await this.#settle(status.configuration);
     const { admitted, kept } = replicas();
     this.#warnOfEvenNumbers(status.configuration, admitted && admitted.end - admitted.start);
@@ -172,10 +180,10 @@ export class MembershipLoop {
     const successor = successorOfUnwanted(view);
     if (successor !== undefined) return driver.transferLeadership(successor);
     const planned = planMembership(view);
-    if (planned !== undefined) await this.change(planned.change);
+    if (planned !== undefined && !stopping?.aborted) await this.change(planned.change, stopping);
   }
 
-  async #make(change: ConfigurationChange): Promise<void> {
+  async #make(change: ConfigurationChange, signal: AbortSignal | undefined): Promise<void> {
     const { driver } = this.#options;
     const { configuration, role, leaderId } = driver.status();
     if (role !== 'leader')
@@ -184,7 +192,9 @@ export class MembershipLoop {
     const isJoint = configuration.outgoing.length > 0; // the driver rejects the change
     if (!isJoint && JSON.stringify(after) !== JSON.stringify(configuration.voters))
       await this.#record(configuration.voters, after);
-    await driver.changeConfiguration(change);
+    if (signal?.aborted) throw new RaftError('RAFT_STOPPED', 'the node stops');
+    this.#isProposing = true;
+    await driver.changeConfiguration(change).finally(() => (this.#isProposing = false));
     await this.#settle(driver.status().configuration);
   }
 

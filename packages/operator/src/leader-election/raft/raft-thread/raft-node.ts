@@ -54,7 +54,7 @@ export interface RaftNodePorts {
   readonly trace?: (event: TraceEvent) => void;
   /** Keeps the membership ConfigMap up to date. */
   readonly record: RecordVoters;
-  /** Aborted when the process begins to stop, which ends DNS lookups. */
+  /** Aborted when the process begins to stop, which ends DNS lookups and the planning of membership changes. */
   readonly stopping?: AbortSignal;
 }
 
@@ -108,11 +108,11 @@ export class RaftNode implements AsyncDisposable {
   /** Listens and participates. With `bootstrap` an empty storage bootstraps the cluster. */
   async start(bootstrap: BootstrapOptions | undefined): Promise<void> {
     const { id, dataDir, port, host, tls, electionTimeoutMs, heartbeatMs, maxVoters } = this.#settings;
-    const { stateMachine, leadership, problem, certificates, trace, record } = this.#ports;
+    const { stateMachine, leadership, problem, certificates, trace, record, stopping } = this.#ports;
     this.#initialState ??= await imageOf(stateMachine);
     const addresses = dataDir === undefined ? undefined : new AddressFile(dataDir);
     this.#transport = new GrpcTransport({
-      discovery: discoveryFor(this.#settings, this.#ports.stopping),
+      discovery: discoveryFor(this.#settings, stopping),
       learnAddresses: this.#settings.peers === undefined, // a user's list names the addresses to use
       ...(addresses && {
         knownAddresses: await addresses.read(),
@@ -128,7 +128,6 @@ export class RaftNode implements AsyncDisposable {
       onCloned: (error) => this.#stopAsClone(error),
     });
     const reachability = new PeerReachability();
-    const changeMembership = (change: ConfigurationChange): Promise<void> => this.changeMembership(change);
     const driver = await startRaftDriver({
       id,
       store: this.#store,
@@ -149,14 +148,22 @@ export class RaftNode implements AsyncDisposable {
       },
       joinProblem: (request) => this.#joinProblem(request),
       onStorageFull: (error) => this.#reportFullDisk(error),
-      changeMembership,
+      changeMembership: (change) => this.changeMembership(change),
       ...(trace === undefined ? {} : { tracer: { trace } }),
       ...(bootstrap === undefined ? {} : { bootstrap }),
     });
     this.#driver = driver;
-    this.#membership = new MembershipLoop({ driver, maxVoters, record, problem, replicas: () => this.#replicas });
-    this.#membership.start();
-    this.#transfer = new LeadershipTransfer({ driver: () => this.driver, reachability, problem, changeMembership });
+    const membership = new MembershipLoop({
+      driver,
+      maxVoters,
+      record,
+      problem,
+      stopping,
+      replicas: () => this.#replicas,
+    });
+    this.#membership = membership;
+    membership.start();
+    this.#transfer = new LeadershipTransfer({ driver: () => this.driver, reachability, problem, membership });
     void driver.closed.then(() => {
       const { failure } = driver;
       if (failure === undefined) return;
