@@ -75,28 +75,28 @@ describe('a leadership transfer', () => {
  */
 async function scaleDownDuringDemotion(turns: number): Promise<{ voters: number[]; survivor: number }> {
   const stopping = [new AbortController(), new AbortController(), new AbortController()];
-  const planned = Promise.withResolvers<void>();
+  const planned = Promise.withResolvers<number>();
   await using group = await Nodes.start((id) => ({
     stopping: stopping[id - 1]!.signal,
     record: async ({ pendingVoters }) => {
       if (pendingVoters?.length !== 1) return undefined;
-      planned.resolve();
+      planned.resolve(id);
       for (let turn = turns; turn < 0; turn++) await nextTurn();
       return undefined;
     },
   }));
   const { signal } = new AbortController();
   const first = await group.leader();
-  await group.nodes.find((node) => node !== first)!.leave(bounds.timeout, signal);
-  await planned.promise;
-  const leader = group.nodes.find((node) => node.driver.status().role === 'leader')!;
-  const { id, configuration } = leader.driver.status();
-  const survivor = group.nodes[configuration.voters.find((voter) => voter.id !== id)!.id - 1]!;
+  const third = group.nodes.find((node) => node !== first)!;
+  const left = third.leave(bounds.timeout, signal); // not awaited yet: the demotion may be over before this node learns that it has left
+  const id = await planned.promise;
+  const leader = group.nodes[id - 1]!;
+  const survivor = group.nodes.find((node) => node !== leader && node !== third)!;
   for (let turn = 0; turn < turns; turn++) await nextTurn();
 
   stopping[id - 1]!.abort();
   expect(await leader.transferLeadership({ work: 'over', permanently: true })).toBe(true);
-  await leader.leave(5_000, signal);
+  await Promise.all([left, leader.leave(5_000, signal)]);
   await leader[Symbol.asyncDispose]();
 
   await vi.waitUntil(() => survivor.driver.status().leaseUntilMs > 0, bounds);
