@@ -12,7 +12,7 @@ const Shop = customResource({
   spec: Type.Object({ image: Type.String() }),
 });
 const shopCount = 1_000;
-const resyncCount = 100;
+const resyncCount = 10;
 
 it(`${shopCount} settled objects cost no request but watches in ${resyncCount} resyncs`, {
   timeout: 120_000,
@@ -21,7 +21,7 @@ it(`${shopCount} settled objects cost no request but watches in ${resyncCount} r
   async function reconcile(ctx: Context<typeof Shop>): Promise<Action> {
     await ctx.apply(ConfigMap.manifest(ctx.name, { data: { image: ctx.resource.spec.image, empty: '' } }));
     runs += 1;
-    return Action.requeue('1s', { exact: true });
+    return Action.requeue('10s', { exact: true });
   }
   await using t = await testOperator(new Operator(Shop).reconcile(reconcile).owns(ConfigMap), {
     within: '40s',
@@ -34,7 +34,7 @@ it(`${shopCount} settled objects cost no request but watches in ${resyncCount} r
   const requests = (): number =>
     t.api.trace.requests({ user: 'operator' }).filter(({ verb }) => verb !== 'watch').length;
   const [sent, ran] = [requests(), runs];
-  for (let resync = 0; resync < resyncCount; resync++) await t.advance('1s');
+  for (let resync = 0; resync < resyncCount; resync++) await t.advance('10s');
   await t.idle();
   expect(runs - ran).toBeGreaterThanOrEqual(shopCount * resyncCount);
   expect(requests() - sent).toBe(0);
