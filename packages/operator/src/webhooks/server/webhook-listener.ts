@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { getHeapStatistics } from 'node:v8';
 import { RuntimeError } from '@k8sop/runtime';
 import { parsedSizeOf, roughSizeOf } from './parsed-size.ts';
@@ -31,6 +31,8 @@ export class WebhookListener implements AsyncDisposable {
   readonly #server: Server;
   readonly #handle: ReviewHandler;
   readonly #maxParsedBytes: number;
+  /** Connections without a request so far. Node does not count them as idle, so `close` would wait for them. */
+  readonly #unused = new Set<Socket>();
   #parsedBytes = 0;
   #bufferedBytes = 0;
   #isDraining = false;
@@ -40,13 +42,18 @@ export class WebhookListener implements AsyncDisposable {
     this.#maxParsedBytes = Math.floor(heapLimitBytes * parsedShareOfHeap);
     const limits = {
       handshakeTimeout: receiveTimeoutMs,
-      headersTimeout: receiveTimeoutMs,
-      requestTimeout: receiveTimeoutMs,
+      // Node starts these two when the connection opens, and Go's client pools a new connection that it did not need after all.
+      headersTimeout: keepAliveTimeoutMs,
+      requestTimeout: 0,
       connectionsCheckingInterval: receiveTimeoutMs / 2,
       keepAliveTimeout: keepAliveTimeoutMs,
     };
     this.#server = createServer(limits, (request, response) => this.#receive(request, response));
     this.#server.maxConnections = 2_000;
+    this.#server.on('secureConnection', (socket) => {
+      this.#unused.add(socket);
+      socket.once('close', () => this.#unused.delete(socket));
+    });
   }
 
   /** Resolves with the port. Handshakes fail until `present` is called. @throws RuntimeError `OPTION_INVALID` */
@@ -71,12 +78,16 @@ export class WebhookListener implements AsyncDisposable {
   /** Waits for the requests in flight. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.drain();
+    for (const socket of this.#unused) socket.destroy();
     const timer = setTimeout(() => this.#server.closeAllConnections(), receiveTimeoutMs);
     await new Promise((resolve) => this.#server.close(resolve));
     clearTimeout(timer);
   }
 
   #receive(request: IncomingMessage, response: ServerResponse): void {
+    this.#unused.delete(request.socket);
+    const stalled = setTimeout(() => request.destroy(), receiveTimeoutMs).unref();
+    request.once('close', () => clearTimeout(stalled));
     if (request.method !== 'POST') return this.#send(response, { code: 405, body: 'webhooks accept only POST' });
     const chunks: Buffer[] = [];
     let size = 0;
