@@ -31,8 +31,8 @@ let operator: Replica | undefined;
 let failure: StepError | undefined;
 
 const options = readOptions();
+const over = endOfExperiment(leave); // before there is anything to remove
 const scratch = mkdtempSync(join(tmpdir(), 'k8sop-demo-'));
-const over = endOfExperiment(leave);
 for (const stream of [process.stdout, process.stderr]) stream.on('error', leave); // the terminal or pipe is gone
 const steps: { readonly name: string; readonly ms: number }[] = [];
 const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), stepLimitMs, over);

@@ -63,6 +63,29 @@ it.each([
   120_000,
 );
 
+/** Polling rarely hits the instant after a directory is created, so this preload sends the signal from within the process. */
+const interruptAfterMkdtemp = `
+  import fs from 'node:fs';
+  import { syncBuiltinESMExports } from 'node:module';
+  const { mkdtempSync } = fs;
+  fs.mkdtempSync = (prefix) => {
+    const directory = mkdtempSync(prefix);
+    process.kill(process.pid, 'SIGINT');
+    return directory;
+  };
+  syncBuiltinESMExports();`;
+
+it('the quick start demo handles signals before it creates its directory', async () => {
+  const program = fileURLToPath(new URL('../../demo/quick-start.ts', import.meta.url));
+  const preload = `--import=data:text/javascript,${encodeURIComponent(interruptAfterMkdtemp)}`;
+  const child = spawn(process.execPath, [...nodeArguments, preload, program, '--once'], {
+    env: { PATH, NODE_COMPILE_CACHE, TMPDIR: scratch },
+    stdio: 'ignore',
+  });
+  expect(await once(child, 'exit')).toEqual([1, null]);
+  expect(await readdir(scratch)).toEqual([]);
+});
+
 async function namespacesOf(pid: number): Promise<readonly string[]> {
   const places = ['/run/netns', '/etc/netns'].map((place) => readdir(place).catch(() => [])); // not on every system
   return (await Promise.all(places)).flat().filter((name) => `${name}-`.startsWith(`k8sop-${pid}-`));
