@@ -53,7 +53,8 @@ export class Cluster implements AsyncDisposable {
   /** Runs a program that can reach the cluster, with `KUBECONFIG` set. */
   run(command: readonly string[], options: RunOptions = {}): Promise<string> {
     const { cwd = this.scratch, ...rest } = options;
-    return run(this.#command(['env', '-C', cwd, ...command]), { signal: this.options.signal, ...rest });
+    const cache = `NODE_COMPILE_CACHE=${join(this.scratch, 'compile-cache')}`; // scenarios start k8sop again and again
+    return run(this.#command(['env', '-C', cwd, cache, ...command]), { signal: this.options.signal, ...rest });
   }
 
   kubectl(...args: readonly string[]): Promise<string> {

@@ -15,7 +15,7 @@ const usage = `Usage: npm run test:cluster -- [WORD…] [options]
 Runs the scenarios whose name contains one of the words, or all of them.
 
   --list                   print the names of the scenarios
-  --concurrency N          how many scenarios run concurrently (default: 6)
+  --concurrency N          how many scenarios run concurrently (default: 4)
   --keep DIR               keep the cluster running, with its files in DIR; the next run with DIR reuses it
   --no-build               with --keep: reuse the projects and images too
   --down                   with --keep: only stop the cluster
@@ -32,7 +32,7 @@ const { values, positionals } = parseArgs({
   options: {
     help: flag,
     list: flag,
-    concurrency: { ...string, default: '6' },
+    concurrency: { ...string, default: '4' },
     keep: string,
     'no-build': flag,
     down: flag,
