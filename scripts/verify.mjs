@@ -1,5 +1,5 @@
-/** `verify.mjs fast|e2e [FILTER…]`: one tier of tests, once everything is built. Its checks run beside it, at a lower priority. */
-import { spawn } from 'node:child_process';
+/** `verify.mjs fast|e2e [FILTER…]`: one tier of tests, once everything is built. Its static checks run beside it, at a lower priority. */
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { pathWithPrograms } from '../e2e/harness/kubernetes-programs.ts';
@@ -24,9 +24,12 @@ const tests = spawn('vitest', ['run', ...options, ...filters], {
 const [testCode] = await once(tests, 'close');
 const [checkCode] = await checked;
 if (checkCode !== 0) process.stderr.write(Buffer.concat(output));
+// The manual's examples have timeouts, which they can miss at a lower priority.
+const docsCode = tier === 'e2e' ? spawnSync('pnpm', ['run', 'check:docs'], { stdio: 'inherit' }).status : 0;
+const checksPassed = checkCode === 0 && docsCode === 0;
 for (const name of skippedSuites()) console.log(`skipped: ${name}`);
-console.log(`tests ${testCode === 0 ? 'passed' : 'FAILED'}, checks ${checkCode === 0 ? 'passed' : 'FAILED'}`);
-process.exitCode = testCode === 0 && checkCode === 0 ? 0 : 1;
+console.log(`tests ${testCode === 0 ? 'passed' : 'FAILED'}, checks ${checksPassed ? 'passed' : 'FAILED'}`);
+process.exitCode = testCode === 0 && checksPassed ? 0 : 1;
 
 /** A suite that this machine cannot run has the reason in its name. */
 function skippedSuites() {
