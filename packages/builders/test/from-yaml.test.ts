@@ -138,6 +138,19 @@ describe('k8sop-manifests import', () => {
     expect(await objectsOf((await run('import', content)).out)).toEqual([map('a'), map('b')]);
   });
 
+  it.each([
+    ["  a: 'one\n  two'\n  b: 'it''s\n\n# three'", { a: 'one two', b: "it's\n# three" }],
+    ['  a: "one \\"\ntwo\\\n  three"\n  b: |\n    \'four\n  c: x\'', { a: 'one " twothree', b: "'four\n", c: "x'" }],
+    ["  a: 'one\r\ntwo: 2'", { a: 'one two: 2' }],
+  ])('reads quoted strings that continue without indentation, as kubectl does: %j', async (lines, data) => {
+    const { out } = await run('import', `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndata:\n${lines}\n`);
+    expect(await objectsOf(out)).toMatchObject([{ data }]);
+  });
+
+  it('does not let a quoted string continue into the next document', async () => {
+    expect((await run('import', "data:\n  a: 'one\n---\nb: two'\n")).err).toMatch(/input.yaml:\d: Missing closing/);
+  });
+
   it('reports a value that the API server cannot decode', async () => {
     const service = { ...typo, spec: { ports: [{ port: '80' }] } };
     const { code, err } = await run('import', JSON.stringify(service));

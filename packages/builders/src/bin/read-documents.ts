@@ -9,6 +9,7 @@ import { decodeYamlText } from '../values/file-text.ts';
 import { kubectlYaml } from '../values/kubectl-yaml.ts';
 import { splitJsonStream } from './json-stream.ts';
 import { parseDocuments } from './line-separators.ts';
+import { indentQuotedLines } from './quoted-lines.ts';
 import { takeRepeatedKeys, type YamlProblem, yamlProblem } from './yaml-problem.ts';
 
 /**
@@ -22,7 +23,7 @@ export async function readDocuments(file: string, warn?: (message: string) => vo
   const yaml = await loadParser();
   const name = file === '-' ? 'standard input' : file;
   const options = { ...kubectlYaml, prettyErrors: false, logLevel: 'error' } as const;
-  const whole = textOf(await bytesOf(file), name);
+  const whole = indentQuotedLines(yaml, textOf(await bytesOf(file), name));
   const values: unknown[] = [];
   let start = 0;
   for (const text of splitJsonStream(whole)) {
