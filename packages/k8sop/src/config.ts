@@ -7,6 +7,8 @@ export interface TargetConfig extends DeployOptions {
   readonly operator?: string;
   /** The file that `k8sop deploy` builds, relative to the configuration file. @default the nearest one in the operator's package */
   readonly containerfile?: string;
+  /** What `k8sop deploy` builds for, such as `linux/amd64,linux/arm64`. @default that of the nodes on which the pods can be scheduled */
+  readonly platform?: string;
   /** The only kubeconfig context on which these settings are used. @default `--context`, otherwise the current context */
   readonly context?: string;
 }

@@ -4,10 +4,9 @@ import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k
 import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
 import { describe, expect, it, vi } from 'vitest';
 import { Cluster, resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
-import { platformOfNodes } from '../src/commands/deploy/image.ts';
 import { isConfiguration, isCrd, otherInstallations } from '../src/commands/deploy/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
-import { checkedRollout } from '../src/commands/deploy/preflight.ts';
+import { assertNamespaces, checkedRollout } from '../src/commands/deploy/preflight.ts';
 import { assertServerVersion } from '../src/commands/server-version.ts';
 import { uninstall } from '../src/commands/uninstall/uninstall.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
@@ -139,6 +138,14 @@ describe('refuses', () => {
     await expect(stepsFor(next, withTarget('renamed', ['renamed']))).resolves.toBeDefined();
   });
 
+  it('to build for a namespace that does not exist and that the release does not create', async () => {
+    await using t = await simulatedCluster();
+    await assertNamespaces(await release({ WATCH: 'default' }), t.cluster);
+    await expect(assertNamespaces(await release({ WATCH: 'cart' }, { namespace: 'gone' }), t.cluster)).rejects.toThrow(
+      /run:\n {2}kubectl create namespace gone\n {2}kubectl create namespace cart$/,
+    );
+  });
+
   it('a release with a kind that the cluster does not serve, or a namespace that it lacks', async () => {
     await using t = await simulatedCluster();
     await expect(t.deploy(await release({}, { monitoring: true }))).rejects.toThrow(
@@ -256,18 +263,6 @@ it('finds each other installation that uses a CRD, whichever has applied it last
   const { workload, objects } = await release({ DEPLOY_AS: 'store' });
   const others = await otherInstallations(workload, objects.filter(isCrd), t.cluster);
   expect(others.map(titleOf)).toEqual(['Deployment shop/shop']);
-});
-
-it('builds for each architecture of the nodes, and asks for --platform without nodes', async () => {
-  await using t = await simulatedCluster({ workloads: false });
-  await expect(platformOfNodes(t.cluster)).rejects.toThrow('the cluster has no Linux node; pass it, as in --platform');
-  const nodes = ['linux arm64', 'linux amd64', 'linux arm64', 'windows 386'].map((platform, index) => {
-    const [os = '', arch = ''] = platform.split(' ');
-    const labels = { 'kubernetes.io/os': os, 'kubernetes.io/arch': arch };
-    return { apiVersion: 'v1', kind: 'Node', metadata: { name: `node-${index}`, labels } };
-  });
-  await applyAll(nodes, t.cluster);
-  expect(await platformOfNodes(t.cluster)).toBe('linux/amd64,linux/arm64');
 });
 
 it('hashes an inventory that is too long for a label', () => {

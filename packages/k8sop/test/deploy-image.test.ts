@@ -10,6 +10,7 @@ import { signal } from './deployer.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;
 const image = 'registry.example.com/shop:1';
+const tagged = 'registry.example.com/shop:UNIQUE';
 const template = new URL('../../../apps/webapp-operator/.dockerignore', import.meta.url);
 let folder = '';
 let project = '';
@@ -59,28 +60,50 @@ async function calls(): Promise<readonly string[]> {
   return text
     .replaceAll(project, 'PROJECT')
     .replaceAll(/[^=|]*k8sop-[\da-f-]{36}/g, 'TEMPORARY')
+    .replaceAll(/k8sop-\d{8}T\d{6}Z-[\da-f]{8}/g, 'UNIQUE')
     .trim()
     .split('\n');
 }
 
+const dockerPushes = [`push|${tagged}`, `push|${image}`, `rmi|${tagged}`];
+
 it.each([
-  ['docker', ['linux/arm64'], `--tag=${image}|--load`, `push|${image}`],
-  ['docker', ['linux/amd64,linux/arm64'], `--tag=${image}|--load`, `push|${image}`],
-  ['podman', ['linux/arm64'], `--layers|--tag=${image}`, `push|--digestfile=TEMPORARY|${image}|docker://${image}`],
+  ['docker', ['linux/arm64'], `--tag=${image}|--tag=${tagged}|--load`, dockerPushes],
+  ['docker', ['linux/amd64,linux/arm64'], `--tag=${image}|--tag=${tagged}|--load`, dockerPushes],
+  [
+    'podman',
+    ['linux/arm64'],
+    `--layers|--tag=${image}`,
+    [`push|--digestfile=TEMPORARY|${image}|docker://${tagged}`, `push|${image}|docker://${image}`],
+  ],
   [
     'buildah',
     ['linux/amd64', 'linux/arm64'],
     '--layers|--manifest=TEMPORARY',
-    `manifest|push|--all|--rm|--digestfile=TEMPORARY|TEMPORARY|docker://${image}`,
+    [
+      `manifest|push|--all|--digestfile=TEMPORARY|TEMPORARY|docker://${tagged}`,
+      `manifest|push|--all|--rm|TEMPORARY|docker://${image}`,
+    ],
   ],
-])('passes %s each argument whole for %j, and returns the digest', async (engine, builds, target, push) => {
+])('passes %s each argument whole for %j, and returns the digest', async (engine, builds, target, pushes) => {
   await install(engine);
-  expect(await build({ platform: builds.join() })).toEqual({ engine, image: `${image}@${digest}` });
+  expect(await build({ platform: builds.join() })).toMatchObject({ engine, image: `${image}@${digest}` });
   expect(await calls()).toEqual([
     `${engine}|version`,
     ...builds.map((one) => `${engine}|build|--file=PROJECT/Containerfile|--platform=${one}|${target}|PROJECT`),
-    `${engine}|${push}`,
+    ...pushes.map((push) => `${engine}|${push}`),
   ]);
+});
+
+it.each([
+  ['localhost:5000/shop', 'localhost:5000/shop'],
+  ['localhost:5000/shop:1', 'localhost:5000/shop'],
+  ['shop:latest', 'shop'],
+])('pushes each build of %s under a tag that no other build gets', async (name, repository) => {
+  await install('podman');
+  const [first, second] = [await build({ image: name }), await build({ image: name })];
+  expect(first.tag).not.toBe(second.tag);
+  expect(await readFile(join(folder, 'calls'), 'utf8')).toContain(`|docker://${repository}:${first.tag}\n`);
 });
 
 it('skips an engine whose daemon is stopped, unless --engine names it', async () => {
@@ -128,7 +151,7 @@ it('builds without --load where Docker has only its legacy builder', async () =>
   const script = await readFile(join(folder, 'docker'), 'utf8');
   const legacy = `#!/bin/sh\ncase "$*" in *--load*) echo 'unknown flag: --load' >&2; exit 125 ;; esac\n${script}`;
   await writeFile(join(folder, 'docker'), legacy);
-  expect(await build()).toEqual({ engine: 'docker', image: `${image}@${digest}` });
+  expect(await build()).toMatchObject({ engine: 'docker', image: `${image}@${digest}` });
 });
 
 it('names the Containerfile before a build that fails', async () => {

@@ -104,6 +104,18 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
+  it('asks about ctx.replicated by name, but not in a release that only scales', async () => {
+    await using t = await startCluster();
+    const replicated = join(import.meta.dirname, 'fixtures/replicated-operator.ts');
+    const deploy = (...more: string[]): Promise<Result> => t.run('deploy', replicated, '--no-build', ...more);
+    await t.install(replicated, '--image=shop:1', '--replicas=7');
+    await t.kubectl.run(['apply', '-f', '-'], shop);
+    expect((await deploy('--image=shop:2', '--replicas=7')).err).toContain('pass --accept replicated or --yes');
+    expect((await deploy('--image=shop:2', '--accept=unknown')).err).toContain('pass --accept lost-settings or --yes');
+    expect((await deploy('--image=shop:1')).err).toContain('pass --accept lost-settings or --yes');
+    expect(await deploy('--image=shop:1', '--replicas=5')).toMatchObject({ code: 0 });
+  });
+
   it('stops at a disruptive plan unless the user agrees on a terminal or passes --yes', async () => {
     await using t = await startCluster();
     await t.install(...flags('shop:1'));

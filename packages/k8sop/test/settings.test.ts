@@ -86,6 +86,26 @@ describe('the settings', () => {
     expect(Object.keys(literalVariables(manifests.env))).toEqual(['USER', 'HOST', 'URL', 'LINK']);
   });
 
+  it('name the platform, unless --platform does', async () => {
+    const module = await project({ image: 'shop', platform: 'linux/arm64', targets: { old: { platform: 'arm' } } });
+    expect((await readDeployArguments([module])).build?.platform).toBe('linux/arm64');
+    expect((await readDeployArguments([module, '--platform=linux/amd64'])).build?.platform).toBe('linux/amd64');
+    await expect(readDeployArguments([module, '--target=old'])).rejects.toThrow('config.mjs: platform arm must be');
+  });
+
+  it.each([
+    [['k8sop.config.cjs'], /^read$/],
+    [['k8sop.config.cjs', 'k8sop.config.cjs.orig', 'src/k8sop.config.test.ts'], /^read$/],
+    [['k8sop.config.yaml'], /config.yaml is not a configuration that k8sop can read/],
+    [['k8sop.config.prod.ts'], /config.prod.ts is not a configuration/],
+    [['k8sop.config.cjs', 'k8sop.config.json'], /config.cjs and .*config.json both exist/],
+  ])('in %j are read or rejected', async (files, outcome) => {
+    const module = await project();
+    await rm(join(module, '../../k8sop.config.mjs'));
+    for (const file of files) await writeFile(join(module, '../..', file), 'module.exports = { name: "read" };');
+    expect(await resolveSettings({}, [module]).then(({ manifests }) => manifests.name, String)).toMatch(outcome);
+  });
+
   it('resolve paths from the folder of the file', async () => {
     const module = await project({ operator: 'src/operator.ts', containerfile: '../Containerfile' });
     using _ = vi.spyOn(process, 'cwd').mockReturnValue(dirname(module));
@@ -190,6 +210,10 @@ describe('the commands', () => {
     ],
     ['export default { targets: { a: { context: process.env.NEVER_SET } } };', 'targets.a.context must be a string'],
     ['export const config = {};', 'it exports no settings; write export default defineConfig'],
+    ['export default Promise.resolve({});', 'its default export is a promise; write export default await'],
+    ['export default () => ({});', 'its default export is a function'],
+    ['export default { targets: { a: Promise.resolve({}) } };', 'targets.a must be an object'],
+    ['export default { env: new Map() };', 'env must be an object'],
     ['throw new Error("no VERSION");', 'no VERSION [CONFIG_INVALID]'],
     [{}, 'or set operator in ../k8sop.config.mjs'],
   ])('reject the configuration %j', async (exported, message) => {

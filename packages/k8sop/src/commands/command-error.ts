@@ -2,7 +2,7 @@
 
 export type CommandErrorCode =
   | 'USAGE' // the command line is wrong: exit code 2, and the code is not printed
-  | 'CONFIG_INVALID' // k8sop.config.ts does not load, or has an unknown key or a value of the wrong type: the message names the key
+  | 'CONFIG_INVALID' // k8sop.config.ts does not load, has a wrong extension, exists twice, or has an unknown key or a value of the wrong type: the message names the key
   | 'CONTEXT_MISMATCH' // the context is not that of the target, or belongs to another target: nothing was read or changed
   | 'MODULE_INVALID' // the operator's module does not exist, throws while it loads, or does not export one operator
   | 'PACKAGE_INCOMPLETE' // files of the package k8sop are missing: install it again
@@ -21,7 +21,7 @@ export type CommandErrorCode =
   | 'UNINSTALL_BLOCKED' // objects have the operator's finalizer or need its conversion: nothing was removed; the message says how to continue
   | 'CONTAINERFILE_MISSING' // no Containerfile belongs to the operator: add one, name one in k8sop.config.ts, or pass --no-build
   | 'SECRET_IN_CONTEXT' // the build would read a file that may hold credentials: list it in the named ignore file
-  | 'PLATFORM_UNKNOWN' // the architecture of the cluster's nodes cannot be read: pass --platform
+  | 'PLATFORM_UNKNOWN' // the architecture of the cluster's nodes cannot be read: pass --platform, or set platform in k8sop.config.ts
   | 'ENGINE_MISSING' // none of podman, docker and buildah works: install or start one, or pass --no-build
   | 'BUILD_FAILED' // the engine did not build the image: nothing was changed
   | 'PUSH_FAILED'; // the engine did not push the image, or reported no digest: nothing was changed in the cluster

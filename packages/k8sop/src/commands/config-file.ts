@@ -1,5 +1,5 @@
 /** Finds, loads and checks `k8sop.config.ts`. `settings.ts` combines it with a target and the flags. */
-import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { loadModule } from '@k8sop/builders/command';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
@@ -15,7 +15,7 @@ export interface ConfigFile {
   readonly config: Config;
 }
 
-const fileNames = ['ts', 'mts', 'js', 'mjs'].map((extension) => `k8sop.config.${extension}`);
+const readableName = /\bk8sop\.config\.[cm]?[jt]s$/;
 
 type Shape = readonly [description: string, accepts: (value: unknown) => boolean];
 
@@ -29,6 +29,7 @@ const strings: Shape = ['an object with strings as values', isRecord];
 const shapes: Readonly<Record<keyof TargetConfig, Shape>> = {
   operator: string,
   containerfile: string,
+  platform: string,
   context: string,
   name: string,
   image: string,
@@ -70,12 +71,28 @@ export async function findConfig(module: string | undefined): Promise<ConfigFile
   return other && [other.config, ...Object.values(other.config.targets ?? {})].some(namesModule) ? other : undefined;
 }
 
+/** A longer name, such as `k8sop.config.test.ts` or `k8sop.config.ts.orig`, counts only if the package has no configuration. */
+async function nearestFiles(folder: string): Promise<readonly string[]> {
+  const longer: string[] = [];
+  for (const one of foldersInPackage(folder)) {
+    const names = (await readdir(one).catch(() => [])).filter((name) => name.startsWith('k8sop.config.')).sort();
+    const paths = names.map((name) => relative('', join(one, name)));
+    const exact = paths.filter((path) => /\.config\.\w+$/.test(path));
+    if (exact.length > 0) return exact;
+    longer.push(...paths);
+  }
+  return longer.slice(0, 1);
+}
+
 async function loadNearest(folder: string): Promise<ConfigFile | undefined> {
-  const found = foldersInPackage(folder)
-    .flatMap((one) => fileNames.map((name) => join(one, name)))
-    .find((path) => existsSync(path));
-  if (found === undefined) return undefined;
-  const path = relative('', found);
+  const [path, second] = await nearestFiles(folder);
+  if (path === undefined) return undefined;
+  if (second !== undefined)
+    throw new CommandError('CONFIG_INVALID', `${path} and ${second} both exist; keep only one of them`);
+  if (!readableName.test(path)) {
+    const fix = 'move its settings to k8sop.config.ts, as export default defineConfig({ … }), or rename it';
+    throw new CommandError('CONFIG_INVALID', `${path} is not a configuration that k8sop can read; ${fix}`);
+  }
   const { exports } = await loadModule(path).catch((cause: unknown) => {
     throw new CommandError('CONFIG_INVALID', messageOf(cause), { cause });
   });
@@ -85,6 +102,8 @@ async function loadNearest(folder: string): Promise<ConfigFile | undefined> {
 }
 
 function* configProblems(config: unknown): Generator<string> {
+  if (config instanceof Promise) return yield 'its default export is a promise; write export default await …';
+  if (typeof config === 'function') return yield 'its default export is a function; call it, and export the result';
   if (!isRecord(config)) return yield 'it exports no settings; write export default defineConfig({ … })';
   const { targets = {}, ...base } = config;
   yield* settingProblems(base, '');
@@ -123,6 +142,7 @@ export function adviceFor(unknown: string, known: readonly string[]): string {
   return nearest === undefined ? `use one of ${known.join(', ')}` : `did you mean ${nearest}?`;
 }
 
+/** A promise or a `Map` has no keys, so it would count as empty. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Promise);
 }

@@ -29,6 +29,7 @@ export interface Settings extends ClusterChoice {
   /** The operator's module. */
   readonly file: string | undefined;
   readonly containerfile: string | undefined;
+  readonly platform: string | undefined;
   /** `env` is a list, as in a container. */
   readonly manifests: DeployOptions;
   readonly target: string | undefined;
@@ -48,7 +49,7 @@ export async function resolveSettings(values: Values, positionals: readonly stri
   const file = positionals.length === 0 ? undefined : onlyOne(positionals, theFile);
   const flags = manifestOptions(values);
   const found = await findConfig(file);
-  const { operator, containerfile, context, ...manifests } = overridden(settingsOf(found, target), flags);
+  const { operator, containerfile, platform, context, ...manifests } = overridden(settingsOf(found, target), flags);
   if (context !== undefined && (values.context ?? context) !== context) {
     const owner = target === undefined ? found?.path : `the target ${target}`;
     const message = `--context ${values.context} differs from the context of ${owner}, ${context}; leave it out`;
@@ -59,6 +60,7 @@ export async function resolveSettings(values: Values, positionals: readonly stri
   return {
     file: file ?? fromConfig(operator),
     containerfile: fromConfig(containerfile),
+    platform,
     manifests,
     kubeconfig,
     context: context ?? values.context,

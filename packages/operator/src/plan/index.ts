@@ -29,4 +29,4 @@ export {
   pluralOf,
 } from './plan.ts';
 export { simulate } from './simulation/simulate.ts';
-export { Unknowns } from './simulation/unknowns.ts';
+export { replicatedReason, Unknowns } from './simulation/unknowns.ts';

@@ -19,11 +19,11 @@ The settings come from k8sop.config.ts. The options of k8sop manifests override 
   --image IMAGE         such as registry.example.com/my-operator; an image with a digest is not built
   --no-build            deploy IMAGE as it is
   --engine NAME         podman, docker or buildah (default: the first that works)
-  --platform LIST       such as linux/amd64,linux/arm64 (default: that of the cluster's nodes)
+  --platform LIST       such as linux/amd64,linux/arm64 (default: that of the nodes on which the pods can be scheduled)
   --kubeconfig FILE     default: $KUBECONFIG, or ~/.kube/config
   --context NAME        default: that of the target, else the current context
   --accept KINDS        do not ask about these kinds of findings, such as restarts,scales-down; repeatable. The kinds are
-                        lost-settings, restarts, replaces, deletes, scales-down, rejects, drops, fails, loops and unknown
+                        lost-settings, restarts, replaces, deletes, scales-down, rejects, drops, fails, loops, replicated and unknown
   --yes                 do not ask about any finding
   --harmless ENTRY      as in k8sop plan; repeatable
   --allow-read PATH     as in k8sop plan; repeatable
@@ -31,7 +31,7 @@ The settings come from k8sop.config.ts. The options of k8sop manifests override 
   --timeout DURATION    limit for each wait, such as that for the pods (default: 5m); a number is seconds
 `;
 
-const acceptableKinds: readonly string[] = ['lost-settings', ...disruptiveActions, 'unknown'];
+const acceptableKinds: readonly string[] = ['lost-settings', ...disruptiveActions, 'replicated', 'unknown'];
 
 export interface DeployArguments extends Settings {
   readonly file: string;
@@ -68,7 +68,7 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
   });
   const settings = await resolveSettings(values, positionals);
   const file = operatorFile(settings);
-  const { engine, platform, yes, harmless = [] } = values;
+  const { engine, platform = settings.platform, yes, harmless = [] } = values;
   const { image } = settings.manifests;
   if (image === undefined) {
     throw new UsageError(
@@ -83,7 +83,8 @@ export async function readDeployArguments(args: readonly string[]): Promise<Depl
   if (engine !== undefined && !engines.includes(engine))
     throw new UsageError(`--engine ${engine} must be one of ${engines.join(', ')}`);
   if (platform?.split(',').some((one) => !/^linux(\/\w+){1,2}$/.test(one))) {
-    throw new UsageError(`--platform ${platform} must be a list such as linux/amd64,linux/arm64`);
+    const source = values.platform === undefined ? `${settings.configFile}: platform` : '--platform';
+    throw new UsageError(`${source} ${platform} must be a list such as linux/amd64,linux/arm64`);
   }
   const accept = (values.accept ?? []).flatMap((kinds) => kinds.split(','));
   const wrong = accept.find((kind) => !acceptableKinds.includes(kind));

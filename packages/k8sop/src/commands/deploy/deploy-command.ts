@@ -8,9 +8,11 @@ import { connect } from './connect.ts';
 import { type DeployArguments, deployUsage, readDeployArguments } from './deploy-arguments.ts';
 import { reviewRollout } from './deploy-plan.ts';
 import { deployRelease } from './deploy-release.ts';
-import { buildAndPush, platformOfNodes } from './image.ts';
+import { platformOfNodes } from './image-platform.ts';
+import { buildAndPush } from './image.ts';
 import { isConfiguration, nameOf, readInstallation, type Release, releaseOf } from './installation.ts';
 import { loadManifests } from './load-release.ts';
+import { assertNamespaces } from './preflight.ts';
 import { assertDeployable } from './refusals.ts';
 
 export const deployCommand: Command = {
@@ -38,6 +40,7 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   const version = await cluster.request((options) => cluster.client.serverVersion(options));
   const subject = bundle.objects.some(isConfiguration) ? 'an operator with webhooks' : 'the operator';
   assertServerVersion(version, oldestKubernetes(bundle.objects), subject);
+  await assertNamespaces(unbuilt, cluster);
 
   const release = releaseOf(await manifestsFor(await imageFor(unbuilt, args, cluster)));
   // Going back removes what this release has added. Without flags, it cannot remove a setting that the user forgets to repeat.
@@ -60,7 +63,7 @@ async function imageFor(release: Release, args: DeployArguments, cluster: Cluste
     return manifests.image;
   }
   await assertDeployable(release, await readInstallation(release, cluster), cluster); // a build takes minutes
-  const { engine, platform = await platformOfNodes(cluster) } = build;
+  const { engine, platform = await platformOfNodes(cluster, release.workload.spec.template.spec) } = build;
   const report = { onProgress: session.progress, onBuild: (line: string) => session.print('build', line) };
   const options = {
     file,
@@ -74,5 +77,6 @@ async function imageFor(release: Release, args: DeployArguments, cluster: Cluste
   };
   const built = await buildAndPush(options);
   session.print('image', `built with ${built.engine} and pushed: ${built.image}`);
+  session.print('', `also tagged ${built.tag}`);
   return built.image;
 }

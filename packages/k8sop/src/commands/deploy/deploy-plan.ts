@@ -1,12 +1,22 @@
 /** What a deploy shows before it writes, and the user's consent to it. */
+import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
-import { fieldChanges, type Finding, isDisruptive, note, type Plan, planOf } from '@k8sop/operator/plan';
+import {
+  fieldChanges,
+  type Finding,
+  isDisruptive,
+  note,
+  type Plan,
+  planOf,
+  replicatedReason,
+} from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { messageOf, type Output } from '../command.ts';
 import { actionWords, numberText, planRows } from '../plan/plan-rows.ts';
 import { makePlan } from '../plan/plan-run.ts';
 import { planTable, terminalOptions } from '../plan/plan-text.ts';
 import { ask } from '../terminal.ts';
+import { isWorkload, type Workload } from '../workload.ts';
 import { type Cluster, keyOf, titleOf } from './cluster.ts';
 import type { DeployArguments } from './deploy-arguments.ts';
 import { isConfiguration, isCrd, nameOf, otherInstallations } from './installation.ts';
@@ -23,29 +33,50 @@ export async function reviewRollout(
 ): Promise<boolean> {
   const { installation, changed } = rollout;
   const { print } = cluster.session;
-  const changes = workloadChanges(rollout);
+  const isScaling = onlyScales(rollout);
+  // Fewer replicas are a lost setting if the settings no longer name a number.
+  const isChosen = isScaling && args.manifests.replicas !== undefined;
+  const changes = workloadChanges(rollout).map((change) => (isChosen ? { ...change, isLoss: false } : change));
   const lines = new Set(changes.map(({ text, isLoss }) => (isLoss ? `${text} (lost setting)` : text)));
   for (const [index, line] of [...lines].entries()) print(index === 0 ? 'workload' : '', line);
 
   const others = await sharingFindings(rollout, cluster);
   const installed = [...installation.workloads, ...[...installation.current.values()].filter(isCrd)];
-  const plan =
-    installed.length > 0 && changed.size > 0 ? await planDeploy(args, rollout, others, cluster, output) : undefined;
+  const needsPlan = installed.length > 0 && changed.size > 0 && !isScaling;
+  const plan = needsPlan ? await planDeploy(args, rollout, others, cluster, output) : undefined;
   if (plan !== undefined) print('plan', summaryOf(plan));
 
   const kinds = [
     ...(changes.some(({ isLoss }) => isLoss) ? ['lost-settings'] : []),
     ...(plan?.findings ?? [])
-      .map(({ action }) => action)
-      .filter((action) => isDisruptive(action) || action === 'unknown'),
+      .filter(({ action }) => isDisruptive(action) || action === 'unknown')
+      .map(({ action, summary }) => (action === 'unknown' && summary === replicatedReason ? 'replicated' : action)),
   ];
-  const open = [...new Set(kinds)].filter((kind) => !args.yes && !args.accept.includes(kind));
+  const accepted = args.accept.flatMap((kind) => (kind === 'unknown' ? [kind, 'replicated'] : kind));
+  const open = [...new Set(kinds)].filter((kind) => !args.yes && !accepted.includes(kind));
   if (open.length === 0) return plan !== undefined;
   if (await ask('Deploy anyway?', cluster.signal)) return true;
-  const what = open.every((kind) => kind === 'unknown') ? 'the plan is partly unknown' : 'the release is disruptive';
+  const isUnknown = open.every((kind) => kind === 'unknown' || kind === 'replicated');
+  const what = isUnknown ? 'the plan is partly unknown' : 'the release is disruptive';
   const keep = open.includes('lost-settings') ? 'to keep a lost setting, put it into k8sop.config.ts; ' : '';
   const message = `${what}, so nothing was changed; ${keep}to deploy anyway, pass --accept ${open.join()} or --yes`;
   throw new CommandError('DEPLOY_NEEDS_CONSENT', message);
+}
+
+/** Whether the same pods continue in another number. Between one and several, a Deployment also changes its budget and its spread. */
+function onlyScales({ release: { workload }, installation, changed, results }: Rollout): boolean {
+  const [before, after] = [installation.current, results].map((all) => all.get(titleOf(workload)));
+  if (!before || !after || !isWorkload(before) || !isWorkload(after)) return false;
+  const podOf = ({ spec: { template } }: Workload): object => ({
+    ...template,
+    spec: { ...template.spec, topologySpreadConstraints: undefined },
+  });
+  const scaled = [workload, { ...workload, kind: 'PodDisruptionBudget' }].map(titleOf);
+  return (
+    before.spec.replicas !== after.spec.replicas &&
+    isDeepStrictEqual(podOf(before), podOf(after)) &&
+    [...changed, ...installation.dropped.map(titleOf)].every((title) => scaled.includes(title))
+  );
 }
 
 /** Omits the findings that the order of the rollout avoids. `others` are those about further installations. */

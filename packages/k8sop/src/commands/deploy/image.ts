@@ -5,10 +5,8 @@ import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { Node } from '@k8sop/builders/kinds';
 import { CommandError, type CommandErrorCode } from '../command-error.ts';
 import { ask, printable } from '../terminal.ts';
-import { type Cluster, ignoring } from './cluster.ts';
 import { assertInstallable, chooseContainerfile, packageOf } from './image-containerfile.ts';
 import { assertNoSecrets } from './image-secrets.ts';
 
@@ -32,29 +30,24 @@ export interface ImageOptions {
   readonly signal: AbortSignal;
 }
 
+export interface PushedImage {
+  readonly engine: string;
+  /** With its digest. */
+  readonly image: string;
+  /** The further tag, which no other build gets. */
+  readonly tag: string;
+}
+
 /** Why the engine is called, and the code of its failure. */
 type Purpose = readonly [code: CommandErrorCode, verb: string];
 
 const building: Purpose = ['BUILD_FAILED', 'build the image'];
 
-export async function platformOfNodes(cluster: Cluster): Promise<string> {
-  const query = { labelSelector: 'kubernetes.io/os=linux', metadataOnly: true };
-  const nodes = await cluster.list(Node, query).catch(ignoring(403));
-  const architectures = new Set(nodes?.flatMap(({ metadata }) => metadata.labels?.['kubernetes.io/arch'] ?? []));
-  if (architectures.size > 0)
-    return [...architectures]
-      .sort()
-      .map((name) => `linux/${name}`)
-      .join();
-  const why = nodes === undefined ? 'you may not list nodes' : 'the cluster has no Linux node';
-  throw new CommandError(
-    'PLATFORM_UNKNOWN',
-    `the image's architecture is unknown, because ${why}; pass it, as in --platform linux/amd64`,
-  );
-}
-
-/** Returns the image with its digest. Unchanged sources give the same digest, as long as the engine keeps its cache. */
-export async function buildAndPush(options: ImageOptions): Promise<{ engine: string; image: string }> {
+/**
+ * Unchanged sources give the same digest, as long as the engine keeps its cache. The digest is that of a push under a tag of the build's
+ * own, because the next build takes the tag of `image`, and registries delete untagged images.
+ */
+export async function buildAndPush(options: ImageOptions): Promise<PushedImage> {
   const { file, image, platform, signal } = options;
   const containerfile = await chooseContainerfile({ ...options, ask: (question) => ask(question, signal) });
   assertInstallable(containerfile, file);
@@ -64,29 +57,39 @@ export async function buildAndPush(options: ImageOptions): Promise<{ engine: str
   assertNoSecrets(containerfile, packageOf(file), engine);
   options.onBuild?.(`${relative('', containerfile)} with ${engine}, for ${platform}`);
   const pushing: Purpose = ['PUSH_FAILED', `push ${image}; check the name, and that ${engine} login has run`];
+  const tag = `k8sop-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}-${randomUUID().slice(0, 8)}`;
+  const tagged = `${image.replace(/:[^/:]*$/, '')}:${tag}`;
   if (engine === 'docker') {
-    await buildWithDocker([...build(platform), `--tag=${image}`, context], options);
-    return pinned(engine, image, /digest: (\S+) size/.exec(await run(engine, ['push', image], options, pushing))?.[1]);
+    await buildWithDocker([...build(platform), `--tag=${image}`, `--tag=${tagged}`, context], options);
+    try {
+      const output = await run(engine, ['push', tagged], options, pushing);
+      await run(engine, ['push', image], options, pushing);
+      return { engine, tag, image: pinned(engine, image, /digest: (\S+) size/.exec(output)?.[1]) };
+    } finally {
+      // The local tag would keep the image from `docker image prune`.
+      await run(engine, ['rmi', tagged], options, pushing).catch(() => {});
+    }
   }
   // `--manifest` adds to an existing list, so each build has its own.
   const id = `k8sop-${randomUUID()}`;
-  const [target, push, source] = platform.includes(',')
-    ? [`--manifest=localhost/${id}`, ['manifest', 'push', '--all', '--rm'], `localhost/${id}`]
-    : [`--tag=${image}`, ['push'], image];
+  const [target, push, source, cleanup] = platform.includes(',')
+    ? [`--manifest=localhost/${id}`, ['manifest', 'push', '--all'], `localhost/${id}`, ['--rm']]
+    : [`--tag=${image}`, ['push'], image, []];
   const digestFile = join(tmpdir(), id);
   // In one call, the order of the list would vary, and so its digest.
   for (const one of platform.split(','))
     await run(engine, [...build(one), '--layers', target, context], options, building);
   try {
-    await run(engine, [...push, `--digestfile=${digestFile}`, source, `docker://${image}`], options, pushing);
-    return pinned(engine, image, (await readFile(digestFile, 'utf8')).trim());
+    await run(engine, [...push, `--digestfile=${digestFile}`, source, `docker://${tagged}`], options, pushing);
+    await run(engine, [...push, ...cleanup, source, `docker://${image}`], options, pushing);
+    return { engine, tag, image: pinned(engine, image, (await readFile(digestFile, 'utf8')).trim()) };
   } finally {
     await rm(digestFile, { force: true });
   }
 }
 
-function pinned(engine: string, image: string, digest = ''): { engine: string; image: string } {
-  if (/^\w+:[\da-f]{32,}$/.test(digest)) return { engine, image: `${image}@${digest}` };
+function pinned(engine: string, image: string, digest = ''): string {
+  if (/^\w+:[\da-f]{32,}$/.test(digest)) return `${image}@${digest}`;
   throw new CommandError(
     'PUSH_FAILED',
     `${engine} pushed ${image}, but reported no digest; pass the image with its digest`,

@@ -7,7 +7,7 @@ import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { isWorkload } from '../workload.ts';
-import { type Cluster, resourceOf, titleOf } from './cluster.ts';
+import { type Cluster, ignoring, resourceOf, titleOf } from './cluster.ts';
 import { type Installation, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { imageAnnotations } from './previous-image.ts';
@@ -65,6 +65,20 @@ export async function checkedRollout(all: Release, cluster: Cluster, force: bool
   const steps = rolloutSteps(release, installation, changed);
   await assertDeletable(steps, nameOf(release.workload), cluster, problems);
   return { release, installation, steps, changed, results };
+}
+
+/** A release creates only the namespace that is named after the operator. @throws CommandError `DEPLOY_WRITE_FAILED` */
+export async function assertNamespaces({ objects }: Release, cluster: Cluster): Promise<void> {
+  const commands: string[] = [];
+  for (const name of new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? []))) {
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+    if (objects.some((object) => titleOf(object) === titleOf(namespace))) continue;
+    const isMissing = await cluster.get(namespace).then((found) => found === undefined, ignoring(403));
+    if (isMissing) commands.push(`\n  ${cluster.kubectl('create', namespace)}`);
+  }
+  if (commands.length === 0) return;
+  const message = `nothing was changed, because a namespace of the release does not exist; correct its name, or run:${commands.join('')}`;
+  throw new CommandError('DEPLOY_WRITE_FAILED', message);
 }
 
 function annotated({ objects, workload }: Release, annotations: Record<string, string>): Release {

@@ -13,7 +13,7 @@ import {
   RequeueError,
   TerminalError,
 } from '@k8sop/runtime';
-import { scopeId, type Unknowns } from './unknowns.ts';
+import { replicatedReason, scopeId, type Unknowns } from './unknowns.ts';
 
 /** A few reconciles of one object at the same instant are normal: one for each step, and for each child that changes. */
 const normalReconciles = 3;
@@ -139,7 +139,7 @@ export class ReconcileMonitor {
   #end(id: string, error: unknown): void {
     this.active--;
     if (isRuntimeError(error, 'SHUTTING_DOWN')) return;
-    if (isRuntimeError(error, 'REPLICATION_UNAVAILABLE')) this.#unknowns.add('uses replicated state', id);
+    if (isRuntimeError(error, 'REPLICATION_UNAVAILABLE')) this.#unknowns.add(replicatedReason, id);
     // Node 22 reports a denied permission only by this error.
     const { code, permission } = Object(error) as { readonly code?: unknown; readonly permission?: unknown };
     if (code === 'ERR_ACCESS_DENIED' && !this.#unknowns.has(id))

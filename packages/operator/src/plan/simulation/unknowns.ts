@@ -1,6 +1,9 @@
 /** Records why a plan cannot predict a reconcile, such as a blocked call or a read of data that was not copied. */
 import { currentReconcile, type ReconcileScope } from '@k8sop/runtime';
 
+/** The summary of the finding about a reconcile that uses `ctx.replicated`. */
+export const replicatedReason = 'uses replicated state';
+
 /** Per object. A handler that calls another host in every reconcile must not fill the memory. */
 const maxReasons = 5;
 
