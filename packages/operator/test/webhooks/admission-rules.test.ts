@@ -462,3 +462,16 @@ it('a Manager warns about the process settings of an added operator', async () =
     { level: 'warn', controller: 'databases.example.com', calls: ['.withLeaderElection()', '.drainTimeout()'] },
   ]);
 });
+
+it("denies under testOperator a mutator that pushes to a custom resource's list without keys", async () => {
+  const spec = Type.Object({ receivers: Type.Array(Type.Object({ name: Type.String() })) });
+  const Alert = customResource({ group: 'example.com', version: 'v1', kind: 'Alert', spec });
+  await using t = await testOperator(
+    new Operator(Alert).mutate(Alert, { on: ['CREATE'] }, ({ object }) => {
+      object.spec.receivers.push({ name: 'on-call' });
+    }),
+  );
+  await expect(t.apply(Alert.builder('shop').spec({ receivers: [] }))).rejects.toThrow(
+    'is not idempotent: a second invocation would add /spec/receivers/',
+  );
+});

@@ -1,4 +1,4 @@
-/** How the API server treats the values of a kind: which keys are unique in a list, and which values are the same to it. */
+/** How the API server treats the values of a kind: which lists have keys, and which values are the same to it. */
 import type { CustomResourceDefinition, StructuralSchema } from '@k8sop/builders/crd';
 import { anyDefinitionOf, typeOfKind } from '@k8sop/builders/schema';
 import type { AnyKind } from '@k8sop/runtime';
@@ -10,29 +10,28 @@ export interface Shape {
   readonly at: (name: string) => Shape;
   /** As the definitions of `@k8sop/builders/schema` write it, such as `q` or `@core.PodSpec`. Undefined in a custom resource. */
   readonly type?: string;
-  /** Each entry lists fields whose values must not repeat together in this list. No fields stand for the item itself. */
-  readonly keys?: readonly (readonly string[])[];
+  /** Whether this list is a set, or a custom resource's list with keys. */
+  readonly isKeyed?: boolean;
   /** Values that mean the same as an absent one. */
   readonly defaults?: readonly unknown[];
+  /** The field beside this one whose value it gets if it is absent. */
+  readonly defaultFrom?: string | undefined;
 }
 
 /** The shape of values that have no schema here. */
 export const unknownShape: Shape = { at: () => unknownShape };
 
-const containerKeys = { env: [], ports: [['name']], resizePolicy: [['resourceName']] };
-
-/** By type and field, where validation differs from the merge keys of the definitions. */
-const uniqueKeys: Readonly<Record<string, Readonly<Record<string, Shape['keys']>>>> = {
-  '@core.Container': containerKeys,
-  '@core.EphemeralContainer': containerKeys,
-  '@core.PodSpec': { hostAliases: [] },
-  '@core.PodSecurityContext': { sysctls: [['name']] },
-  '@core.NodeStatus': { addresses: [] },
-  '@core.ServiceSpec': { ports: [['name'], ['port', 'protocol']] },
-  '@apps.StatefulSetSpec': { volumeClaimTemplates: [['metadata.name']] },
+/** By type and field, the defaults that the API server derives. A field that names itself may get any value. */
+const derivedDefaults: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  '@core.ContainerPort': { hostPort: 'containerPort' },
+  '@core.ServicePort': { targetPort: 'port', nodePort: 'nodePort' },
+  '@core.ImageVolumeSource': { pullPolicy: 'pullPolicy' },
+  '@core.PersistentVolumeClaim': { apiVersion: 'apiVersion', kind: 'kind', status: 'status' },
 };
 
-/** By type and field, the defaults inside list items that have no unique key. */
+const fileMode = { defaultMode: [0o644] };
+
+/** By type and field, the constant defaults inside list items other than containers. */
 const itemDefaults: Readonly<Record<string, Readonly<Record<string, readonly unknown[]>>>> = {
   '@core.ContainerPort': { protocol: ['TCP'] },
   '@core.EndpointPort': { protocol: ['TCP'] },
@@ -41,6 +40,18 @@ const itemDefaults: Readonly<Record<string, Readonly<Record<string, readonly unk
   '@core.ResourceFieldSelector': { divisor: ['0'] },
   '@core.FileKeySelector': { optional: [false] },
   '@core.ServiceAccountTokenProjection': { expirationSeconds: [3600] },
+  '@core.Volume': { emptyDir: [{}] },
+  '@core.ConfigMapVolumeSource': fileMode,
+  '@core.SecretVolumeSource': fileMode,
+  '@core.DownwardAPIVolumeSource': fileMode,
+  '@core.ProjectedVolumeSource': fileMode,
+  '@core.HostPathVolumeSource': { type: [''] },
+  '@core.ISCSIVolumeSource': { iscsiInterface: ['default'] },
+  '@core.RBDVolumeSource': { pool: ['rbd'], user: ['admin'], keyring: ['/etc/ceph/keyring'] },
+  '@core.AzureDiskVolumeSource': { cachingMode: ['ReadWrite'], kind: ['Shared'], fsType: ['ext4'], readOnly: [false] },
+  '@core.ScaleIOVolumeSource': { storageMode: ['ThinProvisioned'], fsType: ['xfs'] },
+  '@core.PersistentVolumeClaimTemplate': { metadata: [{}, { creationTimestamp: null }] },
+  '@core.PersistentVolumeClaimSpec': { volumeMode: ['Filesystem'] },
   '@batch.PodFailurePolicyOnPodConditionsPattern': { status: ['True'] },
   '@discovery.EndpointPort': { name: [''], protocol: ['TCP'] },
   '@networking.NetworkPolicyPort': { protocol: ['TCP'] },
@@ -63,12 +74,12 @@ export function shapeOfType(type: string): Shape {
 function shapeOfField(owner: string, name: string): Shape {
   const field = anyDefinitionOf(owner)?.fields.get(name);
   if (field === undefined) return unknownShape;
-  const mergeKeys = field.isSet || field.keys.length > 0 ? [field.keys] : [];
   const zeros = field.omitsZero || field.required ? ['', 0, false] : [];
   const empty = field.type.startsWith('[') ? [[]] : field.type.startsWith('{') ? [{}] : [];
   return {
     ...shapeOfType(field.type),
-    keys: uniqueKeys[owner]?.[name] ?? mergeKeys,
+    isKeyed: field.isSet,
+    defaultFrom: derivedDefaults[owner]?.[name],
     defaults: [...zeros, ...empty, ...(itemDefaults[owner]?.[name] ?? [])],
   };
 }
@@ -79,7 +90,7 @@ function shapeOfSchema(schema: StructuralSchema | undefined): Shape {
   const child = (name: string) => (memberOf(properties, name) as StructuralSchema | undefined) ?? additionalProperties;
   return {
     at: (name) => shapeOfSchema(items ?? child(name)),
-    keys: listType === 'atomic' ? [] : [schema['x-kubernetes-list-map-keys'] ?? []],
+    isKeyed: listType !== 'atomic',
     defaults: schema.default === undefined ? [] : [schema.default],
   };
 }

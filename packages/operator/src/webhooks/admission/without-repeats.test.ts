@@ -37,10 +37,11 @@ const titled = (cases: Case[]) => cases.map((one) => [one[1], one[3], one[2], on
 it.each(
   titled([
     [Pod, 'spec.containers', proxy, { ...proxy, image: 'proxy:2' }],
-    [Pod, ports, { name: 'http', containerPort: 80, hostPort: 80, protocol: 'TCP' }, { containerPort: 80 }],
-    [Pod, 'spec.securityContext.sysctls', { name: 'a', value: '1' }, { name: 'a', value: '2' }],
+    [Pod, ports, { containerPort: 80, hostPort: 80, protocol: 'TCP' }, { containerPort: 80 }],
+    [Pod, 'spec.volumes', { name: 'a', secret: { defaultMode: 0o644 } }, { name: 'a', secret: {} }],
+    [Pod, env, { name: 'PATH', value: '$(PATH):/opt' }, { name: 'PATH', value: '$(PATH):/opt' }],
     [Pod, 'metadata.finalizers', 'example.com/a', 'example.com/a'],
-    [Service, 'spec.ports', { name: 'a', port: 80, protocol: 'TCP', targetPort: 80 }, { name: 'b', port: 80 }],
+    [Service, 'spec.ports', { name: 'a', port: 80, protocol: 'TCP', targetPort: 80 }, { name: 'a', port: 80 }],
     [NetworkPolicy, 'spec.ingress', { ports: [{ port: 80, protocol: 'TCP' }] }, { ports: [{ port: 80 }], from: [] }],
     [
       RoleBinding,
@@ -50,10 +51,8 @@ it.each(
     ],
     [Ingress, 'spec.rules.0.http.paths', path, path],
     [StatefulSet, 'spec.volumeClaimTemplates', { metadata: { name: 'a' }, status: {} }, { metadata: { name: 'a' } }],
-    [Site, 'spec.routes', { host: 'a', weight: 1 }, { host: 'a' }],
-    [Site, 'spec.hosts', { host: 'a', weight: 1 }, { host: 'a', weight: 2 }],
+    [Site, 'spec.hosts', { host: 'a', weight: 1 }, { host: 'a' }],
     [Foreign, 'spec.template.spec.containers', proxy, { ...proxy, image: 'proxy:2' }],
-    [Foreign, 'spec.steps', { name: 'a', defaulted: true }, { name: 'a' }],
   ]),
 )('does not add to %s the item %j beside %j', (at, item, old, kind) => {
   expect(pushed(kind, at, old, item)).toEqual([old]);
@@ -67,8 +66,12 @@ it.each(
     [Pod, 'spec.containers.0.args', '-v', '-v'],
     [Pod, 'spec.hostAliases', { ip: '10.0.0.1', hostnames: ['a'] }, { ip: '10.0.0.1', hostnames: ['b'] }],
     [NetworkPolicy, 'spec.ingress.0.from', { podSelector: {} }, { podSelector: {}, namespaceSelector: {} }],
-    [Site, 'spec.routes', { host: 'a', weight: 2 }, { host: 'a' }],
-    [Foreign, 'spec.steps', { name: 'a', pause: 1 }, { name: 'a', pause: 2 }],
+    [Pod, 'spec.volumes', { name: 'a', secret: {} }, { name: 'a', configMap: {} }],
+    [Pod, ports, { name: 'http', containerPort: 80, protocol: 'TCP' }, { containerPort: 80 }],
+    [Service, 'spec.ports', { name: 'a', port: 80, protocol: 'TCP', targetPort: 8080 }, { name: 'a', port: 80 }],
+    [Site, 'spec.hosts', { host: 'a', weight: 1 }, { host: 'a', weight: 2 }],
+    [Site, 'spec.routes', { host: 'a' }, { host: 'a' }],
+    [Foreign, 'spec.steps', { name: 'a', pause: 1 }, { name: 'a' }],
   ]),
 )('adds to %s the item %j beside %j', (at, item, old, kind) => {
   expect(pushed(kind, at, old, item)).toEqual([old, item]);
@@ -79,6 +82,18 @@ const inPod = (before: object, after: object) => withoutRepeats({ spec: before }
 it('leaves an item in its place if a mutator puts it in front again', () => {
   const [a, b] = [{ key: 'a' }, { key: 'b' }];
   expect(inPod({ tolerations: [b, a] }, { tolerations: [a, b, a] })).toEqual({ spec: { tolerations: [b, a] } });
+});
+
+it('adds an equal variable only where it changes a value', () => {
+  const [ip, url, other] = [
+    { name: 'IP', value: '1' },
+    { name: 'URL', value: '$(IP)' },
+    { name: 'IP', value: '2' },
+  ];
+  const withEnv = (...variables: object[]) => ({ containers: [{ ...proxy, env: variables }] });
+  expect(inPod(withEnv(other, ip), withEnv(ip, url, other, ip))).toEqual({ spec: withEnv(ip, url, other, ip) });
+  expect(inPod(withEnv(ip, url, ip), withEnv(ip, url, ip, url, ip))).toEqual({ spec: withEnv(ip, url, ip) });
+  expect(inPod(withEnv(ip, other), withEnv(ip, other, ip))).toEqual({ spec: withEnv(ip, other, ip) });
 });
 
 it('never shortens a list of a custom resource whose items a mutator only edits', () => {
