@@ -4,7 +4,7 @@
  *     npm run sim -- admission [--runs 200] [--seed 1] [--real] [--released DIR]
  *
  * `--real` also runs each history on a real control plane, and compares the two API servers. `--released` names an installed checkout of
- * k8sop 0.3.0, whose code then runs in the pods of upgrades and rollbacks.
+ * k8sop 0.3.0 or 0.4.0, whose code then runs in the pods of upgrades and rollbacks.
  */
 import { openAdmissionModel } from '../../packages/operator/test/admission-model/admission-model.ts';
 import { releasedBuild } from '../../packages/operator/test/admission-model/builds.ts';

@@ -92,10 +92,8 @@ function rbacOf(
   const role = new Role(roleName)
     .namespace(namespace)
     .rule(secret.verbs(isExternal ? read : [...read, 'create', 'patch']));
-  // With rules, a pod may have to look up what a path of another release stands for.
-  const readsAll = !isExternal || specs.flatMap(ruleWebhooks).some(({ path, numberedPath }) => path !== numberedPath);
   const rules = bundleTargets(specs, name)
-    .filter(({ kind }) => readsAll || kind.kind === 'CustomResourceDefinition')
+    .filter(({ kind }) => !isExternal || kind.kind === 'CustomResourceDefinition')
     .map((target) =>
       new PolicyRule()
         .apiGroups([groupOf(target.kind)])
@@ -111,6 +109,9 @@ function rbacOf(
         .verbs(['get']),
     );
   }
+  // Under the configuration of another release, a pod evaluates the selector itself.
+  if (specs.flatMap(ruleWebhooks).some(({ kind, namespaceSelector }) => kind.namespaced && namespaceSelector))
+    rules.push(new PolicyRule().coreApi().resources(['namespaces']).verbs(['get']));
   const clusterRole = rules.reduce((granted, rule) => granted.rule(rule), new ClusterRole(roleName));
   return [
     role,

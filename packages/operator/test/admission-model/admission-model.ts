@@ -36,9 +36,10 @@ export async function openAdmissionModel({
   const other = real && (await openAdmissionServer(real, true));
   const options = optionsOf(builds.current);
   const subresources: Request['do'][] = ['status', 'ephemeralcontainers', ...(resizes ? ['resize' as const] : [])];
+  const needsOrder = builds.released?.hasNumberedPaths ?? true;
   const events: Record<string, number> = {};
   return {
-    generate: (seed) => drawHistory(seed, { options, subresources }),
+    generate: (seed) => drawHistory(seed, { options, subresources, needsOrder }),
     smaller: smallerHistories,
     describe: describeHistory,
     async run(history) {
@@ -62,9 +63,10 @@ export async function openAdmissionModel({
 function eventsOf({ request, releases, calls, rejection }: Observation): readonly string[] {
   return [
     'request',
+    ...(/Duplicate value|must be unique/.test(rejection ?? '') ? ['collision of keys'] : []),
     `${request.do} ${rejection === undefined ? 'admitted' : 'rejected'}`,
     ...(releases.length > 1 ? ['request in a rollout'] : []),
-    ...(releases.some(({ isNumbered }) => isNumbered) ? ['request with k8sop 0.3.0'] : []),
+    ...(releases.some(({ isOlder }) => isOlder) ? ['request with an older k8sop'] : []),
     ...calls.flatMap((rule) => Object.keys(rule.options).map((name) => `call with ${name}`)),
   ];
 }

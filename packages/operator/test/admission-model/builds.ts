@@ -1,4 +1,5 @@
-/** The parts of k8sop that a pod and its manifests consist of, from these sources or from a checkout of 0.3.0. */
+/** The parts of k8sop that a pod and its manifests consist of, from these sources or from a checkout of 0.3.0 or 0.4.0. */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Pod } from '@k8sop/builders/kinds';
 import { Operator } from '../../src/operator.ts';
@@ -11,15 +12,19 @@ export interface Build {
   readonly partsOf: typeof partsOf;
   readonly reviewHandler: typeof reviewHandler;
   readonly webhookConfigurations: typeof webhookConfigurations;
+  /** True for 0.3.0. */
+  readonly hasNumberedPaths?: boolean;
 }
 
 export const currentBuild: Build = { Operator, partsOf, reviewHandler, webhookConfigurations };
 
 /** The checkout must have its packages installed. */
 export async function releasedBuild(checkout: string): Promise<Build> {
-  const files = ['operator', 'operator-settings', 'webhooks/reviews', 'webhooks/webhook-configurations'];
+  const hasNumberedPaths = !existsSync(resolve(checkout, 'packages/operator/src/webhooks/server'));
+  const server = hasNumberedPaths ? 'webhooks' : 'webhooks/server';
+  const files = ['operator', 'operator-settings', `${server}/reviews`, `${server}/webhook-configurations`];
   const modules = await Promise.all(files.map((file) => import(resolve(checkout, `packages/operator/src/${file}.ts`))));
-  return Object.assign({}, ...modules) as Build;
+  return Object.assign({ hasNumberedPaths }, ...modules) as Build;
 }
 
 /** The options of `.mutate()`, which include those of `.validate()`. The error for an unknown option lists them. */

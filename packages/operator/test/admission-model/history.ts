@@ -17,8 +17,8 @@ export interface Rule {
 
 export interface Release {
   readonly rules: readonly Rule[];
-  /** Built with k8sop 0.3.0, whose paths count the rules. */
-  readonly isNumbered: boolean;
+  /** Built with an older k8sop. The paths of 0.3.0 count the rules. */
+  readonly isOlder: boolean;
 }
 
 export interface Request {
@@ -55,6 +55,8 @@ export interface Abilities {
   /** The options of `.mutate()` that the build has. */
   readonly options: readonly string[];
   readonly subresources: readonly Request['do'][];
+  /** Whether the older k8sop is 0.3.0, which needs the order of configuration and pods that the manual gives. */
+  readonly needsOrder: boolean;
 }
 
 export function drawHistory(seed: number, abilities: Abilities): History {
@@ -66,8 +68,8 @@ export function drawHistory(seed: number, abilities: Abilities): History {
   const namespaces = some(3, () => pick(Object.keys(tiers)));
   const subresourcesOf = (kind: KindName) =>
     abilities.subresources.filter((name) => kind === 'Pod' || (kind === 'Deployment' && name === 'status'));
-  /** The first or the last release. Its mutators only set their label, because it repeats list items. */
-  const numbered = chance(0.25) ? pick([0, 1]) : undefined;
+  /** The first or the last release. Its mutators only set their label, because it treats list items differently. */
+  const older = chance(0.25) ? pick([0, 1]) : undefined;
 
   const drawOptions = (type: Rule['type'], kind: KindName): Rule['options'] => {
     const on = pick<Operation[]>([
@@ -76,7 +78,7 @@ export function drawHistory(seed: number, abilities: Abilities): History {
       ['UPDATE', 'CREATE'],
       type === 'mutate' ? ['CREATE'] : pick<Operation[]>([['DELETE'], ['UPDATE'], ['CREATE', 'UPDATE', 'DELETE']]),
     ]);
-    const hasSubresources = numbered === undefined && on.includes('UPDATE') && kind !== 'ConfigMap';
+    const hasSubresources = older === undefined && on.includes('UPDATE') && kind !== 'ConfigMap';
     const options = {
       on,
       labels: chance(0.3) && pick(['team=a', 'team=b', 'team in (a,b)', 'team!=a']),
@@ -94,7 +96,7 @@ export function drawHistory(seed: number, abilities: Abilities): History {
   const drawRule = (): Rule => {
     const twin = chance(0.2) ? all.at(-1) : undefined;
     const { type = pick(['mutate', 'mutate', 'validate'] as const), kind = pick(kinds) } = twin ?? {};
-    const hasEdits = type === 'mutate' && kind !== 'ConfigMap' && numbered === undefined;
+    const hasEdits = type === 'mutate' && kind !== 'ConfigMap' && older === undefined;
     const names = hasEdits ? some(2, () => pick(Object.keys(edits))) : [];
     const options = twin?.options ?? drawOptions(type, kind);
     all.push({ id: `rule-${all.length + 1}`, type, kind, options, edits: [...new Set(names)], tag: 1 });
@@ -109,14 +111,15 @@ export function drawHistory(seed: number, abilities: Abilities): History {
       () => (rules.length > 1 ? rules.toSpliced(at, 1) : rules),
       () => rules.toReversed(),
       () => rules.with(at, { ...rule, options: drawOptions(rule.type, rule.kind) }),
+      () => rules.with(at, { ...rule, options: { ...rule.options, labels: pick(['team in (a,b)', 'team!=a']) } }),
       () => rules.map((one) => ({ ...one, tag: one.tag + 1 })),
     ])();
   };
-  const releases: Release[] = [{ rules: some(4, drawRule), isNumbered: numbered === 0 }];
-  for (let left = numbered === undefined ? pick([1, 1, 2]) : 1; left > 0; left -= 1) {
+  const releases: Release[] = [{ rules: some(4, drawRule), isOlder: older === 0 }];
+  for (let left = older === undefined ? pick([1, 1, 2]) : 1; left > 0; left -= 1) {
     const { rules } = releases.at(-1) as Release;
-    const next = numbered !== undefined && chance(0.5) ? rules : chance(0.3) ? changed(changed(rules)) : changed(rules);
-    releases.push({ rules: next, isNumbered: numbered === 1 });
+    const next = older !== undefined && chance(0.5) ? rules : chance(0.3) ? changed(changed(rules)) : changed(rules);
+    releases.push({ rules: next, isOlder: older === 1 });
   }
 
   const drawRequest = (): Request => {
@@ -138,8 +141,9 @@ export function drawHistory(seed: number, abilities: Abilities): History {
   const steps = releases.flatMap(({ rules }, next) => {
     const old = next - 1;
     if (old < 0) return phase(0, 0);
-    const allowsBoth = numbered === undefined || (rules === releases[old]?.rules && hasSimpleRules(rules));
-    return (allowsBoth ? chance(0.5) : numbered === 0)
+    const allowsBoth =
+      older === undefined || !abilities.needsOrder || (rules === releases[old]?.rules && hasSimpleRules(rules));
+    return (allowsBoth ? chance(0.5) : older === 0)
       ? [...phase(old, old, next), ...phase(old, next), ...phase(next, next)]
       : [...phase(next, old), ...phase(next, old, next), ...phase(next, next)];
   });
@@ -179,8 +183,8 @@ export function smallerHistories(history: History): readonly History[] {
 export function describeHistory({ releases, neighbour, steps }: History): readonly string[] {
   return [
     `another webhook: ${neighbour}`,
-    ...releases.flatMap(({ rules, isNumbered }, index) => [
-      `release ${index}${isNumbered ? ' of k8sop 0.3.0' : ''}`,
+    ...releases.flatMap(({ rules, isOlder }, index) => [
+      `release ${index}${isOlder ? ' of an older k8sop' : ''}`,
       ...rules.map((r) => `  ${r.id} .${r.type}(${r.kind}, ${JSON.stringify(r.options)}) ${r.edits.join()} ${r.tag}`),
     ]),
     ...steps.map((step) => JSON.stringify(step)),

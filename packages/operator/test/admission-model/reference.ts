@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import type { Thing } from '../api-client.ts';
-import { containersOf, edits } from './edits.ts';
 import type { Release, Request, Rule } from './history.ts';
+import { comparable, hasCollision, plainResult } from './plain-result.ts';
 
 export interface Observation {
   readonly request: Request;
@@ -14,8 +14,8 @@ export interface Observation {
   readonly releases: readonly Release[];
   readonly calls: readonly Rule[];
   readonly before: Thing | undefined;
-  /** The mutators whose changes `before` has. */
-  readonly applied: readonly Rule[];
+  /** The pod spec before any mutator. */
+  readonly sent: V1PodSpec | undefined;
   readonly after: Thing | undefined;
   readonly rejection: string | undefined;
 }
@@ -77,6 +77,17 @@ function isInAll(rule: Rule, releases: readonly Release[]): boolean {
   return rule.type === 'validate' || new Set(places).size === 1 || twins[0]?.length !== twins.at(-1)?.length;
 }
 
+/**
+ * Whether each release has a form of the rule that selects the request. Another rule that has its installed options counts as that rule.
+ * Pods of an older k8sop do not guarantee this.
+ */
+function isChangedButSelects(rule: Rule, seen: Observation): boolean {
+  return seen.releases.every(({ rules, isOlder }) => {
+    const isReplaced = rules.some((other) => other.id !== rule.id && optionsOf(other) === optionsOf(rule));
+    return !isOlder && !isReplaced && rules.some((other) => other.id === rule.id && selects(other, seen));
+  });
+}
+
 export function podSpecOf(object: Thing | undefined): V1PodSpec | undefined {
   const spec = object?.['spec'] as (V1PodSpec & { template?: { spec: V1PodSpec } }) | undefined;
   return spec?.template?.spec ?? spec;
@@ -93,7 +104,7 @@ function selectionProblem(seen: Observation): Problem | undefined {
   if (seen.request.do === 'delete') return undefined;
   const limit = ({ options }: Rule): number => (options.reinvocationPolicy === 'IfNeeded' ? 2 : 1);
   const repeated = seen.calls.find((rule) => seen.calls.filter(({ id }) => id === rule.id).length > limit(rule));
-  if (repeated === undefined || seen.releases.length > 1 || seen.releases[0]?.isNumbered) return undefined;
+  if (repeated === undefined || seen.releases.length > 1 || seen.releases[0]?.isOlder) return undefined;
   return ['outside a rollout, only reinvocation calls a handler again', repeated.id];
 }
 
@@ -101,48 +112,38 @@ function objects(rule: Rule, { deniedBy, failsIn }: Request): boolean {
   return rule.id === failsIn ? policyOf(rule) === 'Fail' : rule.id === deniedBy && rule.type === 'validate';
 }
 
-function newMutators({ calls, applied }: Observation): readonly Rule[] {
-  return calls.filter(
-    (rule) => rule.type === 'mutate' && applied.findLast(({ id }) => id === rule.id)?.tag !== rule.tag,
-  );
+function expectedSpec({ request, calls, sent }: Observation): V1PodSpec | undefined {
+  const mutators = calls.filter(({ type, id }) => type === 'mutate' && id !== request.failsIn);
+  return sent && plainResult(sent, mutators);
 }
 
 function rejectionProblem(seen: Observation): Problem | undefined {
-  const { request, calls, rejection = '' } = seen;
-  if (rejection.includes('Duplicate value') || rejection.includes('must be unique'))
-    return ['no name is duplicated', rejection];
+  const { request, calls, sent, rejection = '' } = seen;
   if (calls.some((rule) => objects(rule, request))) return undefined;
+  const expected = isWrite(request) ? expectedSpec(seen) : undefined;
+  if (expected && hasCollision(expected) && /Duplicate value|must be unique/.test(rejection)) return undefined;
   // The spec of a pod is immutable, so a mutator that comes too late makes an update fail.
-  const isLate =
-    request.kind === 'Pod' && request.do === 'label' && (newMutators(seen).length > 0 || hasTwoTags(calls));
+  const isLate = request.kind === 'Pod' && expected && !isDeepStrictEqual(comparable(expected), comparable(sent));
   if (isLate && /pod updates may not|existing toleration|only additions/.test(rejection)) return undefined;
   return ['a request that no handler objects to is admitted', rejection];
 }
 
-const hasTwoTags = (calls: readonly Rule[]): boolean => new Set(calls.map(({ tag }) => tag)).size > 1;
-
 function admissionProblem(seen: Observation): Problem | undefined {
-  const { request, releases, calls, before, after } = seen;
-  const enforced = releases[0]?.rules.filter((rule) => isInAll(rule, releases) && selects(rule, seen)) ?? [];
-  const skipped = enforced.find((rule) => calls.every(({ id }) => id !== rule.id));
+  const { request, releases, calls, after } = seen;
+  const uncalled = releases[0]?.rules.filter((rule) => selects(rule, seen) && calls.every(({ id }) => id !== rule.id));
+  const skipped = uncalled?.find((rule) => isInAll(rule, releases));
   if (skipped !== undefined) return ['a rule that all running releases have is enforced', skipped.id];
+  const changed = uncalled?.find((rule) => isChangedButSelects(rule, seen));
+  if (changed !== undefined) return ['a changed rule gets the requests that it selects in all releases', changed.id];
   const ignored = calls.find((rule) => objects(rule, request));
   if (ignored !== undefined) return ['an objection denies the request', ignored.id];
   if (!isWrite(request)) return undefined;
 
-  const spec = podSpecOf(after);
-  for (const rule of calls.filter(({ type, id }) => type === 'mutate' && id !== request.failsIn)) {
-    const tags = calls.filter(({ id }) => id === rule.id).map(({ tag }) => tag);
-    const missing = rule.edits.find((name) => !tags.some((tag) => spec && edits[name]?.isIn(spec, tag, rule.id)));
-    if (missing === undefined && after?.metadata.labels?.[rule.id] !== undefined) continue;
-    return ['an item that differs is added', `${missing ?? 'label'} of ${rule.id}`];
-  }
-  const lists = spec && [spec.tolerations, ...containersOf(spec).flatMap(({ env, ports }) => [env, ports])];
-  const twice = lists?.flatMap((list: readonly object[] = []) =>
-    list.filter((item, at) => list.slice(0, at).some((other) => isDeepStrictEqual(item, other))),
+  const lost = calls.find(
+    ({ type, id }) => type === 'mutate' && id !== request.failsIn && !after?.metadata.labels?.[id],
   );
-  if (before !== undefined && newMutators(seen).length === 0 && !isDeepStrictEqual(spec, podSpecOf(before))) {
-    return ['an update changes nothing that a mutator has made', JSON.stringify(twice?.[0] ?? spec)];
-  }
-  return twice?.[0] && ['no item is added twice', JSON.stringify(twice[0])];
+  const [stored, expected] = [podSpecOf(after), expectedSpec(seen)].map(comparable);
+  if (lost === undefined && isDeepStrictEqual(stored, expected)) return undefined;
+  const detail = lost ? `no label of ${lost.id}` : `${JSON.stringify(stored)}, not ${JSON.stringify(expected)}`;
+  return ["the stored object is the handlers' own result", detail];
 }

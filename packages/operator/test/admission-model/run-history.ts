@@ -28,7 +28,7 @@ const installation = { name: 'model', namespace: ownNamespace };
 
 export async function runHistory(server: AdmissionServer, builds: Builds, history: History): Promise<Run> {
   const observations: Observation[] = [];
-  const objects = new Map<string, { readonly object: Thing; readonly applied: readonly Rule[] }>();
+  const objects = new Map<string, Thing>();
   let [pods, releases]: [readonly ReviewHandler[], readonly Release[]] = [[], []];
   let [request, calls] = [undefined as Request | undefined, [] as Rule[]];
   await using cluster = new AdmissionCluster(server, (path, body) => {
@@ -36,22 +36,23 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
     return (pods[byte % pods.length] as ReviewHandler)(path, body);
   });
   const deployed = history.releases.map((release) => {
-    const build = (release.isNumbered ? builds.released : undefined) ?? builds.current;
+    const build = (release.isOlder ? builds.released : undefined) ?? builds.current;
     const specs = specsOf(build, release, (rule) => (calls.push(rule), request as Request));
     const configurations = build.webhookConfigurations(specs, installation, (path) => cluster.clientConfig(path));
-    const start = (): ReviewHandler =>
-      build.reviewHandler(specs, {
-        logger: silentLogger,
-        metrics: noMetrics,
-        operator: new Promise<never>(() => {}),
-        namespace: ownNamespace,
-        installedConfiguration: ({ kind }) => cluster.installed(kind),
-      });
-    const isImitated = release.isNumbered && builds.released === undefined;
+    const ports = {
+      logger: silentLogger,
+      metrics: noMetrics,
+      operator: new Promise<never>(() => {}),
+      namespace: ownNamespace,
+      getNamespace: (name: string) => server.api.get(`/api/v1/namespaces/${name}`) as Promise<KubeObject | undefined>,
+      installedConfiguration: ({ kind }: KubeObject) => cluster.installed(kind),
+    };
+    const start = (): ReviewHandler => build.reviewHandler(specs, ports);
+    const isImitated = release.isOlder && builds.released === undefined;
     return { start, configurations: isImitated ? configurations.map((one) => numbered(one, cluster)) : configurations };
   });
   // An object may share a prefix with the operator's workload, although k8sop 0.3.0 exempts such an object.
-  const prefix = history.releases.some(({ isNumbered }) => isNumbered) ? 'shop' : installation.name;
+  const prefix = history.releases.some(({ isOlder }) => isOlder) ? 'shop' : installation.name;
   const running = new Map<number, ReviewHandler>();
   let configured: number | undefined;
   await cluster.addNeighbour(history.neighbour);
@@ -68,7 +69,7 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
       continue;
     }
     const key = `${step.kind} ${step.namespace}`;
-    const { object: before, applied = [] } = (step.do === 'create' ? undefined : objects.get(key)) ?? {};
+    const before = step.do === 'create' ? undefined : objects.get(key);
     [request, calls] = [before === undefined ? { ...step, do: 'create' } : step, []];
     const name = before?.metadata.name ?? `${prefix}-${cluster.id}-${observations.length}`;
     const { status, body } = await send(server.api, request, { name, history: cluster.id, turn: observations.length });
@@ -77,13 +78,13 @@ export async function runHistory(server: AdmissionServer, builds: Builds, histor
       await server.api.get(`${collectionOf(request)}/${name}?resourceVersion=${body.metadata.resourceVersion}`);
     const [after, rejection] = status < 400 ? [body, undefined] : [undefined, String(body.message)];
     const place = { tier: tiers[step.namespace], isOwnNamespace: step.namespace === ownNamespace };
-    const seen = { request, ...place, releases, calls, before, applied, after, rejection };
+    const sent = podSpecOf(before ?? (contents[step.kind] as unknown as Thing));
+    const seen = { request, ...place, releases, calls, before, sent, after, rejection };
     observations.push(seen);
     const problem = problemOf(seen);
     if (problem !== undefined) return { observations, problem };
-    const mutators = isWrite(request) ? calls.filter(({ id }) => id !== step.failsIn) : [];
     if (after !== undefined && request.do === 'delete') objects.delete(key);
-    else if (after !== undefined) objects.set(key, { object: after, applied: [...applied, ...mutators] });
+    else if (after !== undefined) objects.set(key, after);
   }
   return { observations, problem: undefined };
 }
@@ -98,7 +99,7 @@ function specsOf(build: Build, { rules }: Release, called: (rule: Rule) => Reque
     const object = given.object as Thing;
     Object.assign(object.metadata.labels ?? {}, { [rule.id]: 'true' });
     const spec = podSpecOf(object);
-    for (const name of spec === undefined ? [] : rule.edits) edits[name]?.apply(spec as never, rule.tag, rule.id);
+    for (const name of spec === undefined ? [] : rule.edits) edits[name]?.(spec as never, rule.tag, rule.id);
     return undefined;
   };
   const operator = rules.reduce((before, rule) => {
@@ -124,7 +125,10 @@ const app = {
   name: 'app',
   image: 'app:1',
   ports: [{ containerPort: 80 }],
-  env: [{ name: 'LEVEL', value: 'info' }],
+  env: [
+    { name: 'MODE', value: 'shop' },
+    { name: 'LEVEL', value: 'info' },
+  ],
 };
 const template = { metadata: { labels: { app: 'shop' } }, spec: { containers: [app] } };
 const contents = {

@@ -6,7 +6,6 @@ import { describe, expect, it } from 'vitest';
 import { partsOf } from '../../src/operator-settings.ts';
 import { ruleWebhooks } from '../../src/webhooks/admission/rule-configuration.ts';
 import { reviewHandler, type ReviewPorts } from '../../src/webhooks/server/reviews.ts';
-import { webhookConfigurations } from '../../src/webhooks/server/webhook-configurations.ts';
 
 const onCreate = { on: ['CREATE'] } as const;
 const dev = { ...onCreate, namespaceSelector: 'tier=dev' };
@@ -26,15 +25,6 @@ const pathsOf = (...rules: WebhookOptions[]) =>
     .flatMap(ruleWebhooks)
     .map(({ path }) => path);
 
-/** The configuration as k8sop 0.3.0 writes it. */
-function numberedConfiguration(rules: Readonly<Record<string, WebhookOptions>>): object {
-  const [configuration] = webhookConfigurations(specsOf(rules), { name: 'guard', namespace: 'ops' }, () => ({}));
-  const { webhooks } = configuration as unknown as { webhooks: { name: string }[] };
-  return {
-    webhooks: webhooks.map((one) => ({ ...one, clientConfig: { service: { path: `/validate/${one.name}` } } })),
-  };
-}
-
 function podOf(rules: Readonly<Record<string, WebhookOptions>>, ports: Partial<ReviewPorts> = {}) {
   const handle = reviewHandler(specsOf(rules), {
     logger: silentLogger,
@@ -43,8 +33,8 @@ function podOf(rules: Readonly<Record<string, WebhookOptions>>, ports: Partial<R
     namespace: 'ops',
     ...ports,
   });
-  return async (path: string | undefined, namespace = 'shop'): Promise<string | undefined> => {
-    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace } };
+  return async (path: string | undefined, namespace = 'shop', apiVersion = 'v1'): Promise<string | undefined> => {
+    const object = { apiVersion, kind: 'ConfigMap', metadata: { namespace } };
     const { body } = await handle(String(path), JSON.stringify({ request: { uid: '1', operation: 'CREATE', object } }));
     return (JSON.parse(body) as { response: { status?: { message: string } } }).response.status?.message;
   };
@@ -86,18 +76,38 @@ describe('the path of a rule', () => {
   });
 });
 
-describe('a pod under the configuration of k8sop 0.3.0', () => {
-  it('follows the installed namespaceSelector, also while the API server lags behind the next configuration', async () => {
-    let installed = numberedConfiguration({ dev, prod });
-    const ask = podOf({ prod }, { installedConfiguration: async () => installed });
-    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual([undefined, 'prod']);
-    installed = { webhooks: [] };
-    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual([undefined, 'prod']);
+describe('a pod under the configuration of another release', () => {
+  const [changed] = pathsOf({ ...prod, on: ['CREATE', 'UPDATE'] });
+  const getNamespace = async (name: string) => ({
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name, labels: { tier: name } },
+  });
+  const forbidden = { getNamespace: () => Promise.reject(new Error('forbidden')) };
+
+  it.each([changed, numbered(1), numbered(3), '/validate/validate-1.configmaps.renamed'])(
+    'runs on %s the rules whose namespaceSelector matches the labels of the namespace',
+    async (path) => {
+      const ask = podOf({ dev, prod }, { getNamespace });
+      expect(await Promise.all(['dev', 'prod', 'test'].map((name) => ask(path, name)))).toEqual([
+        'dev',
+        'prod',
+        undefined,
+      ]);
+    },
+  );
+
+  it('denies a request for a rule with failurePolicy Fail if it cannot read the namespace', async () => {
+    expect(await podOf({ prod }, forbidden)(changed)).toMatch(/\(forbidden\); retry when the operator's rollout/);
+    expect(await podOf({ prod: { ...prod, failurePolicy: 'Ignore' } }, forbidden)(changed)).toBeUndefined();
   });
 
-  it('follows the position if it may not read the configuration', async () => {
-    const ask = podOf({ dev, prod }, { installedConfiguration: () => Promise.reject(new Error('forbidden')) });
-    expect([await ask(numbered(1)), await ask(numbered(2))]).toEqual(['dev', 'prod']);
+  it('reads no namespace on a path of its own release', async () => {
+    expect(await podOf({ prod }, forbidden)(pathsOf(prod)[0])).toBe('prod');
+  });
+
+  it('denies a request in another API version than that of its rule', async () => {
+    expect(await podOf({ all: onCreate })(numbered(1), 'shop', 'v2')).toMatch(/it needs v1, not v2\); retry/);
   });
 
   it('keeps the namespaces that an earlier rule named from a rule that excludes them', async () => {

@@ -25,31 +25,18 @@ export interface Match {
 }
 
 export interface Address {
-  /** Equal for rules that select the same requests. */
-  readonly selection: string;
   /** Equal for rules whose options are all equal. */
   readonly options: string;
   /** Such as `/rule/validate.pods.pods/1f0c2a9be4d7/fail-10s/1-of-2`, for the first of two rules with equal options. */
   readonly path: string;
 }
 
-/** The type, the resource and the controller of a webhook's name or path, such as `validate.pods.pods`. */
-export function familyOf(nameOrPath: string): string | undefined {
-  return /(?:^|\/)(mutate|validate)(?:-\d+)?(\.[^/]+)/.exec(nameOrPath)?.slice(1).join('');
-}
-
-/** The `selection` of the address that has this path. */
-export function selectionIn(path: string): string | undefined {
-  return path.split('/')[3];
-}
-
 /** For each webhook of one family, in the order of the configuration. */
 export function addressesOf(family: string, webhooks: readonly Match[]): readonly Address[] {
   const all = webhooks.map((webhook) => {
     const { failurePolicy, timeoutSeconds, reinvocationPolicy } = webhook;
-    const selection = selectionOf(webhook);
     const policy = `${failurePolicy.toLowerCase()}-${timeoutSeconds}s${reinvocationPolicy === 'IfNeeded' ? '-again' : ''}`;
-    return { selection, options: `${selection}/${policy}` };
+    return { options: `${selectionOf(webhook)}/${policy}` };
   });
   return all.map((one) => {
     const twins = all.filter(({ options }) => options === one.options);
@@ -57,7 +44,7 @@ export function addressesOf(family: string, webhooks: readonly Match[]): readonl
   });
 }
 
-/** The same for a webhook as it is generated and as it is read back, in whichever namespace the operator is installed. */
+/** Equal for rules that select the same requests, in whichever namespace the operator is installed. */
 function selectionOf({ rules, objectSelector, namespaceSelector, matchConditions = [] }: Match): string {
   const termsOf = (terms: Selector['matchExpressions'] = []): readonly string[] =>
     terms.map(({ key, operator, values = [] }) => [key, operator, ...values.toSorted()].join()).sort();

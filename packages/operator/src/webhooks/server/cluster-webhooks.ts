@@ -1,7 +1,7 @@
 /** Serves the webhooks of one replica in a cluster: the listener, its certificates, readiness and shutdown. */
 import type { CustomResourceDefinition } from '@k8sop/builders/crd';
-import { CustomResourceDefinition as CrdKind } from '@k8sop/builders/kinds';
-import { type AnyKind, SharedInformers, sleep } from '@k8sop/runtime';
+import { CustomResourceDefinition as CrdKind, Namespace } from '@k8sop/builders/kinds';
+import { SharedInformers, sleep } from '@k8sop/runtime';
 import type { WebhookEnvironment } from '../../env.ts';
 import { LeaseElection } from '../../leader-election/lease/lease-election.ts';
 import { CertificateKeeper, type KeeperPorts } from '../../certificates/certificate-keeper.ts';
@@ -14,7 +14,7 @@ import { convertedKinds } from '../defined-kind.ts';
 
 /** How long a stopping pod keeps serving: its endpoint must be removed everywhere first. */
 const lingerMs = 5_000;
-/** How long an admission request waits for the installed configuration. */
+/** How long an admission request waits for the labels of its namespace. */
 const readLimitMs = 2_000;
 
 /** Resolves once the port is open. `stopping` aborts on SIGTERM. @throws RuntimeError `OPTION_INVALID` */
@@ -28,10 +28,10 @@ export async function serveWebhooksInCluster(
   const crds = new SharedInformers({ client: ports.client, logger: ports.logger });
   const installedCrd = (crd: string) =>
     crds.locate(CrdKind, { name: crd })?.get({ name: crd }) as CustomResourceDefinition | undefined;
-  const installedConfiguration = (kind: AnyKind) =>
-    ports.client.get(kind, { name }, { signal: AbortSignal.timeout(readLimitMs) });
+  const getNamespace = (wanted: string) =>
+    ports.client.get(Namespace, { name: wanted }, { signal: AbortSignal.timeout(readLimitMs) });
   const listener = new WebhookListener(
-    reviewHandler(specs, { ...ports, namespace, installedCrd, installedConfiguration, operator: operator.promise }),
+    reviewHandler(specs, { ...ports, namespace, installedCrd, getNamespace, operator: operator.promise }),
   );
   const port = await listener.listen(address ?? { port: webhookPort });
   ports.logger.info('serving webhooks', { port });

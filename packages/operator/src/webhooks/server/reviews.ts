@@ -2,15 +2,14 @@
 import { type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
 import { applyDefaults, guardScale, validate } from '../admission/own-kind-verdicts.ts';
 import { admissionCache } from '../admission/admission-cache.ts';
-import { admissionRoute, allowed, type Decide, guarded, type ReviewRequest } from '../admission/admission-review.ts';
+import { admissionRoute, type Decide, guarded, type ReviewRequest } from '../admission/admission-review.ts';
 import { guardConversion, guardRemainders, refreshRemainders } from '../admission/conversion-guard.ts';
 import { announceDryRun } from '../admission/dry-run.ts';
 import { conversionRoute } from '../conversion/conversion-review.ts';
 import { Converter, type InstalledCrd } from '../conversion/converter.ts';
 import { ReviewOutcomes } from '../review-outcomes.ts';
-import { familyOf } from '../admission/rule-address.ts';
 import { decideAll, ruleDecision, type ServerResult } from '../admission/rule-decision.ts';
-import { type RouterPorts, RuleRouter } from '../admission/rule-router.ts';
+import { type RouterPorts, ruleRouter } from '../admission/rule-router.ts';
 import { type RuleWebhook, ruleWebhooks } from '../admission/rule-configuration.ts';
 import { hasOwnAdmission, type OperatorAccess, type WebhookSpec } from '../webhook-needs.ts';
 import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
@@ -111,7 +110,7 @@ function* decisions(
   }
 }
 
-/** Returns the route of any path. A handler that the next release adds, or that an earlier one had, meets no objection. */
+/** Returns the route of any path. A request that no rule of this release selects meets no objection. */
 function ruleRoutes(
   rules: readonly (RuleWebhook & { readonly spec: WebhookSpec })[],
   outcomes: ReviewOutcomes,
@@ -124,22 +123,15 @@ function ruleRoutes(
       withTimeout(rule.timeoutSeconds * 800, (signalOf) =>
         decide(request, { cache: admissionCache(rule.spec, operator, signalOf), signalOf, serverResult }),
       );
-    return { ...rule, decide: guarded(rule.numberedPath, limited, outcomes, rule.failurePolicy) };
+    return { ...rule, limited };
   });
-  const routers = new Map<string | undefined, RuleRouter<(typeof served)[number]>>();
-  for (const [family, members] of Map.groupBy(served, (rule) => rule.family)) {
-    const router = new RuleRouter(members, ports);
-    routers.set(family, router);
-    if (members.some(({ path, numberedPath }) => path !== numberedPath)) void router.readConfiguration();
-  }
-  return (path) => {
-    const router = routers.get(familyOf(path));
-    return admissionRoute(async (review) =>
-      router === undefined
-        ? allowed
-        : decideAll(await router.rulesFor(path, review), review, (rule, request) => rule.decide(request)),
+  const rulesFor = ruleRouter(served, ports);
+  return (path) =>
+    admissionRoute(async (review) =>
+      decideAll(await rulesFor(path, review), review, ({ numberedPath, doubt, limited, failurePolicy }, request) =>
+        guarded(numberedPath, doubt ? () => Promise.reject(doubt) : limited, outcomes, failurePolicy)(request),
+      ),
     );
-  };
 }
 
 /** Rejects after `timeoutMs`, even if `work` ignores its signal. The signal is made on first use: most handlers never read it. */
