@@ -144,9 +144,9 @@ function roundTripLoss(given: VersionContent, direction: Direction): string | un
   const plain = plainly(plainly(content, direction), { ...direction, from: to, to: from });
   const hidden = leavesOf({ spec: content.spec }).filter((path) => valueAt(plain, path) === undefined);
   const fieldOf = (object: unknown, path: Path): string => `${nameOf(path)}=${JSON.stringify(valueAt(object, path))}`;
-  const hiddenValues = new Set(hidden.map((path) => valueAt(content, path)));
-  for (const [action, edited] of editsOf(view, to.schema, hiddenValues)) {
+  for (const [action, edited] of editsOf(view, to.schema)) {
     if (!direction.where({ apiVersion: to.apiVersion, spec: edited.spec })) continue;
+    if (converter.conflicts(edited).length > 0) continue; // admission rejects this edit
     const result = convert(edited, from);
     const left = new Set(leavesOf({ spec: result.spec }).map((path) => fieldOf(result, path)));
     const gone = hidden.find((path) => !left.has(fieldOf(content, path)) && valueAt(result, path) === undefined);
@@ -159,14 +159,13 @@ function roundTripLoss(given: VersionContent, direction: Direction): string | un
 function* editsOf(
   object: VersionedObject,
   root: StructuralSchema,
-  hiddenValues: ReadonlySet<unknown>,
 ): Generator<readonly [action: string, VersionedObject]> {
   for (const path of triedPaths({ spec: object.spec })) {
     const [value, name] = [valueAt(object, path), nameOf(path)];
     const edits = Array.isArray(value)
       ? {
           [`reordering ${name}`]: value.toReversed(),
-          [`adding to ${name}`]: withNewItem(value, schemaAt(root, path), hiddenValues),
+          [`adding to ${name}`]: [...value, sampleValue(schemaAt(root, path)?.items ?? {}, seededRandom(value.length))],
         }
       : { [`editing ${name}`]: typeof value === 'object' ? undefined : otherValue(root, path) };
     for (const [action, next] of Object.entries(edits)) {
@@ -174,16 +173,6 @@ function* editsOf(
       if (next !== undefined && isValid({ spec: edited.spec }, root)) yield [action, edited];
     }
   }
-}
-
-/** Undefined if the new item may have the key of a hidden item, which it would rightly replace. */
-function withNewItem(
-  list: readonly unknown[],
-  schema: StructuralSchema | undefined,
-  hiddenValues: ReadonlySet<unknown>,
-): unknown {
-  const item = sampleValue(schema?.items ?? {}, seededRandom(list.length));
-  return keysOf(schema).every((key) => hiddenValues.has(memberOf(item, key))) ? undefined : [...list, item];
 }
 
 function keysOf(list: StructuralSchema | undefined): readonly string[] {

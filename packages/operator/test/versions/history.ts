@@ -44,6 +44,8 @@ export class History {
   readonly #lapsed = new Set<string>();
   /** The zones that v1 last showed. */
   #zones: readonly string[] = [];
+  /** Whether an update has sent back a remainder that a pod of another release may have written. */
+  #hasUpdateInRollout = false;
   #deployment!: Deployment;
   #reference: Reference | undefined;
 
@@ -88,6 +90,7 @@ export class History {
       return this.#count('rejected as with one version');
     }
     this.#count(`${verb} of ${part}`);
+    this.#hasUpdateInRollout ||= verb === 'update' && this.#cluster.hasDifferentPods;
     const validated = this.#cluster.validated.get(this.#name);
     const empty = after.emptyCollections;
     this.#reference = new Reference(
@@ -109,9 +112,11 @@ export class History {
     if (verb !== 'apply') return;
     // Kubernetes stores null for the labels or annotations that an apply has emptied, and the next write removes that null.
     const dropsMetadata = ![undefined, write.metadata].includes(before.lastApply(write)?.metadata);
-    const again = await this.#send(write, fields, '');
-    if (this.#cluster.hasDifferentPods && conflictOnRemainder.test(again.body.message ?? '')) {
-      return this.#count('excluded: an update during a rollout became the manager of the remainder');
+    let again = await this.#send(write, fields, '');
+    if (this.#hasUpdateInRollout && conflictOnRemainder.test(again.body.message ?? '')) {
+      // The guide states this conflict. Its way out must keep every invariant.
+      this.#count('forced after a conflict on the remainder');
+      again = await this.#send(write, fields, '&force=true');
     }
     if (again.status === 200 && this.#cluster.hasDifferentPods) {
       // Pods of two releases store the same data in different remainders, and only the new ones add new defaults.

@@ -108,6 +108,9 @@ function schemasOf(version: VersionNumber, release: Release): { spec: TSchema; s
     rules: optional(
       Type.Array(Type.Object({ path: Type.String(), port: Type.Integer(), ...since(2, { login: flag }) })),
     ),
+    // Only version-cases.ts writes these two.
+    paused: flag,
+    targets: optional(Type.Array(Type.Object({ name: Type.String(), url: text }))),
     env: map({ value: Type.String(), ...since(2, { masked: flag }) }),
     zones: version === 1 ? optional(Type.Array(Type.String())) : map({ weight: count }),
     ...since(2, { tier: text, public: flag, keepDays: optional(Type.Integer({ maximum: release.maxKeepDays })) }),
@@ -132,8 +135,14 @@ const v1ToV2 = ({ spec: { domain, zones, ...rest }, status }: Content): Content 
   status,
 });
 const withoutGrpc = (items?: readonly { name: string }[]): unknown => items?.filter(({ name }) => name !== 'grpc');
-const v2ToV1 = ({ spec: { host, zones, ports, ...rest }, status }: Content): Content => ({
-  spec: { ...rest, domain: host, zones: zones && Object.keys(zones), ports: withoutGrpc(ports) },
+const v2ToV1 = ({ spec: { host, zones, ports, targets, ...rest }, status }: Content): Content => ({
+  spec: {
+    ...rest,
+    targets: rest.paused ? undefined : targets?.slice(0, 1),
+    domain: host,
+    zones: zones && Object.keys(zones),
+    ports: withoutGrpc(ports),
+  },
   status: status && { ...status, checks: withoutGrpc(status.checks) },
 });
 const v2ToV3 = ({ spec: { host, ...rest }, status }: Content): Content => ({

@@ -236,6 +236,81 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       expect(await specOf(2, 'hidden')).toEqual({ host: 'a', tier: 'gold', ports: [web] });
     });
 
+    it('conflicts on the remainder, until an apply forces it, after an update whose read went to a pod of another release', async () => {
+      await using site = new SiteCluster(server, seededRandom(1));
+      const old: Release = { ...release, stored: 2 };
+      const crd: Release = { ...old, retries: 2 };
+      const applyTier = (tier: string, query = '') => {
+        const object = {
+          apiVersion: `${site.group}/v2`,
+          kind: 'Site',
+          metadata: { name: 'a' },
+          spec: { host: 'a', tier },
+        };
+        return site.api.patch(`${site.path(2)}/a?fieldManager=git${query}`, object, 'apply');
+      };
+      await site.deploy({ crd: old, pods: [old] });
+      await applyTier('gold');
+      const read = await site.api.get(`${site.path(1)}/a`);
+      await site.deploy({ crd, pods: [crd] });
+      await site.api.send('PUT', `${site.path(1)}/a?fieldManager=editor`, {
+        ...read,
+        spec: { domain: 'a', note: 'a' },
+      });
+      await expect(applyTier('silver')).rejects.toThrow(/conflict with "editor".*k8sop\.dev\/conversion/);
+      await applyTier('silver', '&force=true');
+      expect((await applyTier('bronze'))['spec']).toEqual({ host: 'a', note: 'a', tier: 'bronze', retries: 3 });
+    });
+
+    describe.each([1, 2] as const)('a list whose first item v1 shows, stored in v%i', (stored) => {
+      const [near, far, other] = [{ name: 'near' }, { name: 'far', url: 's3://far' }, { name: 'other' }];
+      let site: SiteCluster;
+      let count = 0;
+      const send = (version: number, name: string, spec: object, verb: string, manager = 'editor') => {
+        const object = { apiVersion: `${site.group}/v${version}`, kind: 'Site', metadata: { name }, spec };
+        const path = `${site.path(version)}/${name}?fieldManager=${manager}`;
+        return verb === 'apply' ? site.api.patch(`${path}&force=true`, object, 'apply') : site.api.patch(path, object);
+      };
+      /** The spec of v2 after the edit in v1, with the message of a rejection. */
+      const outcome = async (paused: boolean, edit: object, verb: string): Promise<object> => {
+        const name = `targets-${(count += 1)}`;
+        await send(2, name, { host: 'a', paused, targets: [near, far] }, 'apply', 'git');
+        const error = await send(1, name, edit, verb).then(() => undefined, String);
+        return { error, spec: (await site.api.get(`${site.path(2)}/${name}`))?.['spec'] };
+      };
+      const rejection = expect.stringMatching(/422 .*list items that v1 does not show; make it in \S+\/v2/);
+      beforeAll(async () => {
+        site = new SiteCluster(server, seededRandom(1));
+        const crd = { ...release, stored };
+        await site.deploy({ crd, pods: [crd] });
+        // Admission configurations take effect asynchronously.
+        const isGuarded = () =>
+          expect(outcome(false, { targets: [] }, 'patch')).resolves.toMatchObject({ error: rejection });
+        await vi.waitFor(isGuarded, { timeout: 30_000 });
+        return () => site[Symbol.asyncDispose]();
+      }, 180_000);
+
+      describe.each(['patch', 'apply'])('%s', (verb) => {
+        it.each([
+          ['a hidden item would replace a removed item', false, { targets: [] }],
+          ['a hidden item has the name of a written item', false, { targets: [{ name: 'far' }] }],
+          ['hidden items would join a written list', true, { paused: false, targets: [other] }],
+          ['hidden items would appear', true, { paused: false }],
+        ])('is rejected if %s', async (_, paused, edit) => {
+          const spec = { host: 'a', paused, targets: [near, far] };
+          expect(await outcome(paused, edit, verb)).toEqual({ error: rejection, spec });
+        });
+
+        it.each([
+          [{ note: 'a' }, [near, far]],
+          [{ targets: [{ ...near, url: 's3://near' }] }, [{ ...near, url: 's3://near' }, far]],
+          [{ targets: [other] }, [other, far]],
+        ])('of %j keeps the hidden item', async (edit, targets) => {
+          expect(await outcome(false, edit, verb)).toEqual({ spec: { host: 'a', paused: false, ...edit, targets } });
+        });
+      });
+    });
+
     it('does not give a new list item the fields of a removed item with the same key', async () => {
       await apply(2, 'again', 'git', { host: 'a', ports: [{ name: 'web', port: 1, protocol: 'UDP' }] });
       await cluster.api.patch(`${cluster.path(1)}/again`, { spec: { ports: null } });

@@ -39,21 +39,31 @@ const statusRemainder = (object: string): string =>
   `(${exists(`${object}.status`)} && has(${object}.status.${statusRemainderField}) ? ${object}.status.${statusRemainderField} : '')`;
 const isStatusWrite = "has(request.subResource) && request.subResource == 'status'";
 
-/** CEL. Clients normally leave the remainders as they are. */
-export const setsRemainder: string =
+const editsStatus = `${statusRemainder('object')} != '' && (!has(oldObject.status) || object.status != oldObject.status)`;
+const editsBesideRemainder = `${isStatusWrite} ? ${editsStatus} : ${has(remainderAnnotation)} && (${specChanged})`;
+const setsRemainder =
   `${isStatusWrite} ? ${statusRemainder('object')} != '' && ${statusRemainder('object')} != ${statusRemainder('oldObject')}` +
   ` : ${has(remainderAnnotation)} && (oldObject == null || ${changed(remainderAnnotation)})`;
 
-/** CEL, for `refreshRemainders`. */
-export function needsRefresh(storageVersion: string): string {
-  const editsStatus = `${statusRemainder('object')} != '' && (!has(oldObject.status) || object.status != oldObject.status)`;
-  const edits = `${isStatusWrite} ? ${editsStatus} : ${has(remainderAnnotation)} && (${specChanged})`;
-  const dropsAnnotations = `oldObject != null && ${annotation('oldObject', remainderAnnotation)} != '' && !(${has(remainderAnnotation)})`;
-  return `request.resource.version == '${storageVersion}' && (${edits}) || ${dropsAnnotations}`;
+/** CEL, for `guardRemainders`. An edit in the storage version must work without a pod, so `refreshRemainders` checks that. */
+export function needsGuard(storageVersion: string): string {
+  return `request.resource.version == '${storageVersion}' ? (${setsRemainder}) : (${editsBesideRemainder})`;
 }
 
-/** Denies a write whose remainders newly violate the schema of their version, which the API server does not check. */
-export function guardRemainders({ object, oldObject }: ReviewRequest, converter: Converter): Verdict {
+/** CEL, for `refreshRemainders`. */
+export function needsRefresh(storageVersion: string): string {
+  const dropsAnnotations = `oldObject != null && ${annotation('oldObject', remainderAnnotation)} != '' && !(${has(remainderAnnotation)})`;
+  return `request.resource.version == '${storageVersion}' && (${editsBesideRemainder}) || ${dropsAnnotations}`;
+}
+
+/** Denies a write that hidden list items would change, or whose remainders newly violate the schema of their version. */
+export function guardRemainders({ object, oldObject, subResource }: ReviewRequest, converter: Converter): Verdict {
+  const conflictsIn = (source: VersionedObject): readonly string[] =>
+    converter.conflicts(subResource === 'status' ? source : { ...source, status: undefined });
+  if (conflictsIn(object).some((conflict) => !oldObject || !conflictsIn(oldObject).includes(conflict))) {
+    const problem = `this write conflicts with list items that ${converter.version(object.apiVersion).name} does not show`;
+    return denied(422, `${problem}; make it in ${converter.own.apiVersion}`);
+  }
   const others = converter.versions.filter(({ apiVersion }) => apiVersion !== object.apiVersion);
   for (const { apiVersion, name, schema } of others) {
     const problemsIn = (source: VersionedObject): readonly string[] => {

@@ -25,6 +25,7 @@ import {
 } from '../conversion-annotations.ts';
 import { roundedField } from '../exact-json.ts';
 import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
+import { attempt } from './attempt.ts';
 import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';
 import { encodeWhole, type Purpose, wholeOf } from './whole-object.ts';
@@ -98,6 +99,12 @@ export class Converter implements Versions {
     } catch {
       return object;
     }
+  }
+
+  /** Identifies each list whose hidden items do not fit `object`. None if it does not convert. */
+  conflicts(object: VersionedObject): readonly string[] {
+    const lists = attempt(() => wholeOf(this, object, this.version(object.apiVersion), {}).conflicts()) ?? [];
+    return lists.map(({ part, isEdited }) => JSON.stringify([part.value, isEdited]));
   }
 
   /** The result of `up` or `down` alone, without any remainder. One of the versions is the operator's. @throws what they throw. */

@@ -75,21 +75,54 @@ function itemRemainders(original: readonly unknown[], back: readonly unknown[], 
   });
 }
 
+/** A part of a remainder with list items that the other version did not show. */
+export interface HiddenList {
+  readonly part: { readonly value?: unknown };
+  /** Whether the other version has changed the list itself. */
+  readonly isEdited: boolean;
+  /** Whether a written item has the key of a hidden one. */
+  readonly hasCollision: boolean;
+}
+
+/** Decides whether the items of a list are restored. */
+export type Restores = (list: HiddenList) => boolean;
+
 /** `current` with every part of the remainder whose place was not edited. @throws TypeError for a malformed remainder. */
-export function restore(current: unknown, remainder: Remainder | undefined, schema: Schema): unknown {
+export function restore(
+  current: unknown,
+  remainder: Remainder | undefined,
+  schema: Schema,
+  restores: Restores,
+): unknown {
   if (remainder === undefined) return current;
   if ('fields' in remainder) {
     if (!isJsonObject(current)) return current;
     return objectFrom([...Object.keys(current), ...Object.keys(remainder.fields)], (name) =>
-      restore(memberOf(current, name), memberOf(remainder.fields, name) as Remainder, fieldSchema(schema, name)),
+      restore(
+        memberOf(current, name),
+        memberOf(remainder.fields, name) as Remainder,
+        fieldSchema(schema, name),
+        restores,
+      ),
     );
   }
-  if ('items' in remainder) return restoreItems(current, remainder.items, schema);
+  if ('items' in remainder) return restoreItems(current, remainder.items, schema, restores);
   const { base, value, '~order': order, '~shown': shown } = remainder;
-  if (base === undefined) return withHiddenItems(withDefaults(current, value), value, [], schema);
-  if (current !== undefined && digest(current) === base) return value;
-  if (shown !== undefined) return withHiddenItems(restoreItems(current, shown, schema), value, shown, schema);
-  return order === undefined ? current : restoreItems(current, order, schema);
+  if (base === (current === undefined ? undefined : digest(current)))
+    return !hasList(value) || restores({ part: remainder, isEdited: false, hasCollision: false }) ? value : current;
+  if (base !== undefined && shown === undefined)
+    return order === undefined ? current : restoreItems(current, order, schema, restores);
+  const written = shown === undefined ? withDefaults(current, value) : restoreItems(current, shown, schema, restores);
+  if (!haveKeys(value, schema)) return written;
+  const hidden = new Set(value.map((item) => keyOf(item, schema)));
+  for (const { key } of shown ?? []) hidden.delete(key);
+  const hasCollision = Array.isArray(written) && written.some((item) => hidden.has(keyOf(item, schema)));
+  const isRestored = restores({ part: remainder, isEdited: true, hasCollision });
+  return isRestored ? withHiddenItems(written, value, shown ?? [], schema) : written;
+}
+
+function hasList(value: unknown): boolean {
+  return Array.isArray(value) || (isJsonObject(value) && Object.values(value).some(hasList));
 }
 
 /**
@@ -98,12 +131,12 @@ export function restore(current: unknown, remainder: Remainder | undefined, sche
  */
 function withHiddenItems(
   current: unknown,
-  original: unknown,
+  original: readonly unknown[],
   shown: readonly ItemRemainder[],
   schema: Schema,
 ): unknown {
   const items = current ?? [];
-  if (items === original || !Array.isArray(items) || !haveKeys(original, schema)) return current;
+  if (!Array.isArray(items)) return current;
   const keys = original.map((item) => keyOf(item, schema));
   const indexes = new Map(keys.map((key, index) => [key, index]));
   const result = items.map((item: unknown) => ({ item, key: keyOf(item, schema) }));
@@ -123,13 +156,13 @@ function haveKeys(list: unknown, schema: Schema): list is readonly unknown[] {
 }
 
 /** If the order is restored, new items come last. */
-function restoreItems(current: unknown, known: readonly ItemRemainder[], schema: Schema): unknown {
+function restoreItems(current: unknown, known: readonly ItemRemainder[], schema: Schema, restores: Restores): unknown {
   if (!Array.isArray(current)) return current;
   const matches = matchItems(current, known, schema);
   return current
     .map((item: unknown, index) => ({ item, match: matches[index] }))
     .sort((a, b) => (a.match?.at ?? known.length) - (b.match?.at ?? known.length))
-    .map(({ item, match }) => restore(item, match?.rest, schema?.items));
+    .map(({ item, match }) => restore(item, match?.rest, schema?.items, restores));
 }
 
 /** `value` with the fields of `defaults` that it lacks, at any depth. */

@@ -21,8 +21,9 @@ import { sameJson } from '@k8sop/builders/syntax';
 import { attempt } from './attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
+import { conflictingLists } from './hidden-items.ts';
 import { isComplete, withoutNulls } from './partial-object.ts';
-import { fieldSchema, type Remainder, remainderOf, restore } from './remainder.ts';
+import { fieldSchema, type HiddenList, type Remainder, remainderOf, restore, type Restores } from './remainder.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';
 
 export interface Purpose {
@@ -37,6 +38,8 @@ interface Whole {
   readonly content: VersionContent;
   /** Spec remainders of the other versions, also of those that this release lacks. */
   readonly rests: JsonObject;
+  /** The hidden lists that do not fit the object as it was written. */
+  readonly conflicts: () => readonly HiddenList[];
 }
 
 interface Encoded {
@@ -61,6 +64,7 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
   const given = restored(visible, memberOf(specs[from.name], '~held'), from);
 
   let content = given;
+  let conflicts: Whole['conflicts'] = () => [];
   const rests: Record<string, unknown> = { ...specs, [own.name]: undefined, [from.name]: undefined };
   const thirds = versions.filter(
     (version) => version !== own && version !== from && remainderFor(version) !== undefined,
@@ -76,8 +80,17 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
       content = gained;
       rests[third.name] = specRemainder(view, tryCall(converter, content, own, third), third);
     }
-    content = restored(content, remainderFor(own), own);
-    content = withSchemaDefaults(content, own, isApply);
+    const plain = content;
+    const having = (restores: Restores): VersionContent =>
+      withSchemaDefaults(restored(plain, remainderFor(own), own, restores), own, isApply);
+    const conflicting = (lists: readonly HiddenList[]): readonly HiddenList[] =>
+      conflictingLists(lists, given, (restores) => tryCall(converter, having(restores), own, from));
+    const lists: HiddenList[] = [];
+    content = having((list) => lists.push(list) > 0);
+    conflicts = () => [...lists.filter(({ hasCollision }) => hasCollision), ...conflicting(lists)];
+    // An unedited list is always restored: `down` may show more of it than in the release that stored it.
+    const omitted = isApply === true ? [] : conflicting(lists.filter(({ isEdited }) => isEdited));
+    if (omitted.length > 0) content = having(({ part }) => omitted.every((list) => list.part !== part));
     rests[from.name] = stamped(converter, specRemainder(given, tryCall(converter, content, own, from), from));
   }
   for (const third of thirds) {
@@ -86,7 +99,7 @@ export function wholeOf(converter: Versions, object: VersionedObject, from: Vers
     const view = restored(plain, { fields: { spec: rests[third.name] } }, third);
     rests[third.name] = stamped(converter, specRemainder(view, plain, third));
   }
-  return { content, rests };
+  return { content, rests, conflicts };
 }
 
 /** @throws what `down` throws */
@@ -236,9 +249,14 @@ function tryCall(converter: Versions, content: VersionContent, from: Version, to
 }
 
 /** `content` with its remainder, unless that is malformed. */
-function restored(content: VersionContent, remainder: unknown, { schema }: Version): VersionContent {
+function restored(
+  content: VersionContent,
+  remainder: unknown,
+  { schema }: Version,
+  restores: Restores = () => true,
+): VersionContent {
   if (remainder === undefined) return content;
-  const result = attempt(() => wellTyped(restore(content, remainder as Remainder, schema), content, schema));
+  const result = attempt(() => wellTyped(restore(content, remainder as Remainder, schema, restores), content, schema));
   return (result as VersionContent | undefined) ?? content;
 }
 

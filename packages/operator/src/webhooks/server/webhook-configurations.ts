@@ -11,7 +11,7 @@ import {
 } from '@k8sop/builders/kinds';
 import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
-import { losesData, needsRefresh, setsRemainder, specChanged } from '../admission/conversion-guard.ts';
+import { losesData, needsGuard, needsRefresh, specChanged } from '../admission/conversion-guard.ts';
 import { mayShowMarks } from '../admission/dry-run.ts';
 import type { Installation } from '../admission/own-objects.ts';
 import { matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
@@ -76,7 +76,7 @@ export function webhookConfigurations(
     const remainderGuard = webhook(
       `remainder.${crd.metadata.name}`,
       remainderGuardPath + crd.metadata.name,
-      setsRemainder,
+      needsGuard(stored[0]?.name ?? ''),
       {
         matchPolicy: 'Exact',
         rules: [ruleOf(crd, crd.spec.versions, ['status'])],
