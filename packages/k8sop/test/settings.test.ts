@@ -98,13 +98,23 @@ describe('the settings', () => {
     [['k8sop.config.cjs', 'k8sop.config.cjs.orig', 'src/k8sop.config.test.ts'], /^read$/],
     [['k8sop.config.yaml'], /config.yaml is not a configuration that k8sop can read/],
     [['k8sop.config.prod.ts'], /config.prod.ts is not a configuration/],
-    [['k8sop.config.cjs', 'k8sop.config.json'], /config.cjs and .*config.json both exist/],
   ])('in %j are read or rejected', async (files, outcome) => {
     const module = await project();
     await rm(join(module, '../../k8sop.config.mjs'));
     for (const file of files) await writeFile(join(module, '../..', file), 'module.exports = { name: "read" };');
     expect(await resolveSettings({}, [module]).then(({ manifests }) => manifests.name, String)).toMatch(outcome);
   });
+
+  it.each(['k8sop.config.cjs', 'k8sop.config.json', 'src/k8sop.config.cjs'])(
+    'come from k8sop.config.mjs, with a warning about %s',
+    async (other) => {
+      const module = await project({ name: 'read' });
+      await writeFile(join(module, '../..', other), 'module.exports = { name: "other" };');
+      const { manifests, warnings } = await resolveSettings({}, [module]);
+      expect(manifests.name).toBe('read');
+      expect(warnings).toEqual([expect.stringMatching(`${other} is not read, because .*config.mjs has precedence`)]);
+    },
+  );
 
   it('resolve paths from the folder of the file', async () => {
     const module = await project({ operator: 'src/operator.ts', containerfile: '../Containerfile' });

@@ -2,7 +2,7 @@
 
 export type CommandErrorCode =
   | 'USAGE' // the command line is wrong: exit code 2, and the code is not printed
-  | 'CONFIG_INVALID' // k8sop.config.ts does not load, has a wrong extension, exists twice, or has an unknown key or a value of the wrong type: the message names the key
+  | 'CONFIG_INVALID' // k8sop.config.ts does not load, has a wrong extension, or has an unknown key or a value of the wrong type: the message names the key
   | 'CONTEXT_MISMATCH' // the context is not that of the target, or belongs to another target: nothing was read or changed
   | 'MODULE_INVALID' // the operator's module does not exist, throws while it loads, or does not export one operator
   | 'PACKAGE_INCOMPLETE' // files of the package k8sop are missing: install it again

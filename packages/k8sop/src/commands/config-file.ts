@@ -1,6 +1,6 @@
 /** Finds, loads and checks `k8sop.config.ts`. `settings.ts` combines it with a target and the flags. */
 import { readdir } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { loadModule } from '@k8sop/builders/command';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import { closest } from '@k8sop/builders/schema';
@@ -13,8 +13,11 @@ export interface ConfigFile {
   /** Relative to the working directory. */
   readonly path: string;
   readonly config: Config;
+  /** Other configurations over which this one has precedence. */
+  readonly unread: readonly string[];
 }
 
+const preferredExtensions = ['ts', 'mts', 'js', 'mjs'];
 const readableName = /\bk8sop\.config\.[cm]?[jt]s$/;
 
 type Shape = readonly [description: string, accepts: (value: unknown) => boolean];
@@ -71,24 +74,27 @@ export async function findConfig(module: string | undefined): Promise<ConfigFile
   return other && [other.config, ...Object.values(other.config.targets ?? {})].some(namesModule) ? other : undefined;
 }
 
-/** A longer name, such as `k8sop.config.test.ts` or `k8sop.config.ts.orig`, counts only if the package has no configuration. */
+/**
+ * The file to read, and then the other configurations in its folder or nearer. A longer name, such as `k8sop.config.test.ts` or
+ * `k8sop.config.ts.orig`, counts only if the package has no configuration.
+ */
 async function nearestFiles(folder: string): Promise<readonly string[]> {
-  const longer: string[] = [];
+  const found: string[] = [];
+  const first = (extensions: readonly string[]): string | undefined =>
+    extensions.map((extension) => found.find((path) => basename(path) === `k8sop.config.${extension}`)).find(Boolean);
   for (const one of foldersInPackage(folder)) {
     const names = (await readdir(one).catch(() => [])).filter((name) => name.startsWith('k8sop.config.')).sort();
-    const paths = names.map((name) => relative('', join(one, name)));
-    const exact = paths.filter((path) => /\.config\.\w+$/.test(path));
-    if (exact.length > 0) return exact;
-    longer.push(...paths);
+    found.push(...names.map((name) => relative('', join(one, name))));
+    if (first(preferredExtensions) !== undefined) break;
   }
-  return longer.slice(0, 1);
+  const exact = found.filter((path) => /\.config\.\w+$/.test(path));
+  const path = first([...preferredExtensions, 'cts', 'cjs']) ?? exact[0] ?? found[0];
+  return path === undefined ? [] : [path, ...exact.filter((other) => other !== path)];
 }
 
 async function loadNearest(folder: string): Promise<ConfigFile | undefined> {
-  const [path, second] = await nearestFiles(folder);
+  const [path, ...unread] = await nearestFiles(folder);
   if (path === undefined) return undefined;
-  if (second !== undefined)
-    throw new CommandError('CONFIG_INVALID', `${path} and ${second} both exist; keep only one of them`);
   if (!readableName.test(path)) {
     const fix = 'move its settings to k8sop.config.ts, as export default defineConfig({ … }), or rename it';
     throw new CommandError('CONFIG_INVALID', `${path} is not a configuration that k8sop can read; ${fix}`);
@@ -98,7 +104,7 @@ async function loadNearest(folder: string): Promise<ConfigFile | undefined> {
   });
   const [problem] = configProblems(exports['default']);
   if (problem !== undefined) throw new CommandError('CONFIG_INVALID', `${path}: ${problem}`);
-  return { path, config: exports['default'] as Config };
+  return { path, config: exports['default'] as Config, unread };
 }
 
 function* configProblems(config: unknown): Generator<string> {

@@ -68,7 +68,12 @@ export async function resolveSettings(values: Values, positionals: readonly stri
     target,
     boundTargets: Object.keys(found?.config.targets ?? {}).filter((name) => settingsOf(found, name).context),
     configFile: found?.path,
-    warnings: variableWarnings(flags),
+    warnings: [
+      ...(found?.unread ?? []).map(
+        (other) => `${other} is not read, because ${found?.path} has precedence; delete or rename it`,
+      ),
+      ...variableWarnings(flags),
+    ],
   };
 }
 
