@@ -1,11 +1,12 @@
 /** Each `@k8sop/*` package packed as it would be published, and installed outside the checkout as its README says. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/markdown.ts';
 import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
+import { ReplicatedCounter } from './replicated-counter.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 const names = ['apiserver', 'builders', 'discovery-dns', 'operator', 'raft-core', 'raft-grpc', 'raft-level', 'runtime'];
@@ -74,6 +75,33 @@ describe('the separate packages', { timeout: 300_000 }, () => {
       await alone.write('example.ts', `${example}`.replaceAll("'/data/", "'data/"));
       expect(await alone.run(process.execPath, 'example.ts')).toMatchObject(passed);
     }
+  });
+
+  it("run the counter of raft-core's README after npm init, with a fourth voter and through crashes", async () => {
+    await using alone = await EmptyProject.create();
+    await rm(join(alone.folder, 'package.json'));
+    await mustRun(alone.folder, 'npm', 'init', '-y');
+    await mustRun(alone.folder, 'npm', 'pkg', 'set', 'type=module');
+    const packages = ['raft-core', 'raft-level', 'raft-grpc'].map(packed);
+    await mustRun(alone.folder, 'npm', 'install', '--prefer-offline', '--no-audit', ...packages);
+    const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop/raft-core/README.md'), 'utf8');
+    await alone.write('counter.ts', `${codeBlocks(readme).find(({ code }) => code.includes('class Counter'))?.code}`);
+    await using counter = await ReplicatedCounter.in(alone.folder);
+    const eventually = (...request: Parameters<typeof counter.request>) =>
+      expect.poll(() => counter.request(...request), { timeout: 60_000 });
+
+    counter.start(1, 2, 3);
+    for (const id of [1, 2, 3]) {
+      await eventually(id, 'GET', '/count').toBe(`${id - 1}`);
+      expect(await counter.request(id, 'POST', '/increment')).toBe(`${id}`);
+    }
+    await eventually(1, 'POST', '/voters/4').toContain('node 4 is not a member');
+    counter.start(4);
+    await eventually(1, 'POST', '/voters/4').toBe('added');
+    for (const id of [2, 3, 4]) await eventually(id, 'POST', '/snapshot').toMatch(/^[1-9]\d*$/);
+    await counter.kill(1, 2, 3, 4);
+    counter.start(2, 3, 4);
+    await eventually(4, 'GET', '/count').toBe('3');
   });
 });
 

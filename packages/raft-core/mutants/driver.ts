@@ -163,7 +163,7 @@ export const driverMutants: readonly Mutant[] = [
     name: 'compaction waits for the write that waits for it',
     rule: 'bad input',
     within: 'EffectsLoop.retrying',
-    find: 'await this.#snapshots.compact();',
+    find: 'await this.snapshots.compact();',
     replace: '',
     test: ['test/driver/ordering.test.ts', 'O8: compaction goes first while a write waits for disk space'],
   },

@@ -28,6 +28,8 @@ export class ApplyLoop {
   readonly #sessions = new SessionTable();
   /** True while a block's sessions are recorded but its commands are not yet applied. */
   #isApplying = false;
+  /** Pending while the state machine may still read its live state for an image. */
+  #imageRead: Promise<void> | undefined;
 
   constructor(stateMachine: StateMachine, proposals: ProposalTracker) {
     this.#stateMachine = stateMachine;
@@ -45,6 +47,7 @@ export class ApplyLoop {
    */
   async apply(entries: readonly Entry[], options: WaitOptions): Promise<void> {
     await Promise.resolve();
+    if (this.#imageRead !== undefined) await this.#imageRead;
     this.#isApplying = true;
     const commands: Command[] = [];
     const planned = entries.map((entry) => this.#plan(entry, commands));
@@ -58,20 +61,36 @@ export class ApplyLoop {
   }
 
   /**
-   * The image of the state now: sessions first (`u32 length, bytes`), then the state machine's own chunks. Followers of the first
-   * release install it, too, so it keeps this form until all members speak a protocol that knows another.
+   * Passes the image of the state now to `read`. Unless the state machine has `concurrentSnapshots`, the state does not change until
+   * `read` has reached the end of the image, or has settled.
    */
-  image(options: WaitOptions): AsyncIterable<Uint8Array> {
+  async withImage<T>(options: WaitOptions, read: (image: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T> {
     invariant(!this.#isApplying, 'an image is made between blocks');
+    const { promise, resolve } = Promise.withResolvers<void>();
+    if (this.#stateMachine.concurrentSnapshots !== true) this.#imageRead = promise;
+    try {
+      return await read(concat(this.#imageHeader(), this.#stateMachine.snapshot(options), resolve));
+    } finally {
+      resolve();
+      if (this.#imageRead === promise) this.#imageRead = undefined;
+    }
+  }
+
+  /**
+   * An image has the sessions first (`u32 length, bytes`), then the state machine's own chunks. Followers of the first release install
+   * it, too, so it keeps this form until all members speak a protocol that knows another.
+   */
+  #imageHeader(): Uint8Array {
     const sessions = this.#sessions.encode();
     const header = new Uint8Array(4 + sessions.byteLength);
     new DataView(header.buffer).setUint32(0, sessions.byteLength);
     header.set(sessions, 4);
-    return concat(header, this.#stateMachine.snapshot(options));
+    return header;
   }
 
   /** Replaces sessions and state by a stored image. @throws `STORAGE_CORRUPT` when it is not an image, `STORAGE_FORMAT_NEWER`. */
   async restore(source: SnapshotSource, options: WaitOptions): Promise<void> {
+    if (this.#imageRead !== undefined) await this.#imageRead;
     const prefix = await readExactly(source, 0, 4, options);
     assertFirstFormat(prefix, `the image of snapshot ${source.snapshot.index}`);
     const sizeBytes = new DataView(prefix.buffer, prefix.byteOffset, 4).getUint32(0);
@@ -126,9 +145,14 @@ function corrupt(problem: string): RaftError {
   return new RaftError('STORAGE_CORRUPT', `snapshot does not restore: ${problem}`);
 }
 
-async function* concat(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+async function* concat(
+  first: Uint8Array,
+  rest: AsyncIterable<Uint8Array>,
+  onEnd: () => void,
+): AsyncIterable<Uint8Array> {
   yield first;
   yield* rest;
+  onEnd();
 }
 
 async function* chunksFrom(source: SnapshotSource, offset: number, options: WaitOptions): AsyncIterable<Uint8Array> {

@@ -20,6 +20,7 @@ import type { TransportHandler } from '../ports/transport.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 import type { ApplyLoop } from './apply-loop.ts';
 import { BackgroundWork } from './background-work.ts';
+import { cancellable } from './cancellable.ts';
 import { ChangeTracker } from './change-tracker.ts';
 import type { DriverLoop } from './driver-loop.ts';
 import type { DriverLimits, RaftDriverOptions } from './driver-options.ts';
@@ -54,12 +55,12 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   readonly protocols: MemberProtocols = new MemberProtocols();
   readonly proposals: ProposalTracker;
   readonly reads: ReadTracker = new ReadTracker();
+  readonly snapshots: SnapshotWork;
   /** Resolves once the node has stopped, for whatever reason; `failure` has the error, if any. Never rejects. */
   readonly closed: Promise<void>;
   readonly #limits: DriverLimits;
   readonly #changes = new ChangeTracker();
   readonly #applyLoop: ApplyLoop;
-  readonly #snapshots: SnapshotWork;
   readonly #admission: PeerAdmission;
   readonly #background: BackgroundWork;
   readonly #controller: AbortController;
@@ -68,6 +69,9 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   #effects: Effects = createEffects();
   #scheduled = false;
   #pumping = false;
+  /** A block was handed to the state machine, and the core does not know yet that it is applied. */
+  #applying = false;
+  #nextTick: PromiseWithResolvers<void> | undefined;
   #ledTerm: Term = 0;
   #announced = '';
   #roleChanged: PromiseWithResolvers<void> = Promise.withResolvers();
@@ -93,7 +97,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     });
     this.cluster = new OwnCluster({ loop: this, background: this.#background, identity: stored.identity });
     this.#admission = new PeerAdmission({ options, core, identity: () => this.cluster.identity, changeMembership });
-    this.#snapshots = new SnapshotWork({
+    this.snapshots = new SnapshotWork({
       loop: this,
       limits,
       applyLoop,
@@ -142,6 +146,14 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   /** Resolves at the next change of role, term or known leader, and when the node stops. */
   get roleChanged(): Promise<void> {
     return this.#roleChanged.promise;
+  }
+
+  /** Resolves after the next tick. @throws `RAFT_STOPPED`, the signal's reason. */
+  async nextTick(signal: AbortSignal | undefined): Promise<void> {
+    this.assertRunning();
+    const { promise } = (this.#nextTick ??= Promise.withResolvers());
+    await (signal === undefined ? promise : cancellable(promise, signal));
+    this.assertRunning();
   }
 
   assertRunning(): void {
@@ -202,6 +214,9 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (lateMs > this.core.timing.heartbeatMs) this.trace({ type: 'lateTick', lateMs });
     this.proposals.expire(this.options.clock.nowMs(), this.#ledTerm);
     this.input({ type: 'tick', lateMs });
+    if (this.snapshots.isRequested && !this.#applying && !this.#stopped) this.snapshots.makeWhenDue();
+    this.#nextTick?.resolve();
+    this.#nextTick = undefined;
   }
 
   #schedule(): void {
@@ -237,7 +252,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     }
     if (effects.sendNow.length > 0) this.#send(effects.sendNow);
     if (effects.persistToken !== null) this.#persist(effects);
-    if (effects.snapshotInstall !== null) this.#snapshots.install(effects.snapshotInstall);
+    if (effects.snapshotInstall !== null) this.snapshots.install(effects.snapshotInstall);
     if (effects.applyTo > 0) this.#apply(effects.applyTo);
     for (const request of effects.needEntries) this.#background.track(this.#load(request));
     for (const { requestId, index } of effects.readStates) this.reads.indexKnown(requestId, index, this.core.applied);
@@ -258,7 +273,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (this.#ledTerm !== 0 && !(leads && term === this.#ledTerm)) {
       this.proposals.leadershipLost(this.options.clock.nowMs() + this.#limits.outcomeWaitMs);
       this.reads.leadershipLost(leaderId);
-      this.#snapshots.leadershipLost();
+      this.snapshots.leadershipLost();
     }
     this.#ledTerm = leads ? term : 0;
     this.peers.follow(this.core.configuration, leaderId);
@@ -274,7 +289,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     const plain: Message[] = [];
     for (const message of messages) {
       this.peers.add(message.to);
-      if (message.type === 'snapshot') this.#snapshots.send(message);
+      if (message.type === 'snapshot') this.snapshots.send(message);
       else plain.push(message);
     }
     if (plain.length > 0) this.options.transport.send(plain);
@@ -309,17 +324,19 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   #apply(to: LogIndex): void {
     const entries = this.core.entries(this.core.applied + 1, to);
     this.#audit?.applying(entries);
+    this.#applying = true;
     this.#background.track(this.#applied(entries, to));
   }
 
   async #applied(entries: readonly Entry[], to: LogIndex): Promise<void> {
     await this.#applyLoop.apply(entries, this.wait());
     if (this.#stopped) return;
-    this.#snapshots.applied(entries);
+    this.snapshots.applied(entries);
     this.#audit?.applied(to);
+    this.#applying = false;
     this.input({ type: 'applied', index: to });
     this.reads.applied(this.core.applied);
-    this.#snapshots.makeWhenDue();
+    this.snapshots.makeWhenDue();
   }
 
   #installed(snapshot: SnapshotRef): void {
@@ -363,7 +380,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     this.assertRunning();
     const problem = this.#admission.senderProblem(sender);
     if (problem !== undefined) throw new RaftError('RAFT_WRONG_CLUSTER', `snapshot rejected: ${problem}`);
-    return await this.#snapshots.receive(offer);
+    return await this.snapshots.receive(offer);
   }
 
   #receive(message: Message, sender: PeerIdentity): void {
@@ -407,7 +424,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     const onRetry = async (error: Error, delayMs: number): Promise<void> => {
       this.trace({ type: 'storageRetry', reason: error.message, delayMs });
       this.options.onStorageFull?.(error);
-      await this.#snapshots.compact();
+      await this.snapshots.compact();
     };
     return { signal: this.#controller.signal, clock: this.options.clock, onRetry };
   }
@@ -430,12 +447,13 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#ticks?.stop();
+    this.#nextTick?.resolve();
     this.#roleChanged.resolve();
     if (this.#leasedTerm !== 0) this.options.leadership?.revoke(this.#leasedTerm);
     this.#controller.abort(new RaftError('RAFT_STOPPED', `the node has stopped: ${reason}`, { cause: this.#failure }));
     this.proposals.stop(this.#failure);
     this.reads.stop(this.#failure);
-    this.#snapshots.leadershipLost();
+    this.snapshots.leadershipLost();
     this.#changes.lost('the node stopped', this.#failure);
     this.trace({ type: 'stopped', reason });
   }

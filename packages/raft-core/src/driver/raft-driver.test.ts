@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { configurationOf } from '../configuration.ts';
+import { RaftError } from '../errors.ts';
 import {
   ManualClock,
   MemoryNetwork,
@@ -37,7 +38,12 @@ function createWorld(): World {
   return world;
 }
 
-async function start(world: World, id: number, options: Partial<RaftDriverOptions> = {}): Promise<RaftDriver> {
+async function start(
+  world: World,
+  id: number,
+  options: Partial<RaftDriverOptions> = {},
+  begin: Pick<RaftDriverOptions, 'bootstrap'> = { bootstrap },
+): Promise<RaftDriver> {
   const store = world.stores.get(id) ?? openMemoryLogStore({ uuid: `u${id}` });
   const stateMachine = new MemoryStateMachine();
   const { clock, network } = world;
@@ -47,7 +53,7 @@ async function start(world: World, id: number, options: Partial<RaftDriverOption
     ...ports,
     seed: 3,
     bootId: `boot-${id}`,
-    bootstrap,
+    ...begin,
     checkState: true,
     ...options,
   });
@@ -398,5 +404,133 @@ describe('late ticks (stall starts election)', () => {
     world.clock.freeze(400);
     await run(world, 10);
     expect(leaderOf(world).status().term).toBe(term);
+  });
+});
+
+/** Reads its state only when the image is read. */
+class LazyStateMachine extends MemoryStateMachine {
+  override async *snapshot(): AsyncIterable<Uint8Array> {
+    yield* super.snapshot();
+  }
+}
+
+/** The only voter, whose disk opens a snapshot file only when `opened` resolves. */
+async function withSlowSnapshots(
+  stateMachine: MemoryStateMachine,
+  opened: () => Promise<void>,
+): Promise<{ world: World; driver: RaftDriver }> {
+  const world = createWorld();
+  const store = openMemoryLogStore({ uuid: 'u1' });
+  const create = store.createSnapshot.bind(store);
+  store.createSnapshot = (...args) => opened().then(() => create(...args));
+  world.stores.set(1, store);
+  const alone = { ...bootstrap, configuration: configurationOf(voters.slice(0, 1)) };
+  const driver = await start(world, 1, { stateMachine, bootstrap: alone });
+  await run(world, 60);
+  return { world, driver };
+}
+
+describe('takeSnapshot', () => {
+  it.each([
+    { form: 'a lazy snapshot', create: () => new LazyStateMachine(), appliedMeanwhile: 0 },
+    {
+      form: 'concurrentSnapshots',
+      create: () => Object.assign(new MemoryStateMachine(), { concurrentSnapshots: true }),
+      appliedMeanwhile: 1,
+    },
+  ])(
+    'with $form stores the state at its index, and applies $appliedMeanwhile meanwhile',
+    async ({ create, appliedMeanwhile }) => {
+      const [machine, opened] = [create(), Promise.withResolvers<void>()];
+      const { world, driver } = await withSlowSnapshots(machine, () => opened.promise);
+      const { applied } = driver.status();
+      const taken = driver.takeSnapshot();
+      await run(world, 2);
+      const proposal = driver.propose(Uint8Array.of(7));
+      await run(world, 5);
+      expect(machine.commands).toHaveLength(appliedMeanwhile);
+      opened.resolve();
+      await run(world, 5);
+      await proposal;
+      expect(await taken).toBe(applied);
+      await driver[Symbol.asyncDispose]();
+      world.stores.set(1, (world.stores.get(1) as MemoryLogStore).reopen());
+      await start(world, 1, { bootId: 'again' });
+      await run(world, 60);
+      expect(world.machines.get(1)?.commands).toEqual([Uint8Array.of(7)]);
+    },
+  );
+
+  it('rejects with STORAGE_FULL, keeps applying, and succeeds once there is space', async () => {
+    const attempts = [() => Promise.reject(new RaftError('STORAGE_FULL', 'full'))];
+    const { world, driver } = await withSlowSnapshots(new LazyStateMachine(), async () => attempts.shift()?.());
+    const full = failureOf(driver.takeSnapshot());
+    await run(world, 3);
+    expect(await full).toMatchObject({ code: 'STORAGE_FULL' });
+    const both = Promise.all([driver.takeSnapshot(), driver.propose(Uint8Array.of(1))]);
+    await run(world, 5);
+    expect((await both)[0]).toBeGreaterThan(0);
+  });
+
+  it('compacts the log of a follower, and writes nothing when nothing was applied since', async () => {
+    const traced: string[] = [];
+    const tracer = { trace: ({ type }: { type: string }) => void traced.push(type) };
+    const world = await threeNodes({ trailingEntries: 0, tracer });
+    const follower = world.drivers.get((leaderOf(world).status().id % 3) + 1) as RaftDriver;
+    const taken = Promise.all([follower.takeSnapshot(), follower.takeSnapshot()]);
+    await run(world, 5);
+    const { applied, storeFirst } = follower.status();
+    expect([...(await taken), await follower.takeSnapshot(), storeFirst - 1]).toEqual(Array(4).fill(applied));
+    await run(world, 5);
+    expect(traced.filter((type) => type === 'snapshotCreated')).toHaveLength(1);
+  });
+});
+
+describe('addVoter', () => {
+  async function withSilentLearner(): Promise<{ world: World; leader: RaftDriver }> {
+    const world = await threeNodes();
+    const leader = leaderOf(world);
+    const joined = (await start(world, 4, {}, {})).join(leader.status().id);
+    await run(world, 60);
+    await joined;
+    for (const { id } of voters) world.network.cut(id, 4);
+    await run(world, 60);
+    return { world, leader };
+  }
+
+  it('waits until the learner responds and has caught up, and is idempotent', async () => {
+    const { world, leader } = await withSilentLearner();
+    const added = Promise.all([leader.addVoter(4), leader.addVoter(4)]);
+    await run(world, 30);
+    expect(leader.status().configuration.voters).toHaveLength(3);
+    world.network.heal();
+    await run(world, 60);
+    await added;
+    expect(world.drivers.get(4)?.status().configuration.voters).toHaveLength(4);
+  });
+
+  it('stops waiting when its signal aborts, leadership moves, or the node stops', async () => {
+    const { world, leader } = await withSilentLearner();
+    const abort = new AbortController();
+    const failures = [failureOf(leader.addVoter(4, abort)), failureOf(leader.addVoter(4))];
+    await run(world, 3);
+    abort.abort({ code: 'ABORTED' });
+    leader.transferLeadership();
+    await run(world, 60);
+    failures.push(failureOf(leaderOf(world).addVoter(4)));
+    await run(world, 3);
+    await leaderOf(world)[Symbol.asyncDispose]();
+    const codes = ['ABORTED', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'];
+    expect(await Promise.all(failures)).toMatchObject(codes.map((code) => ({ code })));
+  });
+
+  it('rejects a node that has not joined, and names the call', async () => {
+    const world = await threeNodes();
+    const failure = failureOf(leaderOf(world).addVoter(4));
+    await run(world, 5);
+    expect(await failure).toMatchObject({
+      code: 'RAFT_CHANGE_REFUSED',
+      message: expect.stringContaining('call join('),
+    });
   });
 });

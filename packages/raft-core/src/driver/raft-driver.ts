@@ -2,7 +2,7 @@
 import type { ConfigurationChange } from '../configuration.ts';
 import type { RaftStatus } from '../core/status.ts';
 import type { Timing } from '../entry.ts';
-import { RaftError } from '../errors.ts';
+import { isRaftError, RaftError } from '../errors.ts';
 import { type LogIndex, type NodeId, noNode, type Term } from '../ids.ts';
 import type { StoreIdentity } from '../ports/log-store.ts';
 import type { JoinAnswer } from '../ports/transport.ts';
@@ -135,6 +135,44 @@ export class RaftDriver implements AsyncDisposable {
     const result = await this.#outcome(options.signal);
     await this.#loop.untilKnown(result.index, options.signal);
     return result;
+  }
+
+  /**
+   * Waits until the learner `id` responds and has everything that was committed before the call, and then makes it a voter. A node
+   * becomes a learner by its `join`. Resolves as `changeConfiguration` does, and immediately for a voter, so a retry is safe.
+   * @throws as `changeConfiguration`; `RAFT_CHANGE_REFUSED` only if `id` is not a member.
+   */
+  async addVoter(id: NodeId, options: CallOptions = {}): Promise<void> {
+    for (const index = await this.readIndex(options); ; await this.#loop.nextTick(options.signal)) {
+      const { role, leaderId, configuration, peers, timing } = this.status();
+      if (role !== 'leader') throw new RaftError('RAFT_NOT_LEADER', 'only the leader adds a voter', { leaderId });
+      if (configuration.voters.some((voter) => voter.id === id)) return;
+      const member = configuration.learners.find((learner) => learner.id === id);
+      if (member === undefined)
+        throw new RaftError('RAFT_CHANGE_REFUSED', `node ${id} is not a member; call join(${leaderId}) on it first`);
+      const peer = peers.find((one) => one.id === id);
+      if (!peer?.caughtUp || peer.match < index || peer.seenMsAgo > timing.electionTimeoutMs) continue;
+      try {
+        await this.changeConfiguration({ transition: 'auto', steps: [{ type: 'addVoter', member }] }, options);
+        return;
+      } catch (error) {
+        if (!isRaftError(error, 'RAFT_CHANGE_REFUSED')) throw error; // another change or a transfer is in progress
+      }
+    }
+  }
+
+  /**
+   * Takes a snapshot on this node, and compacts its log down to `trailingEntries`. Resolves with the index of a stored snapshot that
+   * covers everything applied before the call. @throws `STORAGE_FULL`, `RAFT_STOPPED`, the signal's reason.
+   */
+  async takeSnapshot({ signal }: CallOptions = {}): Promise<LogIndex> {
+    signal?.throwIfAborted();
+    this.#loop.assertRunning();
+    const { snapshots, core } = this.#loop;
+    const { applied } = core;
+    snapshots.request(applied);
+    while (!snapshots.covers(applied)) await this.#loop.nextTick(signal);
+    return core.status().snapshotIndex;
   }
 
   /** Changes cluster-wide timing; resolves once it is applied here. @throws as `propose`. */

@@ -38,9 +38,9 @@ export class SnapshotMaker {
   }
 
   /** Meta of a snapshot that is due now, or null. The caller captures the image before anything else is applied. */
-  begin(now: Omit<SnapshotMeta, 'term'>): SnapshotMeta | null {
+  begin(now: Omit<SnapshotMeta, 'term'>, isRequested: boolean): SnapshotMeta | null {
     const due = this.#entryCount >= this.#limits.snapshotEntries || this.#sizeBytes >= this.#limits.snapshotBytes;
-    if (!due || this.#running || now.index !== this.#lastIndex) return null;
+    if (!(due || isRequested) || this.#running || now.index !== this.#lastIndex) return null;
     this.#running = true;
     this.#entryCount = 0;
     this.#sizeBytes = 0;

@@ -32,6 +32,10 @@ export class SnapshotWork {
   readonly #transfers: SnapshotTransfers;
   /** Own snapshot whose entries storage still holds, and the first entry to keep. */
   #uncompacted: { readonly snapshot: SnapshotRef; readonly firstIndex: LogIndex } | null = null;
+  /** A caller waits for a snapshot that covers this index; 0 after a snapshot found the disk full. */
+  #requestedIndex: LogIndex = 0;
+  /** The index of the last snapshot that was begun or installed; 0 after one found the disk full. */
+  #begunIndex: LogIndex = 0;
 
   constructor(parts: SnapshotParts) {
     this.#parts = parts;
@@ -45,22 +49,45 @@ export class SnapshotWork {
     this.#maker.note(entries);
   }
 
+  /** Makes a snapshot due, unless one covers `index` already. */
+  request(index: LogIndex): void {
+    if (index > this.#loop.core.status().snapshotIndex) this.#requestedIndex = index;
+  }
+
+  get isRequested(): boolean {
+    return this.#requestedIndex > this.#begunIndex;
+  }
+
+  /** Whether a stored snapshot covers the requested `index`. @throws `STORAGE_FULL` if none will. */
+  covers(index: LogIndex): boolean {
+    if (this.#loop.core.status().snapshotIndex >= index) return true;
+    if (this.#requestedIndex >= index) return false;
+    throw new RaftError('STORAGE_FULL', `the disk has no space for a snapshot at index ${index}; free some, and retry`);
+  }
+
   /**
-   * Creates a snapshot if one is due. Its image is captured now, before anything else is applied; it is written in the
+   * Creates a snapshot if one is due. Call it only between blocks. Its image has the state of now; it is written in the
    * background. Behind it storage will keep the entries that memory holds now: a follower that lags further needs the
    * snapshot anyway.
    */
   makeWhenDue(): void {
     const { options, core } = this.#loop;
     const { store, clock } = options;
-    const { applied: index, configuration, timing, timingChanged, firstIndex } = core.status();
-    const meta = this.#maker.begin({ index, configuration, timing: timingChanged ? timing : null });
+    const { applied: index, configuration, timing, timingChanged, firstIndex, installing } = core.status();
+    if (installing) return; // the leader's snapshot is newer, and may be half restored
+    const meta = this.#maker.begin({ index, configuration, timing: timingChanged ? timing : null }, this.isRequested);
     if (meta === null) return;
-    const image = this.#parts.applyLoop.image(this.#loop.wait());
+    this.#begunIndex = index;
     const startedMs = clock.nowMs();
     this.#loop.run(async () => {
-      const snapshot = await this.#maker.write(meta, image, store, this.#loop.wait());
-      if (snapshot === null) return;
+      const wait = this.#loop.wait();
+      const snapshot = await this.#parts.applyLoop.withImage(wait, (image) =>
+        this.#maker.write(meta, image, store, wait),
+      );
+      if (snapshot === null) {
+        this.#requestedIndex = this.#begunIndex = 0;
+        return;
+      }
       const tookMs = clock.nowMs() - startedMs;
       this.#loop.trace({ type: 'snapshotCreated', index: snapshot.index, sizeBytes: snapshot.sizeBytes, tookMs });
       this.#uncompacted = { snapshot, firstIndex };
@@ -101,6 +128,7 @@ export class SnapshotWork {
       }
       if (this.#loop.isStopped) return;
       this.#maker.installed(snapshot);
+      this.#begunIndex = snapshot.index;
       installed(snapshot);
     });
   }

@@ -26,10 +26,16 @@ export interface StateMachine {
   apply(commands: readonly Command[], options: WaitOptions): Promise<readonly Uint8Array[]>;
 
   /**
-   * A consistent image of the state after the last applied command. The image is captured when the call is made: later
-   * `apply` calls, which may run while it is still being read, don't show in it.
+   * An image of the state after the last applied command. The driver calls neither `apply` nor `restore` until it has read
+   * the image, so `async *snapshot()` may read the live state.
    */
   snapshot(options: WaitOptions): AsyncIterable<Uint8Array>;
+
+  /**
+   * Set it if `snapshot` captures the state before it returns, which a generator method never does. Commands are then applied
+   * while the image is written to disk. `stateMachineSuite` checks that they do not show in it. @default false
+   */
+  readonly concurrentSnapshots?: boolean;
 
   /** Replaces the whole state with an image. Rejecting stops the node. */
   restore(image: AsyncIterable<Uint8Array>, options: WaitOptions): Promise<void>;

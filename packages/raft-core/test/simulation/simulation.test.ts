@@ -12,7 +12,7 @@ import {
 } from '../../src/testing/index.ts';
 
 const coreRuns = { first: 31, count: 40, ticks: 5000 } as const;
-const driverRuns = { first: 180, count: 45, ticks: 3000 } as const;
+const driverRuns = { first: 217, count: 45, ticks: 3000 } as const;
 
 /** Share of operations that clients may abandon with unknown outcome. */
 const maxUnknownShare = 0.01;
@@ -82,7 +82,7 @@ describe('simulation of drivers', () => {
 
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      '03d8921cc28d25fbd2f8b6e890f7ea1b1f1510d661fa0a2e5a18c4f070201278',
+      '14984eb4978700ba5e721ea15b681617d55bf42d59dc0357f41970cdc2af8625',
     );
   });
 });

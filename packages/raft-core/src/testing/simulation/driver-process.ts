@@ -85,7 +85,8 @@ export class DriverProcess implements SimulatedProcess {
   read(reply: ReadReply): boolean {
     return this.#ask(async (driver, core) => {
       const { term } = core;
-      const { lease } = this.#node;
+      const { lease, world } = this.#node;
+      if (world.random.below(16) === 0) this.#ask(async () => void (await driver.takeSnapshot()));
       const watch = this.#watch;
       const reading = driver.readIndex();
       const requestId = watch?.lastRequestId ?? 0;

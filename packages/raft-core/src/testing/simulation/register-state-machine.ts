@@ -13,11 +13,14 @@ export class RegisterStateMachine implements StateMachine {
   readonly #node: SimulatedNode;
   readonly #waits: SimulatedWaits;
   machine: RegisterMachine = new RegisterMachine();
+  /** Half of the processes capture an image immediately; the others read the live state, and slowly. */
+  readonly concurrentSnapshots: boolean;
   #applying = false;
 
   constructor(node: SimulatedNode) {
     this.#node = node;
     this.#waits = new SimulatedWaits(node);
+    this.concurrentSnapshots = node.world.random.below(2) === 0;
   }
 
   async apply(commands: readonly Command[], { signal }: WaitOptions): Promise<readonly Uint8Array[]> {
@@ -29,16 +32,31 @@ export class RegisterStateMachine implements StateMachine {
     return commands.map((command) => Uint8Array.of(this.#apply(command) & 255));
   }
 
-  snapshot(): AsyncIterable<Uint8Array> {
-    const content = this.machine.encode(); // captured now, not when it is read
-    return chunksOf(content, this.#node.world.random.below(content.byteLength));
+  snapshot(options: WaitOptions): AsyncIterable<Uint8Array> {
+    const content = this.machine.encode();
+    const chunks = chunksOf(content, this.#node.world.random.below(content.byteLength));
+    return this.concurrentSnapshots ? chunks : this.#whileUnchanged(chunks, this.machine.index, options);
+  }
+
+  async *#whileUnchanged(
+    chunks: AsyncIterable<Uint8Array>,
+    index: number,
+    { signal }: WaitOptions,
+  ): AsyncIterable<Uint8Array> {
+    for await (const chunk of chunks) {
+      await this.#waits.wait(this.#node.world.random.below(20), signal);
+      const now = this.machine.index;
+      hold(now === index, 'S10', () => `${this.#node.uuid} is at ${now} while its snapshot of ${index} is read`);
+      yield chunk;
+    }
   }
 
   async restore(image: AsyncIterable<Uint8Array>): Promise<void> {
     const bytes: number[] = [];
     for await (const chunk of image) bytes.push(...chunk);
     this.machine = RegisterMachine.decode(Uint8Array.from(bytes));
-    this.#node.world.oracle.applied(this.machine, this.#node.uuid);
+    // A requested snapshot may come before the first command.
+    if (this.machine.index > 0) this.#node.world.oracle.applied(this.machine, this.#node.uuid);
   }
 
   #apply({ index, term, data }: Command): number {

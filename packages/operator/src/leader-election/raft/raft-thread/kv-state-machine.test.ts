@@ -1,3 +1,4 @@
+import { stateMachineSuite } from '@k8sop/raft-core/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand, type KvCommand, kvResult } from '../protocol/kv-command.ts';
@@ -22,6 +23,15 @@ const value = fc.option(fc.uint8Array({ maxLength: 40 }), { nil: undefined });
 const command: fc.Arbitrary<KvCommand> = fc.oneof(
   fc.record({ op: fc.constant('put' as const), key: fc.string(), value: fc.uint8Array({ maxLength: 40 }) }),
   fc.record({ op: fc.constant('cas' as const), key: fc.constantFrom('a', 'b', 'ü'), expected: value, value }),
+);
+
+stateMachineSuite(
+  { describe, it, expect },
+  {
+    create: () => new KvStateMachine(),
+    command: (number) => encodeCommand({ op: 'put', key: `${number % 2}`, value: bytes(`${number}`) }),
+    stateOf: (machine) => ['0', '1'].map((key) => text(machine.get(key))),
+  },
 );
 
 describe('commands of the replicated map', () => {

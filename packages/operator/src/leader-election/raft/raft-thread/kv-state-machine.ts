@@ -24,6 +24,7 @@ const imageChunkBytes = 256 * 1024;
 const laterMark = 0xff;
 
 export class KvStateMachine implements StateMachine {
+  readonly concurrentSnapshots = true;
   readonly #maxBytes: number;
   #map = new Map<string, Uint8Array>();
   #sizeBytes = 0;
