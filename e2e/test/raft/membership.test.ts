@@ -62,6 +62,22 @@ describe('a scale-down', { timeout: 120_000 }, () => {
     expect(stage.server.oracle.overlaps).toEqual([]);
   });
 
+  it('from three to one transfers leadership to the pod that stays, so the former leader may be killed', async () => {
+    const stage = await openBusyStage();
+    await stage.scale(1, { from: 1 }); // so that replica 1 bootstraps the cluster, and leads
+    stage.start(1);
+    await stage.awaitVoters(1);
+    await stage.scale(3);
+    stage.start(0, 2);
+    await stage.awaitVoters(3);
+    await stage.scale(1);
+    await stage.replica(2).stop();
+    expect(ordinalsOf(await stage.record(({ voters }) => voters.length === 1))).toEqual([0]);
+    stage.replica(1).signal('SIGKILL');
+    await stage.replica(0).leads();
+    expect(stage.server.oracle.overlaps).toEqual([]);
+  });
+
   it.each(storages)(
     'makes the only voter promote a remaining learner before it leaves ($storage)',
     async ({ disk }) => {

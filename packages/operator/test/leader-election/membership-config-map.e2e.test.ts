@@ -99,6 +99,7 @@ class Leader implements AsyncDisposable {
     this.#loop = new MembershipLoop({
       driver,
       maxVoters: 5,
+      hasDisks: false,
       record: (change) => this.#recordVoters(configMap, change),
       replicas: () => ({ admitted: undefined, kept: undefined }),
       problem: (message) => void this.problems.push(message),
@@ -409,6 +410,7 @@ describe('a deposed leader', () => {
     const loop = new MembershipLoop({
       driver,
       maxVoters: 5,
+      hasDisks: false,
       record: async ({ voters }) => {
         await confirmVoters(driver, voters);
         late.push(voters);

@@ -34,6 +34,7 @@ export type RecordVoters = (change: VotersChange) => Promise<RecordOutcome | und
 export interface MembershipLoopOptions {
   readonly driver: RaftDriver;
   readonly maxVoters: number;
+  readonly hasDisks: boolean;
   readonly record: RecordVoters;
   readonly replicas: () => WantedReplicas;
   readonly problem: (message: string) => void;
@@ -161,7 +162,7 @@ export class MembershipLoop {
   }
 
   async #reconcile(status: RaftStatus): Promise<void> {
-    const { driver, maxVoters, replicas, stopping } = this.#options;
+    const { driver, maxVoters, hasDisks, replicas, stopping } = this.#options;
     await this.#settle(status.configuration);
     const { admitted, kept } = replicas();
     this.#warnOfEvenNumbers(status.configuration, admitted && admitted.end - admitted.start);
@@ -176,6 +177,7 @@ export class MembershipLoop {
       admitted,
       kept,
       maxVoters,
+      hasDisks,
     };
     const successor = successorOfUnwanted(view);
     if (successor !== undefined) return driver.transferLeadership(successor);

@@ -1,4 +1,5 @@
 import { type ChangeStep, configurationOf, type Member } from '@k8sop/raft-core';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { successorOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
 
@@ -20,12 +21,11 @@ function view(
   return {
     configuration: configurationOf(members(...voters), members(...learners)),
     selfId,
-    peers: [...voters, ...learners]
-      .filter((id) => id !== selfId)
-      .map((id) => ({ id, caughtUp: !lagging.includes(id), live: !dead.includes(id) })),
+    peers: [...voters, ...learners].map((id) => ({ id, caughtUp: !lagging.includes(id), live: !dead.includes(id) })),
     admitted: wanted,
     kept: wanted,
     maxVoters: 5,
+    hasDisks: true,
     ...rest,
   };
 }
@@ -141,8 +141,23 @@ describe('the next membership change', () => {
     },
     { why: 'below ordinals.start too', given: view({ voters: [1, 2, 3], start: 1, replicas: 3 }), successor: 2 },
     {
-      why: 'nor on one reading',
+      why: 'after one reading',
       given: view({ voters: [1, 2, 3], selfId: 3, admitted: { start: 0, end: 1 } }),
+      successor: 1,
+    },
+    {
+      why: 'before any reading, once the pod above it has left',
+      given: view({ voters: [1, 2], selfId: 2, replicas: 3 }),
+      successor: 1,
+    },
+    {
+      why: 'but not with memory storage, where each restart leaves',
+      given: view({ voters: [1, 2], selfId: 2, replicas: 3, hasDisks: false }),
+      successor: undefined,
+    },
+    {
+      why: 'nor to an only voter that has promoted this node in order to leave',
+      given: view({ voters: [1, 2], selfId: 2, replicas: 2 }),
       successor: undefined,
     },
   ])('leadership: $why', ({ given, successor }) => {
@@ -157,5 +172,60 @@ describe('the next membership change', () => {
     const given = view({ voters: [1, 2, 3], learners: [4, 5] });
     const joint = { ...given.configuration, outgoing: members(1), autoLeave: true };
     expect(planMembership({ ...given, configuration: joint })).toBeUndefined();
+  });
+});
+
+/**
+ * A StatefulSet shrinks from its last pod. Each pod leaves the cluster as it stops, and the membership loop then runs until it is
+ * idle. The leaders read the new number once `staleFor` pods have left. The next pod after `killedAfter` gets SIGKILL.
+ */
+function votersAfterKill(given: { from: number; to: number; leader: number; staleFor: number; killedAfter: number }) {
+  const { from, to, staleFor, killedAfter } = given;
+  const all = Array.from({ length: from }, (_, index) => index + 1);
+  let [voters, learners, selfId] = [all, [] as number[], given.leader];
+  const without = (id: number): void => {
+    [voters, learners] = [voters.filter((one) => one !== id), learners.filter((one) => one !== id)];
+  };
+  const runLoop = (end: number): void => {
+    for (let round = 0; round < 20; round++) {
+      const seen = view({ voters, learners, selfId, replicas: from, admitted: { start: 0, end }, maxVoters: 7 });
+      const successor = successorOfUnwanted(seen);
+      const steps = successor === undefined ? planMembership(seen)?.change.steps : [];
+      if (steps === undefined) return;
+      selfId = successor ?? selfId;
+      for (const step of steps) {
+        const id = step.type === 'remove' ? step.id : step.member.id;
+        without(id);
+        if (step.type === 'addVoter') voters = [...voters, id].sort((a, b) => a - b);
+        if (step.type === 'addLearner') learners = [...learners, id];
+      }
+    }
+    throw new Error('the membership loop does not become idle');
+  };
+  const killed = Math.max(to + 1, from - killedAfter);
+  for (let leaving = from; leaving > killed; leaving--) {
+    if (selfId === leaving) selfId = voters[0] as number;
+    without(leaving);
+    runLoop(from - leaving >= staleFor ? to : from);
+  }
+  return { voters, running: voters.filter((id) => id !== killed) };
+}
+
+describe('a scale-down', () => {
+  it('keeps a majority of the voters when the next pod to stop is killed, whoever leads', () => {
+    const cases = fc.constantFrom(3, 5, 7).chain((from) =>
+      fc.record({
+        from: fc.constant(from),
+        to: fc.integer({ min: 1, max: from - 1 }),
+        leader: fc.integer({ min: 1, max: from }),
+        staleFor: fc.nat(from),
+        killedAfter: fc.nat(from),
+      }),
+    );
+    const property = fc.property(cases, (given) => {
+      const { voters, running } = votersAfterKill(given);
+      expect(running.length * 2).toBeGreaterThan(voters.length);
+    });
+    fc.assert(property, { numRuns: 1_000 });
   });
 });

@@ -36,9 +36,11 @@ export interface PeerView {
 export interface MembershipView extends WantedReplicas {
   readonly configuration: Configuration;
   readonly selfId: NodeId;
-  /** All members but the leader. */
+  /** All members, including the leader. */
   readonly peers: readonly PeerView[];
   readonly maxVoters: number;
+  /** Members have data directories, so they leave the cluster only when they are scaled away. */
+  readonly hasDisks: boolean;
 }
 
 /** Largest odd number of voters for so many members. 0 and 1 members: that many. */
@@ -59,10 +61,26 @@ export function planMembership(view: MembershipView): { change: ConfigurationCha
  * voter can neither be removed nor transfer leadership. Undefined: it is wanted, or no wanted voter is live.
  */
 export function successorOfUnwanted(view: MembershipView): NodeId | undefined {
-  const { configuration, peers, kept, selfId } = view;
-  if (isWanted(kept, selfId) || configuration.outgoing.length > 0) return undefined;
-  return configuration.voters.find(({ id }) => isWanted(kept, id) && peers.some((peer) => peer.id === id && peer.live))
-    ?.id;
+  const { configuration, peers, admitted } = view;
+  if (!mayBeScaledAway(view) || configuration.outgoing.length > 0) return undefined;
+  return configuration.voters.find(
+    ({ id }) => isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.live),
+  )?.id;
+}
+
+/**
+ * One reading is enough, because a needless transfer does no harm. A pod often leaves before the leader has read why. So the leader also
+ * counts as unwanted if it would have to demote a voter after all pods above it have left: a scale-down removes its pod next.
+ */
+function mayBeScaledAway(view: MembershipView): boolean {
+  const { admitted, selfId, peers, hasDisks } = view;
+  if (!isWanted(admitted, selfId)) return true;
+  const isNext = admitted !== undefined && isWanted(admitted, selfId + 1) && peers.every(({ id }) => id <= selfId);
+  return hasDisks && isNext && hasSurplusVoter(view);
+}
+
+function hasSurplusVoter({ configuration: { voters, learners }, maxVoters }: MembershipView): boolean {
+  return voters.length > voterTarget(voters.length + learners.length, maxVoters);
 }
 
 type Plan = ReturnType<typeof planMembership>;
@@ -102,12 +120,11 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
   );
 }
 
-function demotion({ configuration, selfId, maxVoters, kept }: MembershipView): Plan {
-  if (!isWanted(kept, selfId)) return undefined; // it has to leave, not the others
-  const members = configuration.voters.length + configuration.learners.length;
-  const surplus = configuration.voters.length - voterTarget(members, maxVoters);
-  const last = configuration.voters.filter(({ id }) => id !== selfId).at(-1);
-  if (surplus < 1 || last === undefined) return undefined;
+function demotion(view: MembershipView): Plan {
+  if (mayBeScaledAway(view)) return undefined; // it has to leave, not the others
+  const others = view.configuration.voters.filter(({ id }) => id !== view.selfId);
+  const last = others.findLast(({ id }) => !isWanted(view.admitted, id)) ?? others.at(-1);
+  if (!hasSurplusVoter(view) || last === undefined) return undefined;
   return step(
     'auto',
     [{ type: 'addLearner', member: last }],

@@ -132,7 +132,7 @@ export class RaftNode implements AsyncDisposable {
       id,
       store: this.#store,
       transport: withHandler(reachability.watch(this.#transport), (handler) => ({
-        identify: () => ({ ...handler.identify(), cannotWork: this.#cannotWork }),
+        identify: () => ({ ...handler.identify(), cannotWork: this.#cannotWork || stopping?.aborted === true }),
       })),
       stateMachine,
       clock: monotonicClock,
@@ -156,6 +156,7 @@ export class RaftNode implements AsyncDisposable {
     const membership = new MembershipLoop({
       driver,
       maxVoters,
+      hasDisks: dataDir !== undefined,
       record,
       problem,
       stopping,
