@@ -43,7 +43,7 @@ describe('the manifests', () => {
 
   it('let peers discover each other before they are ready, and allow one eviction at a time, or any of an unready pod', () => {
     expect(specOf('Service')).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
-    expect(specOf('StatefulSet')).toMatchObject({ minReadySeconds: 10, replicas: 3 });
+    expect(specOf('StatefulSet')).toMatchObject({ replicas: 3 });
     expect(specOf('StatefulSet')).not.toHaveProperty('podManagementPolicy'); // in order
     expect(specOf('PodDisruptionBudget')).toMatchObject({
       maxUnavailable: 1,

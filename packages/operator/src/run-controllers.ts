@@ -97,7 +97,7 @@ export async function runControllers(
       client: electionClient,
       clock,
     });
-    const all = { ...settings, webhooks: settings.webhooks ?? served };
+    const all = { ...settings, webhooks: settings.webhooks ?? (served && closedWithLastReplica(served, election)) };
     await runElected(controllers, all, environment, { ...shared, client, clock }, election, stop.signal);
   } finally {
     signal?.removeEventListener('abort', onAbort);
@@ -139,6 +139,22 @@ async function serveWebhooks(
   }
   const { serveWebhooksInCluster } = await import('./webhooks/server/cluster-webhooks.ts');
   return serveWebhooksInCluster(specs, environment, ports, signal);
+}
+
+/**
+ * A stopping pod serves webhooks until requests go to the other pods. If those stop too, that only delays its replacement, which a
+ * StatefulSet creates after it has exited.
+ */
+function closedWithLastReplica(served: RunningWebhooks, election: OpenElection): RunningWebhooks {
+  const { serving } = served;
+  if (serving === undefined) return served;
+  const close = async (): Promise<void> => {
+    const closed = serving.close();
+    const allStop = election.allReplicasStop?.().catch(() => false); // the node has failed or stopped
+    if (await Promise.race([closed, allStop])) await served[Symbol.asyncDispose]();
+    await closed;
+  };
+  return { ...served, serving: { ...serving, close } };
 }
 
 async function runElected(

@@ -23,6 +23,8 @@ export interface OpenElection extends AsyncDisposable {
   readonly readyChecks?: readonly HealthCheck[];
   /** Further pages of the probe server, by path; shown as JSON. */
   readonly pages?: Readonly<Record<string, () => Promise<unknown>>>;
+  /** Called while this process stops. Resolves with true as soon as every other replica is known to stop too; may reject once disposed. */
+  allReplicasStop?(): Promise<boolean>;
 }
 
 /** Who issues the certificates of Raft's peers: the user, cert-manager, or the replicas themselves. */

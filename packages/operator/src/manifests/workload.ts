@@ -106,11 +106,8 @@ export function statefulSetOf(
     .selector({ app: name })
     .headless()
     .publishNotReadyAddresses();
-  // A pod without a leader reports ready until it reads that all pods exist, which takes a second, and then fails three probes.
-  // `minReadySeconds` covers both. Kubernetes 1.34 waits up to twice as long per pod, so it dominates the time of an install.
-  // Manifests without managed certificates keep the longer times that they have always had.
-  const [readinessPeriod, minReady] = isManaged ? (['1s', '4s'] as const) : (['2s', '10s'] as const);
-  const container = containerOf(deployment, readinessPeriod)
+  // `longestHoldMs` covers three readiness probes of this period.
+  const container = containerOf(deployment, '1s')
     .namedPort('raft', port)
     .env('UV_THREADPOOL_SIZE', '16') // synced writes and DNS look-ups share the pool
     .env('K8SOP_RAFT_DATA_DIR', `${dataPath}/raft`)
@@ -127,11 +124,10 @@ export function statefulSetOf(
   const tlsVolume = isManaged
     ? Volume.emptyDirMemory('tls', { sizeLimit: '1Mi' })
     : Volume.secret('tls', `${name}-tls`, { defaultMode: 0o440 });
+  // Ordered pods: unlike a parallel StatefulSet, this one updates no pod while another is unready.
   const pods = new StatefulSet(name, peers)
     .namespace(namespace)
     .replicas(replicas)
-    // Ordered pods: unlike a parallel StatefulSet, this one updates no pod while another is unready.
-    .minReady(minReady)
     .container(container)
     .volume(hasTls ? tlsVolume : undefined)
     .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'))

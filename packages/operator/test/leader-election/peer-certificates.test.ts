@@ -30,17 +30,13 @@ describe('the manifests', () => {
     expect(bundle.lint()).toEqual([]);
   });
 
-  it.each([
-    ['managed', 4, 1],
-    ['secret', 10, 2],
-    ['cert-manager', 10, 2],
-  ] as const)(
-    'with certificates: %s have minReadySeconds %i, which covers three readiness probes of %i s',
-    async (certificates, minReadySeconds, periodSeconds) => {
+  it.each(['managed', 'secret', 'cert-manager'] as const)(
+    'with certificates: %s probe readiness every second, and have no minReadySeconds',
+    async (certificates) => {
       const { objects } = await operatorWith(raft).manifests({ certificates });
-      expect(objects.find(({ kind }) => kind === 'StatefulSet')).toMatchObject({
-        spec: { minReadySeconds, template: { spec: { containers: [{ readinessProbe: { periodSeconds } }] } } },
-      });
+      const set = objects.find(({ kind }) => kind === 'StatefulSet');
+      expect(set).toHaveProperty('spec.template.spec.containers.0.readinessProbe.periodSeconds', 1);
+      expect(set).not.toHaveProperty('spec.minReadySeconds');
     },
   );
 

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { customResource, Operator, RaftConfig } from '@k8sop/operator';
 import type { KubeClient } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
-import { raftReadiness } from '../../src/leader-election/raft/main-thread/raft-readiness.ts';
+import { raftReadiness, startHoldMs } from '../../src/leader-election/raft/main-thread/raft-readiness.ts';
 import { readReplicas, type ReplicaSet } from '../../src/leader-election/raft/main-thread/wanted-replicas.ts';
 import type { NodeView } from '../../src/leader-election/raft/protocol/raft-thread-protocol.ts';
 import { nextStep, type PodState, type SetState, type Step } from './stateful-set-rules.ts';
@@ -16,7 +16,11 @@ const { signal } = new AbortController();
 
 interface StatefulSetObject {
   readonly metadata: object;
-  readonly spec: { readonly podManagementPolicy?: SetState['policy']; readonly replicas: number };
+  readonly spec: {
+    readonly podManagementPolicy?: SetState['policy'];
+    readonly replicas: number;
+    readonly minReadySeconds?: number;
+  };
   readonly status?: object;
 }
 
@@ -55,7 +59,14 @@ async function probed(pods: SetState['pods'], down: readonly number[]): Promise<
   const status = { observedGeneration: 1, replicas: existing };
   const set = await read({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
   const seen: NodeView = { ...view, leaderId: running >= majority ? 1 : 0 };
-  const around = { maxVoters: 5, doing: 'an election is in progress', outlook: undefined, set, wasReady: false };
+  const around = {
+    maxVoters: 5,
+    doing: 'an election is in progress',
+    outlook: undefined,
+    set,
+    wasReady: false,
+    isHeld: false,
+  };
   const isReady = (ordinal: number): boolean =>
     !down.includes(ordinal) && raftReadiness(seen, { ...around, ordinal }).ok;
   return pods.map((pod, ordinal) => pod && { ...pod, ready: isReady(ordinal) });
@@ -98,6 +109,39 @@ describe('the StatefulSet of the manifests', () => {
   it('would lose the quorum in an update if it used Parallel while its first pod is down', async () => {
     const set = { replicas, revision: 'b', pods: all('a') };
     expect((await play({ ...set, policy: 'Parallel' }, [0])).fewest).toBeLessThan(majority);
+  });
+});
+
+describe('a new pod', () => {
+  const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
+  const setWith = (pods: number, spec: Partial<StatefulSetObject['spec']> = {}): Promise<ReplicaSet> =>
+    read({ metadata, spec: { ...template.spec, ...spec }, status: { observedGeneration: 1, replicas: pods } });
+
+  it.each([
+    { why: 'while other pods have yet to be created', pods: 2, spec: {}, holdMs: 0 },
+    { why: 'if it completes the set', pods: 3, spec: {}, holdMs: 4_000 },
+    { why: 'if minReadySeconds makes the set wait', pods: 3, spec: { minReadySeconds: 4 }, holdMs: 0 },
+    { why: 'if it is the only one', pods: 1, spec: { replicas: 1 }, holdMs: 0 },
+  ])('is unready for $holdMs ms $why', async ({ pods, spec, holdMs }) => {
+    expect(startHoldMs(await setWith(pods, spec))).toBe(holdMs);
+  });
+
+  /** The broken pod reads the set within a second of the last pod's start, and the kubelet notices after three failed probes. */
+  async function stepAt(ms: number, broken: number): Promise<Step> {
+    const [before, complete] = [await setWith(2), await setWith(3)];
+    const around = { maxVoters: 5, doing: '', outlook: undefined, wasReady: false };
+    const pods = [0, 1, 2].map((ordinal) => {
+      const seen = { ...view, leaderId: ordinal === broken ? 0 : 3 };
+      const set = ordinal === broken && ms < 1_000 + 3_000 ? before : complete;
+      const isHeld = ordinal === 2 && ms < startHoldMs(complete);
+      return { revision: 'a', ready: raftReadiness(seen, { ...around, set, ordinal, isHeld }).ok };
+    });
+    return nextStep({ replicas, policy, revision: 'b', pods });
+  }
+
+  it.each([0, 1])('keeps an update waiting while pod %i has no leader and still reports ready', async (broken) => {
+    const times = [0, 1_000, 3_999, 4_000, 10_000];
+    expect(await Promise.all(times.map((ms) => stepAt(ms, broken)))).toEqual(times.map(() => 'waits'));
   });
 });
 

@@ -20,7 +20,7 @@ import type { ElectionReport } from '../protocol/node-report.ts';
 import { NodeLifecycle } from '../bootstrap/node-lifecycle.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
-import { raftHealth, raftReadiness } from './raft-readiness.ts';
+import { longestHoldMs, raftHealth, raftReadiness, startHoldMs } from './raft-readiness.ts';
 import { RaftThread } from './raft-thread.ts';
 import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
@@ -36,6 +36,8 @@ const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };
 const wantedLimitMs = 1_000;
 /** How long a leader waits to learn whether a peer reaches the API server. */
 const identifyLimitMs = 1_000;
+/** How often a process that stops asks whether its peers stop too. */
+const peersStopIntervalMs = 250;
 /** The successor's first writes have priority: on one host, this process's shutdown would take CPU from them. */
 const successorsTurnMs = 50;
 /** A consensus thread that hangs for this long needs a new process. */
@@ -67,6 +69,9 @@ class RaftElection implements OpenElection {
   /** The StatefulSet as it was read last. */
   #set: ReplicaSet | undefined;
   #wasReady = false;
+  readonly #openedAtMs: number;
+  /** Undefined until the API server has responded. */
+  #holdMs: number | undefined;
   #transferring: Promise<boolean> | undefined;
   /** The StatefulSet does not want this pod any more: its disk will not come back either. */
   #scaledAway = false;
@@ -76,7 +81,8 @@ class RaftElection implements OpenElection {
     this.#settings = settings;
     this.#ports = ports;
     this.#logger = ports.logger;
-    this.#silence = new ApiSilence(ports.clock.nowMs());
+    this.#openedAtMs = ports.clock.nowMs();
+    this.#silence = new ApiSilence(this.#openedAtMs);
     this.#problems = ports.metrics.counter({
       name: 'k8sop_raft_problems_total',
       help: 'Warnings that need an administrator, such as rejected peers and unusable certificates.',
@@ -154,6 +160,23 @@ class RaftElection implements OpenElection {
     this.#lifecycle = lifecycle;
     this.#watchReplicas(thread);
     this.#background = lifecycle.run().catch((error: unknown) => this.#ended(error as Error));
+  }
+
+  /** A silent peer may be partitioned and serve webhooks, so only responses count. */
+  async allReplicasStop(): Promise<boolean> {
+    const thread = this.#started;
+    thread.beginStopping();
+    const { ordinal: own, members } = await thread.report();
+    const running = new Set(members.map(({ ordinal }) => ordinal).filter((ordinal) => ordinal !== own));
+    if (running.size === 0) return false;
+    while (running.size > 0) {
+      const ask = async (ordinal: number): Promise<unknown> =>
+        (await thread.identify(ordinal + 1, identifyLimitMs))?.cannotWork && running.delete(ordinal);
+      await Promise.all([...running].map(ask));
+      await sleep(this.#ports.clock, peersStopIntervalMs, { signal: this.#stop.signal }); // also after the last round: the peers ask too
+    }
+    this.#logger.info('raft: all replicas stop');
+    return true;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -257,6 +280,7 @@ class RaftElection implements OpenElection {
     }
     this.#silence.end(this.#ports.clock.nowMs());
     this.#set = typeof reading === 'object' ? reading : undefined;
+    this.#holdMs ??= startHoldMs(this.#set);
   }
 
   /** An outage that hits all voters leaves leadership where it is. */
@@ -304,6 +328,7 @@ class RaftElection implements OpenElection {
       outlook: this.#lifecycle?.outlook,
       set: this.#set,
       wasReady: this.#wasReady,
+      isHeld: this.#ports.clock.nowMs() - this.#openedAtMs < (this.#holdMs ?? longestHoldMs),
     });
     this.#wasReady ||= readiness.ok && this.#health().ok && this.#set !== undefined;
     return readiness;

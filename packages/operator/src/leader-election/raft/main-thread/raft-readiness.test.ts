@@ -23,9 +23,9 @@ type Given = Partial<Pick<ReadinessFacts, 'outlook' | 'wasReady'> & ReplicaSet>;
 
 /** The readiness of each pod, from the first ordinal on. */
 function ready(views: readonly NodeView[], { outlook, wasReady = false, ...more }: Given = {}): readonly boolean[] {
-  const flags = { trimmed: true, hasSurplus: false, isNew: true, waits: false };
+  const flags = { trimmed: true, hasSurplus: false, isNew: true, waits: false, minReadyMs: 0 };
   const set = { uid: 's', createdAt: '', start: 0, replicas: views.length, ...flags, ...more };
-  const around = { maxVoters: 5, doing: 'searching', outlook, set, wasReady };
+  const around = { maxVoters: 5, doing: 'searching', outlook, set, wasReady, isHeld: false };
   return views.map((view, index) => raftReadiness(view, { ...around, ordinal: set.start + index }).ok);
 }
 

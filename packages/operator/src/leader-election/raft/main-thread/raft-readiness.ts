@@ -22,6 +22,20 @@ export interface ReadinessFacts {
   readonly set: ReplicaSet | undefined;
   /** The pod has been healthy and ready since it became a member. It then stays ready while another voter is replaced. */
   readonly wasReady: boolean;
+  /** The process is younger than its `startHoldMs`. */
+  readonly isHeld: boolean;
+}
+
+/** A pod without a leader reports ready until it reads that all pods exist, which takes a second, and then fails three probes. */
+export const longestHoldMs = 4_000;
+
+/**
+ * How long a new process stays unready, given the set that it read first. The pod that completes the set waits until the others'
+ * readiness is true again, or an update could replace a healthy pod beside an unhealthy one. `minReadySeconds` does that too, but
+ * also delays the creation of each pod while there is no majority to protect.
+ */
+export function startHoldMs(set: ReplicaSet | undefined): number {
+  return set === undefined || set.waits || set.replicas < 2 ? 0 : Math.max(0, longestHoldMs - set.minReadyMs);
 }
 
 /** A leader is known, and the replica has caught up in the role that it is meant for. */
@@ -35,8 +49,9 @@ export function raftHealth(view: NodeView | undefined, doing: string): CheckResu
 }
 
 export function raftReadiness(view: NodeView | undefined, facts: ReadinessFacts): CheckResult {
-  const { ordinal, maxVoters, doing, outlook, set, wasReady } = facts;
+  const { ordinal, maxVoters, doing, outlook, set, wasReady, isHeld } = facts;
   const health = raftHealth(view, doing);
+  if (isHeld) return { ok: false, detail: `${health.detail}; a new pod is unready for ${longestHoldMs / 1_000} s` };
   if (set === undefined) return health;
   const { member = 'none', leaderId = 0, voters = 0 } = view ?? {};
   const target = voterTarget(set.replicas, maxVoters);

@@ -1,4 +1,4 @@
-import { type KubeClient, StatusError } from '@k8sop/runtime';
+import { type KubeClient, sleep, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { ReplicaTracker, watchReplicas } from './wanted-replicas.ts';
@@ -117,6 +117,24 @@ describe('the StatefulSet', () => {
     stop.abort();
     await watching;
     expect(readAtMs).toEqual([0, 1_000, 2_000, 7_000, 12_000]);
+  });
+
+  it('is read every five seconds also while each read hangs until its timeout', async () => {
+    const clock = new ManualClock();
+    const stop = new AbortController();
+    const beganMs = clock.nowMs();
+    const failedAtMs: number[] = [];
+    const get = (_kind: unknown, _key: unknown, options: { signal: AbortSignal }) => sleep(clock, 60_000, options);
+    const read = (): void => void failedAtMs.push(clock.nowMs() - beganMs);
+    const watching = watchReplicas(
+      { get } as unknown as KubeClient,
+      { namespace: 'default', set: 'web' },
+      { clock, signal: stop.signal, found: () => {}, read, denied: () => {} },
+    );
+    await clock.advanceAsync(15_000);
+    stop.abort();
+    await watching;
+    expect(failedAtMs).toEqual([4_000, 9_000, 14_000]);
   });
 });
 

@@ -8,7 +8,7 @@ import { denialGraceMs } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
-/** While pods have yet to be created, a pod without a leader reports ready. That must end within `minReadySeconds`. */
+/** While pods have yet to be created, a pod without a leader reports ready. That must end within `startHoldMs`. */
 const creatingIntervalMs = 1_000;
 const limitMs = 4_000;
 const confirmAfterMs = 10_000;
@@ -18,6 +18,7 @@ interface StatefulSet extends KubeObject {
     readonly replicas?: number;
     readonly ordinals?: { readonly start?: number };
     readonly podManagementPolicy?: string;
+    readonly minReadySeconds?: number;
   };
   readonly status?: { readonly replicas?: number; readonly observedGeneration?: number };
 }
@@ -45,6 +46,8 @@ export interface ReplicaSet {
   readonly isNew: boolean;
   /** Some pods do not exist, and are created only once those before them are ready. */
   readonly waits: boolean;
+  /** How long a pod must be ready before the set deletes another one. Infinity while no controller has observed the set. */
+  readonly minReadyMs: number;
 }
 
 /** Whether the set wants the pod of this ordinal. */
@@ -65,7 +68,7 @@ export async function readReplicas(
     const object = await client.get(statefulSets, { namespace, name: set }, { signal });
     const { creationTimestamp, uid = '', generation = 0 } = object?.metadata ?? {};
     if (creationTimestamp === undefined) return 'none';
-    const { replicas = 1, ordinals, podManagementPolicy = 'OrderedReady' } = object?.spec ?? {};
+    const { replicas = 1, ordinals, podManagementPolicy = 'OrderedReady', minReadySeconds = 0 } = object?.spec ?? {};
     const { replicas: pods = Number.POSITIVE_INFINITY, observedGeneration = -1 } = object?.status ?? {};
     const isObserved = observedGeneration >= generation;
     return {
@@ -77,6 +80,7 @@ export async function readReplicas(
       hasSurplus: Number.isFinite(pods) && pods > replicas,
       isNew: generation === 1,
       waits: isObserved && pods < replicas && podManagementPolicy === 'OrderedReady',
+      minReadyMs: observedGeneration < 0 ? Number.POSITIVE_INFINITY : minReadySeconds * 1_000,
     };
   } catch (error) {
     if (isStatusError(error) && error.code === 403) return 'denied';
@@ -145,6 +149,7 @@ export async function watchReplicas(
   const tracker = new ReplicaTracker();
   let denials = 0;
   while (!signal.aborted) {
+    const startedMs = clock.nowMs();
     const reading = await withinLimit({ clock, limitMs }, (limit) =>
       readReplicas(client, target, AbortSignal.any([signal, limit])),
     ).catch((error: unknown) => error as Error);
@@ -154,6 +159,8 @@ export async function watchReplicas(
     if (denials === 1 + Math.ceil(denialGraceMs / intervalMs)) denied();
     const set = typeof reading === 'object' && !(reading instanceof Error) ? reading : undefined;
     if (set !== undefined) found(tracker.read({ start: set.start, end: set.start + set.replicas }, clock.nowMs()));
-    await sleep(clock, set?.waits ? creatingIntervalMs : intervalMs, { signal }).catch(() => {}); // aborted: the loop ends
+    // The time that a read took counts as waiting. Failures stay one interval apart, which `ApiSilence` needs.
+    const dueMs = startedMs + (set?.waits ? creatingIntervalMs : intervalMs);
+    await sleep(clock, Math.max(0, dueMs - clock.nowMs()), { signal }).catch(() => {}); // aborted: the loop ends
   }
 }
