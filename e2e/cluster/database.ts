@@ -25,10 +25,18 @@ export async function prepareWithOwnSecret(install: Install): Promise<string> {
 
 /** Waits for the first rollout, and asserts that a Raft cluster has three voters at that moment. */
 export async function firstRollout(install: Install): Promise<void> {
-  const beganMs = performance.now();
+  const [beganMs, beganAt] = [performance.now(), Date.now()];
   await install.rolledOut();
   const seconds = Math.round((performance.now() - beganMs) / 1_000);
   install.figures.installSeconds ??= seconds;
+  const logs = await Promise.all(
+    (await install.pods()).map(({ metadata }) => install.log(metadata.name).catch(() => '')),
+  );
+  const led = [...logs.join('').matchAll(/"time":"([^"]+)".*"controller leads"/g)].map(([, time = '']) =>
+    Date.parse(time),
+  );
+  const ledMs = Math.min(...led) - beganAt; // negative after `k8sop deploy`, which has waited for the pods
+  if (ledMs > 0 && Number.isFinite(ledMs)) install.figures.firstLeaderMs ??= ledMs;
   install.notes.push(`installed in ${seconds} s`);
   if (install.env['ELECTION'] === 'raft') assert.equal(await votersSeenBy(install, 2), 3, 'voters after the rollout');
 }

@@ -22,6 +22,8 @@ export interface Pod {
 export interface Figures {
   /** From the first apply to the end of `kubectl rollout status`. */
   installSeconds?: number;
+  /** From the first apply to the first log line of a leader. */
+  firstLeaderMs?: number;
   /** The longest time between one leader's last write and the next leader's first. */
   failoverMs?: number;
   /** From the loss of a node until Kubernetes marks it as unreachable. */

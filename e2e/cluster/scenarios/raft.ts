@@ -116,6 +116,47 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'raft-bad-release',
+    async run(install) {
+      await installDatabase(install, 'raft', 'deploy');
+      await using traffic = await Traffic.start(install);
+      const before = await votersRecorded(install, 3);
+      const firstTwo = async () => (await install.pods()).slice(0, 2).map(({ metadata }) => metadata.uid);
+      const untouched = await firstTwo();
+      await assert.rejects(install.deploy('--env=CRASH=true'), (error: Error) => {
+        assert.match(error.message, /-2 (has crashed|cannot start)[^]*the variable CRASH is set/);
+        return error.message.includes(`--image ${install.build.image} --no-build`);
+      });
+      await traffic.reconciled();
+      assert.deepEqual(await firstTwo(), untouched);
+      assert.match(await install.deploy(), /^ready +3 of 3 pods/m);
+      assert.deepEqual(await membership(install), before);
+      await traffic.verify();
+    },
+  },
+  {
+    name: 'raft-uninstall',
+    async run(install) {
+      await installDatabase(install, 'raft', 'deploy');
+      await using traffic = await Traffic.start(install);
+      const before = await votersRecorded(install, 3);
+      await assert.rejects(install.uninstall(), /UNINSTALL_BLOCKED/); // the objects need its conversion
+      await traffic.verify();
+      await traffic[Symbol.asyncDispose]();
+      await install.cluster.kubectl('delete', `databases.${install.name}.example.com`, '--all', '--all-namespaces');
+      await install.uninstall();
+      const kinds = 'pods,statefulsets,services,poddisruptionbudgets,networkpolicies,roles,rolebindings';
+      assert.equal(await install.kubectl('get', kinds, '--output=name'), '');
+      // The volumes and the membership ConfigMap stay, so the next deploy continues with the same cluster.
+      assert.deepEqual(await membership(install), before);
+      assert.match(await install.deploy(), /^ready +3 of 3 pods/m);
+      const { clusterId, voters } = await membership(install);
+      assert.deepEqual([clusterId, voters], [before.clusterId, before.voters]);
+      await using resumed = await Traffic.start(install);
+      await resumed.verify();
+    },
+  },
+  {
     name: 'raft-reinstall-empty',
     async run(install) {
       await installDatabase(install, 'raft', 'helm');

@@ -1,5 +1,6 @@
 /** What happens to the pods of an operator with webhooks, with a Lease and with Raft. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { during, type Election, firstRollout, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
 import { createPeerSecret, loseVolumes, membership, votersRecorded } from '../raft.ts';
@@ -83,12 +84,14 @@ const withBoth: Runs = {
     await install.kubectl('delete', 'pod', await traffic.reconciled());
   }),
 
-  'all-pods-deleted': during((install, traffic) =>
-    traffic.disrupted(async () => {
+  // As in an installation that has run for a while, DNS no longer caches the lookups of the first start. In `reinstall` it does.
+  'all-pods-deleted': during(async (install, traffic, election) => {
+    if (election === 'raft') await sleep(30_000);
+    await traffic.disrupted(async () => {
       await install.kubectl('delete', 'pods', '--all');
       await restarted(install, traffic);
-    }),
-  ),
+    });
+  }),
 
   // With Raft, the peers' Secret is the user's here. `managed-certificates` deletes the one that the replicas create.
   'deleted-secrets': async (install, election) => {
