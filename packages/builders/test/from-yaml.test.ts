@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type KubeObject, manifests, type ManifestsInput, toYamlDocuments } from '@k8sop/builders';
+import type { KindWithCrd } from '@k8sop/builders/kinds';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { runManifests } from '../src/bin/run-manifests.ts';
 import { goldenPrograms } from './golden-programs.ts';
@@ -18,12 +19,12 @@ beforeAll(async () => {
 
 afterAll(() => rm(directory, { recursive: true }));
 
-async function run(command: 'import' | 'types', content: string | Uint8Array) {
+async function run(command: 'import' | 'types', content: string | Uint8Array, ...flags: string[]) {
   const file = join(directory, 'input.yaml');
   await writeFile(file, content);
   let [out, err] = ['', ''];
   const output = { out: (text: string) => void (out += text), err: (text: string) => void (err += text) };
-  const code = await runManifests([command, file], output);
+  const code = await runManifests([command, ...flags, file], output);
   return { code, out, err: err.replaceAll(file, 'input.yaml') };
 }
 
@@ -35,9 +36,13 @@ async function objectsOf(module: string): Promise<readonly KubeObject[]> {
     .replace("'@k8sop/builders'", `'${source('index.ts')}'`)
     .replace("'@k8sop/builders/kinds'", `'${source('kinds/index.ts')}'`);
   await writeFile(file, absolute);
-  const exported = (await import(pathToFileURL(file).href)) as Readonly<Record<string, ManifestsInput>>;
-  return Object.values(exported).flatMap((value) => manifests(value).objects);
+  const exported = (await import(pathToFileURL(file).href)) as Readonly<
+    Record<string, ManifestsInput | KindWithCrd<unknown>>
+  >;
+  return Object.values(exported).flatMap((value) => manifests(isKind(value) ? value.crd() : value).objects);
 }
+
+const isKind = (value: unknown): value is KindWithCrd<unknown> => value instanceof Object && 'crd' in value;
 
 const byName = (a: KubeObject, b: KubeObject): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1);
 
@@ -436,6 +441,24 @@ describe('k8sop-manifests types', () => {
       'export const Certificate',
       'export const CertificateAnOtherExample',
     ]);
+  });
+
+  it("with --own, prints tokens that carry the CRD's spec, without the metadata of the server and of Helm", async () => {
+    const crd = definition('example.com', [version('v1alpha1', false), version('v1', true)]);
+    const metadata = { name: 'certificates.example.com', labels: { team: 'a' } };
+    const added = { uid: '1', resourceVersion: '2', annotations: { 'meta.helm.sh/release-name': 'old' } };
+    const installed = { ...crd, metadata: { ...metadata, ...added }, status: { storedVersions: ['v1'] } };
+    const { out } = await run('types', JSON.stringify(installed), '--own');
+    expect(await objectsOf(out)).toEqual([
+      { ...crd, metadata },
+      { ...crd, metadata },
+    ]);
+  });
+
+  it('with --own, rejects two CRDs of one name', async () => {
+    const crd = JSON.stringify(definition('example.com', [version('v1', true)]));
+    const { code, err } = await run('types', `${crd}\n---\n${crd}`, '--own');
+    expect([code, err]).toEqual([1, expect.stringContaining('"certificates.example.com" occurs twice')]);
   });
 
   it.each([

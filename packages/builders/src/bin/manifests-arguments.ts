@@ -7,7 +7,9 @@ import { closest } from '../schema/closest.ts';
 export const usage = `usage: k8sop-manifests FILE… [options]
        k8sop-manifests import FILE.yaml…   print TypeScript that builds the same objects
        k8sop-manifests types CRDS.yaml…    print types and tokens for other projects' custom resources
-                                           ('-' instead of a file reads standard input)
+       k8sop-manifests types --own CRDS.yaml…
+                                           the same for your own: the tokens carry the CRDs, so that an operator
+                                           installs them ('-' instead of a file reads standard input)
 
 Imports JavaScript or TypeScript modules and prints what they export: builders, bundles, plain manifests and the
 CRDs of custom resources, also inside objects, arrays, maps, sets and promises. For a module that exports only an

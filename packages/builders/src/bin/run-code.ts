@@ -8,19 +8,14 @@ import { packageName } from './package-name.ts';
 import { readDocuments } from './read-documents.ts';
 import type { ManifestsOutput } from './print-manifests.ts';
 
-const printers: Readonly<Record<'import' | 'types', (objects: readonly KubeObject[], packageName: string) => string>> =
-  {
-    import: importModule,
-    types: typesModule,
-  };
-
 /** Prints one module for all files. Exit codes as for the whole command. */
 export async function runCode(
-  command: keyof typeof printers,
-  files: readonly string[],
+  command: 'import' | 'types',
+  args: readonly string[],
   output: ManifestsOutput,
 ): Promise<0 | 1 | 2> {
-  const usage = `usage: k8sop-manifests ${command} FILE.yaml…   ('-' reads standard input)\n`;
+  const files = args.filter((arg) => command === 'import' || arg !== '--own');
+  const usage = `usage: k8sop-manifests ${command === 'types' ? 'types [--own]' : command} FILE.yaml…   ('-' reads standard input)\n`;
   if (files.includes('--help') || files.includes('-h')) {
     output.out(usage);
     return 0;
@@ -35,11 +30,12 @@ export async function runCode(
     const objects: KubeObject[] = [];
     const warn = (message: string): void => output.err(`k8sop-manifests: ${message}\n`);
     for (const file of files) objects.push(...(await readDocuments(file, warn)));
-    output.out(printers[command](objects, packageName()));
-    if (command === 'import') {
+    if (command === 'types') output.out(typesModule(objects, packageName(), args.includes('--own')).code);
+    else {
+      output.out(importModule(objects, packageName()));
       objects.flatMap(importWarnings).forEach(warn);
     }
-    if (objects.some(({ kind }) => kind === 'Secret')) {
+    if (command === 'import' && objects.some(({ kind }) => kind === 'Secret')) {
       warn('the output contains the data of Secrets; keep it out of version control');
     }
     return 0;

@@ -8,21 +8,77 @@ import { typeOfKind } from '../schema/definitions.ts';
 import { DocumentError } from './document-error.ts';
 import { capital, freeIdentifier } from './identifier.ts';
 import { printCode, printKey } from './print-code.ts';
+import { withoutServerFields } from './without-server-fields.ts';
 
-/** TypeScript with an interface and a token for each served version; objects that are not CRDs are skipped. */
-export function typesModule(objects: readonly KubeObject[], packageName: string): string {
+/** A printed module. */
+export interface TypesModule {
+  readonly code: string;
+  /** For each CRD that serves a version: the name of its main token, and the version of that token. */
+  readonly kinds: readonly {
+    readonly name: string;
+    readonly crd: CustomResourceDefinition;
+    readonly version: CrdVersion;
+  }[];
+}
+
+/** `string` would be untrue and reject numbers, and Kubernetes' types do not accept `number | string`. */
+const quantityType = `
+/** A string such as '1Gi', or an integer. Only \`any\` accepts both and fits Kubernetes' types, which declare a string. */
+type Quantity = any;
+`;
+
+/** Labels and annotations by which a tool claims an installed object. */
+const toolMark = /^(meta\.helm\.sh|argocd\.argoproj\.io\/(tracking-id|instance)|\w+\.toolkit\.fluxcd\.io\/name)/;
+
+/**
+ * TypeScript with an interface and a token for each served version; objects that are not CRDs are skipped. With `own`, the tokens carry
+ * their CRD.
+ * @throws DocumentError
+ */
+export function typesModule(objects: readonly KubeObject[], packageName: string, own = false): TypesModule {
   const written = objects.filter(isDefinition);
   if (written.length === 0) {
-    throw new DocumentError('the input contains no CustomResourceDefinition of apiextensions.k8s.io/v1');
+    const found = [...new Set(objects.map(({ apiVersion, kind }) => `${kind} of ${apiVersion}`))].join(', ');
+    throw new DocumentError(
+      `the input contains no CustomResourceDefinition of apiextensions.k8s.io/v1${found && `, only ${found}`}; kubectl get crd NAME -o yaml prints an installed one`,
+    );
   }
-  const definitions = written.map(readComplete);
-  const taken = new Set(['KindToken', 'KubeObject', 'kindToken', 'Record']);
-  const kinds = definitions.flatMap((definition) => {
-    const served = definition.spec.versions.filter((version) => version.served);
+  const [type, factory] = own ? ['KindWithCrd', 'kindWithCrd'] : ['KindToken', 'kindToken'];
+  const taken = new Set([type, factory, 'KubeObject', 'Quantity', 'Record']);
+  const kinds: TypesModule['kinds'][number][] = [];
+  const [types, tokens] = [[''], ['']];
+  for (const original of written) {
+    const crd = readComplete(original);
+    const { group, names, scope, versions } = crd.spec;
+    if (own && kinds.some((other) => other.crd.metadata.name === crd.metadata.name))
+      throw new DocumentError(`CustomResourceDefinition "${crd.metadata.name}" occurs twice; remove one`);
+    const served = versions.filter((version) => version.served);
     const main = served.find(({ storage }) => storage) ?? served[0];
-    return served.map((version) => printKind(definition, version, version === main, taken));
-  });
-  return [`import { type KindToken, type KubeObject, kindToken } from '${packageName}/kinds';\n`, ...kinds].join('');
+    const constant = own ? freeIdentifier([`${names.plural}Crd`], taken) : '';
+    if (own) tokens.push(`\nconst ${constant} = ${printCode(manifestOf(original))};\n`);
+    for (const version of served) {
+      const plain = version === main ? names.kind : `${names.kind}${capital(version.name)}`;
+      const name = freeIdentifier([plain, `${plain}${group.split('.').map(capital).join('')}`], taken);
+      const identity = [`${group}/${version.name}`, names.kind, names.plural, scope === 'Namespaced'];
+      const args = own ? [constant, printCode(version.name)] : identity.map((value) => printCode(value));
+      types.push(printInterface(crd, version, name));
+      (own ? tokens : types).push(`export const ${name}: ${type}<${name}> = ${factory}(${args.join(', ')});\n`);
+      if (version === main) kinds.push({ name, crd, version });
+    }
+  }
+  const head = `import { type ${type}, type KubeObject, ${factory} } from '${packageName}/kinds';\n`;
+  const hasQuantity = types.some((text) => /[:,] Quantity\b/.test(text));
+  return { code: [head, hasQuantity ? quantityType : '', ...types, ...tokens].join(''), kinds };
+}
+
+/** The CRD without what the API server and other tools have added to its metadata. Its spec stays as it is. */
+function manifestOf(crd: CustomResourceDefinition): object {
+  const { labels, annotations, name } = withoutServerFields(crd).metadata;
+  const maps = Object.entries({ labels, annotations })
+    .map(([key, map]) => [key, Object.entries(map ?? {}).filter(([mark]) => !toolMark.test(mark))] as const)
+    .flatMap(([key, entries]) => (entries.length === 0 ? [] : [[key, Object.fromEntries(entries)]]));
+  const { apiVersion, kind, spec } = crd;
+  return { apiVersion, kind, metadata: { name, ...Object.fromEntries(maps) }, spec };
 }
 
 function isDefinition(object: KubeObject): object is CustomResourceDefinition {
@@ -45,28 +101,20 @@ function readComplete(written: CustomResourceDefinition): CustomResourceDefiniti
   return crd;
 }
 
-function printKind(
-  { spec }: CustomResourceDefinition,
+function printInterface(
+  { spec: { group, names } }: CustomResourceDefinition,
   version: CrdVersion,
-  isMain: boolean,
-  taken: Set<string>,
+  name: string,
 ): string {
-  const { group, names, scope } = spec;
   const apiVersion = `${group}/${version.name}`;
-  const plain = isMain ? names.kind : `${names.kind}${capital(version.name)}`;
-  const name = freeIdentifier([plain, `${plain}${group.split('.').map(capital).join('')}`], taken);
   const schema = version.schema.openAPIV3Schema;
   const { apiVersion: _apiVersion, kind: _kind, metadata: _metadata, ...properties } = schema.properties ?? {};
   const fields = printFields({ ...schema, properties }, 2);
-  const token = [apiVersion, names.kind, names.plural, scope === 'Namespaced']
-    .map((value) => printCode(value))
-    .join(', ');
   return [
     `\n${printComment(schema.description ?? `A ${names.kind} of ${group}.`, 0)}`,
     `export interface ${name} extends KubeObject {\n`,
     `  readonly apiVersion: ${printCode(apiVersion)};\n  readonly kind: ${printCode(names.kind)};\n`,
     `${fields}}\n`,
-    `export const ${name}: KindToken<${name}> = kindToken(${token});\n`,
   ].join('');
 }
 
@@ -87,7 +135,8 @@ function printType(schema: StructuralSchema, indent: number): string {
 }
 
 function typeOf(schema: StructuralSchema, indent: number): string {
-  if (schema['x-kubernetes-int-or-string'] === true) return 'number | string';
+  if (schema['x-kubernetes-int-or-string'] === true)
+    return schema.pattern?.includes('[KMGTPE]i') === true ? 'Quantity' : 'number | string';
   if (schema['x-kubernetes-embedded-resource'] === true) return embeddedType(schema, indent);
   const values = schema.enum ?? schema.allOf?.find((part) => part.enum !== undefined)?.enum;
   if (values !== undefined && values.length > 0) {

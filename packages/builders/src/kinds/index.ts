@@ -5,5 +5,6 @@
  */
 export * from '../gen/kind-tokens.ts';
 export type { Kind, KubeObject, ObjectMeta } from './kind.ts';
+export { type KindWithCrd, kindWithCrd } from './kind-with-crd.ts';
 export { kindOf } from './kind-of.ts';
 export { type KindToken, kindToken, type ManifestBody, type ManifestBodyArgs } from './kind-token.ts';
