@@ -6,6 +6,7 @@ import type { StructuralSchema } from '@k8sop/builders/crd';
 import {
   type AnyKind,
   type Clock,
+  controllerName,
   type ControllerSpec,
   type HealthCheck,
   type InformerRegistry,
@@ -70,8 +71,7 @@ export class CrdSchemaCheck {
 
   async #look(kind: KindWithCrd, signal: AbortSignal): Promise<void> {
     const { client, clock, logger, informers } = this.#ports;
-    const definition = kind.crd().toJSON() as Crd;
-    const { name = '' } = definition.metadata;
+    const name = controllerName(kind);
     try {
       const installed = (await client.schemaOf?.(kind, { signal })) as Schema | undefined;
       const missing = missingFields(declaredSchemaOf(kind), installed);
@@ -107,11 +107,15 @@ function hasCrd(kind: AnyKind): kind is KindWithCrd {
   return typeof (kind as Partial<KindWithCrd>).crd === 'function';
 }
 
-/** The schema of a kind that `customResource()` made; undefined for any other. */
+/** `crd()` copies the whole CRD, which may have hundreds of kilobytes. */
+const crds = new WeakMap<AnyKind, Crd>();
+
+/** The schema of a kind that carries its CRD; undefined for any other. */
 export function declaredSchemaOf(kind: AnyKind): StructuralSchema | undefined {
   if (!hasCrd(kind)) return undefined;
-  const { spec } = kind.crd().toJSON() as Crd;
-  return spec.versions.find(({ name }) => kind.apiVersion.endsWith(`/${name}`))?.schema?.openAPIV3Schema;
+  const crd = crds.get(kind) ?? (kind.crd().toJSON() as Crd);
+  crds.set(kind, crd);
+  return crd.spec.versions.find(({ name }) => kind.apiVersion.endsWith(`/${name}`))?.schema?.openAPIV3Schema;
 }
 
 /** Paths of fields that `declared` has and `installed` would prune. Empty where no schema is known. */

@@ -185,11 +185,17 @@ function deprecationWarning(version: JsonObject, crd: JsonObject): string | unde
   return `${named(own)} is deprecated${better === undefined ? '' : `; use ${named(better)}`}`;
 }
 
+/** Servers that start from the same `objects` share their compiled schemas. */
+const compiledSchemas = new WeakMap<
+  JsonObject,
+  { node?: SchemaNode; tree?: { readonly rules: RuleTree | undefined } }
+>();
+
 function customResourceSchema(schema: JsonObject, info: ResourceInfo, scale: ScalePaths | undefined): ResourceSchema {
-  let node: SchemaNode | undefined;
-  const root = (): SchemaNode => (node ??= compileResourceSchema(schema));
-  let tree: { readonly rules: RuleTree | undefined } | undefined;
-  const ruleTree = (): RuleTree | undefined => (tree ??= { rules: compileRuleTree(schema) }).rules;
+  const compiled = compiledSchemas.get(schema) ?? {};
+  compiledSchemas.set(schema, compiled);
+  const root = (): SchemaNode => (compiled.node ??= compileResourceSchema(schema));
+  const ruleTree = (): RuleTree | undefined => (compiled.tree ??= { rules: compileRuleTree(schema) }).rules;
   return {
     get node() {
       return root();

@@ -22,6 +22,8 @@ export interface Interference {
   write(name: string, send: () => Promise<unknown>): Promise<unknown>;
   /** Called for each watch. @returns how long its events are delayed */
   watch(kind: ResourceKind): number;
+  /** The schemas that earlier runs with the same CRDs have read, by `apiVersion` and kind. */
+  readonly schemas?: Map<string, unknown> | undefined;
   /** @default always open */
   readonly gate?: LeadershipGate;
   /** The source of jitter. @default the system's */
@@ -80,7 +82,11 @@ export function operatorClient({ traffic, crashed, isDown, clock, interference }
   const read = (name: string, send: () => Promise<unknown>): Promise<unknown> =>
     currentReconcile() === undefined || interference?.read === undefined ? send() : interference.read(name, send);
 
-  wrap('schemaOf', (send) => send());
+  wrap('schemaOf', async (send, [{ apiVersion, kind }]: [ResourceKind]) => {
+    const schema = interference?.schemas?.get(`${apiVersion} ${kind}`) ?? (await send());
+    interference?.schemas?.set(`${apiVersion} ${kind}`, schema);
+    return schema;
+  });
   wrap('serves', (send, [kind]: [ResourceKind]) => read(`discover ${kind.plural}`, send));
   wrap('listPage', (send, [kind]: [ResourceKind]) => read(`list ${kind.plural}`, send));
   wrap('get', (send, [kind, { namespace, name }]: [ResourceKind, ObjectKey]) =>

@@ -1,6 +1,7 @@
 /** The cluster of a test: an API server with the operator's CRDs, RBAC permissions and webhooks. It outlives restarts of the operator. */
 import { type ApiServer, type ApiServerOptions, startApiServer } from '@k8sop/apiserver';
 import type { Manifests } from '@k8sop/builders';
+import { CustomResourceDefinition } from '@k8sop/builders/kinds';
 import {
   type AnyKind,
   type ClusterAuth,
@@ -24,10 +25,10 @@ import { TestObjects } from './test-objects.ts';
 export interface TestOptions {
   /**
    * Further custom resources that the cluster has. Kinds that the operator reconciles, owns or watches are installed automatically if
-   * `customResource` made them.
+   * `customResource` or `k8sop-manifests types --own` made them.
    */
   readonly kinds?: readonly AnyKind[];
-  /** CustomResourceDefinitions of kinds that `customResource` did not make, as `k8sop-manifests import crds.yaml` writes them. */
+  /** CustomResourceDefinitions of kinds that do not carry theirs, as `k8sop-manifests import crds.yaml` writes them. */
   readonly definitions?: readonly Manifestable<KubeObject>[];
   /**
    * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails. @default 'all'
@@ -40,6 +41,11 @@ export interface TestOptions {
   readonly workloads?: boolean;
   /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners fail a test */
   readonly within?: Duration;
+}
+
+export interface ClusterOptions extends TestOptions {
+  /** Shared by the clusters of one check. The first validates and installs the CRDs, and the others start with its copies. */
+  readonly installed?: { crds?: readonly KubeObject[]; manifests?: Manifests; readonly schemas: Map<string, unknown> };
 }
 
 export interface TestCluster extends AsyncDisposable {
@@ -55,21 +61,25 @@ export interface TestCluster extends AsyncDisposable {
 
 export async function startTestCluster<K extends AnyKind>(
   operator: Operator<K, never> | Manager,
-  { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s' }: TestOptions,
+  { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s', installed }: ClusterOptions,
   clock: MovableClock = new MovableClock(),
   server: ApiServerOptions = {},
 ): Promise<TestCluster> {
   const { controllers, settings } = partsOf(operator);
   const specs = controllers.map(({ spec }) => spec);
   const withinMs = parseDuration(within, 'within');
+  const manifests = async (): Promise<readonly KubeObject[]> =>
+    (installed === undefined ? await manifestsOf(operator) : (installed.manifests ??= await manifestsOf(operator)))
+      .objects;
   // Rules exclude the operator's namespace, which only its manifests know.
   const rules = specs.flatMap(ruleWebhooks);
-  const deployed = rules.length === 0 ? [] : (await manifestsOf(operator)).objects;
+  const deployed = rules.length === 0 ? [] : await manifests();
   const account = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
   const api = await startApiServer({
     // In a cluster, the pods that a handler receives have the volume and the mounts of their token.
     serviceAccounts: rules.some(({ kind }) => kind.kind === 'Pod') && 'tokens',
     ...server,
+    objects: installed?.crds ?? [],
     auth: rights === 'all' ? 'allow' : 'rbac',
     tokens: { tester: { name: 'tester', groups: ['system:masters'] }, operator: { name: 'operator' } },
     workloads: workloads && (server.workloads ?? true),
@@ -93,8 +103,14 @@ export async function startTestCluster<K extends AnyKind>(
     await webhooks?.[Symbol.asyncDispose]();
   };
   try {
-    await objects.install(definitions, webhooks?.manifests);
-    if (rights === 'manifests') await objects.grant('operator', (await manifestsOf(operator)).objects);
+    if (installed?.crds === undefined) await objects.install(definitions);
+    // `definitions` may also hold other objects.
+    else
+      for (const one of definitions)
+        if (!('kind' in one) || one.kind !== CustomResourceDefinition.kind) await objects.apply(one);
+    if (installed !== undefined) installed.crds ??= await objects.list(CustomResourceDefinition);
+    for (const object of webhooks?.manifests ?? []) await objects.apply(object);
+    if (rights === 'manifests') await objects.grant('operator', await manifests());
   } catch (error) {
     await close(); // the server would keep the process of the test alive
     throw error;

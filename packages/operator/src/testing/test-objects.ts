@@ -1,5 +1,6 @@
 /** The objects of a test's cluster, as the user of the operator sees them. */
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
+import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import {
   type AnyKind,
   type Duration,
@@ -12,6 +13,7 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import { groupOf } from '../group-of.ts';
+import { isDefinedKind } from '../webhooks/defined-kind.ts';
 import type { OperatorLog } from './operator-log.ts';
 
 /** Where a test looks for an object. */
@@ -49,15 +51,14 @@ export class TestObjects {
     this.#log = log;
   }
 
-  /** Installs the CRDs of all kinds that have one, further CRDs, and the objects that configure webhooks. */
-  async install(definitions: readonly Manifestable<KubeObject>[], webhooks: readonly KubeObject[] = []): Promise<void> {
+  /** Installs the CRDs of all kinds that have one, and further CRDs. No Service runs in a test, so a kind's CRD loses a conversion that needs one. */
+  async install(definitions: readonly Manifestable<KubeObject>[]): Promise<void> {
     for (const crd of definitions) await this.apply(crd);
-    for (const kind of this.#kinds) {
-      if ('crd' in kind && typeof kind.crd === 'function') {
-        await this.apply((kind.crd as () => Manifestable<KubeObject>)());
-      }
+    for (const kind of this.#kinds.filter(isDefinedKind)) {
+      const crd = kind.crd().toJSON() as V1CustomResourceDefinition & KubeObject;
+      const { conversion, ...spec } = crd.spec;
+      await this.apply(conversion?.webhook?.clientConfig?.service === undefined ? crd : { ...crd, spec });
     }
-    for (const object of webhooks) await this.apply(object);
   }
 
   /** Grants a user the permissions of the roles among `manifests`. */

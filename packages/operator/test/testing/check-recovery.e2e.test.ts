@@ -184,6 +184,7 @@ describe('checkRecovery finds', { timeout: 120_000 }, () => {
         'After a crash following write 1 of 2 (patch sites/status default/shop), the cluster ends differently:',
         '  ConfigMap default/page is missing, and exists without the fault',
         "Repeat only this run: { only: 'crash-after-1' }",
+        'The same with: lost-response-1, crash-before-2, outage-1, rejected-write-2',
       ].join('\n'),
     });
     const atWrites = [1, 2].flatMap((write) => [

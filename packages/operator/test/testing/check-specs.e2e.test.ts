@@ -47,6 +47,13 @@ const backups = (prunes: boolean) =>
     if (prunes) await ctx.prune(ConfigMap);
   });
 
+const scaled = databases(async (ctx, { backup }) => {
+  const web = new Deployment(ctx.name).container(container());
+  await ctx.apply(backup ? web : web.replicas(2));
+}).owns(Deployment);
+
+const paused = databases(async (ctx, { backup, tls }) => backup && tls && ctx.apply(new ConfigMap('config')));
+
 const restless = databases(async (ctx, { backup }) => backup || once(ctx.signal, 'abort'));
 
 const keepsSelector = databases(async (ctx, { nodeSelector = {} }) => {
@@ -100,6 +107,7 @@ describe('checkSpecs finds', { timeout: 120_000 }, () => {
       message: [
         'spec.backup: true → false ends differently from a new Database with false:',
         '  ConfigMap default/backup exists, and does not for a new one',
+        "If this field is meant to leave things as they are, as a pause does, pass { skip: 'spec.backup' }",
         "Repeat only this run: { only: 'spec.backup' }",
       ].join('\n'),
     });
@@ -197,6 +205,16 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
   it('passes a schedule, and a spec that waits for a missing object', async () => {
     const report = await check(hourly, 'spec.secret', { setUp: async (t) => void (await t.apply(new Secret('auth'))) });
     expect(report).toMatchObject({ changes: [expect.stringContaining('spec.secret')], fieldsWithoutEffect: [] });
+  });
+
+  it('passes an operator that leaves its replicas to an autoscaler', async () => {
+    expect((await check(scaled, 'spec.backup')).changesNotCompared).toEqual([]);
+  });
+
+  it('names each failed field in one error, and skip for a field that pauses', async () => {
+    await expect(check(paused, ['spec.backup', 'spec.tls'])).rejects.toThrow(
+      /skip: 'spec.backup'.*The same with: spec.tls/s,
+    );
   });
 
   it('passes an operator that reaches a spec in many small steps', async () => {

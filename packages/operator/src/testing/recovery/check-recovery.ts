@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type AnyKind, RequeueError, RuntimeError, TerminalError } from '@k8sop/runtime';
 import type { TestOptions } from '../test-cluster.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
+import { Alarm, runCases } from './alarms.ts';
 import type { Path } from './align-trees.ts';
 import { assertNames, selects, warnOfUnreadableResult } from './check-options.ts';
 import type { Outcome } from './cluster-history.ts';
@@ -82,7 +83,7 @@ const defaultBudget = 24;
  *
  * The scenario resets state outside the cluster when it begins, and may return that state, or a function that returns it, to have it compared. Pass a function as
  * `operator`, so that a crash also loses its variables.
- * @throws RuntimeError `RECOVERY_FAILED` with the fault and the differences; `SCENARIO_UNREPEATABLE` when runs without faults differ
+ * @throws RuntimeError `RECOVERY_FAILED` with each failed fault and its differences; `SCENARIO_UNREPEATABLE` when runs without faults differ
  */
 export async function checkRecovery<K extends AnyKind>(
   operator: OperatorSource<K>,
@@ -90,16 +91,24 @@ export async function checkRecovery<K extends AnyKind>(
   options: RecoveryOptions = {},
 ): Promise<RecoveryReport> {
   assertArguments(scenario, options);
+  const calledMs = performance.now();
   const { budget = options.only === undefined ? defaultBudget : Number.POSITIVE_INFINITY, seed = 1 } = options;
   const startMs = Math.floor(Date.now() / minuteMs) * minuteMs;
-  const check = new RecoveryCheck(operator, scenario, { within: '30s', ...options, startMs });
+  const check = new RecoveryCheck(operator, scenario, {
+    within: '30s',
+    ...options,
+    startMs,
+    installed: { schemas: new Map() },
+  });
   const planned = await check.addBaseline();
   await check.addBaseline();
   const wanted = selected(faultsOf(planned), options);
   const faults = sampleOf(wanted, planned, { budget, seed });
   const inconclusive: string[] = [];
-  for (const fault of faults)
-    if ((await check.inject(fault, planned)) === 'inconclusive') inconclusive.push(nameOf(fault));
+  const run = async (fault: Fault, hasFailed: boolean): Promise<void> => {
+    if ((await check.inject(fault, planned, hasFailed)) === 'inconclusive') inconclusive.push(nameOf(fault));
+  };
+  await runCases({ check: 'checkRecovery', cases: faults, nameOf, run }, calledMs);
   const omitted = wanted.filter((fault) => !faults.includes(fault)).map(nameOf);
   if (omitted.length > 0 && options.budget === undefined) {
     const remedy = 'pass { budget: Infinity } to run all, or a number to accept a sample';
@@ -152,11 +161,11 @@ class RecoveryCheck<K extends AnyKind> {
     return log;
   }
 
-  async inject(fault: Fault, planned: RunLog): Promise<'passed' | 'inconclusive'> {
-    await using run = await this.#start({ fault, planned });
-    const failure = (what: string, cause?: unknown): RuntimeError => {
+  async inject(fault: Fault, planned: RunLog, isImpatient: boolean): Promise<'passed' | 'inconclusive'> {
+    await using run = await this.#start({ fault, planned, isImpatient });
+    const failure = (what: string, causes: readonly string[], cause?: unknown): Alarm => {
       const message = `${describeFault(fault, run.log, planned)}, ${what}\nRepeat only this run: { only: '${nameOf(fault)}' }`;
-      return new RuntimeError('RECOVERY_FAILED', message, { details: { fault: nameOf(fault) }, cause });
+      return new Alarm(causes, 'RECOVERY_FAILED', message, { details: { fault: nameOf(fault) }, cause });
     };
     const errors = (): string[] =>
       run.handlers.failures.filter(({ error }) => isProgrammingError(error)).map(describeFailure);
@@ -178,7 +187,7 @@ class RecoveryCheck<K extends AnyKind> {
       }
     } catch (error) {
       if (run.isInconclusive) return 'inconclusive';
-      throw failure(`the scenario fails:\n  ${String(error)}`, error);
+      throw failure(`the scenario fails:\n  ${String(error)}`, String(error).split('\n', 1), error);
     }
     await run[Symbol.asyncDispose]();
     const last = outcomes.get(resyncCount) as Outcome;
@@ -194,7 +203,7 @@ class RecoveryCheck<K extends AnyKind> {
     }
     const found = [...outcomes].map(differences);
     if (found.some(({ length }) => length === 0)) return verdict();
-    throw failure(`the cluster ends differently:${listed(found[0] ?? [])}${run.logged}`);
+    throw failure(`the cluster ends differently:${listed(found[0] ?? [])}${run.logged}`, found[0] ?? []);
   }
 
   #differences(fault: Fault, resync: number, outcome: Outcome): readonly string[] {

@@ -10,14 +10,14 @@ import { partsOf } from '../../operator-settings.ts';
 import { MovableClock } from '../movable-clock.ts';
 import type { Interference } from '../operator-client.ts';
 import { kindsOf } from '../rbac-report.ts';
-import { startTestCluster, type TestCluster, type TestOptions } from '../test-cluster.ts';
-import type { ObjectOptions } from '../test-objects.ts';
+import { type ClusterOptions, startTestCluster, type TestCluster } from '../test-cluster.ts';
+import type { ObjectOptions, WaitOptions } from '../test-objects.ts';
 import { instanceOf, type OperatorSource, type OperatorTest, runOperator } from '../test-operator.ts';
 import { ClusterHistory, type HistoryOptions, type Outcome } from './cluster-history.ts';
 import { type Fault, outageMs, type Request, type RunLog, type Step } from './faults.ts';
 import { HandlerResults } from './handler-results.ts';
 
-export interface RunOptions extends TestOptions, Pick<HistoryOptions, 'view'> {
+export interface RunOptions extends ClusterOptions, Pick<HistoryOptions, 'view'> {
   readonly ignore?: readonly string[];
   /** The wall time at which all runs start, so that schedules agree. */
   readonly startMs: number;
@@ -28,6 +28,8 @@ export interface Deviation {
   /** `new-objects`: the operator is down until after the step, and each object is created with the manifest that it has by then. */
   readonly fault: Fault | { readonly type: 'new-objects'; readonly step: number };
   readonly planned: RunLog;
+  /** After its virtual time, `t.until` waits only briefly in real time, so that a check with many failed runs ends soon. */
+  readonly isImpatient?: boolean;
 }
 
 /** Longer than the default requeue of five minutes with its jitter. */
@@ -59,6 +61,7 @@ export class ScenarioRun implements AsyncDisposable {
   readonly #cluster: TestCluster;
   readonly #fault: Deviation['fault'] | undefined;
   readonly #planned: readonly Step[];
+  readonly #wait: WaitOptions;
   readonly #operator: ReturnType<typeof runOperator>;
   /** The longest time for which `.queue()` holds back a reconcile. */
   readonly #pacingMs: number;
@@ -100,7 +103,7 @@ export class ScenarioRun implements AsyncDisposable {
       ...specs.flatMap(({ pacing }) => [pacing?.debounce?.quietMs ?? 0, pacing?.rateLimit?.perMs ?? 0]),
     );
     return new ScenarioRun({ cluster, history, pacingMs, deviation }, (interference) =>
-      runOperator(cluster, first, source, interference),
+      runOperator(cluster, first, source, { ...interference, schemas: options.installed?.schemas }),
     );
   }
 
@@ -119,6 +122,7 @@ export class ScenarioRun implements AsyncDisposable {
     this.handlers = new HandlerResults(history);
     this.#pacingMs = pacingMs;
     this.#fault = fault;
+    this.#wait = deviation?.isImpatient === true ? { within: '1s' } : {};
     this.#planned = deviation?.planned.steps ?? [];
     this.#operator = start({
       write: (name, send) => this.#request(this.log.writes, name, send),
@@ -227,7 +231,7 @@ export class ScenarioRun implements AsyncDisposable {
       list: (...args) => this.#read(() => t.list(...args)),
       until: (kind, name, condition, options) =>
         this.#read(
-          () => t.until(kind, name, condition, options),
+          () => t.until(kind, name, condition, { ...this.#wait, ...options }),
           () =>
             t
               .get(kind, name, options)
@@ -235,7 +239,7 @@ export class ScenarioRun implements AsyncDisposable {
         ),
       untilGone: (kind, name, options) =>
         this.#read(
-          () => t.untilGone(kind, name, options),
+          () => t.untilGone(kind, name, { ...this.#wait, ...options }),
           async () => (await t.get(kind, name, options)) === undefined,
         ),
       [Symbol.asyncDispose]: async () => {},

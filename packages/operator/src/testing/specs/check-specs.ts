@@ -12,11 +12,12 @@ import {
 } from '@k8sop/runtime';
 import { groupOf } from '../../group-of.ts';
 import type { Path } from '../recovery/align-trees.ts';
+import { Alarm, runCases } from '../recovery/alarms.ts';
 import { assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
 import type { Outcome } from '../recovery/cluster-history.ts';
 import { Expectation, listed } from '../recovery/expectation.ts';
 import { describeFailure, isProgrammingError } from '../recovery/handler-errors.ts';
-import { startTestCluster, type TestOptions } from '../test-cluster.ts';
+import { type ClusterOptions, startTestCluster, type TestOptions } from '../test-cluster.ts';
 import { instanceOf, type OperatorSource, type OperatorTest } from '../test-operator.ts';
 import { managedPart } from './managed-part.ts';
 import { type SpecChange, specChanges } from './spec-changes.ts';
@@ -66,7 +67,7 @@ const retained = /^(PersistentVolumeClaim|PersistentVolume|Job) /;
  * Checks that an operator handles changes of a spec. From the valid object `example`, A, it makes objects B that differ in one field.
  * A → B must settle like a new B, and A → B → A like a new A. No valid spec may end in a programming error, or in a child that the API
  * server rejects; a handler declines a spec or a change with `TerminalError`.
- * @throws RuntimeError `SPECS_FAILED` with the change and the differences; `SCENARIO_UNREPEATABLE` when two equal runs differ
+ * @throws RuntimeError `SPECS_FAILED` with each failed change and its differences; `SCENARIO_UNREPEATABLE` when two equal runs differ
  */
 export async function checkSpecs<K extends AnyKind>(
   operator: OperatorSource<K>,
@@ -74,9 +75,11 @@ export async function checkSpecs<K extends AnyKind>(
   options: SpecsOptions = {},
 ): Promise<SpecsReport> {
   const { ignore = [], only, skip } = options;
+  const calledMs = performance.now();
+  const installed = { schemas: new Map() };
   assertNames('checkSpecs: ignore', ignore, 'status.primary');
   const object = JSON.parse(JSON.stringify(example) ?? '{}') as KubeObject & { readonly spec?: unknown };
-  const schema = await specSchemaOf(operator, object, options);
+  const schema = await specSchemaOf(operator, object, { ...options, installed });
   const { fields, changes } = specChanges(object.spec ?? {}, schema);
   assertFields(fields, options);
   const isWanted = (field: string): boolean =>
@@ -84,20 +87,23 @@ export async function checkSpecs<K extends AnyKind>(
   const check = new SpecCheck(operator, object, {
     within: '30s',
     ...options,
+    installed,
     view: (stored) =>
       managedPart(isSameObject(stored, object) ? ({ ...stored, spec: undefined } as KubeObject) : stored),
     startMs: Math.floor(Date.now() / minuteMs) * minuteMs,
   });
   await check.assertExample(object.spec ?? {});
   const checked: (SpecChange & Verdict)[] = [];
-  for (const change of changes.filter(({ field }) => isWanted(field))) {
+  const run = async (change: SpecChange): Promise<void> => {
     const verdict = await check.run(change).catch((error: unknown) => {
       throw isRuntimeError(error, 'WAIT_TIMEOUT')
-        ? failureOf(change, `does not settle:\n  ${error.message}`, error)
+        ? failureOf(change, `does not settle:\n  ${error.message}`, [error.message], error)
         : error;
     });
     if (verdict !== 'rejected') checked.push({ ...change, ...verdict });
-  }
+  };
+  const cases = changes.filter(({ field }) => isWanted(field));
+  await runCases({ check: 'checkSpecs', cases, nameOf: ({ field }) => field, run }, calledMs);
   const within = (field: string) => checked.filter((change) => selects(field, change.field, fieldSeparator));
   const outermost = (names: readonly string[]) =>
     names.filter(
@@ -146,8 +152,9 @@ class SpecCheck<K extends AnyKind> {
 
   async run(change: SpecChange): Promise<Verdict | 'rejected'> {
     const { from, to } = change;
-    const fail = (what: string, differences: readonly string[], { logged }: Settled): void => {
-      if (differences.length > 0) throw failureOf(change, `${what}:${listed(differences)}${logged}`);
+    const fail = (what: string, differences: readonly string[], { logged }: Settled, advice = ''): void => {
+      if (differences.length > 0)
+        throw failureOf(change, `${what}:${listed(differences)}${logged}${advice}`, differences);
     };
     const [newA, newB] = [await this.#new(from, 1), await this.#new(to, 1)];
     if (newA instanceof Error || newB instanceof Error || newA.failures.length > 0) return 'rejected';
@@ -163,7 +170,8 @@ class SpecCheck<K extends AnyKind> {
     if (isSettled(changed)) {
       fail('fails', errorsIn(changed, change.isEmbedded && failure !== undefined), changed);
       const differences = forth === undefined ? await this.#differences(changed, to, { period: 1, isBlocked }) : [];
-      fail(`ends differently from a new ${this.#kind} with ${change.value}`, differences, changed);
+      const advice = `\nIf this field is meant to leave things as they are, as a pause does, pass { skip: '${change.field}' }`;
+      fail(`ends differently from a new ${this.#kind} with ${change.value}`, differences, changed, advice);
     }
     if (isSettled(undone)) {
       fail('and back fails', errorsIn(undone, false), undone);
@@ -222,9 +230,14 @@ class SpecCheck<K extends AnyKind> {
   }
 }
 
-function failureOf({ title, field, from, to }: SpecChange, what: string, cause?: unknown): RuntimeError {
+function failureOf(
+  { title, field, from, to }: SpecChange,
+  what: string,
+  causes: readonly string[],
+  cause?: unknown,
+): Alarm {
   const message = `${title} ${what}\nRepeat only this run: { only: '${field}' }`;
-  return new RuntimeError('SPECS_FAILED', message, { details: { field, from, to }, cause });
+  return new Alarm(causes, 'SPECS_FAILED', message, { details: { field, from, to }, cause });
 }
 
 function isSettled(result: Settled | Error | undefined): result is Settled {
@@ -274,7 +287,7 @@ function withoutProgress(outcome: Outcome): Outcome {
 async function specSchemaOf<K extends AnyKind>(
   operator: OperatorSource<K>,
   { apiVersion, kind }: KubeObject,
-  options: TestOptions,
+  options: ClusterOptions,
 ): Promise<StructuralSchema> {
   await using cluster = await startTestCluster(instanceOf(operator), options, undefined, { tls: false });
   const versions = (await cluster.objects.list(CustomResourceDefinition)).flatMap(({ spec }) =>
@@ -283,7 +296,7 @@ async function specSchemaOf<K extends AnyKind>(
   const schema = versions[0]?.schema?.openAPIV3Schema?.properties?.['spec'];
   if (schema !== undefined) return schema as StructuralSchema;
   const fix =
-    "pass a manifest of the operator's custom resource, and its CRD in `definitions` unless `customResource` made it";
+    "pass a manifest of the operator's custom resource, and its CRD in `definitions` unless the kind carries it";
   throw new RuntimeError(
     'OPTION_INVALID',
     `checkSpecs: no CRD has a spec for the example's kind ${kind} in ${apiVersion}; ${fix}`,

@@ -31,7 +31,14 @@ export const typicalObjects: readonly object[] = [
 
 /** Smaller types, such as `{ name, value }`, are also common among an author's own. */
 const minFields = 3;
-const smallTypes = ['limits,requests', 'matchExpressions,matchLabels', 'metadata,spec'];
+const smallTypes = [
+  'limits,requests',
+  'localhostProfile,type',
+  'matchExpressions,matchLabels',
+  'metadata,spec',
+  'rollingUpdate,type',
+  'whenDeleted,whenScaled',
+];
 let signatures: ReadonlySet<string> | undefined;
 
 /** Whether `schema` has exactly the fields of a Kubernetes type, or is a whole object. */

@@ -8,7 +8,10 @@ type FieldSet = { readonly [step: string]: FieldSet | undefined };
 export function managedPart(object: KubeObject): KubeObject {
   const { apiVersion, kind, metadata } = object;
   const { name, namespace, deletionTimestamp, managedFields = [] } = metadata;
-  const sets = managedFields.map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet);
+  // That manager holds the replicas that an apply has left to an autoscaler.
+  const sets = managedFields
+    .filter(({ manager }) => manager !== 'k8sop-replicas')
+    .map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet);
   const part = (sets.length === 0 ? {} : partOf(object, sets)) as Partial<KubeObject>;
   return {
     ...part,

@@ -52,6 +52,19 @@ export function specChanges(
   };
 }
 
+/** The content of an object with only its required fields and a spec, and then with each single change of that spec. */
+export function smallestObjects(root: StructuralSchema): readonly object[] {
+  const { properties = {}, required = [] } = root;
+  const names = [...required, 'spec'].filter(
+    (name) => name in properties && !/^(apiVersion|kind|metadata)$/.test(name),
+  );
+  const smallest = Object.fromEntries(
+    names.map((name) => [name, valuesFor(properties[name] ?? {}, undefined, name)[0]]),
+  );
+  const { changes } = specChanges(smallest['spec'] ?? {}, properties['spec'] ?? {});
+  return [smallest, ...changes.map(({ to }) => ({ ...smallest, spec: to }))];
+}
+
 /** In an embedded type, only the fields that the example sets are varied. */
 function placesBelow(outer: Place): readonly Place[] {
   return placesIn(outer)
