@@ -34,6 +34,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
+import { kindOf } from '@k8sop/builders/kinds';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
 import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
@@ -179,7 +180,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Adopts what earlier versions of this operator left: finalizers, field managers, selectors or namespaces that it no longer uses.
+   * Adopts what earlier versions of this operator left: finalizers, field managers, conditions, selectors or namespaces that it no longer uses.
    * The last call wins. Remove it once every object has been reconciled.
    */
   adoptFrom(earlier: EarlierVersions): this {
@@ -202,7 +203,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   withFinalizer(name?: string): this {
     if (name === undefined) return this.#withIdentity({ finalizer: true });
-    if (!name.includes('/') || !isQualifiedName(name)) {
+    // Custom resources also accept a domain alone, which many Go operators use.
+    const { apiVersion, kind } = this.#settings.spec.kind;
+    if (!(kindOf(apiVersion, kind) === undefined ? /[./]/ : /\//).test(name) || !isQualifiedName(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `.withFinalizer(): ${JSON.stringify(name)} must be a domain and a name, as in 'example.com/finalizer'`,

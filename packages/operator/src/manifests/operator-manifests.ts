@@ -13,7 +13,8 @@ import {
   RoleBinding,
   ServiceAccount,
 } from '@k8sop/builders';
-import { RuntimeError } from '@k8sop/runtime';
+import { kindOf } from '@k8sop/builders/kinds';
+import { controllerName, RuntimeError } from '@k8sop/runtime';
 import { type ElectionNeeds, needsOf } from '../leader-election/election.ts';
 import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
 import { hasWebhooks, reconciles } from '../webhooks/webhook-needs.ts';
@@ -43,6 +44,7 @@ export function operatorManifests(
   const deployment = resolveDeployment(options, first, election, settings, specs.some(reconciles));
   const { name, namespace } = deployment;
   if (settings.election === undefined && election !== undefined) options.onWarning?.(impliedLease(name, namespace));
+  for (const crd of missingCrds(specs)) options.onWarning?.(missingCrd(crd));
   const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';
   const account = new ServiceAccount(name).namespace(namespace).annotations(options.serviceAccountAnnotations ?? {});
   const roles = rolesOf(specs, name);
@@ -73,9 +75,20 @@ function impliedLease(name: string, namespace: string): string {
 Then call .withLeaderElection(new LeaseElection('${name}')), which keeps this Lease and removes this warning.`;
 }
 
-/** The CRDs of the kinds that `customResource` defined. */
+function missingCrd(name: string): string {
+  return `the manifests lack the CRD ${name}; unless another program installs it, generate the kind with k8sop-manifests types --own`;
+}
+
+/** The names of the CRDs that the operator needs in order to reconcile, and does not install. */
+function missingCrds(specs: readonly DeployedSpec[]): ReadonlySet<string> {
+  const own = definedKinds(specs).map((kind) => controllerName(kind));
+  const custom = specs.filter((spec) => reconciles(spec) && kindOf(spec.kind.apiVersion, spec.kind.kind) === undefined);
+  return new Set(custom.map(({ kind }) => controllerName(kind)).filter((name) => !own.includes(name)));
+}
+
+/** The CRDs that the kinds carry, each once. */
 function crdsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
-  const byName = new Map(definedKinds(specs).map((kind) => [`${kind.plural} ${kind.apiVersion}`, kind.crd()]));
+  const byName = new Map(definedKinds(specs).map((kind) => [controllerName(kind), kind.crd()]));
   return [...byName.values()] as unknown as ManifestsInput[];
 }
 

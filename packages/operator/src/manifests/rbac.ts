@@ -82,7 +82,8 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
     const cached = [...(isDefinedKind(kind) ? [permission(kind, ['list', 'watch'])] : []), ...ofWatches];
     return cached.length === 0 ? [] : [...cached, ...ofScale, ...ofNamespaces];
   }
-  const hasStatus = 'statusSubresource' in kind && kind.statusSubresource === true;
+  const writesConditions = spec.degradedCondition === true || earlier?.conditions !== undefined;
+  const hasStatus = writesConditions || ('statusSubresource' in kind && kind.statusSubresource === true);
   return [
     permission(kind, ['list', 'watch']),
     ...(finalizer === undefined && earlier === undefined ? [] : [permission(kind, ['get', 'patch'])]),

@@ -49,7 +49,10 @@ type InstalledCrd = CustomResourceDefinition & { readonly status?: { readonly st
 export async function migrate(operator: object, options: MigrateOptions): Promise<void> {
   const specs = partsOf(operator).controllers.map(({ spec }) => spec);
   const kinds = definedKinds(specs);
-  if (kinds.length === 0) throw blocked('the operator has no kind that customResource() made');
+  if (kinds.length === 0)
+    throw blocked(
+      'the operator installs no CRD; define the kind with customResource(), or with k8sop-manifests types --own',
+    );
   const { cluster } = readEnvironment();
   const { kubeconfig } = options;
   const auth =

@@ -30,3 +30,4 @@ export {
 } from './plan.ts';
 export { simulate } from './simulation/simulate.ts';
 export { replicatedReason, Unknowns } from './simulation/unknowns.ts';
+export { smallestObjects } from '../testing/specs/spec-changes.ts';

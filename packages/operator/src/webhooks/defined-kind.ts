@@ -2,7 +2,7 @@
 import type { VersionConversion } from '@k8sop/builders/crd';
 import type { AnyKind, ControllerSpec } from '@k8sop/runtime';
 
-/** A kind that `customResource()` made. */
+/** A kind that `customResource()` or `k8sop-manifests types --own` made. */
 export interface DefinedKind extends AnyKind {
   readonly conversions?: Readonly<Record<string, VersionConversion>>;
   crd(): { toJSON(): unknown };

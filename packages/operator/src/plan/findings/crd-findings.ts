@@ -21,6 +21,8 @@ export interface CrdUpdate {
   readonly apiVersion: string;
   readonly versions: OwnVersions;
   readonly harmless: Harmless;
+  /** Another program converts, so the plan cannot show an object in other versions. */
+  readonly convertsElsewhere: boolean;
 }
 
 /** The fields in which two CRDs differ. The address and CA of a conversion webhook belong to the installation and are left out. */
@@ -39,6 +41,7 @@ export function crdFindings({
   apiVersion,
   versions,
   harmless,
+  convertsElsewhere,
 }: CrdUpdate): readonly DraftFinding[] {
   const subject = subjectOf(applied);
   const plural = pluralOf(applied.spec.names.kind);
@@ -87,7 +90,7 @@ export function crdFindings({
     others.delete(stored.apiVersion);
     return [
       ...rejection(stored, errors),
-      ...[...(errors.length > 0 ? [] : others)].flatMap((version) =>
+      ...[...(errors.length > 0 || convertsElsewhere ? [] : others)].flatMap((version) =>
         findingsIn(version, stored, after.object, before.errors),
       ),
       ...withFields('drops', stored, changes.filter(losesData), 'on the next write'),

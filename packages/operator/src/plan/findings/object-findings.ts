@@ -1,6 +1,6 @@
 /** Classifies what happened to one object during a plan. */
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
-import type { KubeObject } from '@k8sop/runtime';
+import type { KubeObject, StatusCause } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import { lastAppliedAnnotation } from '../input/snapshot.ts';
 import { type FieldChange, type PlanAction, subjectOf } from '../plan.ts';
@@ -15,8 +15,12 @@ const bookkeeping =
 
 const described = (fields: string): string => fields;
 
-/** Returns undefined if nothing worth reporting happened. */
-export function objectFinding(history: ObjectHistory, written: WrittenObject | undefined): DraftFinding | undefined {
+/** Returns undefined if nothing worth reporting happened. `rejection` has the causes of a replacement. */
+export function objectFinding(
+  history: ObjectHistory,
+  written: WrittenObject | undefined,
+  rejection: readonly StatusCause[] = [],
+): DraftFinding | undefined {
   const { before, last, exists } = history;
   const finding = (
     action: PlanAction,
@@ -44,10 +48,11 @@ export function objectFinding(history: ObjectHistory, written: WrittenObject | u
   if (before.metadata.uid !== last.metadata.uid) {
     // A Job has its own UID in its selector and labels.
     const isGenerated = ({ after }: FieldChange): boolean => after === last.metadata.uid;
+    const rank = ({ path }: FieldChange): number => Number(rejection.some((cause) => isCause(path, cause)));
     return finding(
       'replaces',
       described,
-      fields.filter((field) => !isGenerated(field)),
+      fields.filter((field) => !isGenerated(field)).sort((a, b) => rank(b) - rank(a)),
     );
   }
   // The status of a built-in kind belongs to its own controller.
@@ -79,6 +84,12 @@ export function objectFinding(history: ObjectHistory, written: WrittenObject | u
   }
   if (all.length === 0) return undefined;
   return finding(fields.length === 0 ? 'status' : 'changes', described, all);
+}
+
+/** The rejection of a StatefulSet names its whole spec, and quotes the fields that may change. */
+function isCause(path: string, { field = '', message = '' }: StatusCause): boolean {
+  const [inner] = /\w+/.exec(path.slice(field.length)) ?? [];
+  return field.startsWith(path) || (path.startsWith(field) && !message.includes(`'${inner}'`));
 }
 
 function isCustom({ apiVersion }: KubeObject): boolean {

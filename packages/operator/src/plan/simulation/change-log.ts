@@ -2,7 +2,7 @@
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
 import { sameJson } from '@k8sop/builders/syntax';
-import type { KubeObject } from '@k8sop/runtime';
+import type { KubeObject, StatusCause } from '@k8sop/runtime';
 import { objectId } from '../identity.ts';
 import type { WriteRequest } from '../input/server-dry-run.ts';
 import type { SentWrite } from './observed-access.ts';
@@ -35,6 +35,8 @@ export class ChangeLog {
   readonly histories: Map<string, ObjectHistory> = new Map();
   /** The objects for which the operator sent a write. Other objects change only by garbage collection and simulated rollouts. */
   readonly written: Map<string, WrittenObject> = new Map();
+  /** Why the API server last rejected a manifest of each object. */
+  readonly rejections: Map<string, readonly StatusCause[]> = new Map();
   commits = 0;
   readonly #keepsRequests: boolean;
 

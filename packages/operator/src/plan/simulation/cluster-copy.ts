@@ -82,7 +82,9 @@ export class ClusterCopy implements AsyncDisposable {
     for (const manifest of manifests) {
       if (isCrd(manifest)) {
         const converting = webhooks.filter(isCrd).find(({ metadata }) => metadata.name === manifest.metadata.name);
-        findings.push(await this.#installCrd(converting ?? manifest));
+        findings.push(
+          await this.#installCrd(converting ?? manifest, converting === undefined && convertsByWebhook(manifest)),
+        );
       } else if (manifest.kind.endsWith('RoleBinding')) await this.#apply({ ...manifest, subjects: [operatorUser] });
       else if (manifest.kind.endsWith('Role')) await this.#apply(manifest);
     }
@@ -95,24 +97,37 @@ export class ClusterCopy implements AsyncDisposable {
     await this.#api.stop();
   }
 
-  async #installCrd(manifest: Crd): Promise<readonly DraftFinding[]> {
+  /** `convertsElsewhere`: another program serves the conversion, and the copy must not call it. */
+  async #installCrd(manifest: Crd, convertsElsewhere: boolean): Promise<readonly DraftFinding[]> {
     const { objects, kinds, gaps, versions, harmless } = this.#options;
     const installed = objects.filter(isCrd).find(({ metadata }) => metadata.name === manifest.metadata.name);
     const kind = kinds.find((one) => resourceName(one) === manifest.metadata.name);
     if (kind === undefined) return [];
     try {
-      const applied = await this.#apply(manifest);
+      const local = await this.#apply(convertsElsewhere ? withoutConversion(manifest) : manifest);
+      const applied: Crd = convertsElsewhere
+        ? { ...local, spec: { ...local.spec, conversion: { strategy: 'Webhook' } } }
+        : local;
       const stored = objects.filter((object) => groupKind(object) === groupKind(kind));
       const [isNew, { apiVersion }] = [gaps.isAbsent(kind), kind];
       const findings = [
-        ...crdFindings({ installed, applied, isNew, objects: stored, apiVersion, versions, harmless }),
+        ...crdFindings({
+          installed,
+          applied,
+          isNew,
+          objects: stored,
+          apiVersion,
+          versions,
+          harmless,
+          convertsElsewhere,
+        }),
         ...versionFindings(installed, applied, objects),
       ];
       if (gaps.lacksOtherNamespaces(kind) && findings.some(({ subject }) => subject?.kind === applied.kind)) {
         const summary = 'the change also applies to the objects of other namespaces, which the plan could not list';
         findings.push(note('unknown', summary, subjectOf(manifest)));
       }
-      const losesConversion = convertsByWebhook(installed) && !convertsByWebhook(manifest);
+      const losesConversion = convertsByWebhook(installed) && !convertsByWebhook(local);
       if (!losesConversion || manifest.spec.versions.length === 1) return findings;
       return [...findings, note('unknown', 'the installed conversion webhook did not run', subjectOf(manifest))];
     } catch (error) {

@@ -4,9 +4,11 @@ import {
   type Context,
   type Handler,
   HttpKubeClient,
+  isStatusError,
   type KubeObject,
   type ObjectKey,
   type ResourceKind,
+  type StatusError,
 } from '@k8sop/runtime';
 import { type WriteRequest, writeVerbs } from '../input/server-dry-run.ts';
 
@@ -18,16 +20,25 @@ export interface SentWrite {
   readonly request: () => WriteRequest;
 }
 
-/** Returns a client class that calls `onWrite` after each successful write, in the context of the reconcile that sent it. */
-export function reportingClient(onWrite: (write: SentWrite) => void): typeof HttpKubeClient {
+/**
+ * Returns a client class that calls `onWrite` after each successful write, in the context of the reconcile that sent it, and
+ * `onInvalid` for each manifest that the API server rejects.
+ */
+export function reportingClient(
+  onWrite: (write: SentWrite) => void,
+  onInvalid: (object: KubeObject, error: StatusError) => void,
+): typeof HttpKubeClient {
   class ReportingClient extends HttpKubeClient {}
   for (const verb of writeVerbs) {
     // Each of these methods has the arguments (kind, object or key, …, options).
     async function write(this: HttpKubeClient, ...args: [ResourceKind, KubeObject | ObjectKey, ...object[]]) {
-      const result = await Reflect.apply(HttpKubeClient.prototype[verb], this, args);
+      const [kind, target] = args;
+      const result = await Reflect.apply(HttpKubeClient.prototype[verb], this, args).catch((error: unknown) => {
+        if (isStatusError(error, 422) && 'metadata' in target) onInvalid(target, error);
+        throw error;
+      });
       const { object, outcome } = result as { readonly object?: KubeObject; readonly outcome?: string };
       const { subresource, dryRun } = args.at(-1) as { readonly subresource?: string; readonly dryRun?: boolean };
-      const [kind, target] = args;
       const named = 'metadata' in target ? target.metadata : target;
       const key = { ...named, name: named.name ?? object?.metadata.name ?? '' };
       const request = (): WriteRequest => {

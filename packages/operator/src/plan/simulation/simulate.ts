@@ -24,6 +24,7 @@ import { InputGaps } from '../findings/input-gaps.ts';
 import { installationFindings, ownConfigurations } from '../findings/installation-findings.ts';
 import { nextEditFindings } from '../findings/next-edits.ts';
 import { objectFinding } from '../findings/object-findings.ts';
+import { predecessorFindings } from '../findings/predecessor-findings.ts';
 import { reconcileFindings } from '../findings/reconcile-findings.ts';
 import { SecretMask } from '../findings/secret-mask.ts';
 import { type ChangedObject, writeFindings } from '../findings/write-findings.ts';
@@ -158,6 +159,7 @@ class Simulation {
         ...this.#gaps.findings,
         ...ofCrds,
         ...installationFindings(this.#subject, this.#harmless),
+        ...predecessorFindings(snapshot.objects, this.#subject.manifests, specs, this.#subject.workload.name),
         ...(await this.#nextEdits(copy, stop.signal)),
         ...reconcileFindings({
           specs: specs.filter(reconciles),
@@ -203,11 +205,14 @@ class Simulation {
   }
 
   #runOperator({ copy, webhooks, onSynced, signal }: OperatorStart): Promise<void> {
-    const Client = reportingClient((write) => {
-      this.#monitor.noteWrite();
-      const isUncertain = currentReconcile() !== undefined && this.#unknowns.has(scopeId(currentReconcile()));
-      this.#changes.write(write, isUncertain);
-    });
+    const Client = reportingClient(
+      (write) => {
+        this.#monitor.noteWrite();
+        const isUncertain = currentReconcile() !== undefined && this.#unknowns.has(scopeId(currentReconcile()));
+        this.#changes.write(write, isUncertain);
+      },
+      (object, { details }) => this.#changes.rejections.set(objectId(object), details.causes ?? []),
+    );
     const lacksData = this.#gaps.hasUnread || this.#omitted.size > 0;
     const run = (): Promise<void> =>
       runPlanned(this.#subject.operator, {
@@ -268,7 +273,7 @@ class Simulation {
         last = Object.assign({}, last, { status: Object(before).status });
       const between = recorded.between.map((state) => this.#versions.convert(state));
       const history = { ...recorded, before, between, last };
-      const finding = objectFinding(history, written);
+      const finding = objectFinding(history, written, this.#changes.rejections.get(id));
       if (finding === undefined) return [];
       const lacksData = this.#gaps.isUnread(last) || this.#omitted.has(id) || hasPlaceholder(finding);
       return [{ history, written, finding, isUncertain: lacksData || written?.isUncertain === true }];

@@ -58,13 +58,16 @@ export function webhookConfigurations(
   /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
   const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
     const crd = crdOf(spec.kind as DefinedKind);
+    // Only an imported CRD has a conversion here. The operator cannot run it, so the API server has to.
+    const convertsElsewhere = crd.spec.conversion?.strategy === 'Webhook';
+    const ownVersion = crd.spec.versions.filter(({ name }) => spec.kind.apiVersion.endsWith(`/${name}`));
     const { namespaces, namespaceSelector = '' } = spec;
     const named =
       namespaces.length === 0 ? [] : [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }];
     const matchExpressions = spec.kind.namespaced ? [...named, ...parseLabelRequirements(namespaceSelector)] : [];
     return webhook(`${verb}.${spec.name}`, path + spec.name, specChanged, {
-      matchPolicy: 'Exact',
-      rules: [ruleOf(crd, crd.spec.versions, subresources)],
+      matchPolicy: convertsElsewhere ? 'Equivalent' : 'Exact',
+      rules: [ruleOf(crd, convertsElsewhere ? ownVersion : crd.spec.versions, subresources)],
       ...(matchExpressions.length === 0 ? {} : { namespaceSelector: { matchExpressions } }),
     });
   };

@@ -3,6 +3,8 @@
  * longer selected, or is selected.
  */
 
+import type { HandlerContext } from '../context/context.ts';
+import { conditionsOf } from '../../object/conditions.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import type { Action } from './action.ts';
@@ -123,10 +125,15 @@ export class Reconciler {
 
   /** Runs the author's handler. Its signal aborts when the object is deleted, so that `onDelete` need not wait. */
   async #handle(facts: ReconcileFacts): Promise<Action | void> {
-    const { active } = facts;
+    const { active, object } = facts;
+    const { reconcile, earlier } = this.#environment.spec;
+    const outdated = earlier?.conditions?.filter((type) => conditionsOf(object).some((one) => one.type === type)) ?? [];
     active.handlesObject = true;
     try {
-      return await callHandler(this.#environment, facts, this.#environment.spec.reconcile);
+      return await callHandler(this.#environment, facts, async (ctx) => {
+        if (outdated.length > 0) await (ctx as HandlerContext).removeCondition(...outdated);
+        return await reconcile(ctx);
+      });
     } finally {
       active.handlesObject = false;
     }
