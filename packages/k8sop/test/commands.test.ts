@@ -15,6 +15,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'commands-'));
   await writeFile(join(folder, 'throws.mjs'), '\nthrow new Error("no DATABASE_URL");');
   await writeFile(join(folder, 'empty.mjs'), 'export const count = 1;');
+  await writeFile(join(folder, 'pod.yaml'), '{ apiVersion: v1, kind: Pod, metadata: { name: a } }');
   const operator = '{ run() {}, manifests() {} }';
   const two = `export const a = ${operator}; export const b = ${operator};`;
   await writeFile(join(folder, 'two.mjs'), two);
@@ -132,6 +133,12 @@ it.each([
   [['new', 'FOLDER/My Operator'], 2, '"My Operator" is also the project\'s name'],
   [['new', 'FOLDER/a', '--sample', 'constructor'], 2, 'does not exist; use one of webapp-operator, ha-webapp-operator'],
   [['new', 'FOLDER/a', '--sample', 'manifests', '--ha'], 2, '--ha applies only to the sample webapp-operator'],
+  [
+    ['new', 'FOLDER/a', '--crd', 'FOLDER/pod.yaml'],
+    2,
+    'no CustomResourceDefinition of apiextensions.k8s.io/v1, only Pod of v1',
+  ],
+  [['new', 'FOLDER/a', '--crd', 'crd.yaml', '--sample', 'manifests'], 2, '--crd and --sample exclude each other'],
   [['dev', 'a.ts', '--timeout', '0'], 2, '--timeout 0 must be a whole number of seconds'],
   [['new'], 2, 'name the FOLDER to create'],
   [['new', ''], 2, 'an argument is empty'],

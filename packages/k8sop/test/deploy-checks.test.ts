@@ -53,6 +53,13 @@ describe('refuses', () => {
     );
   });
 
+  it("to replace another program's Deployment of the operator's name", async () => {
+    await using t = await simulatedCluster();
+    const next = await release({});
+    await applyAll([new Namespace('shop').toJSON() as KubeObject, { ...next.workload, metadata: key }], t.cluster);
+    await expect(t.deploy(next)).rejects.toThrow('Deployment shop/shop belongs to another program');
+  });
+
   it('to apply an object that is terminating', async () => {
     await using t = await simulatedCluster();
     await t.deploy(await release({}));

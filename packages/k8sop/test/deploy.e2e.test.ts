@@ -188,6 +188,19 @@ describe.concurrent('k8sop deploy', () => {
     expect(await t.installedImage()).toBe('');
   });
 
+  it('plans the first install if a reconciled kind has objects', async () => {
+    await using t = await startCluster();
+    const { stdout: uid } = await t.kubectl.run(['create', 'configmap', 'main', '-o', 'jsonpath={.metadata.uid}']);
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'main', uid, controller: true }];
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'key', ownerReferences } };
+    await t.kubectl.run(['create', '--field-manager=manager', '-f', '-'], JSON.stringify(secret));
+    const pruner = join(import.meta.dirname, 'fixtures/pruning-operator.ts');
+    expect(await t.run('deploy', pruner, '--image=pruner:1', '--no-build')).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('pass --accept deletes or --yes'),
+    });
+  });
+
   it('stops if a variable of the shell changes what the operator watches', async () => {
     await using t = await startCluster();
     expect(await t.start(['env', 'WATCH=default', ...deploying('shop:1')]).ended).toMatchObject({

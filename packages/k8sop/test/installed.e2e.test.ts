@@ -222,13 +222,14 @@ describe('the installed package k8sop', () => {
     });
   });
 
-  it.each(readdirSync(join(checkout, 'apps')).filter((sample) => sample !== 'webapp-operator'))(
-    'k8sop new --sample %s writes a project that installs, compiles and passes its tests',
+  const samples = readdirSync(join(checkout, 'apps')).filter((sample) => sample !== 'webapp-operator');
+  it.each([...samples.map((sample) => ['--sample', sample]), ['--crd', join(checkout, 'e2e/takeover/crd.yaml')]])(
+    'k8sop new %s %s writes a project that installs, compiles and passes its tests',
     { timeout: 300_000 },
-    async (sample) => {
+    async (flag, value) => {
       await using outside = await EmptyProject.create();
       const folder = join(outside.folder, 'mine');
-      await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder, '--sample', sample);
+      await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder, flag, value);
       expect(await readFile(join(folder, 'README.md'), 'utf8')).not.toMatch(/\.\.\/|apps\/|pnpm|@k8sop\/source/);
       await pnpm(folder, 'install', '--prefer-offline'); // links instead of unpacking; the first hour below uses npm
       await mustRun(folder, 'npm', 'run', 'typecheck');

@@ -191,7 +191,7 @@ export class DevCluster implements AsyncDisposable {
     const defined = [...this.#kinds.keys()].join(', ');
     throw new CommandError(
       'DEV_FAILED',
-      `no CRD defines ${apiVersion} ${kind}${defined === '' ? '' : ` (there are: ${defined})`}; edit or remove the sample`,
+      `no CRD defines ${apiVersion} ${kind}${defined === '' ? '' : ` (there are: ${defined})`}; correct the sample, add its CRD to the samples, or generate the kind with k8sop-manifests types --own`,
     );
   }
 

@@ -43,7 +43,9 @@ export const operateCommand: Command = {
     });
     try {
       const operator = (await loadOperator(file)) as DevOperator;
-      const { objects } = await operator.manifests();
+      const onWarning = (message: string): void =>
+        void (message.startsWith('the manifests lack the CRD') && process.stderr.write(`k8sop dev: ${message}\n`));
+      const { objects } = await operator.manifests({ onWarning });
       const prepared = once(process, 'message');
       Object.assign(process.env, webhookVariables(objects));
       notifyParent({ manifests: objects });

@@ -67,8 +67,8 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     for (const warning of settings.warnings) onWarning(warning);
     for (const directory of [out, helm]) await assertNoFile(directory);
     const operator = await loadWithEnvironment(file, options);
-    // A chart checks the installed election itself, so only the warnings about rules apply to it.
-    const ofChart = (message: string): void => void (/^\.(validate|mutate)\(/.test(message) && onWarning(message));
+    // A chart checks the installed election itself, so that warning does not apply to it.
+    const ofChart = (message: string): void => void (message.startsWith('webhooks add a Lease') || onWarning(message));
     const bundle = await operator.manifests(
       helm === undefined ? { onWarning, ...options } : { ...options, onWarning: ofChart, namespace: releaseNamespace },
     );

@@ -5,6 +5,7 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDns1035Label } from '@k8sop/builders/syntax';
 import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
+import { sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
 interface Sample {
@@ -25,11 +26,12 @@ const samples: Readonly<Record<string, Sample>> = {
 };
 
 export const newCommand: Command = {
-  usage: `Usage: k8sop new FOLDER [--ha | --sample NAME]
+  usage: `Usage: k8sop new FOLDER [--crd FILE] [--ha] [--sample NAME]
 
 Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
 folder's name.
 
+  --crd FILE       start from the CRDs in this YAML file ('-' reads standard input), instead of a sample
   --ha             three replicas with Raft leader election, instead of two with a Lease
   --sample NAME    webapp-operator      an operator with status, events and a finalizer (the default)
                    ha-webapp-operator   an operator with Raft leader election, and its manifests as code
@@ -39,6 +41,7 @@ folder's name.
 `,
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
+      crd: { type: 'string' },
       ha: { type: 'boolean', default: false },
       sample: { type: 'string', default: template },
     });
@@ -48,6 +51,8 @@ folder's name.
       throw new UsageError(`--sample ${values.sample} does not exist; use one of ${Object.keys(samples).join(', ')}`);
     }
     if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
+    if (values.crd !== undefined && values.sample !== template)
+      throw new UsageError('--crd and --sample exclude each other');
     const name = basename(resolve(folder));
     if (name.length > 42 || !isDns1035Label(name)) {
       throw new UsageError(
@@ -55,11 +60,15 @@ folder's name.
       );
     }
     if (existsSync(folder)) throw new UsageError(`${folder} exists; choose another name, or remove it`);
+    const warn = (message: string): void => output.err(`k8sop new: ${message}\n`);
+    const election = electionOf(name, values.ha);
+    const own = values.crd === undefined ? undefined : await sourcesFromCrd(values.crd, { name, election }, warn);
     // The project appears completely or not at all.
     const scratch = `${resolve(folder)}-${randomUUID()}`;
     await mkdir(scratch, { recursive: true });
     try {
       await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha });
+      if (own !== undefined) await replaceSources(scratch, own);
       await rename(scratch, folder);
     } finally {
       await rm(scratch, { recursive: true, force: true });
@@ -109,6 +118,16 @@ async function writeProject(folder: string, project: Project): Promise<void> {
   await writeFile(join(folder, '.gitignore'), 'node_modules/\n');
 }
 
+/** Turns the template's project into one with these files. */
+async function replaceSources(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
+  for (const sample of await filesOf(folder, ['samples'])) await rm(join(folder, sample));
+  const readme = (await readFile(join(folder, 'README.md'), 'utf8'))
+    .replace(/^A Kubernetes operator: .*/m, 'A Kubernetes operator for the CRDs in [`src/kinds.ts`](src/kinds.ts).')
+    .replace('the custom resource, its reconcile function, and', 'the reconcile function and');
+  for (const [file, text] of Object.entries({ ...files, 'README.md': readme }))
+    await writeFile(join(folder, file), text);
+}
+
 /** The files among and below `parts`, relative to `folder`. */
 async function filesOf(folder: string, parts: readonly string[]): Promise<readonly string[]> {
   const found = parts.map(async (part) => {
@@ -136,12 +155,15 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
   return from === template && basename(file) === 'operator.ts' ? withOwnName(text, name, ha) : text;
 }
 
-/** Adds the project's name, and a leader election from the first release on: adding one later needs a manual step. */
-function withOwnName(text: string, name: string, ha: boolean): string {
-  const election = ha
+function electionOf(name: string, ha: boolean): string {
+  return ha
     ? `new RaftConfig('${name}').serviceName('${name}-peers').certificates('managed')`
     : `new LeaseElection('${name}')`;
-  const calls = [`.deployAs('${name}')`, `.withLeaderElection(${election})`];
+}
+
+/** Adds the project's name, and a leader election from the first release on: adding one later needs a manual step. */
+function withOwnName(text: string, name: string, ha: boolean): string {
+  const calls = [`.deployAs('${name}')`, `.withLeaderElection(${electionOf(name, ha)})`];
   return text
     .replace(/ Operator,(?=[^;]* from 'k8sop';)/, ha ? ' Operator, RaftConfig,' : ' LeaseElection, Operator,')
     .replace(/^export const operator = [^;]*/m, (chain) => [chain.replaceAll(').', ')\n  .'), ...calls].join('\n  '));

@@ -30,7 +30,7 @@ export const deployCommand: Command = {
 async function deploy(args: DeployArguments, output: Output, signal: AbortSignal): Promise<void> {
   await using connection = await connect('deploy', args, output, signal);
   const { cluster } = connection;
-  const manifestsFor = await loadManifests(args.file, args.manifests, cluster, args.allowRead);
+  const { kinds, manifestsFor } = await loadManifests(args.file, args.manifests, cluster, args.allowRead);
   const bundle = await manifestsFor(args.manifests.image);
   const unbuilt = releaseOf(bundle);
   connection.announce(nameOf(unbuilt.workload));
@@ -47,7 +47,7 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   const accept = args.isConfigured ? ['--accept', 'lost-settings'] : [];
   await deployRelease(release, cluster, {
     force: args.force,
-    review: (rollout) => reviewRollout(rollout, args, cluster, output),
+    review: (rollout) => reviewRollout(rollout, kinds, args, cluster, output),
     // The values of `--env` may be secret, so the command has only the options that select the installation.
     commandFor: (image) =>
       cluster.k8sop(['deploy', args.file, '--image', image, '--no-build', ...accept], args.manifests),

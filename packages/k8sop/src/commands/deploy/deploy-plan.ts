@@ -6,10 +6,12 @@ import {
   type Finding,
   isDisruptive,
   note,
+  type OperatorNeeds,
   type Plan,
   planOf,
   replicatedReason,
 } from '@k8sop/operator/plan';
+import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf, type Output } from '../command.ts';
 import { actionWords, numberText, planRows } from '../plan/plan-rows.ts';
@@ -27,6 +29,7 @@ import { workloadChanges } from './workload-changes.ts';
 /** Resolves with whether it made a plan or asked, either of which may take long. @throws CommandError `DEPLOY_NEEDS_CONSENT` */
 export async function reviewRollout(
   rollout: Rollout,
+  needed: OperatorNeeds['kinds'],
   args: DeployArguments,
   cluster: Cluster,
   output: Output,
@@ -42,7 +45,7 @@ export async function reviewRollout(
 
   const others = await sharingFindings(rollout, cluster);
   const installed = [...installation.workloads, ...[...installation.current.values()].filter(isCrd)];
-  const needsPlan = installed.length > 0 && changed.size > 0 && !isScaling;
+  const needsPlan = changed.size > 0 && !isScaling && (installed.length > 0 || (await hasObjects(needed, cluster)));
   const plan = needsPlan ? await planDeploy(args, rollout, others, cluster, output) : undefined;
   if (plan !== undefined) print('plan', summaryOf(plan));
 
@@ -61,6 +64,23 @@ export async function reviewRollout(
   const keep = open.includes('lost-settings') ? 'to keep a lost setting, put it into k8sop.config.ts; ' : '';
   const message = `${what}, so nothing was changed; ${keep}to deploy anyway, pass --accept ${open.join()} or --yes`;
   throw new CommandError('DEPLOY_NEEDS_CONSENT', message);
+}
+
+/** Whether a reconciled kind has objects. One that cannot be listed counts, so that the plan reports the cause. */
+async function hasObjects(needed: OperatorNeeds['kinds'], cluster: Cluster): Promise<boolean> {
+  const lists = needed
+    .filter(({ primary }) => primary)
+    .flatMap((kind) =>
+      (kind.namespaces.length === 0 ? [{}] : kind.namespaces.map((namespace) => ({ namespace }))).map((scope) =>
+        cluster
+          .request((options) => cluster.client.listPage(kind, { ...scope, limit: 1, ...options }))
+          .then(
+            ({ items }) => items.length > 0,
+            (error: unknown) => !isStatusError(error, 404),
+          ),
+      ),
+    );
+  return (await Promise.all(lists)).includes(true);
 }
 
 /** Whether the same pods continue in another number. Between one and several, a Deployment also changes its budget and its spread. */

@@ -2,7 +2,7 @@
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { DeployOptions } from '@k8sop/operator';
-import { environmentOf, type Finder, operatorNeeds, SecretMask } from '@k8sop/operator/plan';
+import { environmentOf, type Finder, type OperatorNeeds, operatorNeeds, SecretMask } from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { literalVariables, loadWithEnvironment, variableList, withEnvironment } from '../manifest-options.ts';
@@ -10,8 +10,8 @@ import { HandlerProcess } from '../plan/handler-process.ts';
 import { type Cluster, ignoring } from './cluster.ts';
 
 /**
- * Returns a function that makes the manifests for an image. The module also sees the user's shell, so a second load without it checks that
- * the shell does not change what the operator watches.
+ * Returns the operator's kinds, and a function that makes the manifests for an image. The module also sees the user's shell, so a second
+ * load without it checks that the shell does not change what the operator watches.
  * @throws CommandError `MODULE_INVALID`
  */
 export async function loadManifests(
@@ -19,7 +19,7 @@ export async function loadManifests(
   options: DeployOptions,
   cluster: Cluster,
   allowRead: readonly string[] = [],
-): Promise<(image: string | undefined) => Promise<Manifests>> {
+): Promise<{ kinds: OperatorNeeds['kinds']; manifestsFor: (image: string | undefined) => Promise<Manifests> }> {
   const { envFrom = [], namespace = options.name } = options;
   const env = variableList(options.env).filter(
     ({ valueFrom }) => valueFrom?.secretKeyRef ?? valueFrom?.configMapKeyRef,
@@ -43,6 +43,7 @@ export async function loadManifests(
     const hint = `\nThe module was loaded without the pods' variables from Secrets and ConfigMaps (--env-from); ${why}. A placeholder in your shell works too.`;
     throw new CommandError('MODULE_INVALID', mask.text(messageOf(cause)) + (unresolved.size === 0 ? '' : hint));
   });
+  const inShell = await inPod(() => operatorNeeds(operator, options));
   if (unresolved.size === 0) {
     const { POD_NAME = 'operator-0', POD_NAMESPACE, NODE_ENV } = process.env; // the pods have these too
     const env = {
@@ -55,7 +56,7 @@ export async function loadManifests(
     const guard = { allowRead, mask: new SecretMask(), onProgress() {}, signal: cluster.signal };
     await using asInPod = new HandlerProcess({ file, env, deploy: options }, guard);
     const needs = await asInPod.needs().catch(() => undefined); // the plan reports a module that fails there
-    if (needs !== undefined && !sameJson(needs, await inPod(() => operatorNeeds(operator, options)))) {
+    if (needs !== undefined && !sameJson(needs, inShell)) {
       const message = `a variable of your shell changes the name, the kinds or the namespaces of ${file}, but the pods would not get it; unset it, or put it into env of k8sop.config.ts`;
       throw new CommandError('MODULE_INVALID', message);
     }
@@ -64,5 +65,8 @@ export async function loadManifests(
       `${file} was loaded without the variables that the command cannot read: ${[...unresolved.keys()].join(', ')}`,
     );
   }
-  return (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) }));
+  return {
+    kinds: inShell.kinds,
+    manifestsFor: (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) })),
+  };
 }

@@ -5,7 +5,7 @@ import { CustomResourceDefinition, type Kind } from '@k8sop/builders/kinds';
 import { CommandError } from '../command-error.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
-import { type Installation, isCrd, nameOf, type Release } from './installation.ts';
+import { type Installation, isCrd, isOfK8sop, nameOf, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { pauseOf } from './rollout-watch.ts';
 
@@ -27,6 +27,8 @@ export async function assertDeployable(release: Release, installation: Installat
   const { current, dropped } = installation;
   const name = nameOf(release.workload);
   for (const object of [...current.values(), ...dropped]) assertOurs(object, name, 'deploy');
+  const foreign = installation.workloads.find((one) => !isOfK8sop(one) && !one.metadata.labels?.[inventoryLabel]);
+  if (foreign !== undefined) throw rejection(`${titleOf(foreign)} belongs to another program; pass another --name`);
   assertTarget(installation.workloads, cluster);
   const terminating = [...current.values()].find((one) => one.metadata.deletionTimestamp && !isWorkload(one));
   if (terminating !== undefined) throw rejection(`${titleOf(terminating)} is terminating; wait until it is gone`);

@@ -34,6 +34,7 @@ export async function assertNothingAbandoned(
   inventory: Inventory,
   converted: readonly Crd[],
   cluster: Cluster,
+  keepsFinalizers: boolean,
 ): Promise<void> {
   const blocked = (what: string, ways: readonly string[]): CommandError =>
     new CommandError(
@@ -42,7 +43,7 @@ export async function assertNothingAbandoned(
     );
   const { workloads, unlisted } = inventory;
   const hidden = unlisted.filter((kind) => kind.includes('Role'));
-  if (hidden.length > 0 && allFinalizersOf(inventory)?.length !== 0) {
+  if (!keepsFinalizers && hidden.length > 0 && allFinalizersOf(inventory)?.length !== 0) {
     const what = `cannot list ${hidden.map(pluralOf).join(', ')} in all namespaces (forbidden), which show where objects may have the operator's finalizer`;
     throw blocked(what, ['use a context with permission to list them']);
   }
@@ -58,12 +59,13 @@ export async function assertNothingAbandoned(
     throw blocked(`the operator converts ${namesText(objects.map(titleOf), printable)}`, [deleteThem, keepThem]);
   }
 
-  const abandoned = await abandonedFinalizers(inventory, cluster);
+  const abandoned = keepsFinalizers ? undefined : await abandonedFinalizers(inventory, cluster);
   if (abandoned === undefined) return;
   const stop = workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
   throw blocked(`nothing would remove ${abandoned}`, [
     deleteThem,
     'deploy the operator under its new name, or move their namespaces to another shard',
+    'if another program removes that finalizer, as a predecessor that runs again does, pass --keep-finalizers',
     `to keep the objects without their cleanup, ${stop.join('')}remove that finalizer from each with kubectl edit`,
   ]);
 }

@@ -25,6 +25,7 @@ operator's finalizer or need its conversion. If you interrupt it, the next run c
   --target NAME         a target of k8sop.config.ts, which also has the default of FILE
   --kubeconfig FILE     default: $KUBECONFIG, or ~/.kube/config
   --context NAME        default: that of the target, else the current context
+  --keep-finalizers     leave the operator's finalizers on the objects, for a program that removes the same names
   --yes                 do not ask
   --timeout DURATION    limit for the wait until the pods are gone (default: 5m); a number is seconds
 `,
@@ -35,6 +36,7 @@ operator's finalizer or need its conversion. If you interrupt it, the next run c
       name,
       namespace,
       env,
+      'keep-finalizers': { type: 'boolean' },
       yes: { type: 'boolean' },
       timeout: { type: 'string' },
     } as const;
@@ -47,12 +49,15 @@ operator's finalizer or need its conversion. If you interrupt it, the next run c
       await using connection = await connect('uninstall', settings, output, signal);
       const installation = named ?? (await describedInstallation(settings, connection.cluster));
       connection.announce(installation);
-      await uninstall(installation, connection.cluster, async () => {
+      const confirm = async (): Promise<void> => {
         if (values.yes === true || (await ask('Remove these objects?', signal))) return;
         throw new CommandError(
           'DEPLOY_NEEDS_CONSENT',
           'nothing was removed; to uninstall without a question, pass --yes',
         );
+      };
+      await uninstall(installation, connection.cluster, confirm, {
+        keepsFinalizers: values['keep-finalizers'] === true,
       });
       return 0;
     });
@@ -70,6 +75,6 @@ function namedInstallation({ manifests: { name, namespace = name } }: Settings):
 }
 
 async function describedInstallation({ file = '', manifests }: Settings, cluster: Cluster): Promise<InstallationName> {
-  const manifestsFor = await loadManifests(file, manifests, cluster);
+  const { manifestsFor } = await loadManifests(file, manifests, cluster);
   return nameOf(releaseOf(await manifestsFor(undefined)).workload);
 }

@@ -28,6 +28,7 @@ export async function uninstall(
   installation: InstallationName,
   cluster: Cluster,
   confirm: () => Promise<void>,
+  { keepsFinalizers = false }: { readonly keepsFinalizers?: boolean } = {},
 ): Promise<void> {
   const { print, warn } = cluster.session;
   await using lock = new DeployLock(installation, 'k8sop uninstall', cluster);
@@ -40,7 +41,8 @@ export async function uninstall(
   for (const object of [...applied, ...crds]) assertOurs(object, installation, 'uninstall');
   assertTarget(workloads, cluster);
   const steps = uninstallSteps(inventory, crds);
-  await assertNothingAbandoned(inventory, crds, cluster);
+  await assertNothingAbandoned(inventory, crds, cluster, keepsFinalizers);
+  const kept = keepsFinalizers ? await abandonedFinalizers(inventory, cluster) : undefined;
   const unconverted = crds.map(withoutConversion).filter((wanted, index) => !leavesCaBundle(wanted, crds[index]));
   const problems = await problemsOf(unconverted, (crd) => cluster.apply(crd, { force: true, dryRun: true }), cluster);
   await assertDeletable(steps, installation, cluster, problems);
@@ -54,16 +56,17 @@ export async function uninstall(
   ]);
   list('keep', [
     'CRDs, custom resources, namespaces, volumes, Secrets, and the state of the leader election',
+    ...(kept === undefined ? [] : [`a deletion hangs until another program removes ${kept}`]),
     ...copies.map((copy) => `${titleOf(copy)}, which no release applied`),
   ]);
   if (unlisted.length > 0)
     warn(`cannot list ${unlisted.map(pluralOf).join(', ')} in all namespaces (forbidden), so some may stay`);
   await confirm();
 
-  await assertNothingAbandoned(inventory, crds, cluster); // the question may have been open for long
+  await assertNothingAbandoned(inventory, crds, cluster, keepsFinalizers); // the question may have been open for long
   await runSteps(steps, cluster, { force: true, lock });
   print('removed', `${applied.length} objects`);
-  const late = await abandonedFinalizers(inventory, cluster);
+  const late = keepsFinalizers ? undefined : await abandonedFinalizers(inventory, cluster);
   if (late !== undefined) warn(`the operator has set a finalizer while it stopped; remove ${late} with kubectl edit`);
 }
 
