@@ -1,8 +1,10 @@
 /** What the operator's own manifests leave behind or break. `kubectl apply` deletes nothing. Each summary ends with the step that avoids it. */
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
+import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { Role } from '@k8sop/builders/kinds';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
 import { ruleWebhooks } from '../../webhooks/admission/rule-configuration.ts';
+import { webhookServiceName } from '../../webhooks/webhook-names.ts';
 import { electionRoles, keepsElection } from '../../manifests/election-role.ts';
 import { groupKind } from '../identity.ts';
 import type { OperatorNeeds } from '../input/operator-needs.ts';
@@ -25,6 +27,7 @@ export interface Installation {
 export function installationFindings(installation: Installation, harmless: Harmless): readonly Finding[] {
   return [
     ...webhookFindings(installation, harmless),
+    ...conversionFindings(installation),
     ...electionFindings(installation),
     ...finalizerFindings(installation),
   ];
@@ -90,6 +93,23 @@ function webhookFindings(
     ];
   });
   return [...left, ...unread, ...added];
+}
+
+/** A CRD that the release drops stays installed. cluster-copy.ts checks the CRDs that it keeps. */
+function conversionFindings({ snapshot, manifests, workload }: Installation): readonly Finding[] {
+  const crdsIn = (objects: readonly KubeObject[]) =>
+    objects.filter(({ kind }) => kind === 'CustomResourceDefinition') as Crd[];
+  return crdsIn(snapshot.objects).flatMap((crd) => {
+    const { metadata, spec, status } = crd;
+    const service = spec.conversion?.webhook?.clientConfig?.service;
+    const isOurs = service?.name === webhookServiceName(workload.name) && service.namespace === workload.namespace;
+    const used = spec.versions.filter(
+      ({ name, served, storage }) => served || storage || status?.storedVersions?.includes(name),
+    );
+    if (!isOurs || used.length < 2 || crdsIn(manifests).some((one) => one.metadata.name === metadata.name)) return [];
+    const summary = `no pod will convert between ${used.map(({ name }) => name).join(' and ')}, so requests fail; first remove its old versions, or delete it`;
+    return [note('fails', summary, subjectOf(crd))];
+  });
 }
 
 function electionFindings({ snapshot, manifests, workload: { name, namespace } }: Installation): readonly Finding[] {

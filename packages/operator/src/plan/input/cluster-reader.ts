@@ -95,7 +95,7 @@ export class ClusterReader {
     };
   }
 
-  /** The installed release's roles, and the objects with finalizers that only those cover. These copies are partial. */
+  /** The installed release's roles, and the CRDs and the objects with finalizers that only those cover. These copies are partial. */
   async #copyInstalledScope(kinds: readonly NeededKind[], workload: OperatorNeeds['workload']): Promise<Copy[]> {
     const copies = await Promise.all(
       grantKinds.map((kind) => this.#copy(kind, { namespaces: [], names: [workload.name] })),
@@ -111,7 +111,8 @@ export class ClusterReader {
       copies.flatMap(({ objects }) => objects),
       workload,
     );
-    for (const { resource, namespace } of grants.filter((grant) => allowsFinalizers(grant) && !isCopied(grant))) {
+    for (const grant of grants.filter((one) => one.verbs.includes('list') && !isCopied(one))) {
+      const { resource, namespace } = grant;
       let kind = Object.values(builtIn).find((one) => 'plural' in one && resourceName(one) === resource) as
         | ResourceKind
         | undefined;
@@ -120,7 +121,7 @@ export class ClusterReader {
         copies.push(copy);
         kind = (copy.objects as readonly V1CustomResourceDefinition[]).map(kindOfCrd)[0];
       }
-      if (kind === undefined) continue;
+      if (kind === undefined || !allowsFinalizers(grant)) continue;
       const copy = await this.#copy(kind, { namespaces: namespace === undefined ? [] : [namespace], names: [] });
       copies.push({ ...copy, objects: copy.objects.filter(({ metadata }) => metadata.finalizers !== undefined) });
     }
