@@ -42,8 +42,6 @@ export class Traffic implements AsyncDisposable {
   #successes = 0;
   #lastFailure: unknown;
   #isDisrupted = false;
-  #tolerated: RegExp | undefined;
-  #toleratedFailures = 0;
   /** The gaps after this write are reported. */
   #firstMeasured = 0;
 
@@ -92,14 +90,6 @@ export class Traffic implements AsyncDisposable {
     this.#successes = 0;
     await this.#until('requests succeed again', () => this.#successes >= 10);
     this.#isDisrupted = false;
-  }
-
-  /** Requests may fail during `action`, but only with `error`. The notes of the scenario count those that did. */
-  async tolerating(error: RegExp, action: () => Promise<unknown>): Promise<void> {
-    this.#tolerated = error;
-    await action();
-    this.#tolerated = undefined;
-    this.#install.notes.push(`${this.#toleratedFailures} requests failed with ${error}`);
   }
 
   /** Leaves the changes of leader so far out of the figures. */
@@ -151,8 +141,7 @@ export class Traffic implements AsyncDisposable {
       } catch (error) {
         this.#successes = 0;
         this.#lastFailure = error;
-        if (this.#tolerated?.test(String(error))) this.#toleratedFailures += 1;
-        else if (!mayFail && !this.#isDisrupted) this.#problems.push(`${new Date().toISOString()} ${String(error)}`);
+        if (!mayFail && !this.#isDisrupted) this.#problems.push(`${new Date().toISOString()} ${String(error)}`);
       }
       await sleep(intervalMs, undefined, { signal: this.#stop.signal });
     }

@@ -30,8 +30,7 @@ export const scenarios: readonly Scenario[] = [
       assert.match(await deploy(install, {}), /^apply +0 changed/m);
 
       assert.match(await deploy(install, { VALIDATE: 'true' }), /^stop +Deployment[^]*^ready +2 of 2 pods/m);
-      // The old pods serve a webhook, so they receive conversions too: see "During a rollout" in docs/reference/conversion.md.
-      await traffic.tolerating(/this release has no conversion/, () => deploy(install, { RELEASE: '1' }));
+      await deploy(install, { RELEASE: '1' });
       await traffic.use(['v1', 'v2']);
       await deploy(install, { RELEASE: '2' });
       await traffic.use(['v2']);

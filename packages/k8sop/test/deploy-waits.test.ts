@@ -2,7 +2,9 @@
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment, Event, Lease, Node, Pod, StatefulSet } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
-import { applyAll, release, signal, simulatedCluster } from './deployer.ts';
+import type { Crd } from '../src/commands/deploy/refusals.ts';
+import type { Step } from '../src/commands/deploy/rollout-steps.ts';
+import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
 
 const key = { namespace: 'shop', name: 'shop' };
 const lease = { ELECTION: 'lease' };
@@ -217,4 +219,29 @@ describe('one deploy at a time:', () => {
     expect(first.writes.filter((write) => write.startsWith('delete'))).toEqual([]);
     expect(t.lines.filter((line) => line.startsWith('warning: cannot hold the Lease'))).toHaveLength(2);
   });
+});
+
+/** The waits for the pods, and the steps of a CRD with its versions. `*` marks the storage version. */
+function crdStep({ action, object }: Step): readonly string[] {
+  const { versions, conversion } = (object as Partial<Crd>).spec ?? {};
+  if (versions === undefined) return action === 'await-ready' ? [action] : [];
+  const names = versions.map(({ name, storage }) => (storage ? `${name}*` : name)).sort();
+  return [`${action} ${names.join()} ${conversion?.strategy ?? 'None'}`];
+}
+
+it('adds a first conversion after the old pods, and stores the new version once the conversion has its caBundle', async () => {
+  await using t = await simulatedCluster();
+  await t.deploy(await release({ VALIDATE: 'true' }));
+  const next = await release({ VALIDATE: 'true', STORED: 'v2' });
+  const steps = (await stepsFor(next, t.cluster)).flatMap(crdStep);
+  expect(steps).toEqual([
+    'apply v1* None',
+    'await-ready',
+    'apply v1*,v2 Webhook',
+    'await-ca-bundle v1*,v2 Webhook',
+    'await-ready',
+    'apply v1,v2* Webhook',
+  ]);
+  await t.deploy(next);
+  expect(await stepsFor(next, t.cluster)).toHaveLength(1);
 });

@@ -1,7 +1,12 @@
 /** Runs `k8sop deploy` and `k8sop uninstall` for releases of `shopOperator` in the test's process, in simulated time. */
 import { type ApiServer, type ApiServerOptions, manualClock, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
-import { type Kind, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
+import {
+  CustomResourceDefinition,
+  type Kind,
+  MutatingWebhookConfiguration,
+  ValidatingWebhookConfiguration,
+} from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
 import { type HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
 import { injectCaBundle } from '../../operator/src/certificates/ca-bundle.ts';
@@ -63,7 +68,11 @@ export async function simulatedCluster(options: ApiServerOptions = {}): Promise<
   /** Simulated pods run no code, so this sets the `caBundle` for them. It fails during an outage, as theirs would. */
   const injectAll = async (): Promise<void> => {
     const injection = { client: cluster.client, caBundle: btoa('ca'), isOurs: () => true, signal };
-    for (const kind of [MutatingWebhookConfiguration, ValidatingWebhookConfiguration] as Kind<KubeObject>[])
+    for (const kind of [
+      CustomResourceDefinition,
+      MutatingWebhookConfiguration,
+      ValidatingWebhookConfiguration,
+    ] as Kind<KubeObject>[])
       for (const { metadata } of await cluster.client.listPage(kind, { signal }).then(
         ({ items }) => items,
         () => [],

@@ -82,6 +82,7 @@ export function unmetNeeds(
           .filter((binding) => binding.kind.endsWith('RoleBinding'))
           .filter((binding) => !objects.some((one) => titleOf(one) === titleOf(binding)))
           .map((binding) => `${titleOf(binding)} of a pod is missing`),
+        ...(isConvertedBy(objects, name) && !isConvertedBy(own, name) ? ['a pod does not serve the conversion'] : []),
         ...(versionsOf(own).some((version) => version.name === stored) ? [] : [`a pod does not know ${stored}`]),
       ];
     },

@@ -1,11 +1,16 @@
 /** The cluster of the deploy model: an embedded API server, and what the operator's pods would do in it, as simulated pods run no code. */
 import { type ApiServer, manualClock, startApiServer } from '@k8sop/apiserver';
-import { Lease, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
+import {
+  CustomResourceDefinition,
+  Lease,
+  MutatingWebhookConfiguration,
+  ValidatingWebhookConfiguration,
+} from '@k8sop/builders/kinds';
 import { type Clock, HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
 import { injectCaBundle } from '../../../operator/src/certificates/ca-bundle.ts';
 import { titleOf } from '../../src/commands/deploy/cluster.ts';
 import type { History } from './history.ts';
-import { electionOf, podsIn, type Stored } from './invariants.ts';
+import { electionOf, isConvertedBy, podsIn, type Stored } from './invariants.ts';
 import { Scheduler } from './scheduler.ts';
 
 /** Each installation has the namespace of its name. */
@@ -129,6 +134,9 @@ export class World implements AsyncDisposable {
       const { webhooks = [] } = this.state.get(`${kind.kind} ${name}`) ?? {};
       if (webhooks.some(({ clientConfig }) => !clientConfig.caBundle)) await injectCaBundle({ kind, name }, injection);
     }
+    const crd = this.objects.find((one) => isConvertedBy([one], name));
+    if (crd !== undefined && !crd.spec.conversion?.webhook?.clientConfig?.caBundle)
+      await injectCaBundle({ kind: CustomResourceDefinition, name: crd.metadata.name ?? '' }, injection);
     const lease = this.#leaseOf(pod);
     if (lease === undefined || this.#holderOf(lease) !== undefined) return;
     const [title, nowMs] = [titleOf(lease), this.time.nowMs()];

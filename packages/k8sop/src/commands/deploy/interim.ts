@@ -43,20 +43,45 @@ function withEntriesOf(installed: unknown, wanted: unknown, [field, ...rest]: re
  * converted kind stays, because the old pods may not know the new one, and because a stored version cannot be rolled back.
  */
 function interimCrd(wanted: Crd, installed: Crd): Crd {
-  const { versions, conversion } = wanted.spec;
-  const stored = installed.spec.versions.find(({ storage }) => storage)?.name;
-  const keepsStorage = conversion?.strategy === 'Webhook' && versions.some(({ name }) => name === stored);
-  const interim = versions.map((version) => {
+  const versions = withInstalledStorage(wanted, installed).spec.versions.map((version) => {
     const before = installed.spec.versions.find(({ name }) => name === version.name);
     return {
       ...version,
       ...(before?.subresources && { subresources: { ...before.subresources, ...version.subresources } }),
       served: version.served || before?.served === true,
-      storage: keepsStorage ? version.name === stored : version.storage,
       schema: { openAPIV3Schema: withFieldsOf(before?.schema?.openAPIV3Schema, version.schema?.openAPIV3Schema ?? {}) },
     };
   });
-  return withInstalledConversion({ ...wanted, spec: { ...wanted.spec, versions: interim } }, installed);
+  return withInstalledConversion({ ...wanted, spec: { ...wanted.spec, versions } }, installed);
+}
+
+export function withInstalledStorage(wanted: Crd, installed: Crd): Crd {
+  const stored = installed.spec.versions.find(({ storage }) => storage)?.name;
+  if (!isConverted(wanted) || !wanted.spec.versions.some(({ name }) => name === stored)) return wanted;
+  const versions = wanted.spec.versions.map((version) => ({ ...version, storage: version.name === stored }));
+  return { ...wanted, spec: { ...wanted.spec, versions } };
+}
+
+/**
+ * A kind's first conversion waits until the old pods are gone: a write whose conversion they reject loses the object's `managedFields`. It
+ * cannot wait if the installed CRD has several versions, because the new pods would read unconverted objects.
+ */
+export function withoutFirstConversion(interim: KubeObject, installed: KubeObject | undefined): KubeObject {
+  if (installed === undefined || isConverted(installed) || !isConverted(interim)) return interim;
+  const { conversion: _, ...spec } = (interim as Crd).spec;
+  const [only, ...others] = (installed as Crd).spec.versions;
+  const versions = spec.versions.filter(({ name }) => name === only?.name);
+  return others.length > 0 ? interim : ({ ...interim, spec: { ...spec, versions } } as KubeObject);
+}
+
+export function isConverted(object: KubeObject | Crd): boolean {
+  return (object as Partial<Crd>).spec?.conversion?.strategy === 'Webhook';
+}
+
+/** Whether the API server can call all webhooks of a CRD or a configuration. */
+export function hasCaBundle(object: KubeObject): boolean {
+  const conversion = (object as Partial<Crd>).spec?.conversion?.webhook ?? [];
+  return [conversion, webhooksOf(object)].flat().every(({ clientConfig }) => clientConfig?.caBundle);
 }
 
 /** After a rename, the pods of the old name convert until the new pods run. */

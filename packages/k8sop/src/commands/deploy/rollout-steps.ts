@@ -10,7 +10,16 @@ import { keepsElection } from '@k8sop/operator/plan';
 import { isElectionRole, isWorkload } from '../workload.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
-import { hasRules, interimOf, webhooksOf, withNewWebhooks } from './interim.ts';
+import {
+  hasCaBundle,
+  hasRules,
+  interimOf,
+  isConverted,
+  webhooksOf,
+  withInstalledStorage,
+  withNewWebhooks,
+  withoutFirstConversion,
+} from './interim.ts';
 import { isReady, type Pod, problemOf } from './pods.ts';
 import { isUnverified } from './previous-image.ts';
 
@@ -42,16 +51,17 @@ const [apply, remove] = [step('apply'), step('delete')];
 export function rolloutSteps(release: Release, installation: Installation, changed: ReadonlySet<string>): Step[] {
   const { objects, workload } = release;
   const { current, dropped, workloads } = installation;
+  const stopped = stoppedWorkloads(release, installation);
+  const isFreshStart = stopped.length > 0 || workloads.length === 0;
   const changes = objects
     .filter((object) => object !== workload && changed.has(titleOf(object)))
     .map((wanted): Change => {
       const installed = current.get(titleOf(wanted));
-      return { installed, interim: interimOf(wanted, installed), wanted };
+      const interim = interimOf(wanted, installed);
+      return { installed, interim: isFreshStart ? interim : withoutFirstConversion(interim, installed), wanted };
     });
   const configurations = changes.filter(({ wanted }) => isConfiguration(wanted));
   const others = changes.filter(({ wanted }) => !isConfiguration(wanted));
-  const stopped = stoppedWorkloads(release, installation);
-  const isFreshStart = stopped.length > 0 || workloads.length === 0;
   const isChanged = changed.has(titleOf(workload));
   // A rule may have moved to the other configuration, and new pods admit the requests of a rule that they lack.
   const lateWebhooks = objects.some(isConfiguration) ? dropped.filter(hasRules) : [];
@@ -82,6 +92,18 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     ...(isFreshStart ? [] : stuckPods(installation, isChanged).map(remove)),
     step('await-ready')(workload),
   ];
+  const untrusted = others.flatMap(({ wanted, installed }) =>
+    installed && isConverted(wanted) && !(isConverted(installed) && hasCaBundle(installed))
+      ? [withInstalledStorage(wanted as Crd, installed as Crd) as KubeObject]
+      : [],
+  );
+  // The new pods could not reconcile a version that the CRD lacked, so they have yet to prove themselves.
+  const wasHeldBack = others.some(({ interim, wanted }) => isConverted(wanted) && !isConverted(interim));
+  const addConversions = [
+    ...untrusted.map(apply),
+    ...untrusted.map(step('await-ca-bundle')),
+    ...(wasHeldBack ? [step('await-ready')(workload)] : []),
+  ];
   const narrowCrdsAndRbac = others.flatMap(({ interim, wanted }) =>
     isDeepStrictEqual(interim, wanted) ? [] : [apply(wanted)],
   );
@@ -93,6 +115,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     ...(isFreshStart ? stopOldElection : []),
     ...widenCrdsAndRbac,
     ...replacePods,
+    ...addConversions,
     ...narrowCrdsAndRbac,
     ...addWebhooks,
     ...removeDroppedObjects,
@@ -146,7 +169,7 @@ function stuckPods({ workloads: [installed], pods }: Installation, isChanged: bo
 /** Whether a CRD drops a conversion whose `caBundle` a field manager owns, such as cert-manager. The API server rejects that apply. */
 export function leavesCaBundle(wanted: KubeObject, installed: KubeObject | undefined): boolean {
   const isOwned = installed?.metadata.managedFields?.some(ownsCaBundle) === true;
-  return isOwned && isCrd(wanted) && (wanted as Crd).spec.conversion?.strategy !== 'Webhook';
+  return isOwned && isCrd(wanted) && !isConverted(wanted);
 }
 
 export function ownsCaBundle({ fieldsV1 = {} }: { readonly fieldsV1?: unknown }): boolean {

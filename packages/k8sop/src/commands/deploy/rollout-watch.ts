@@ -72,7 +72,10 @@ export class RolloutWatch {
     if (state !== this.#stable.state || outageCount !== this.#stable.outageCount)
       this.#stable = { state, outageCount, sinceMs: nowMs };
     if (typeof observed !== 'string') return observed;
-    if (nowMs - this.#stable.sinceMs >= stableMs) return undefined;
+    if (nowMs - this.#stable.sinceMs >= stableMs) {
+      this.#stable.state = ''; // a later wait counts again
+      return undefined;
+    }
     return {
       text: `the pods are ready, but have not stayed so under one leader for ${stableMs / 1000} s`,
       isSettling: !isFlapping,

@@ -1,11 +1,11 @@
 /** Executes the steps of a rollout or of an uninstall. */
 import type { KubeObject } from '@k8sop/builders';
-import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import { sleep } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { isWorkload, type Workload } from '../workload.ts';
 import { type Cluster, ignoring, keyOf, resourceOf, titleOf } from './cluster.ts';
 import type { DeployLock } from './deploy-lock.ts';
+import { hasCaBundle } from './interim.ts';
 import { explainPod, podsOf } from './pods.ts';
 import { verifiedPatch } from './previous-image.ts';
 import { ownsCaBundle, type Step } from './rollout-steps.ts';
@@ -46,7 +46,7 @@ export async function runSteps(
     'mark-verified': (workload) => patch(workload, verifiedPatch(workload as Workload), cluster),
     'await-ready': () => waitFor(unblockedRollout, cluster),
     'await-no-pods': (workload) => waitFor(() => remainsOf(workload, cluster), cluster),
-    'await-ca-bundle': (configuration) => waitFor(() => missingCaBundle(configuration, cluster), cluster),
+    'await-ca-bundle': (object) => waitFor(() => missingCaBundle(object, cluster), cluster),
   };
   for (const { action, object } of steps) {
     await lock?.assertHeld();
@@ -93,8 +93,7 @@ async function remainsOf(workload: KubeObject, cluster: Cluster): Promise<Pendin
   );
 }
 
-async function missingCaBundle(configuration: KubeObject, cluster: Cluster): Promise<Pending | undefined> {
-  const found = await cluster.get(configuration as Configuration & KubeObject);
-  const isTrusted = found?.webhooks?.every(({ clientConfig }) => clientConfig.caBundle);
-  return isTrusted ? undefined : { text: `${titleOf(configuration)} has no caBundle` };
+async function missingCaBundle(object: KubeObject, cluster: Cluster): Promise<Pending | undefined> {
+  const found = await cluster.get(object);
+  return found && hasCaBundle(found) ? undefined : { text: `${titleOf(object)} has no caBundle` };
 }
