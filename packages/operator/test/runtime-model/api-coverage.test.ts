@@ -26,6 +26,7 @@ const notDrawn: Readonly<Record<string, readonly string[]>> = {
     'Operator.adoptFrom',
     'finalizers selectors namespaces',
   ),
+  'needs the conditions of a predecessor, which the tests of a takeover cover': ['Operator.adoptFrom.conditions'],
 };
 const excused = Object.values(notDrawn).flat();
 const isExcused = (name: string): boolean => excused.some((one) => name === one || name.startsWith(`${one}.`));
