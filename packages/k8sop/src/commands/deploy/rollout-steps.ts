@@ -93,7 +93,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     step('await-ready')(workload),
   ];
   const untrusted = others.flatMap(({ wanted, installed }) =>
-    installed && isConverted(wanted) && !(isConverted(installed) && hasCaBundle(installed))
+    installed && servesConversion(release, wanted) && !(isConverted(installed) && hasCaBundle(installed))
       ? [withInstalledStorage(wanted as Crd, installed as Crd) as KubeObject]
       : [],
   );
@@ -121,6 +121,14 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     ...removeDroppedObjects,
     ...(isUnverified(workload) ? [step('mark-verified')(workload)] : []),
   ];
+}
+
+/** The conversion of an imported CRD may be another program's, and then no pod of the release sets its caBundle. */
+function servesConversion({ objects }: Release, crd: KubeObject): boolean {
+  const { name, namespace } = (crd as Partial<Crd>).spec?.conversion?.webhook?.clientConfig?.service ?? {};
+  return objects.some(
+    ({ kind, metadata }) => kind === 'Service' && metadata.name === name && metadata.namespace === namespace,
+  );
 }
 
 /** A new webhook must not fail requests before the pods have set its caBundle. */
