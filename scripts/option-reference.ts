@@ -16,7 +16,7 @@ const sections: readonly { name: string; file: string; title: string; text: stri
     name: 'Operator',
     file: `${operator}/operator.ts`,
     title: '`new Operator(kind)`',
-    text: 'One controller. Each call returns a new operator, and nothing happens before `.run()`.',
+    text: 'One controller. Each call returns a new operator, and nothing happens before `.run()`. [`Operator`](operator.md) groups the calls by task.',
   },
   {
     name: 'QueueOptions',

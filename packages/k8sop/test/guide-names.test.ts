@@ -9,7 +9,9 @@ import * as k8sop from '../src/index.ts';
 import { checkout } from './empty-project.ts';
 
 it('k8sop or k8sop/builders exports every function and class that the guide calls in its prose', () => {
-  const guide = globSync(join(checkout, 'docs/guide/*.md')).map((file) => readFileSync(file, 'utf8'));
+  const guide = globSync(join(checkout, 'docs/{guide/*,reference/schemas}.md')).map((file) =>
+    readFileSync(file, 'utf8'),
+  );
   const called = new Set(guide.join('\n').match(/(?<=`(?:new )?)\w+(?=[(.])/g));
   const ours = [...called].filter((name) => name in { ...crd, ...runtime });
   expect(ours).toEqual(expect.arrayContaining(['Duration', 'withRules']));

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
 import { DevSession } from './dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from './empty-project.ts';
-import { check, compile, deploy, deployed, fromRoot, shellBlock, expectedCheck } from './new-operator.ts';
+import { check, compile, deploy, deployed, fromRoot, quickStart, expectedCheck } from './new-operator.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
@@ -314,7 +314,7 @@ describe('the installed package k8sop', () => {
     afterAll(() => started[Symbol.asyncDispose]());
 
     it('leads from the packed file to an operator that runs', async () => {
-      const [pack, ...commands] = (await shellBlock(1)).split('\n');
+      const [pack, ...commands] = (await quickStart()).split('\n');
       expect(pack).toBe('npm run pack');
       expect(commands.at(-1)).toBe('npm run dev');
       const autoConfirm = 'export npm_config_yes=true'; // npx asks whether it may install

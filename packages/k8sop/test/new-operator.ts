@@ -18,10 +18,10 @@ export const fromRoot: NodeJS.Require = createRequire(join(checkout, 'package.js
 const program = (name: string, file: string): string => join(dirname(fromRoot.resolve(`${name}/package.json`)), file);
 const compiler = program('typescript-7', 'bin/tsc');
 
-/** The commands of the README's shell block at `index`, without comments. */
-export async function shellBlock(index: number): Promise<string> {
+/** The commands of the README's first shell block, without comments. */
+export async function quickStart(): Promise<string> {
   const blocks = codeBlocks(await readFile(join(checkout, 'README.md'), 'utf8'));
-  const { code } = blocks.filter(({ language }) => language === 'sh')[index] ?? { code: '' };
+  const { code } = blocks.find(({ language }) => language === 'sh') ?? { code: '' };
   return code.replaceAll(/ +#.*$/gm, '').trim();
 }
 
@@ -61,13 +61,14 @@ async function build(folder: string): Promise<void> {
 }
 
 /**
- * Deploys the operator as the README does, but without an image. It then runs the operator as its service account, with that account's RBAC permissions.
+ * Deploys the operator as the guide does, but without an image. It then runs the operator as its service account, with that account's RBAC permissions.
  */
 export async function deploy(folder: string): Promise<Deployment> {
   await using api = await startApiServer({ auth: 'rbac', workloads: true });
   await using kubectl = await Kubectl.open(api.kubeconfig());
   await writeFile(join(folder, 'admin'), api.kubeconfig());
-  const command = await shellBlock(2);
+  const guide = await readFile(join(checkout, 'docs/guide/first-operator.md'), 'utf8');
+  const command = String(/(?<=^\$ )npx k8sop deploy.*/m.exec(guide));
   const applied = await run(folder, 'bash', '-ec', `${command} --no-build --kubeconfig admin`);
   const manifests = await mustRun(folder, 'bash', '-ec', command.replace('k8sop deploy', 'k8sop manifests'));
   const dryRun = await kubectl.run(['apply', '--server-side', '--dry-run=server', '-f', '-'], manifests);
