@@ -126,7 +126,7 @@ export default defineConfig({
       files: ['packages/*/src/index.ts', 'packages/*/src/*/index.ts', 'packages/k8sop/src/{builders,testing}.ts'],
       rules: { 'oxc/no-barrel-file': 'off' },
     },
-    { files: ['**/*.config.ts', 'docs/site/.vitepress/config.mjs'], rules: { 'import/no-default-export': 'off' } },
+    { files: ['**/*.config.ts', 'docs/site/.vitepress/**'], rules: { 'import/no-default-export': 'off' } },
     { files: ['apps/**', '{demo,e2e,scripts}/**', '**/{bench,bin}/**'], rules: { 'no-console': 'off' } },
   ],
 });

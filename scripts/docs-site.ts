@@ -1,12 +1,13 @@
 /**
- * `npm run docs [-- --serve]`: builds the documentation site into `docs/site/dist` from the repository's Markdown and docstrings, and
- * fails on a dead link. `--serve` then serves it on loopback. The site loads nothing from another host.
+ * `npm run docs [-- --serve]`: builds the documentation site into `docs/site/dist` from the repository's Markdown and docstrings. It
+ * fails on a dead link, or if the browser test fails. `--serve` serves the site on loopback instead of that test.
+ * The site loads nothing from another host.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { mapLinks } from './markdown.ts';
+import { codeBlocks, mapLinks } from './markdown.ts';
 import { root, runQuietly } from './packages.ts';
 
 interface Link {
@@ -16,7 +17,7 @@ interface Link {
 
 /** What users import → its source. */
 const entries = {
-  k8sop: 'operator/src/index.ts',
+  k8sop: 'k8sop/src/index.ts',
   'k8sop/testing': 'operator/src/testing/index.ts',
   'k8sop/builders': 'builders/src/index.ts',
   'k8sop/builders/crd': 'builders/src/crd/index.ts',
@@ -31,35 +32,77 @@ const entries = {
 
 const site = join(root, 'docs/site');
 const [pages, dist] = [join(site, 'pages'), join(site, 'dist')];
+/** This page of the manual has the groups and examples of the API reference's page of `Operator`, and becomes that page. */
+const operatorPage = { file: 'docs/reference/operator.md', page: 'api/k8sop/classes/Operator.md' };
 const { values } = parseArgs({ options: { serve: { type: 'boolean' } } });
 
 runQuietly(site, 'pnpm', 'install', '--frozen-lockfile');
 rmSync(pages, { recursive: true, force: true });
-writeManual();
 writeApiReference();
+writeManual();
+writeFrontPage();
 write('sidebar.json', JSON.stringify({ '/api/': apiSidebar(), '/': manualSidebar() }));
 runQuietly(site, 'node_modules/.bin/vitepress', 'build');
 const problems = deadLinks();
 for (const problem of problems) console.error(problem);
 console.log(
-  `docs: ${globSync('**/*.html', { cwd: dist }).length} pages in docs/site/dist, ${problems.length} dead links`,
+  `docs: ${globSync('**/*.html', { cwd: dist }).length} pages in docs/site/dist, ${problems.length} dead links; npm run docs -- --serve serves them`,
 );
 if (problems.length > 0) process.exitCode = 1;
 else if (values.serve)
   spawnSync('node_modules/.bin/vite', ['preview', '--host', '127.0.0.1'], { cwd: site, stdio: 'inherit' });
-else console.log('npm run docs -- --serve also serves them');
+else process.exitCode = spawnSync(process.execPath, ['browser-test.mjs'], { cwd: site, stdio: 'inherit' }).status ?? 1;
 
 /** The README and everything that it leads to, with a page for each linked source file and folder. */
 function writeManual(): void {
   const linked = new Set(['README.md', ...globSync('docs/**/*.md', { cwd: root, exclude: ['docs/site/**'] })]);
   for (const file of linked) {
-    const page = pageOf(file);
-    const markdown = mapLinks(markdownOf(file), ({ text, path, hash }) => {
-      const target = withReadme(join(isFolder(file) ? file : dirname(file), path));
-      linked.add(target);
-      return `[${text}](/${pageOf(target)}${hash})`;
+    const markdown = withSiteLinks(file, markdownOf(file), (target) => linked.add(target));
+    if (file.endsWith('.svg')) write(file, readFileSync(join(root, file), 'utf8'));
+    else write(pageOf(file), file === operatorPage.file ? withMethods(markdown) : markdown);
+  }
+}
+
+function withSiteLinks(file: string, markdown: string, onLink?: (target: string) => void): string {
+  return mapLinks(markdown, ({ text, path, hash }) => {
+    const target = withReadme(join(isFolder(file) ? file : dirname(file), path));
+    onLink?.(target);
+    return `[${text}](/${pageOf(target)}${hash})`;
+  });
+}
+
+/** The README's first screen, below its first sentence and three links. */
+function writeFrontPage(): void {
+  const [screen = ''] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
+  const [, sentence = '', ...rest] = screen.split('\n\n');
+  const actions = [
+    { text: 'Start', link: '/docs/guide/first-operator', theme: 'brand' },
+    { text: 'Guide', link: '/overview#manual', theme: 'alt' },
+    { text: 'Reference', link: '/api/k8sop/classes/Operator', theme: 'alt' },
+  ];
+  const hero = { name: 'k8sop', tagline: sentence.replaceAll('`', ''), actions };
+  write('index.md', `---\n${JSON.stringify({ layout: 'home', hero })}\n---\n\n${rest.join('\n\n')}`);
+}
+
+/** Adds each method's docstring and signature to the group whose line `Methods:` names it. */
+function withMethods(groups: string): string {
+  const generated = readFileSync(join(pages, operatorPage.page), 'utf8');
+  const [, ...sections] = generated.split(/^## Methods\n/m)[1]?.split(/^(?=### )/m) ?? [];
+  const methods = new Map(sections.map((text) => [/\w+/.exec(text)?.[0], text.replace(/^\*\*\*$/m, '')]));
+  const page = groups.split(/^(?=## )/m).map((group) => {
+    const names = /^Methods: .*/m.exec(group)?.[0].match(/\w+(?=\()/g) ?? [];
+    const texts = names.map((name) => {
+      const text = methods.get(name);
+      if (!methods.delete(name)) throw new Error(`${operatorPage.file}: Operator has no further method .${name}()`);
+      return text;
     });
-    write(page, markdown);
+    return [group.replace(/^Methods: .*/m, (line) => line.replaceAll(/`\.(\w+)\(\)`/g, link)), ...texts].join('\n');
+  });
+  if (methods.size > 0) throw new Error(`${operatorPage.file}: add ${[...methods.keys()].join(', ')} to a group`);
+  return page.join('\n');
+
+  function link(call: string, name: string): string {
+    return `[${call}](#${name.toLowerCase()})`;
   }
 }
 
@@ -79,6 +122,9 @@ function markdownOf(path: string): string {
 }
 
 function pageOf(path: string): string {
+  if (path === 'README.md') return 'overview.md';
+  if (path === operatorPage.file) return operatorPage.page;
+  if (path.endsWith('.svg')) return path;
   if (isFolder(path)) return join(path, 'index.md');
   return path.endsWith('.md') ? path.replace(/README\.md$/, 'index.md') : `${path.replaceAll('.', '-')}.md`;
 }
@@ -95,17 +141,18 @@ function titleOf(file: string): string {
   return /^# (.*)$/m.exec(readFileSync(join(root, file), 'utf8'))?.[1]?.replaceAll('`', '') ?? file;
 }
 
-/** Each table of the README that begins its rows with links is a section. */
+/** Each table of the README's manual is a section, and so is the table of packages. */
 function manualSidebar(): object[] {
-  const tables =
-    readFileSync(join(root, 'README.md'), 'utf8')
-      .split(/^## Manual$/m)[1]
+  const tablesBelow = (file: string, heading: string): string[] =>
+    withSiteLinks(file, markdownOf(file))
+      .split(`\n## ${heading}\n`)[1]
       ?.match(/(^\|.*\n)+/gm) ?? [];
+  const tables = [...tablesBelow('README.md', 'Manual'), ...tablesBelow('docs/how-to/install.md', 'Packages')];
   const sections = tables.map((table) => {
     const [head = '', ...cells] = table.split('\n').map((row) => row.split('|')[1]?.trim() ?? '');
     const items: Link[] = [];
     mapLinks(cells.join('\n'), ({ text, path }) => {
-      items.push({ text: text.replaceAll('`', ''), link: `/${pageOf(withReadme(path))}` });
+      items.push({ text: text.replaceAll('`', ''), link: path });
       return '';
     });
     return { text: head, collapsed: false, items };
@@ -115,6 +162,7 @@ function manualSidebar(): object[] {
     link: `/${file}`,
   }));
   return [
+    { text: 'Overview', link: '/overview' },
     ...sections,
     { text: 'Project', collapsed: false, items: [...contributing, { text: 'Decisions', link: '/docs/adr/' }] },
   ];
@@ -135,6 +183,12 @@ function writeApiReference(): void {
   const tsconfig = join(pages, '.entries/tsconfig.json');
   runQuietly(site, 'node_modules/.bin/typedoc', '--tsconfig', tsconfig, '--out', join(pages, 'api'), ...modules);
   rmSync(join(pages, '.entries'), { recursive: true });
+  const defineConfig = 'api/k8sop/functions/defineConfig.md';
+  const [example] = codeBlocks(markdownOf('docs/reference/configuration.md'));
+  write(
+    defineConfig,
+    `${readFileSync(join(pages, defineConfig), 'utf8')}\n## Example\n\n\`\`\`ts\n${example?.code}\`\`\`\n\n[Configuration](/docs/reference/configuration.md) explains the settings and the targets.\n`,
+  );
 }
 
 /** Classes, functions and constants; each entry's own page lists its types, too. */
