@@ -1,8 +1,9 @@
 /**
  * The command line of every seeded model: `npm run sim -- NAME [--runs N] [--seed S] [--jobs J] [--shrink N] [--json]`. It runs the
  * histories of consecutive seeds, shrinks the first that violates each invariant, and prints the command that repeats it. Exits with 1 on
- * a violation, and with 2 on a wrong flag. With `--json`, the last line of stdout is one JSON object.
+ * a violation, with 2 on a wrong flag, and with 130 when interrupted. With `--json`, the last line of stdout is one JSON object.
  */
+import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 
 export interface Violation<History = never> {
@@ -57,32 +58,51 @@ export async function runSeeds<Own extends Flags, History>(
   const settings = readFlags(name, defaults) as Settings<Own>;
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
-  const model = await open(settings, stop.signal);
+  const interrupted = once(stop.signal, 'abort').then(() => Promise.reject(stop.signal.reason as Error));
+  interrupted.catch(() => {});
+  let model: Model<History> | undefined;
   try {
-    const startMs = performance.now();
-    const failures = await runAll(model, settings, stop.signal);
-    const seconds = Math.round((performance.now() - startMs) / 100) / 10;
-    const { problem, ...figures } = model.summary?.() ?? {};
-    const byInvariant = [...Map.groupBy(failures, ({ invariant }) => invariant)];
-
-    for (const failure of failures.slice(0, listedFailures)) console.log(headline(failure));
-    for (const [, [first]] of byInvariant.slice(0, settings.shrink)) {
-      const smallest = await shrunk(model, first as Failure<History>, stop.signal);
-      const repeat = `repeat: npm run sim -- ${name} --runs 1 --seed ${smallest.seed}${ownFlags(settings, defaults)}`;
-      console.log(
-        [`\n${headline(smallest)}`, ...((await model.describe?.(smallest.history)) ?? []), repeat].join('\n  '),
-      );
-    }
-    if (problem !== undefined) console.log(problem);
-    const { seed, runs, json } = settings;
-    const counts = Object.fromEntries(byInvariant.map(([invariant, { length }]) => [invariant, length]));
-    const result = { sim: name, seed, runs, seconds, ...figures, failures: counts, violations: failures.length };
-    if (!json && Object.keys(figures).length > 0) console.dir(figures, { depth: null, sorted: true });
-    console.log(json ? JSON.stringify(result) : `${runs} runs in ${seconds} s, ${failures.length} violations`);
-    if (failures.length > 0 || problem !== undefined) process.exitCode = 1;
+    model = await open(settings, stop.signal);
+    // A terminal signals the control plane too, so the histories in progress may hang or fail in any way.
+    stop.signal.addEventListener('abort', () => process.on('unhandledRejection', () => {}));
+    await Promise.race([interrupted, report(name, model, { settings, defaults }, stop.signal)]);
+  } catch (error) {
+    if (!stop.signal.aborted) throw error;
   } finally {
-    await model[Symbol.asyncDispose]?.();
+    await model?.[Symbol.asyncDispose]?.();
   }
+  if (!stop.signal.aborted) return;
+  console.error('interrupted');
+  process.exit(130);
+}
+
+async function report<History>(
+  name: string,
+  model: Model<History>,
+  { settings, defaults }: { readonly settings: typeof commonFlags; readonly defaults: Flags },
+  signal: AbortSignal,
+): Promise<void> {
+  const startMs = performance.now();
+  const failures = await runAll(model, settings, signal);
+  const seconds = Math.round((performance.now() - startMs) / 100) / 10;
+  const { problem, ...figures } = model.summary?.() ?? {};
+  const byInvariant = [...Map.groupBy(failures, ({ invariant }) => invariant)];
+
+  for (const failure of failures.slice(0, listedFailures)) console.log(headline(failure));
+  for (const [, [first]] of byInvariant.slice(0, settings.shrink)) {
+    const smallest = await shrunk(model, first as Failure<History>, signal);
+    const repeat = `repeat: npm run sim -- ${name} --runs 1 --seed ${smallest.seed}${ownFlags(settings, defaults)}`;
+    console.log(
+      [`\n${headline(smallest)}`, ...((await model.describe?.(smallest.history)) ?? []), repeat].join('\n  '),
+    );
+  }
+  if (problem !== undefined) console.log(problem);
+  const { seed, runs, json } = settings;
+  const counts = Object.fromEntries(byInvariant.map(([invariant, { length }]) => [invariant, length]));
+  const result = { sim: name, seed, runs, seconds, ...figures, failures: counts, violations: failures.length };
+  if (!json && Object.keys(figures).length > 0) console.dir(figures, { depth: null, sorted: true });
+  console.log(json ? JSON.stringify(result) : `${runs} runs in ${seconds} s, ${failures.length} violations`);
+  if (failures.length > 0 || problem !== undefined) process.exitCode = 1;
 }
 
 function readFlags(name: string, defaults: Flags): Flags {

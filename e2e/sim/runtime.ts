@@ -20,8 +20,11 @@ const historiesPerServer = 100;
 await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs }, signal): Promise<Model<History>> => {
   if (jobs > 1 && !real)
     throw new Error('--jobs needs --real: on the embedded server, a history counts turns of the event loop');
-  const plane = real ? await ControlPlane.start(signal, { controllers: false }) : undefined;
+  await using resources = new AsyncDisposableStack();
+  const plane = real ? resources.use(await ControlPlane.start(signal, { controllers: false })) : undefined;
   let cluster = await (plane === undefined ? embeddedCluster() : realCluster(plane.access));
+  resources.defer(() => cluster[Symbol.asyncDispose]());
+  const kept = resources.move();
   let count = 0;
   const run = async (history: History, logger: Logger = silentLogger): Promise<Violation | undefined> => {
     if ('release' in history) return (await runOwnership(history, logger))[0];
@@ -46,10 +49,7 @@ await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs 
       if (log) await run(history, loggerInto(lines));
       return lines;
     },
-    async [Symbol.asyncDispose]() {
-      await cluster[Symbol.asyncDispose]();
-      await plane?.[Symbol.asyncDispose]();
-    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 });
 
