@@ -154,26 +154,32 @@ export class ApiClient implements AsyncDisposable {
     const { body: list } = await this.send('GET', path);
     const byName = new Map((list.items ?? []).map((item) => [item.metadata.name, item]));
     yield byName;
-    const response = await request(
-      `${this.#access.url}${path}?watch=true&resourceVersion=${list.metadata.resourceVersion}`,
-      {
-        dispatcher: this.#dispatcher,
-        headers: { authorization: `Bearer ${this.#access.token}` },
-        signal,
-      },
-    );
+    for await (const { type, object } of this.events(path, list.metadata.resourceVersion, signal)) {
+      if (type === 'DELETED') byName.delete(object.metadata.name);
+      else byName.set(object.metadata.name, object);
+      yield byName;
+    }
+  }
+
+  /** The watch events of a collection after `resourceVersion`. */
+  async *events(
+    path: string,
+    resourceVersion: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ readonly type: string; readonly object: Thing }> {
+    const query = `${path.includes('?') ? '&' : '?'}watch=true&resourceVersion=${resourceVersion}`;
+    const response = await request(this.#access.url + path + query, {
+      dispatcher: this.#dispatcher,
+      headers: { authorization: `Bearer ${this.#access.token}` },
+      signal,
+    });
     response.body.on('error', () => {});
     const decoder = new TextDecoder();
     let rest = '';
     for await (const chunk of response.body) {
       const lines = (rest + decoder.decode(chunk as Buffer, { stream: true })).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) {
-        const { type, object } = JSON.parse(line) as { type: string; object: Thing };
-        if (type === 'DELETED') byName.delete(object.metadata.name);
-        else byName.set(object.metadata.name, object);
-        yield byName;
-      }
+      for (const line of lines) yield JSON.parse(line) as { type: string; object: Thing };
     }
   }
 }
