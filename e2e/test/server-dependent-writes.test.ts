@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { Container, Deployment, Volume } from '@k8sop/builders';
-import type { V1Container, V1Secret } from '@k8sop/builders/k8s/core/v1';
+import type { V1Secret } from '@k8sop/builders/k8s/core/v1';
 import { ConfigMap, Secret, Service } from '@k8sop/builders/kinds';
 import { type AnyKind, Condition, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -161,6 +161,26 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       }),
     );
 
+    it.for([
+      { name: 'emptied', next: { notNullable: {}, size: 2 } },
+      { name: 'changed', next: { notNullable: { cpu: '2' }, size: 3 } },
+      { name: 'reduced', next: { notNullable: {} } },
+    ])('applies the $name manifest after a crash between a content patch and its apply', ({ name, next }) =>
+      inReconcile(async (ctx) => {
+        const { managedFields } = (await ctx.apply(thing(`crash-${name}`, { notNullable: { cpu: '1' } }))).metadata;
+        const manager = managedFields?.[0]?.manager;
+        const path = `${things}/crash-${name}`;
+        const content = [{ op: 'add', path: '/spec', value: { notNullable: {}, size: 2 } }];
+        const { resourceVersion } = (await api.patch(`${path}?fieldManager=${manager}/apply`, content, 'json'))
+          .metadata;
+        await expect
+          .poll(async () => (await ctx.get(Thing, `crash-${name}`))?.metadata.resourceVersion, { timeout: 60_000 })
+          .toBe(resourceVersion);
+        await ctx.apply(thing(`crash-${name}`, next), { onConflict: 'fail' });
+        expect(await specOf(`crash-${name}`)).toEqual({ ...next, limits: limits.default });
+      }),
+    );
+
     it('counts a custom resource as ready when its schema has no status, and waits for any other', async () => {
       const Rule = { ...Thing, kind: 'Rule', plural: 'rules' };
       const [version] = crd.spec.versions;
@@ -196,18 +216,15 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     }
     const podSpec = '/spec/template/spec';
 
-    it.for([
-      { onConflict: 'owner', key: { valueFrom: { secretKeyRef: { name: 'keys', key: 'key' } } }, port: 80 },
-      { onConflict: 'yield', key: { value: 'debug' }, port: 8080 },
-    ] as const)(
-      'treats fields that an edit has put in place of ours as conflicts, with onConflict: $onConflict',
-      ({ onConflict, key, port }) =>
+    it.for(['owner', 'yield'] as const)(
+      'keeps fields that an edit has put in place of ours, and names their manager, with onConflict: %s',
+      (onConflict) =>
         inReconcile(async (ctx) => {
           const app = (image: string) =>
             new Deployment(`displaced-${onConflict}`)
               .replicas(0)
               .container(new Container('app', image).port(80, { name: 'http' }).envFromSecret('KEY', 'keys', 'key'));
-          await editedDeployment(
+          const path = await editedDeployment(
             ctx,
             app('app:1'),
             {
@@ -227,19 +244,11 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
               ],
             },
           );
-          await expect(ctx.apply(app('app:2'), { onConflict: 'fail' })).rejects.toThrow(
-            /env\[name="KEY"\]\.value \(owned by "other"\)/,
+          const edited = (await api.get(path))?.['spec'];
+          await expect(ctx.apply(app('app:2'), { onConflict })).rejects.toThrow(
+            /valueFrom.*beside these \("other"\): .*revert them/,
           );
-          const { spec } = await ctx.apply(app('app:2'), { onConflict });
-          const container = spec?.template.spec?.containers[0] as V1Container;
-          expect([container.image, container.env]).toEqual([
-            'app:2',
-            [
-              { name: 'KEY', ...key },
-              { name: 'THEIRS', value: '1' },
-            ],
-          ]);
-          expect(new Set(container.ports?.map(({ containerPort }) => containerPort))).toEqual(new Set([9000, port]));
+          expect((await api.get(path))?.['spec']).toEqual(edited);
         }, Deployment),
     );
 
@@ -266,6 +275,18 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         const data = { ann: btoa('a'), token: btoa('t') };
         expect([(await apply({ ann: 'a' })).data, (await apply({ ann: 'a' })).data]).toEqual([data, data]);
       }, Secret));
+
+    it.for(['', '/patch'])("applies stringData over data that the operator has written by Update as '%s'", (suffix) =>
+      inReconcile(async (ctx) => {
+        const name = `own-entry${suffix.length}`;
+        const apply = (stringData: Record<string, string>) =>
+          ctx.apply(Secret.manifest(name, { stringData }), { owned: false });
+        const manager = (await apply({ other: 'a' })).metadata.managedFields?.[0]?.manager;
+        const path = `/api/v1/namespaces/default/secrets/${name}`;
+        await api.patch(`${path}?fieldManager=${manager}${suffix}`, { data: { key: btoa('old') } });
+        expect((await apply({ key: 'new' })).data).toEqual({ key: btoa('new') });
+      }, Secret),
+    );
 
     it("patches a Secret's stringData again after another manager has changed the key, and removes the key with null", () =>
       inReconcile(async (ctx) => {
@@ -350,7 +371,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         }
       }));
 
-    it('replaces a default in the status by an explicit null, whoever fills it later, until the null is omitted', () =>
+    it('replaces a default in the status by an explicit null, unless another manager fills it, until the null is omitted', () =>
       inReconcile(async (ctx) => {
         const limitsNow = async (): Promise<unknown> => Object((await api.get(`${things}/owner`))?.['status']).limits;
         await ctx.setStatus({ size: 1 } as never);
@@ -359,29 +380,25 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         expect(await limitsNow()).toBeNull();
         await patchAsOther(ctx, 'owner', { status: { limits: { memory: '1' } } }, '/status');
         await ctx.setStatus({ size: 1, limits: null } as never);
+        expect(await limitsNow()).toEqual({ memory: '1' });
+        await patchAsOther(ctx, 'owner', { status: { limits: { memory: null } } }, '/status');
+        await ctx.setStatus({ size: 1, limits: null } as never);
         expect(await limitsNow()).toBeNull();
         await ctx.setStatus({ size: 1 } as never);
         expect(await limitsNow()).toEqual({ cpu: '1' });
       }));
 
-    const shared = { cpu: '1', memory: '2' };
-    it.each([
-      { onConflict: 'owner', left: null, error: undefined },
-      { onConflict: 'yield', left: shared, error: undefined },
-      { onConflict: 'fail', left: shared, error: expect.stringContaining('.spec.limits (owned by "other")') },
-    ] as const)(
-      'treats a null for a map that another manager partly owns as a conflict, with onConflict: $onConflict',
-      ({ onConflict, left, error }) =>
-        inReconcile(async (ctx) => {
-          const name = `shared-${onConflict}`;
-          await ctx.apply(thing(name, { size: 1 }));
-          await patchAsOther(ctx, name, { spec: { limits: { memory: '2' }, notNullable: { memory: '2' } } });
-          const manifest = thing(name, { size: 1, limits: null, notNullable: null });
-          const [result] = await Promise.allSettled([ctx.apply(manifest, { onConflict })]);
-          expect(Object(result).reason?.message).toEqual(error);
-          expect(await specOf(name)).toEqual({ size: 1, limits: left, notNullable: { memory: '2' } });
-        }),
-    );
+    it('keeps the entries of another manager in a map that the manifest sets to null', () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('shared', { size: 1 }));
+        await patchAsOther(ctx, 'shared', { spec: { limits: { memory: '2' }, notNullable: { memory: '2' } } });
+        await ctx.apply(thing('shared', { size: 1, limits: null, notNullable: null }));
+        expect(await specOf('shared')).toEqual({
+          size: 1,
+          limits: { cpu: '1', memory: '2' },
+          notNullable: { memory: '2' },
+        });
+      }));
 
     it('names the condition of a CRD whose names were not accepted, in the log, in readiness and for a request', async () => {
       const names = { kind: 'Thing', plural: 'twins' };

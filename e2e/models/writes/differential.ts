@@ -141,7 +141,8 @@ class Pair {
 
   async #apply(body: object, forces: boolean): Promise<Violation | undefined> {
     const { counts } = this.#site;
-    const others = (await this.#get(this.#name))?.metadata.managedFields?.filter((entry) => !isApplier(entry)) ?? [];
+    const owners = (await this.#get(this.#name))?.metadata.managedFields ?? [];
+    const others = owners.filter((entry) => !isApplier(entry));
     const write = await this.#watched(() =>
       this.#isStatus
         ? this.#ctx.setStatus((body as { readonly status: never }).status)
@@ -150,9 +151,12 @@ class Pair {
     const applyPlainly = (): Promise<Answer> =>
       this.#send(this.#twin, `${manager}&force=${forces}`, withoutStringData(body), 'apply');
     const plain = await applyPlainly();
-    // The manual lists this exception: an explicit null replaces a default.
+    // The manual lists these exceptions: an explicit null replaces a default, and an emptied list stays.
     const keepsDefault = hasNullLimits(body) && !hasNullLimits(plain.body);
-    if (plain.status < 400 && !keepsDefault) {
+    const dropsList = this.#kind === 'Policy' && lacksList(plain.body, body);
+    // Likewise, a plain apply removes nothing that the entry of a content patch owns.
+    const hasPatchEntry = this.#isStatus && owners.some(isContentPatch) && write.error === undefined;
+    if (plain.status < 400 && !keepsDefault && !dropsList && !hasPatchEntry) {
       counts.same++;
       return oneWrite(write) ?? sameAsPlain(write, this.#contentOf(plain.body));
     }
@@ -165,6 +169,18 @@ class Pair {
       return oneWrite(write) ?? explained(write.error, fields, blamed);
     }
     counts.repaired++;
+    if (this.#kind === 'Deployment') {
+      // Its only repair removes a default. Without that default, the result must be a plain apply's.
+      await this.#send(
+        this.#twin,
+        'copier',
+        { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } },
+        'merge',
+      );
+      const withoutDefault = await applyPlainly();
+      await this.#copyToTwin();
+      return oneWrite(write) ?? sameAsPlain(write, this.#contentOf(withoutDefault.body));
+    }
     await this.#copyToTwin();
     const again = await applyPlainly();
     return (
@@ -198,7 +214,7 @@ class Pair {
     const object = (await this.#get(this.#name)) as Thing;
     const part = this.#isStatus ? 'status' : 'spec';
     await this.#send(this.#twin, 'copier', [{ op: 'add', path: `/${part}`, value: object[part] }], 'json');
-    const value = object.metadata.managedFields?.filter((entry) => !isApplier(entry) || entry.operation === 'Apply');
+    const value = object.metadata.managedFields;
     const owners = [{ op: 'add', path: '/metadata/managedFields', value }];
     await this.#site.api.patch(`${this.#site.pathOf(this.#kind)}/${this.#twin}`, owners, 'json');
   }
@@ -230,11 +246,22 @@ class Pair {
 
 /** The entries that the operator's applies leave. */
 function isApplier(entry: { readonly manager: string }): boolean {
-  return [manager, `${manager}/apply`].includes(entry.manager);
+  return entry.manager === manager || isContentPatch(entry);
+}
+
+function isContentPatch(entry: { readonly manager: string }): boolean {
+  return entry.manager === `${manager}/apply`;
 }
 
 function hasNullLimits(object: object): boolean {
   return JSON.stringify(object).includes('"limits":null');
+}
+
+function lacksList(stored: unknown, manifest: unknown): boolean {
+  if (Array.isArray(manifest)) return stored === undefined;
+  if (typeof manifest !== 'object' || manifest === null) return false;
+  const fields = (stored ?? {}) as Readonly<Record<string, unknown>>;
+  return Object.entries(manifest).some(([name, part]) => lacksList(fields[name], part));
 }
 
 /** The manual lists this exception. */

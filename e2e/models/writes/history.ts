@@ -113,7 +113,8 @@ const secret: Writes = {
 function policy(part: 'spec' | 'status'): Writes {
   return {
     manifest(dice) {
-      const names = (): string[] => dice.pick([], dice.some('ours-a', 'ours-b'), ['ours-c', 'ours-b', 'ours-a']);
+      const names = (): string[] =>
+        dice.pick<string[]>([], dice.some('ours-a', 'ours-b'), ['ours-c', 'ours-b', 'ours-a']);
       const rules = (): object[] => names().map((name) => ({ name, options: dice.pick(undefined, entries(dice)) }));
       const headers = entries(dice);
       const fields = dice.some<object>(

@@ -51,14 +51,6 @@ it('runs only the last .reconcile() and .onDelete(), and warns at the start', as
   ]);
 });
 
-it('names ctx.patch on an object whose apply removes the field of another object', async () => {
-  const operator = logins((ctx) => ctx.apply(new ConfigMap('all').data(ctx.name, 'yes'), { owned: false }));
-  await using t = await run(operator, 'a', 'b');
-  expect(await notesOf(t)).toEqual([
-    expect.stringMatching(/overwrote what Login default\/a applied; .*ctx\.patch.*\.data\.a$/),
-  ]);
-});
-
 it('does not warn when all objects apply the same manifest, and a field leaves it', async () => {
   let key = 'old';
   const operator = logins((ctx) => ctx.apply(new ConfigMap('all').data(key, 'yes'), { owned: false }));

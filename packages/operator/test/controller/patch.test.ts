@@ -81,12 +81,13 @@ describe('ctx.patch', () => {
       expect((await t.get(Note, 'b'))?.status?.seen).toBeUndefined();
     }));
 
-  it('sends nothing that the object just read has already, unless the handler has only edited its copy', () =>
+  it('sends a value that an earlier read of an unwatched object had, or that the handler has edited into its copy', () =>
     inReconcile(async (ctx, t) => {
       await t.apply(new ConfigMap('theirs').data('a', '1'));
       const map = await read(ctx, 'theirs');
-      for (const patch of [{}, { data: { a: '1', absent: null } }]) await ctx.patch(map, patch);
-      expect(t.writes()).toEqual([]);
+      await t.apply(new ConfigMap('theirs').data('a', 'changed'));
+      await ctx.patch(map, { data: { a: '1' } });
+      expect((await t.get(ConfigMap, 'theirs'))?.data).toEqual({ a: '1' });
       await ctx.patch(map, { data: Object.assign(Object(map.data), { a: '2' }) });
       expect((await t.get(ConfigMap, 'theirs'))?.data).toEqual({ a: '2' });
       await ctx.patch(map, { data: { a: '1' } });

@@ -62,7 +62,9 @@ function keptEntries(
 ): ManagedFieldsEntry[] {
   const isOwn = ({ operation, manager }: ManagedFieldsEntry): boolean =>
     manager !== undefined &&
-    ((operation === 'Apply' && ownManagers.has(manager)) || earlierManagers?.has(manager) === true);
+    // The patch that repairs an apply may have taken every field of its entry.
+    ((operation === 'Apply' ? ownManagers.has(manager) : manager.endsWith('/apply')) ||
+      earlierManagers?.has(manager) === true);
   const ownsStatus = entries.some((entry) => isOfStatus(entry) && isOwn(entry));
   const ownsRest = entries.some((entry) => !isOfStatus(entry) && isOwn(entry));
   return entries

@@ -22,7 +22,7 @@ import type { ObjectWriter } from '../write/object-writer.ts';
 import type { OwnWrites } from '../write/own-writes.ts';
 import { Advice } from './diagnostics/advice.ts';
 import { ChildReplacement } from './children/child-replacement.ts';
-import { SharedApplies } from './children/shared-applies.ts';
+import { BoundedMap } from '../bounded-map.ts';
 import { StatuslessKinds } from './children/statusless-kinds.ts';
 import { controllerMetrics } from './diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from './controller-spec.ts';
@@ -120,7 +120,7 @@ export class Controller {
       reader: new ObjectReader({ ...parts, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
       replacement: new ChildReplacement(ports),
-      sharedApplies: new SharedApplies(),
+      sharedApplies: new BoundedMap<string>(10_000),
       statusless: new StatuslessKinds(ports),
       cleanedUp: new Set<string>(),
       orphans: this.#orphans,

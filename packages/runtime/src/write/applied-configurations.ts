@@ -13,8 +13,8 @@ import { formatKey, keyOf, type ObjectKey } from '../object/object-key.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
 import { fenceAnnotation } from './desired-match.ts';
-import { maySetNull } from './explicit-nulls.ts';
 import { applyEntry, type FieldSet, otherManagersFields } from './field-set.ts';
+import { isCustom } from './merged-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
 /** The maximum number of entries, some 800 bytes each. An evicted one costs a no-op request. */
@@ -143,7 +143,8 @@ export class AppliedConfigurations {
       owned: applyEntry(object, request),
       leadership: leadershipOf(request, object),
       yields,
-      others: yields || maySetNull(request.kind, text) ? otherManagersFields(object, request) : undefined,
+      others:
+        yields || (text.includes(':null') && isCustom(request.kind)) ? otherManagersFields(object, request) : undefined,
     });
     if (this.#entries.size > this.#sweepAt) this.#evictDeleted();
     if (this.#entries.size > maxEntries) this.#entries.delete(this.#entries.keys().next().value as string);

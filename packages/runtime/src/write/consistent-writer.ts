@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
 import { isServerStatus } from '../client/status-error.ts';
 import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
+import { BoundedMap } from '../bounded-map.ts';
 import { isRuntimeError } from '../errors.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
 import { delaysDeletion } from '../object/delays-deletion.ts';
@@ -14,7 +15,6 @@ import { formatKey, keyOf, keyTextOf, objectId, type ObjectKey } from '../object
 import { type ResourceKind, resourceName } from '../object/resource-kind.ts';
 import { isComparableVersion, isNewerVersion } from '../object/resource-version.ts';
 import { isObject, learnForms, matchesDesired } from './desired-match.ts';
-import { maySetNull, setExplicitNulls } from './explicit-nulls.ts';
 import { applyEntry, contentManagers } from './field-set.ts';
 import { isExposed } from '../cache/exposed-objects.ts';
 import type { Informer } from '../cache/informer.ts';
@@ -33,9 +33,10 @@ import type {
 } from './object-writer.ts';
 import { changedOnlyWithin, isOwnApply } from './own-change.ts';
 import type { OwnWrites, WriteProof } from './own-writes.ts';
-import { PastDeletions } from './past-deletions.ts';
 import { type Current, PatchedValues } from './patched-values.ts';
-import { readLive, type SeenObject, sendApply } from './send-apply.ts';
+import { hasLostContainer, mayMiss, type SeenObject } from './merged-content.ts';
+import { readLive } from './repairs/outdated-read.ts';
+import { sendApply } from './send-apply.ts';
 import { type Configuration, configurationOf, AppliedConfigurations, subjectOf } from './applied-configurations.ts';
 import { StoredForms } from './stored-forms.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
@@ -70,7 +71,8 @@ export class ConsistentWriter implements ObjectWriter {
   readonly #forms = new StoredForms();
   readonly #locks = new KeyedMutex();
   readonly #patched = new PatchedValues();
-  readonly #deletions = new PastDeletions();
+  /** Objects that a delete has found or left absent. Many reconciles delete what they do not need, such as an optional Ingress. */
+  readonly #absent = new BoundedMap<true>(10_000);
 
   constructor(options: ConsistentWriterOptions) {
     this.#client = options.client;
@@ -213,19 +215,16 @@ export class ConsistentWriter implements ObjectWriter {
     return object;
   }
 
-  /** The newest state that is known to be current: from the cache, or from a live read that no cache contradicts. */
+  /** The state that a watch shows, unless the handler has read a newer one. */
   #current<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
-    { read, liveRead }: MergePatchOptions<T>,
+    { read }: MergePatchOptions<T>,
   ): Current<T> | undefined {
     const { live, isCurrent, metadataOnly } = this.#cachedAt(kind, key);
     const isBefore = (a: T | undefined, b: T | undefined): boolean =>
       isNewerVersion(b?.metadata.resourceVersion, a?.metadata.resourceVersion);
-    const cached = isCurrent && !isBefore(live, read) && !isBefore(live, liveRead?.object) ? live : undefined;
-    if (liveRead !== undefined && ![live, read].some((other) => isBefore(liveRead.object, other))) {
-      return liveRead.isFresh || cached !== undefined ? { object: liveRead.object, shows: () => true } : undefined;
-    }
+    const cached = isCurrent && !isBefore(live, read) ? live : undefined;
     if (cached === undefined) return undefined;
     if (!metadataOnly) return { object: cached, shows: (path) => !isExposed(cached) && isCachedPath(path) };
     return read === undefined || isBefore(read, cached) ? undefined : { object: read, shows: () => false };
@@ -271,7 +270,8 @@ export class ConsistentWriter implements ObjectWriter {
     options: WriteOptions & DeleteOptions,
   ): Promise<DeleteResult<T>> {
     const isPlain = options.dryRun !== true && options.uid === undefined; // a delete with a UID precondition is always sent
-    if (isPlain && this.#deletions.isAbsent(kind, key) && this.#isAbsent(kind, key)) return { outcome: 'absent' };
+    const name = subjectOf(kind as ResourceKind, key, {});
+    if (isPlain && this.#absent.get(name) === true && this.#isAbsent(kind, key)) return { outcome: 'absent' };
     this.#configurations.forget(subjectOf(kind as ResourceKind, key, options));
     const propagationPolicy = options.propagationPolicy ?? 'Background';
     const known = this.#informers.locate(kind, key)?.get(key)?.metadata.uid;
@@ -280,10 +280,7 @@ export class ConsistentWriter implements ObjectWriter {
     });
     const { outcome, object, uid = options.uid ?? (result.outcome === 'absent' ? known : undefined) } = result;
     if (options.dryRun === true) return result;
-    if (outcome !== 'terminating') this.#deletions.noteAbsent(kind, key);
-    const deleted = outcome === 'absent' ? undefined : (uid ?? object?.metadata.uid);
-    const creator = deleted === undefined ? undefined : this.#deletions.noteDeleted(kind, key, deleted, options);
-    if (creator !== undefined) reportUndone(kind, key, options, 'unknown', creator === 'self');
+    if (outcome !== 'terminating') this.#absent.set(name, true);
     if (outcome === 'terminating' && object !== undefined) {
       this.#show(kind, object);
     } else {
@@ -316,17 +313,11 @@ export class ConsistentWriter implements ObjectWriter {
       if (!isDeepStrictEqual(conflicts, reported)) request.onConflicts?.(conflicts, action);
       reported = conflicts;
     };
-    if (isStoredObject(request)) {
-      this.#configurations.forget(configuration.subject);
-      this.#deletions.noteApplied(kind, keyOf(desired), request);
-    }
+    if (isStoredObject(request)) this.#configurations.forget(configuration.subject);
     try {
       const sent = { ...request, onConflicts };
       const { result, guarded } = await sendApply(this.#client, sent, { live, metadataOnly, isCovered });
-      const object =
-        isStoredObject(request) && maySetNull(kind, configuration.text)
-          ? await setExplicitNulls(this.#client, sent, result.object)
-          : result.object;
+      const { object } = result;
       const conflicting = reported[0]?.manager;
       const moved = live === undefined || live.metadata.resourceVersion !== object.metadata.resourceVersion;
       if (isStoredObject(request)) {
@@ -337,13 +328,14 @@ export class ConsistentWriter implements ObjectWriter {
               object,
               live,
               () =>
-                (guarded && metadataOnly && object === result.object) ||
+                (guarded && metadataOnly) ||
                 (live !== undefined && isOwnApply({ ...request, before: live, after: object })),
             );
         const shown = informer?.get(keyOf(object));
         const isShown = shown !== undefined && shown.metadata.resourceVersion === object.metadata.resourceVersion;
-        // A cached object shares its record of owned fields with others.
-        this.#configurations.note(configuration, request, isShown ? shown : object);
+        // The next apply restores a lost container. A cached object shares its record of owned fields with others.
+        if (!moved || live === undefined || !hasLostContainer(request, object))
+          this.#configurations.note(configuration, request, isShown ? shown : object);
       }
       const outcome = result.created ? 'created' : moved ? 'updated' : 'noop';
       if (outcome === 'noop' && conflicting === undefined) learnForms(desired, object, request, this.#forms);
@@ -377,7 +369,11 @@ export class ConsistentWriter implements ObjectWriter {
     const { desired, configuration } = request;
     if (live === undefined || !isCurrent || request.dryRun === true) return false;
     if (this.#configurations.isApplied(configuration, request, live)) return true;
-    const matches = !metadataOnly && !isExposed(live) && matchesDesired(desired, live, request, this.#forms);
+    const matches =
+      !metadataOnly &&
+      !isExposed(live) &&
+      matchesDesired(desired, live, request, this.#forms) &&
+      !mayMiss(request, known);
     if (matches) this.#configurations.note(configuration, request, live);
     return matches;
   }
@@ -413,9 +409,8 @@ function reportUndone(
   key: ObjectKey,
   { onUndone }: WriteOptions,
   manager: string | undefined,
-  isOwn = false,
 ): void {
-  if (manager !== undefined) onUndone?.({ kind, object: formatKey(key), manager, isOwn });
+  if (manager !== undefined) onUndone?.({ kind, object: formatKey(key), manager });
 }
 
 function isWatched<T extends KubeObject>(informer: Informer<T> | undefined, namespace: string | undefined): boolean {

@@ -52,7 +52,7 @@ export function matchesDesired<T extends KubeObject>(
 /** After a no-op apply: `live` is equivalent to `desired`, in whatever form. */
 export function learnForms<T extends KubeObject>(desired: T, live: T, by: MatchRequest, forms: StoredForms): void {
   compare(desired, live, by, (field, applied, stored) => {
-    if (applied !== null || typeof stored !== 'object') forms.learn(field, applied, stored); // see `explicit-nulls.ts`
+    if (applied !== null || typeof stored !== 'object') forms.learn(field, applied, stored); // see `repairs/content-patch.ts`
     return true;
   });
 }

@@ -2,12 +2,12 @@
  * An item of a keyed list may be `{}` when all its keys have schema defaults. The API server drops such an item when its manager applies
  * it over an earlier version, and still responds with success. So the keys are written out, as a dry run names them in `managedFields`.
  */
-import { kindOf } from '@k8sop/builders/kinds';
 import type { ApplyOptions, KubeClient } from '../client/kube-client.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { isObject } from './desired-match.ts';
 import { applyEntry, type FieldSet, hasKeys, keyedItems } from './field-set.ts';
+import { holds, isCustom } from './merged-content.ts';
 
 /** `desired` with the keys of its empty items. Sends a request only for a custom resource that has an empty list item. */
 export async function withKeysOfEmptyItems<T extends KubeObject>(
@@ -16,7 +16,8 @@ export async function withKeysOfEmptyItems<T extends KubeObject>(
   desired: T,
   options: ApplyOptions,
 ): Promise<T> {
-  if (kindOf(kind.apiVersion, kind.kind) !== undefined || !hasEmptyItem(asJson(desired))) return desired;
+  if (!isCustom(kind) || !holds(asJson(desired), (part) => Array.isArray(part) && part.some(isEmptyItem)))
+    return desired;
   return withItemKeys(client, kind, desired, options, isEmptyItem);
 }
 
@@ -35,11 +36,6 @@ export async function withItemKeys<T extends KubeObject>(
 
 function isEmptyItem(item: JsonValue): boolean {
   return isObject(item) && Object.values(item).every((value) => value === undefined);
-}
-
-function hasEmptyItem(value: JsonValue | undefined): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return (Array.isArray(value) && value.some(isEmptyItem)) || Object.values(value).some(hasEmptyItem);
 }
 
 function withKeys(value: JsonValue, owned: FieldSet | undefined, needsKeys: (item: JsonValue) => boolean): JsonValue {

@@ -9,6 +9,11 @@ export interface FieldSet {
   readonly [name: string]: FieldSet;
 }
 
+interface Applier {
+  readonly fieldManager: string;
+  readonly subresource?: string | undefined;
+}
+
 /** The fields of both. */
 export function unionOf(a: FieldSet = {}, b: FieldSet = {}): FieldSet {
   const names = new Set([...Object.keys(a), ...Object.keys(b)]);
@@ -16,10 +21,7 @@ export function unionOf(a: FieldSet = {}, b: FieldSet = {}): FieldSet {
 }
 
 /** The server's record of what a manager applied, at whatever version; `undefined` when it never applied anything. */
-export function applyEntry(
-  object: KubeObject,
-  by: { readonly fieldManager: string; readonly subresource?: string | undefined },
-): ManagedFieldsEntry | undefined {
+export function applyEntry(object: KubeObject, by: Applier): ManagedFieldsEntry | undefined {
   return object.metadata.managedFields?.find((candidate) => isApplyOf(candidate, by));
 }
 
@@ -32,27 +34,37 @@ export function appliedFields(
   return entry?.apiVersion === by.apiVersion ? (entry.fieldsV1 as FieldSet | undefined) : undefined;
 }
 
-/** Field sets of all other managers. */
-export function foreignFields(
-  object: KubeObject,
-  own: { readonly fieldManager: string; readonly subresource: string | undefined },
-): FieldSet[] {
-  const entries = object.metadata.managedFields ?? [];
-  return entries.filter((entry) => !isApplyOf(entry, own)).map((entry) => (entry.fieldsV1 ?? {}) as FieldSet);
+/** The field manager of a controller's patches: `patch` for `ctx.patch`, `apply` for the patch that repairs an apply. At most 128 characters. */
+export function derivedManager(fieldManager: string, use: 'patch' | 'apply'): string {
+  return `${fieldManager.slice(0, 127 - use.length)}/${use}`;
+}
+
+/** The entry that `repairs/content-patch.ts` has left. */
+export function patchEntry(object: KubeObject, by: Applier): ManagedFieldsEntry | undefined {
+  const manager = derivedManager(by.fieldManager, 'apply');
+  return object.metadata.managedFields?.find(
+    (entry) => entry.manager === manager && (entry.subresource ?? '') === (by.subresource ?? ''),
+  );
+}
+
+/** The fields of `applyEntry` and `patchEntry`. */
+export function ownFields(object: KubeObject, by: Applier): FieldSet | undefined {
+  const [applied, patched] = [applyEntry, patchEntry].map((find) => find(object, by)?.fieldsV1 as FieldSet | undefined);
+  return patched === undefined ? applied : unionOf(applied, patched);
+}
+
+export function foreignEntries(object: KubeObject, own: Applier): ManagedFieldsEntry[] {
+  const patched = patchEntry(object, own);
+  return (object.metadata.managedFields ?? []).filter((entry) => entry !== patched && !isApplyOf(entry, own));
 }
 
 /**
  * Field sets of the managers that an apply of this one can conflict with, as far as the cache keeps them: the status
  * and the rest of an object have separate managers.
  */
-export function otherManagersFields(
-  object: KubeObject,
-  own: { readonly fieldManager: string; readonly subresource?: string | undefined },
-): FieldSet[] {
+export function otherManagersFields(object: KubeObject, own: Applier): FieldSet[] {
   const isOfStatus = own.subresource === 'status';
-  const entries = (object.metadata.managedFields ?? []).filter(
-    (entry) => (entry.subresource === 'status') === isOfStatus && !isApplyOf(entry, own),
-  );
+  const entries = foreignEntries(object, own).filter((entry) => (entry.subresource === 'status') === isOfStatus);
   return entries.map((entry) => (entry.fieldsV1 ?? {}) as FieldSet);
 }
 
@@ -60,14 +72,11 @@ export function otherManagersFields(
 export function contentManagers(object: KubeObject, own: { readonly fieldManager: string }): readonly string[] {
   const hasContent = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>
     Object.keys(fieldsV1 ?? {}).some((name) => name !== 'f:metadata' && name !== 'f:status');
-  const entries = (object.metadata.managedFields ?? []).filter((entry) => !isApplyOf(entry, own) && hasContent(entry));
+  const entries = foreignEntries(object, own).filter(hasContent);
   return entries.map(({ manager = '' }) => manager);
 }
 
-function isApplyOf(
-  entry: ManagedFieldsEntry,
-  by: { readonly fieldManager: string; readonly subresource?: string | undefined },
-): boolean {
+function isApplyOf(entry: ManagedFieldsEntry, by: Applier): boolean {
   return (
     entry.operation === 'Apply' &&
     entry.manager === by.fieldManager &&

@@ -1,5 +1,6 @@
 /** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
 import { sameJson } from '@k8sop/builders/syntax';
+import { valueAt } from '../object/json-pointer.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 import { isObject } from './desired-match.ts';
 
@@ -30,13 +31,6 @@ function fieldsOf(patch: JsonObject): readonly PatchedField[] {
       ? [{ path: [name], value }]
       : below.map((field) => ({ ...field, path: [name, ...field.path] }));
   });
-}
-
-export function valueAt(object: JsonValue | undefined, path: readonly string[]): JsonValue | undefined {
-  return path.reduce(
-    (value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined),
-    object,
-  );
 }
 
 /** Whether patching the field would leave `object` as it is. */

@@ -39,21 +39,15 @@ export interface Undone {
   readonly object: string;
   /** The other writer's field manager; empty when it deleted the object, `unknown` if managedFields does not record it. */
   readonly manager: string;
-  /** The writer has undone its own write: it deleted again what it had applied. @default false */
+  /** @deprecated Ignored. */
   readonly isOwn?: boolean;
-}
-
-/** An unchanged copy of what the API server has returned. */
-export interface LiveRead<T> {
-  readonly object: T;
-  /** Whether it is recent enough to count as current without a watch. */
-  readonly isFresh: boolean;
 }
 
 export interface MergePatchOptions<T> extends WriteOptions {
   /** The state on which the patch is based. An older cached state cannot show that the patch is a no-op. */
   readonly read?: T;
-  readonly liveRead?: LiveRead<T> | undefined;
+  /** @deprecated Ignored: only a watch can show that a patch is a no-op. */
+  readonly liveRead?: { readonly object: T; readonly isFresh: boolean } | undefined;
 }
 
 export interface ApplyRequest<T extends KubeObject> extends WriteOptions {

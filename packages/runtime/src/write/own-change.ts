@@ -9,7 +9,7 @@ import { isObject } from './desired-match.ts';
 import {
   appliedFields,
   type FieldSet,
-  foreignFields,
+  foreignEntries,
   hasKeys,
   itemsNamed,
   keyedItems,
@@ -58,7 +58,7 @@ export function isOwnApply<T extends KubeObject>(write: AppliedWrite<T>): boolea
     desired: asJson(desired),
     ownedBefore: appliedFields(before, by),
     ownedAfter: appliedFields(after, by),
-    foreign: foreignFields(after, by),
+    foreign: foreignEntries(after, by).map(({ fieldsV1 }) => (fieldsV1 ?? {}) as FieldSet),
   });
 }
 

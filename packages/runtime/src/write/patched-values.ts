@@ -5,7 +5,10 @@
 import { hash } from 'node:crypto';
 import { BoundedMap } from '../bounded-map.ts';
 import { asJson, type JsonValue, type KubeObject } from '../object/kube-object.ts';
-import { isPatched, type PatchedField, valueAt } from './merge-patch.ts';
+import { valueAt } from '../object/json-pointer.ts';
+import { isObject } from './desired-match.ts';
+import { isCustom } from './merged-content.ts';
+import { isPatched, type PatchedField } from './merge-patch.ts';
 import type { WriteOptions } from './object-writer.ts';
 
 /** The maximum number of fields, some 400 bytes each. An evicted one costs at most a no-op request. */
@@ -33,7 +36,10 @@ export class PatchedValues {
   isNoOp(fields: readonly PatchedField[], current: Current, by: WriteOptions): boolean {
     const { object } = current;
     return fields.every((field) => {
-      if (current.shows(field.path) && isPatched(asJson(object), field)) return true;
+      // A removal creates the maps above it, and a custom resource stores them.
+      const addsMap =
+        isCustom(object) && field.path[0] !== 'metadata' && !isObject(valueAt(asJson(object), field.path.slice(0, -1)));
+      if (current.shows(field.path) && isPatched(asJson(object), field) && !addsMap) return true;
       const last = this.#fields.get(idOf(object, field, by));
       return (
         last?.sent === digestOf(field.value) && last.isKept && last.resourceVersion === object.metadata.resourceVersion
@@ -42,8 +48,8 @@ export class PatchedValues {
   }
 
   /**
-   * Records a patch that has turned `before` into `after`. If it has overwritten another writer's change to the last patch, returns
-   * that writer's field manager, or `'unknown'`. A list has to be the same as last time, because writers share a list by extending it.
+   * Records a patch that has turned `before` into `after`. If it has set the same value again that another writer had changed, returns
+   * that writer's field manager, or `'unknown'`. A removal never counts: a handler acknowledges a request with it.
    */
   note(
     fields: readonly PatchedField[],
@@ -60,7 +66,7 @@ export class PatchedValues {
       this.#fields.set(id, { sent, stored, isKept, resourceVersion: after.metadata.resourceVersion });
       if (last === undefined || before?.shows(field.path) !== true) continue;
       const found = storedIn(before.object, field);
-      const isUndone = found !== last.stored && found !== stored && (!Array.isArray(field.value) || sent === last.sent);
+      const isUndone = found !== last.stored && found !== stored && sent === last.sent && field.value !== null;
       if (isUndone) undoer ??= managerOf(before.object, field);
     }
     return undoer;

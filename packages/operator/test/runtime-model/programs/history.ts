@@ -103,19 +103,16 @@ export interface Step {
   readonly wait: 'second' | 'rest';
 }
 
-/** The last phase of a history, in which two writers undo each other: two Teams, a Team and another client, or a Team and itself. */
+/** The last phase of a history, in which two writers undo each other: two Teams, or a Team and another client. */
 export const contests = [
   { call: 'patch', against: 'team' },
   { call: 'patch', against: 'client' },
-  { call: 'patchCounter', against: 'team' },
   { call: 'patchStatus', against: 'team' },
   { call: 'patchSelf', against: 'client' },
   { call: 'applyValue', against: 'team' },
   { call: 'applyKey', against: 'team' },
   { call: 'applyChild', against: 'client' },
-  { call: 'delete', against: 'client' },
   { call: 'setCondition', against: 'client' },
-  { call: 'applyAndDelete', against: 'itself' },
 ] as const;
 export type Contest = (typeof contests)[number];
 

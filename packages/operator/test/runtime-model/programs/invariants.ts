@@ -14,9 +14,8 @@ export type Invariant =
   | 'successor' // a write to an object that was read never reaches another of the same name
   | 'reads' // at rest, a read returns what a live read returns
   | 'triggers' // at rest, no watched change is left to handle
-  | 'no-writes' // at rest, nothing is written
-  | 'fight' // two writers that undo each other are slowed down and logged
-  | 'keeps-fields' // one object's reconcile never silently removes a field of another's
+  | 'no-writes' // at rest, nothing is written that a watch shows to be a no-op
+  | 'fight' // two writers that set a field to different values are slowed down and logged
   | 'warnings'; // a Warning event is recorded
 
 export interface Violation {

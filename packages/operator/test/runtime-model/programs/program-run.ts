@@ -37,7 +37,6 @@ type Named = { readonly name: string };
 
 /** A user's edit or namesake can cause these errors, and they are the documented outcome. */
 const expectedRejections = ['APPLY_CONFLICT', 'ADOPTION_REJECTED'];
-let counter = 0;
 
 export class ProgramRun {
   readonly #ctx: HandlerContext;
@@ -244,14 +243,11 @@ export class ProgramRun {
       ctx.patch((await ctx.get(kinds.Widget, 'contested')) as KubeObject, change, options);
     const calls: Readonly<Record<Contest['call'], () => Promise<unknown>>> = {
       patch: () => patch({ spec: { entries: { holder: ctx.name } } }),
-      patchCounter: () => patch({ spec: { entries: { holder: String(counter++) } } }),
       patchStatus: () => patch({ status: { value: ctx.name } }, { subresource: 'status' }),
       patchSelf: () => ctx.patch(this.#team, { metadata: { labels: { holder: ctx.name } } }),
       applyValue: () => ctx.apply(widget({ value: ctx.name }), { owned: false }),
       applyKey: () => ctx.apply(widget({ [ctx.name]: 'yes' }), { owned: false }),
       applyChild: () => ctx.apply(widget({ holder: ctx.name })),
-      delete: () => ctx.delete(kinds.Widget, 'contested', { owned: false }),
-      applyAndDelete: () => ctx.apply(widget({})).then(() => ctx.delete(kinds.Widget, 'contested', { owned: true })),
       setCondition: () => ctx.setCondition(Condition.custom('Theirs', true, 'Held')),
     };
     return calls[call]();

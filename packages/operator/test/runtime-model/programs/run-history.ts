@@ -240,14 +240,7 @@ class Run {
     for (let second = 0; second < contestSeconds; second++) await this.#wait(1);
     const isSlow = this.#contest !== undefined;
     const isLogged = this.#logged.some((message) => message.includes('the next reconcile waits'));
-    const { spec } =
-      ((await this.#user.get(contested)) as { readonly spec?: { readonly entries?: object } } | undefined) ?? {};
     const invariants = this.#invariants;
-    if (contest.call === 'applyKey') {
-      if (Object.keys(spec?.entries ?? {}).length === teams.length) return;
-      const isWarned = (await this.#user.warnings()).some(({ note }) => note.includes('ctx.patch'));
-      invariants.expect(isWarned, 'keeps-fields', `only ${JSON.stringify(spec?.entries)} is left, without a warning`);
-    }
     invariants.expect(isSlow, 'fight', `${contest.call} (against: ${contest.against}) is not slowed down`);
     invariants.expect(isLogged, 'fight', `${contest.call} (against: ${contest.against}) is not logged`);
   }
@@ -256,7 +249,6 @@ class Run {
   #undo(call: Contest['call']): Promise<void> {
     const team = { kind: 'Team', name: teams[0] as string } as const;
     if (call === 'setCondition') return this.#user.change(team, { type: 'condition', spec: emptySpec });
-    if (call === 'delete') return this.#user.change(contested, { type: 'edit', spec: emptySpec });
     return call === 'patchSelf'
       ? this.#user.patch(team, { metadata: { labels: { holder: 'theirs' } } })
       : this.#user.patch(contested, { spec: { entries: { holder: 'theirs' } } });

@@ -7,23 +7,21 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
-import { isObjectMissing, isServerStatus } from '../../client/status-error.ts';
+import { isObjectMissing, isServerStatus, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
+import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import { isObject } from '../../write/desired-match.ts';
-import { isPatched, type PatchedField, patchedFields, valueAt } from '../../write/merge-patch.ts';
+import { derivedManager } from '../../write/field-set.ts';
+import { isPatched, type PatchedField, patchedFields } from '../../write/merge-patch.ts';
 import type { MergePatchOptions, ObjectWriter } from '../../write/object-writer.ts';
-import { writeToSameObject } from '../../write/same-object.ts';
+import { maxAttempts, readCurrent } from '../../write/same-object.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import type { KindRegistry } from './kind-registry.ts';
 import { withoutStringData } from './string-data.ts';
-
-/** The maximum length of a field manager name. */
-const maxManagerLength = 128;
-const managerSuffix = '/patch';
 
 export interface PatchPorts {
   readonly client: KubeClient;
@@ -47,9 +45,7 @@ export async function patchObject(
   const informer = ports.informers.locate(kind, key);
   const cached = informer?.metadataOnly === false ? informer.get(key) : undefined;
   const needsVersion = lists.length > 0 || write.subresource !== undefined;
-  const newer = [cached, write.liveRead?.object].find(
-    (known) => known?.metadata.uid === uid && isNewerVersion(known?.metadata.resourceVersion, resourceVersion),
-  );
+  const isNewer = cached?.metadata.uid === uid && isNewerVersion(cached?.metadata.resourceVersion, resourceVersion);
   const sendAt = (live: KubeObject): Promise<KubeObject> => {
     const changed = lists.find(
       (list) =>
@@ -59,22 +55,22 @@ export async function patchObject(
     const guard = needsVersion ? { uid, resourceVersion: live.metadata.resourceVersion } : { uid };
     return send(ports, kind, read, { ...patch, metadata: { ...guard, ...metadata } }, { ...write, read: live });
   };
-  try {
-    return await writeToSameObject(ports.client, {
-      kind,
-      key,
-      signal: write.signal,
-      isWatched: informer !== undefined,
-      uid,
-      seen: newer ?? read,
-      isPinned: metadata['resourceVersion'] !== undefined,
-      send: sendAt,
-      gone: () => outdated(read, 'was deleted'),
-    });
-  } catch (error) {
-    if (isObjectMissing(error) || isOtherUid(error)) throw outdated(read, 'was deleted', error);
-    throw isServerStatus(error, 409) ? outdated(read, 'has changed', error) : error;
+  const address = { kind, key, signal: write.signal, isWatched: informer !== undefined };
+  let live = isNewer ? cached : read;
+  for (let attempt = 1; live !== undefined && live.metadata.uid === uid; attempt++) {
+    try {
+      return await sendAt(live);
+    } catch (error) {
+      if (isObjectMissing(error) || isOtherUid(error)) throw outdated(read, 'was deleted', error);
+      if (!isServerStatus(error, 409)) throw error;
+      const conflict = outdated(read, 'has changed', error);
+      if (metadata['resourceVersion'] !== undefined || attempt === maxAttempts) throw conflict;
+      live = await readCurrent(ports.client, address).catch((other: unknown) => {
+        throw isStatusError(other, 403) ? conflict : other;
+      });
+    }
   }
+  throw outdated(read, 'was deleted');
 }
 
 /**
@@ -88,7 +84,7 @@ async function send(
   patch: JsonObject,
   { fieldManager = '', ...write }: MergePatchOptions<KubeObject>,
 ): Promise<KubeObject> {
-  const own = fieldManager.slice(0, maxManagerLength - managerSuffix.length) + managerSuffix;
+  const own = derivedManager(fieldManager, 'patch');
   const request = [kind, keyOf(object), patch, { ...write, fieldManager: own }] as const;
   return (await writer.mergePatch?.(...request)) ?? (await client.mergePatch(...request)).object;
 }

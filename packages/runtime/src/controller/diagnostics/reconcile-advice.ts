@@ -5,7 +5,6 @@ import { asJson, type JsonObject, type KubeObject } from '../../object/kube-obje
 import { parseLabelSelector } from '../../object/label-selector.ts';
 import { keyOf } from '../../object/object-key.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
-import { contentManagers } from '../../write/field-set.ts';
 import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import type { Advice } from './advice.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
@@ -46,14 +45,6 @@ export class ReconcileAdvice {
     if (isKind(spec) || spec.owns.some(isKind) || spec.watches.some(isKind)) return;
     const message = 'applied kind is not owned, so drift is not repaired; declare it with owns()';
     advice.give(`apply ${kindId(kind)}`, message, kind);
-  }
-
-  /** The API server has rejected the merged child as invalid. */
-  onInvalidChild(present: KubeObject): void {
-    const managers = contentManagers(present, this.#ports.spec);
-    if (managers.length === 0) return;
-    const message = `an invalid child also has fields of ${managers.join(', ')}; if its manifest is valid, revert their changes`;
-    this.#ports.advice.give(`merge ${kindId(present)}`, message, present);
   }
 
   onEmptyNamespace(kind: ResourceKind): void {

@@ -4,7 +4,7 @@ import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { Action } from '../loop/action.ts';
 import { controllerName, type ControllerSpec } from '../controller-spec.ts';
 import { defaultFinalizer } from './finalizer.ts';
-import type { ContextEnvironment } from '../context/reconcile-context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
 /** Other controllers and garbage collection have this long before they are reported. */

@@ -15,7 +15,8 @@ import { orphansChildren } from './orphan-deletion.ts';
 import { inventoryAnnotation, type ListedChildren, parseInventory } from '../children/inventory.ts';
 import { finalizeLabelledChildren } from '../children/labelled-children.ts';
 import { ObjectExistence } from '../context/object-existence.ts';
-import { callHandler, type ContextEnvironment, writeOptions } from '../context/reconcile-context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
+import { callHandler, writeOptions } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import { checkAction } from '../loop/reconcile-outcome.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { KubeObject } from '../../object/kube-object.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
-import type { ContextEnvironment } from '../context/reconcile-context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { removeFinalizerPatch } from './finalizer-patch.ts';

@@ -6,7 +6,8 @@ import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import { fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
-import { type ContextEnvironment, callHandler } from '../context/reconcile-context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
+import { callHandler } from '../context/reconcile-context.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
 const pausedAnnotation = 'k8sop.dev/paused';

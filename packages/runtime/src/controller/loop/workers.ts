@@ -12,7 +12,6 @@ import { isRuntimeError, type RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
-import { isOfOthers } from '../../queue/event-delay.ts';
 import type { TriggerReason } from '../../queue/trigger.ts';
 import {
   backgroundPriority,
@@ -250,16 +249,11 @@ export class Workers {
     return reconcileChannel.tracePromise(fn, { controller: this.#options.spec.name, key, reconcileId, attempt });
   }
 
-  #reportFight({ key, triggers }: QueueItem, { kind, object, manager, isOwn }: Undone): void {
+  #reportFight({ key, triggers }: QueueItem, { kind, object, manager }: Undone): void {
     const { spec, queue, logger } = this.#options;
-    if (isOwn === true && !triggers.every(isOfOthers)) return; // its spec may switch the child on and off
     const isOverOwn = kind === spec.kind.kind && object === key && triggers.some(({ reason }) => reason === 'updated');
     const delayMs = queue.restored(key, `${kind} ${object}`, isOverOwn);
     if (delayMs === undefined) return;
-    if (isOwn === true) {
-      const message = 'the reconciles of an object keep applying and deleting a child; the next reconcile waits';
-      return logger.warn(message, { key, kind, object, delayMs: Math.round(delayMs) });
-    }
     const fields = {
       key,
       kind,

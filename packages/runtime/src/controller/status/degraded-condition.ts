@@ -10,7 +10,7 @@ import { fitText } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
-import type { ContextEnvironment } from '../context/reconcile-context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
 import { fingerprintOf } from '../diagnostics/failure-message.ts';
 import type { FailureReport } from '../diagnostics/failure-report.ts';
 import { isPermanentlyInvalid, outcomeOfError, type ReconcileOutcome } from '../loop/reconcile-outcome.ts';

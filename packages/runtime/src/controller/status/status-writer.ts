@@ -10,7 +10,7 @@
 import { sameJson } from '@k8sop/builders/syntax';
 import { isObject } from '../../write/desired-match.ts';
 import { withoutFields } from '../../write/field-conflicts.ts';
-import { type FieldSet, hasKeys, keyedItems, setItems } from '../../write/field-set.ts';
+import { type FieldSet, hasKeys, keyedItems, ownFields, setItems } from '../../write/field-set.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
 import {
@@ -301,13 +301,9 @@ function withStatus(object: KubeObject, status: Status): KubeObject {
   return { ...object, status } as KubeObject;
 }
 
-/** What this manager's Apply entry for `/status` owns of the status, with the present values. */
-function ownStatus(object: KubeObject, manager: string): Status {
-  const entry = object.metadata.managedFields?.find(
-    (candidate) =>
-      candidate.manager === manager && candidate.operation === 'Apply' && candidate.subresource === 'status',
-  );
-  const owned = (entry?.fieldsV1 as FieldSet | undefined)?.['f:status'];
+/** What this manager owns of the status, with the present values. */
+function ownStatus(object: KubeObject, fieldManager: string): Status {
+  const owned = ownFields(object, { fieldManager, subresource: 'status' })?.['f:status'];
   return owned === undefined ? {} : (ownPart(statusOf(object) as JsonValue, owned) as Status);
 }
 

@@ -4,45 +4,48 @@
  * because an apply removes only fields that its manager owns, and nobody owns a default. So they become ours first, and
  * the next apply, which omits them, removes them.
  */
-import type { KubeClient } from '../client/kube-client.ts';
-import { isServerStatus, isStatusError } from '../client/status-error.ts';
-import { valueAt } from '../object/json-pointer.ts';
-import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../object/kube-object.ts';
-import { keyOf } from '../object/object-key.ts';
-import { applyEntry, type FieldSet, unionOf } from './field-set.ts';
-import type { ApplyRequest } from './object-writer.ts';
+import { isServerStatus, isStatusError } from '../../client/status-error.ts';
+import { valueAt } from '../../object/json-pointer.ts';
+import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../../object/kube-object.ts';
+import { keyOf } from '../../object/object-key.ts';
+import { asRead, attemptOn, lockOn, optionsOf, type Repair } from '../attempt.ts';
+import { applyEntry, type FieldSet, unionOf } from '../field-set.ts';
 
-/** A field outside of lists, as the causes of a 422 name it. */
-const plainPath = /^\w+(\.\w+)+$/;
+export const conflictingDefault: Repair = {
+  name: 'conflicting default',
+  isTriggered: ({ request: { desired, subresource, dryRun }, error }) =>
+    subresource === undefined &&
+    dryRun !== true &&
+    rejectedPaths(error).some((path) => valueAt(asJson(desired), path) === undefined),
 
-/**
- * The object once the defaults that `rejection` reports are ours; undefined where there are none. `uid`: that of the
- * object which the rejected apply was for, if it is known.
- */
-export async function claimConflictingDefaults<T extends KubeObject>(
-  client: KubeClient,
-  { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
-  { rejection, uid }: { readonly rejection: unknown; readonly uid: string | undefined },
-): Promise<T | undefined> {
-  if (!isServerStatus(rejection, 422) || subresource !== undefined || dryRun === true) return undefined;
-  const { causes = [] } = rejection.details;
-  const rejected = causes.flatMap(({ field = '' }) => (plainPath.test(field) ? [field.split('.')] : []));
-  if (rejected.every((path) => valueAt(asJson(desired), path) !== undefined)) return undefined;
-  try {
-    const live = await client.get(kind, keyOf(desired), { signal });
-    if (live === undefined || (uid !== undefined && live.metadata.uid !== uid)) return undefined;
-    const managedFields = withLeftDefaults(live, { desired, rejected, own: applyEntry(live, { fieldManager }) });
+  async next({ client, request, attempt, error }, uses) {
+    const { kind, desired, signal } = request;
+    if (uses > 0) return undefined;
+    // The rejection stands; the next reconcile retries.
+    const giveUp = (other: unknown) => (isStatusError(other) ? undefined : Promise.reject(other as Error));
+    const live = await client.get(kind, keyOf(desired), { signal }).catch(giveUp);
+    if (live === undefined || live.metadata.uid !== (attempt.live ?? live).metadata.uid) return undefined;
+    const managedFields = withLeftDefaults(live, {
+      desired,
+      rejected: rejectedPaths(error),
+      own: applyEntry(live, request),
+    });
     if (managedFields === undefined) return undefined;
     const operations = [
       { op: 'test', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
       { op: 'replace', path: '/metadata/managedFields', value: managedFields },
     ] as const;
-    const options = { fieldManager, signal, ...(fence === undefined ? {} : { fence }) };
-    return (await client.jsonPatch(kind, keyOf(live), operations, options)).object;
-  } catch (error) {
-    if (isStatusError(error)) return undefined; // the rejection stands; the next reconcile retries
-    throw error;
-  }
+    const claimed = await client.jsonPatch(kind, keyOf(live), operations, optionsOf(request)).catch(giveUp);
+    if (claimed === undefined) return undefined;
+    await request.admit?.(claimed.object);
+    return attemptOn(request, asRead(claimed.object), lockOn(claimed.object));
+  },
+};
+
+/** The fields outside of lists that a 422 names. */
+function rejectedPaths(error: unknown): readonly (readonly string[])[] {
+  const causes = (isServerStatus(error, 422) && error.details.causes) || [];
+  return causes.flatMap(({ field = '' }) => (/^\w+(\.\w+)+$/.test(field) ? [field.split('.')] : []));
 }
 
 /** The entries of `live`, with what nobody owns and `desired` omits among the `rejected` fields in `own`; undefined without such fields. */

@@ -1,0 +1,240 @@
+/** `ctx.apply`: decides whether an object is a child, marks and admits it, and reports what the write has taken over. */
+import { hash } from 'node:crypto';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { refersToKind } from '../../object/owner-ref.ts';
+import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { derivedManager } from '../../write/field-set.ts';
+import type { ApplyOutcome, ApplyRequest, ApplyResult, FieldConflict } from '../../write/object-writer.ts';
+import { adoptFields } from '../children/adopted-fields.ts';
+import { type ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
+import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
+import { canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import { isImmutable } from '../children/child-replacement.ts';
+import type { InventoryWriter } from '../children/inventory-writer.ts';
+import { accessTo, isOwn } from '../children/object-access.ts';
+import { declaresUse } from '../controller-spec.ts';
+import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
+import type { AnyKind, ApplyOptions, HandlerContext } from './context.ts';
+import type { ContextEnvironment } from './context-environment.ts';
+import type { ReconcileFacts } from './reconcile-facts.ts';
+
+/** The reconcile that applies. */
+interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
+  readonly ctx: Pick<HandlerContext<AnyKind>, 'log' | 'event' | 'warning'>;
+  readonly claim: ChildClaim;
+  readonly advice: ReconcileAdvice;
+  inventory(): InventoryWriter;
+  beforeRelease(child: KubeObject): Promise<void> | undefined;
+  onSpecWritten(written: KubeObject): void;
+}
+
+interface Target extends Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>> {
+  /** The existing object, if a field manager in `.adoptFrom()` has written it. */
+  readonly inherited: KubeObject | undefined;
+}
+
+type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
+
+export class ObjectApplier {
+  readonly #environment: ContextEnvironment;
+  readonly #reconcile: Reconcile;
+  readonly #object: KubeObject;
+
+  constructor(environment: ContextEnvironment, reconcile: Reconcile) {
+    this.#environment = environment;
+    this.#reconcile = reconcile;
+    this.#object = reconcile.owner;
+  }
+
+  async apply(given: Omit<Target, 'inherited'>, options: ApplyOptions): Promise<KubeObject> {
+    const adopts = (this.#environment.spec.earlier?.fieldManagers ?? []).length > 0;
+    const release = options.owned === false ? this.#reconcile.beforeRelease(given.desired) : undefined;
+    const waits = adopts || release !== undefined;
+    const desired = waits ? structuredClone(given.desired) : given.desired; // the caller may mutate it meanwhile
+    if (release !== undefined) await release;
+    const target = {
+      ...given,
+      desired,
+      inherited: adopts ? await this.#inherited(given.kind, keyOf(desired)) : undefined,
+    };
+    const isChild = options.owned !== false && !isSelfOrOwner(desired, this.#object);
+    return isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options);
+  }
+
+  async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
+    const { spec, replacement } = this.#environment;
+    const { kind, inherited } = target;
+    const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
+    const marked = withOwner(target.desired, this.#object, spec);
+    const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
+    const { namespace } = desired.metadata;
+    const inventory = canReference(this.#object, namespace) ? undefined : this.#reconcile.inventory();
+    const key = keyOf(desired);
+    const actor = this.#reconcile.claim.actor(adoptExisting ? 'any' : 'own');
+    let existing: KubeObject | undefined;
+    let takeover: Takeover | undefined;
+    const admit = async (present: KubeObject | undefined): Promise<void> => {
+      if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
+      if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
+      existing = present;
+      takeover = (await this.#reconcile.claim.admit(kind, present, actor)) ?? takeover;
+      await inventory?.add(kind, key);
+    };
+    const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
+    let object: KubeObject;
+    try {
+      if (inherited !== undefined) {
+        await admit(inherited);
+        await adoptFields(this.#environment, kind, inherited, actor, this.#reconcile.write);
+      }
+      ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead: !adoptExisting }));
+    } catch (rejection) {
+      if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
+      if (onImmutable !== 'fail') {
+        return replacement.replace(
+          { kind, desired, present: existing, actor, onImmutable, rejection },
+          this.#reconcile.write,
+        );
+      }
+      if (isImmutable(rejection)) this.#reconcile.advice.onImmutableChild(kind);
+      throw rejection;
+    }
+    if (onImmutable !== 'fail') replacement.created(object);
+    if (takeover !== undefined) await this.#reportTakeover(object, takeover);
+    this.#reconcile.advice.onChild(kind);
+    const missed = this.#reconcile.advice.missedSelectors(kind, object);
+    if (missed.length > 0) await this.#reportUnwatched(object, missed);
+    if (inventory === undefined) return object;
+    await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
+    await this.#reconcile.advice.onChildElsewhere(kind, namespace);
+    return object;
+  }
+
+  /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
+  async #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
+    const { spec } = this.#environment;
+    const { kind, desired, inherited } = target;
+    const { uid = '' } = this.#object.metadata;
+    const isSelf = refersToKind(kind, this.#object) && keyTextOf(desired) === keyTextOf(this.#object);
+    const pinned = isSelf ? { ...desired, metadata: { uid, ...desired.metadata } } : desired;
+    const takesOver = inherited !== undefined && accessTo(inherited, this.#reconcile.claim.actor()).takeOver !== 'none';
+    // The check reads the object where no cache has it. That needs a permission, and spares a no-op apply.
+    const mayRead = isOwnedKind(spec, kind) || (!isSelf && declaresUse(spec, kind, 'get'));
+    const { object, outcome, undoneBy } = await this.#send({ ...target, desired: pinned }, options, {
+      ...checks,
+      supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
+      ...(mayRead ? { admit: (present) => this.#reconcile.claim.admitUnowned(present) } : {}),
+    });
+    if ('spec' in desired) this.#reconcile.onSpecWritten(object);
+    if (!isSelf && undoneBy === undefined) this.#noteShared(desired, outcome);
+    return object;
+  }
+
+  /** Reconciled objects that apply different manifests to one object undo each other, and a watch of it would make that a hot loop. */
+  #noteShared(desired: KubeObject, outcome: ApplyOutcome): void {
+    const { spec, sharedApplies } = this.#environment;
+    const id = `${keyTextOf(this.#object)}|${objectId(desired)}`;
+    const digest = outcome === 'updated' ? hash('sha256', JSON.stringify(desired), 'base64') : '';
+    if (digest !== '' && sharedApplies.get(id) === digest) {
+      const manager = `${spec.fieldManager}, for another ${spec.kind.kind}`;
+      this.#reconcile.active.noteRestored({ kind: desired.kind, object: keyTextOf(desired), manager });
+    }
+    sharedApplies.set(id, digest);
+  }
+
+  #send(
+    { kind, desired, isFresh }: Target,
+    { onConflict = 'owner' }: ApplyOptions,
+    checks: Checks,
+  ): Promise<ApplyResult<KubeObject>> {
+    const { spec, writer } = this.#environment;
+    // Until 0.3.0, the keys of `stringData` were recorded under that name, so what we wrote to `data` later has our other managers.
+    const own = kind.kind === 'Secret' ? [spec.fieldManager, derivedManager(spec.fieldManager, 'patch')] : [];
+    return writer.apply({
+      kind,
+      desired,
+      isFresh,
+      fieldManager: spec.fieldManager,
+      onConflict,
+      onConflicts: (conflicts, action) => this.reportConflicts(desired, conflicts, action),
+      ownerUid: this.#object.metadata.uid ?? '',
+      ...checks,
+      supersedes: [...own, ...(checks.supersedes ?? [])],
+      ...this.#reconcile.write,
+    });
+  }
+
+  async #reportUnwatched(child: KubeObject, selectors: readonly string[]): Promise<void> {
+    const problem = `lacks the labels that .owns(${child.kind}) selects, so it is neither watched nor pruned`;
+    const remedy = `give it labels that match ${selectors.join(' or ')}`;
+    if (this.#environment.advice.begins(`labels ${kindId(child)}`))
+      this.#reconcile.ctx.log.warn(`a child ${problem}`, { kind: child.kind, object: keyTextOf(child), remedy });
+    await this.#reconcile.ctx.warning('ChildNotWatched', `${child.kind} ${keyTextOf(child)} ${problem}; ${remedy}`);
+  }
+
+  async #reportTakeover(child: KubeObject, takeover: Takeover): Promise<void> {
+    const fields = { kind: child.kind, object: keyTextOf(child) };
+    if (takeover === 'reclaimed') {
+      this.#reconcile.ctx.log.info('reclaimed a child that had lost its owner', fields);
+      return;
+    }
+    const remedy = 'to reject this, set .adoptExisting(false)';
+    this.#reconcile.ctx.log.warn('adopted an existing object; it will be deleted with its new owner', {
+      ...fields,
+      remedy,
+    });
+    await this.#reconcile.ctx.event(
+      'Adopted',
+      `adopted the existing ${fields.kind} ${fields.object}; it will be deleted with this ${this.#object.kind}`,
+    );
+  }
+
+  async #inherited(kind: ResourceKind, key: ObjectKey): Promise<KubeObject | undefined> {
+    const { spec, informers, client } = this.#environment;
+    const informer = informers.locate(kind, key);
+    const present =
+      informer === undefined
+        ? await client.get(kind, key, { signal: this.#reconcile.write.signal })
+        : informer.get(key);
+    return present !== undefined && hasEarlierManager(present, spec) ? present : undefined;
+  }
+
+  reportConflicts(
+    desired: KubeObject,
+    conflicts: readonly FieldConflict[],
+    action: 'taken' | 'failed' | 'yielded',
+  ): void {
+    const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
+    const key = keyTextOf(desired);
+    // Also a fight in which our values keep changing, such as the timestamps of conditions.
+    if (action === 'taken')
+      this.#reconcile.active.noteRestored({
+        kind: desired.kind,
+        object: key,
+        manager: conflicts[0]?.manager || 'unknown',
+      });
+    const remedy = conflictRemedy(conflicts);
+    const more = remedy === undefined ? {} : { remedy };
+    // A reconcile that fails because of it logs the error itself.
+    const level = action === 'failed' ? 'debug' : 'warn';
+    this.#reconcile.ctx.log[level]('apply conflicts with other field managers', {
+      kind: desired.kind,
+      object: key,
+      action,
+      conflicts,
+      ...more,
+    });
+    const summary = `${desired.kind} ${key}: ${action} ${fields}`;
+    void this.#reconcile.ctx.warning('ApplyConflict', remedy === undefined ? summary : `${summary}; ${remedy}`);
+  }
+}
+
+function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined {
+  if (conflicts.some(({ field }) => field === '.spec.replicas')) {
+    return "if an autoscaler sets it, leave .replicas() out or apply with { onConflict: 'yield' }";
+  }
+  const owner = conflicts.find(({ field }) => field.startsWith('.metadata.ownerReferences['))?.manager;
+  if (owner === undefined || owner === '') return undefined;
+  return `if this operator was called ${owner} before, .adoptFrom({ fieldManagers: ['${owner}'] }) removes what it set and we omit`;
+}

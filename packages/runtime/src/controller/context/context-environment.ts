@@ -1,0 +1,41 @@
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { ObjectWriter } from '../../write/object-writer.ts';
+import type { Clock } from '../../clock.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import type { Logger } from '../../logger.ts';
+import type { ReplicatedState } from '../../replicated-state.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import type { ChildReplacement } from '../children/child-replacement.ts';
+import type { BoundedMap } from '../../bounded-map.ts';
+import type { StatuslessKinds } from '../children/statusless-kinds.ts';
+import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { OrphanDeletions } from '../finalizers/orphan-deletion.ts';
+import type { KindRegistry } from './kind-registry.ts';
+import type { ObjectReader } from './object-reader.ts';
+import type { WorkQueue } from '../../queue/work-queue.ts';
+
+/** What all reconciles of one controller share. */
+export interface ContextEnvironment {
+  readonly spec: ControllerSpec;
+  readonly client: KubeClient;
+  readonly informers: InformerRegistry;
+  readonly reader: ObjectReader;
+  readonly writer: ObjectWriter;
+  readonly queue: Pick<WorkQueue, 'add'>;
+  readonly kinds: KindRegistry;
+  readonly replacement: ChildReplacement;
+  readonly recorder: EventRecorder;
+  readonly metrics: ControllerMetrics;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly replicated: ReplicatedState;
+  readonly advice: Advice;
+  readonly statusless: StatuslessKinds;
+  /** By reconciled and applied object: a hash of the manifest, if the last apply without ownership has changed the object. */
+  readonly sharedApplies: BoundedMap<string>;
+  /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
+  readonly cleanedUp: Set<string>;
+  readonly orphans: OrphanDeletions;
+}

@@ -1,0 +1,88 @@
+/** One request of an apply, and the interface of the repairs that lead from one to the next. */
+import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
+import type { KubeObject } from '../object/kube-object.ts';
+import { fenceAnnotation } from './desired-match.ts';
+import { mayMiss, type SeenObject } from './merged-content.ts';
+import type { ApplyRequest } from './object-writer.ts';
+
+/** The preconditions that the server checks before it writes. */
+export type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;
+
+export interface Attempt<T extends KubeObject> extends SeenObject<T> {
+  /** The manifest, without the fields that have been yielded. */
+  readonly desired: T;
+  readonly lock: Lock | undefined;
+  /** Set once field conflicts have been decided. */
+  readonly force?: boolean;
+  /** A dry run, which finds conflicts and shows whether the apply alone gives the manifest's content. */
+  readonly isProbe: boolean;
+  /** Whether a JSON patch has written the content already. */
+  readonly isPatched?: boolean;
+}
+
+/** An attempt and its outcome: the `result`, or else the `error`. */
+export interface Tried<T extends KubeObject> {
+  readonly client: KubeClient;
+  readonly request: ApplyRequest<T>;
+  readonly attempt: Attempt<T>;
+  readonly result?: WriteResult<T>;
+  readonly error?: unknown;
+}
+
+export interface Repair {
+  /** As the manual lists it. */
+  readonly name: string;
+  isTriggered<T extends KubeObject>(tried: Tried<T>): boolean;
+  /** Undefined if the repair cannot help. `uses`: how often it has helped this apply before. */
+  next<T extends KubeObject>(tried: Tried<T>, uses: number): Promise<Attempt<T> | undefined>;
+}
+
+/**
+ * Makes an apply create-only. The API server ignores the resourceVersion of an apply that creates, and compares it otherwise. No etcd
+ * revision is this high.
+ */
+export const mustNotExist: Lock = { resourceVersion: '9007199254740991' };
+
+export function lockOn(live: KubeObject | undefined): Lock {
+  if (live === undefined) return mustNotExist;
+  const { uid, resourceVersion } = live.metadata;
+  return { ...(uid === undefined ? {} : { uid }), ...(resourceVersion === undefined ? {} : { resourceVersion }) };
+}
+
+/** What a response of the API server shows. */
+export function asRead<T extends KubeObject>(live: T | undefined): SeenObject<T> {
+  return { live, metadataOnly: false, isCovered: true };
+}
+
+/** The whole manifest, based on `seen`. A resourceVersion in the manifest wins over that of `lock`. */
+export function attemptOn<T extends KubeObject>(
+  request: ApplyRequest<T>,
+  { live, metadataOnly, isCovered }: SeenObject<T>,
+  lock: Lock | undefined,
+): Attempt<T> {
+  const desired = (live && request.rebase?.(live)) ?? request.desired;
+  const { resourceVersion } = desired.metadata;
+  const seen = { live, metadataOnly, isCovered };
+  const isProbe = request.dryRun !== true && mayMiss({ ...request, desired }, seen);
+  return { ...seen, desired, isProbe, lock: resourceVersion === undefined ? lock : { ...lock, resourceVersion } };
+}
+
+/** What is sent. A UID in the manifest wins: its object may have been replaced by another of the same name. */
+export function manifestOf<T extends KubeObject>({ fence, subresource }: ApplyRequest<T>, attempt: Attempt<T>): T {
+  const { desired, lock } = attempt;
+  const { annotations, uid } = desired.metadata;
+  const stamp = subresource === undefined && fence?.stamp;
+  const stamped = stamp && { annotations: { ...annotations, [fenceAnnotation]: stamp } };
+  return { ...desired, metadata: { ...desired.metadata, ...lock, ...(uid !== undefined && { uid }), ...stamped } };
+}
+
+export function optionsOf<T extends KubeObject>(request: ApplyRequest<T>): ApplyOptions {
+  const { fieldManager, subresource, fence, signal, dryRun } = request;
+  return {
+    fieldManager,
+    signal,
+    ...(subresource && { subresource }),
+    ...(fence && { fence }),
+    ...(dryRun && { dryRun }),
+  };
+}

@@ -1,0 +1,57 @@
+/** Another manager owns a field that the manifest changes. `onConflict` says whether to take it, yield it or fail. */
+import { isServerStatus, type StatusError } from '../../client/status-error.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf } from '../../object/object-key.ts';
+import { isOwnedBy, ownershipFields } from '../../object/owner-ref.ts';
+import { mustNotExist, optionsOf, type Repair, type Tried } from '../attempt.ts';
+import { withItemKeys } from '../empty-items.ts';
+import { describeConflicts, fieldConflicts, withoutFields } from '../field-conflicts.ts';
+import { derivedManager } from '../field-set.ts';
+import { replicasManager } from '../kept-replicas.ts';
+
+export const fieldConflict: Repair = {
+  name: 'field conflict',
+  // A conflict in a create-only apply shows that an object exists which has not been admitted.
+  isTriggered: ({ attempt, error }) =>
+    attempt.force === undefined &&
+    attempt.lock !== mustNotExist &&
+    isServerStatus(error, 409) &&
+    fieldConflicts(error).length > 0,
+
+  async next(tried) {
+    const { client, request, attempt, error } = tried;
+    const { desired } = attempt;
+    const { onConflict = 'owner', supersedes = [], admit } = request;
+    const superseded = [...supersedes, derivedManager(request.fieldManager, 'apply')];
+    const all = fieldConflicts(error as StatusError);
+    // `admit` has decided who owns the object, whichever manager wrote the old marks.
+    const conflicts = all.filter(
+      ({ field, manager }) =>
+        !superseded.includes(manager) && (admit === undefined || !ownershipFields.includes(field)),
+    );
+    if (conflicts.every(({ manager }) => manager === replicasManager)) return { ...attempt, force: true };
+    const takes = onConflict === 'take' || (onConflict === 'owner' && (await isOurs(tried)));
+    request.onConflicts?.(conflicts, takes ? 'taken' : onConflict === 'yield' ? 'yielded' : 'failed');
+    if (takes) return { ...attempt, force: true };
+    if (onConflict !== 'yield') {
+      const fix = 'set onConflict to take or yield these fields, or stop setting them';
+      const message = `${desired.kind} "${desired.metadata.name ?? ''}": ${describeConflicts(conflicts)}; ${fix}`;
+      throw new RuntimeError('APPLY_CONFLICT', message, { cause: error, details: conflicts });
+    }
+    let isAmbiguous = false;
+    let reduced = withoutFields(desired, conflicts, () => (isAmbiguous = true));
+    if (isAmbiguous) {
+      const locked = { ...desired, metadata: { ...attempt.lock, ...desired.metadata } };
+      reduced = withoutFields(await withItemKeys(client, request.kind, locked, optionsOf(request)), conflicts);
+    }
+    return { ...attempt, desired: reduced, force: conflicts.length < all.length };
+  },
+};
+
+async function isOurs<T extends KubeObject>({ client, request, attempt }: Tried<T>): Promise<boolean> {
+  const { kind, desired, ownerUid, isOwn, signal } = request;
+  if (ownerUid === undefined) return false;
+  const live = attempt.live ?? (await client.get(kind, keyOf(desired), { signal }));
+  return live !== undefined && (isOwnedBy(live, ownerUid) || isOwn?.(live) === true);
+}

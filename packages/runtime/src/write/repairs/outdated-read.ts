@@ -1,0 +1,65 @@
+/** The object has changed since it was seen, so a precondition that k8sop added has failed. The apply is based on the current state. */
+import type { KubeClient } from '../../client/kube-client.ts';
+import { isServerStatus, isStatusError } from '../../client/status-error.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, keyTextOf } from '../../object/object-key.ts';
+import { asRead, type Attempt, attemptOn, lockOn, type Repair } from '../attempt.ts';
+import type { ApplyRequest } from '../object-writer.ts';
+import { maxAttempts, readCurrent } from '../same-object.ts';
+
+/** The last of these has only the UID as its precondition, so that an object that keeps changing is still written. */
+const admittedRetries = 2;
+
+export const outdatedRead: Repair = {
+  name: 'outdated read',
+  isTriggered: ({ request, attempt, error }) =>
+    isServerStatus(error, 409) && attempt.lock !== undefined && request.desired.metadata.resourceVersion === undefined,
+
+  async next({ client, request, attempt, error }, uses) {
+    if (uses >= (isStatusWrite(request) ? maxAttempts - 1 : admittedRetries)) return undefined;
+    if (isStatusWrite(request)) {
+      return statusAttempt(client, request, undefined).catch((other: unknown) => {
+        throw isStatusError(other, 403) ? error : other;
+      });
+    }
+    const read = request.admit === undefined ? undefined : await readLive(client, request);
+    if (read === undefined) return attemptOn(request, attempt, undefined);
+    const { live } = read;
+    await request.admit?.(live);
+    const isLast = uses === admittedRetries - 1 && live !== undefined;
+    return attemptOn(request, asRead(live), isLast ? { uid: live.metadata.uid ?? '' } : lockOn(live));
+  },
+};
+
+/** Such a write always has a resourceVersion as its precondition; `same-object.ts` has the reason. */
+export function isStatusWrite<T extends KubeObject>({ subresource, desired }: ApplyRequest<T>): boolean {
+  return subresource === 'status' && desired.metadata.uid !== undefined;
+}
+
+/** @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated. */
+export async function statusAttempt<T extends KubeObject>(
+  client: KubeClient,
+  request: ApplyRequest<T>,
+  seen: T | undefined,
+): Promise<Attempt<T>> {
+  const { kind, desired, signal } = request;
+  const isSame = (object: T | undefined): boolean => object?.metadata.uid === desired.metadata.uid;
+  const live = isSame(seen) ? seen : await readCurrent(client, { kind, key: keyOf(desired), signal, isWatched: true });
+  if (isSame(live)) return attemptOn(request, asRead(live), lockOn(live));
+  const message = `${kind.kind} ${keyTextOf(desired)} was deleted during its reconcile, so its status is not written`;
+  throw new RuntimeError('OBJECT_DELETED', message);
+}
+
+/** The object as the server has it; nothing where the operator may write the kind and not read it. */
+export async function readLive<T extends KubeObject>(
+  client: KubeClient,
+  { kind, desired, mustRead, signal }: ApplyRequest<T>,
+): Promise<{ readonly live: T | undefined } | undefined> {
+  try {
+    return { live: await client.get(kind, keyOf(desired), { signal }) };
+  } catch (error) {
+    if (isStatusError(error, 403) && mustRead !== true) return undefined;
+    throw error;
+  }
+}
