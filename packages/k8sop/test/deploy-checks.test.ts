@@ -3,12 +3,12 @@ import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
 import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
 import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
 import { describe, expect, it, vi } from 'vitest';
-import { Cluster, resourceOf, titleOf } from '../src/commands/deploy/cluster.ts';
-import { isConfiguration, isCrd, otherInstallations } from '../src/commands/deploy/installation.ts';
-import { inventoryLabel, inventoryOf } from '../src/commands/deploy/inventory.ts';
-import { assertNamespaces, checkedRollout } from '../src/commands/deploy/preflight.ts';
+import { Cluster, resourceOf, titleOf } from '../src/commands/installation/cluster.ts';
+import { isConfiguration, isCrd, otherInstallations } from '../src/commands/installation/installation.ts';
+import { inventoryLabel, inventoryOf } from '../src/commands/installation/inventory.ts';
+import { assertNamespaces, checkedRollout } from '../src/commands/installation/preflight.ts';
 import { assertServerVersion } from '../src/commands/server-version.ts';
-import { uninstall } from '../src/commands/uninstall/uninstall.ts';
+import { uninstall } from '../src/commands/installation/uninstall/uninstall.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
 
 const key = { namespace: 'shop', name: 'shop' };

@@ -3,9 +3,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { buildAndPush, type ImageOptions } from '../src/commands/deploy/image.ts';
-import { chooseContainerfile } from '../src/commands/deploy/image-containerfile.ts';
-import { imageProblem } from '../src/commands/deploy/image-reference.ts';
+import { buildAndPush, type ImageOptions } from '../src/commands/installation/deploy/image.ts';
+import { chooseContainerfile } from '../src/commands/installation/deploy/image-containerfile.ts';
+import { imageProblem } from '../src/commands/installation/deploy/image-reference.ts';
 import { signal } from './deployer.ts';
 
 const digest = `sha256:${'ab'.repeat(32)}`;

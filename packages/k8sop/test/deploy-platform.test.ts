@@ -1,6 +1,6 @@
 /** For which architectures `k8sop deploy` builds. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { platformOfNodes } from '../src/commands/deploy/image-platform.ts';
+import { platformOfNodes } from '../src/commands/installation/deploy/image-platform.ts';
 import { applyAll, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 
 const nodes = [

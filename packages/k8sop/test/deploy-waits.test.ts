@@ -2,8 +2,8 @@
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment, Event, Lease, Node, Pod, StatefulSet } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
-import type { Crd } from '../src/commands/deploy/refusals.ts';
-import type { Step } from '../src/commands/deploy/rollout-steps.ts';
+import type { Crd } from '../src/commands/installation/refusals.ts';
+import type { Step } from '../src/commands/installation/rollout-steps.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
 
 const key = { namespace: 'shop', name: 'shop' };

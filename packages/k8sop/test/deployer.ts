@@ -10,10 +10,10 @@ import {
 import type { DeployOptions } from '@k8sop/operator';
 import { type HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
 import { injectCaBundle } from '../../operator/src/certificates/ca-bundle.ts';
-import type { Cluster } from '../src/commands/deploy/cluster.ts';
-import { type Release, releaseOf } from '../src/commands/deploy/installation.ts';
-import { checkedRollout } from '../src/commands/deploy/preflight.ts';
-import type { Step } from '../src/commands/deploy/rollout-steps.ts';
+import type { Cluster } from '../src/commands/installation/cluster.ts';
+import { type Release, releaseOf } from '../src/commands/installation/installation.ts';
+import { checkedRollout } from '../src/commands/installation/preflight.ts';
+import type { Step } from '../src/commands/installation/rollout-steps.ts';
 import { clusterOf, deploy, uninstall } from './deploy-model/commands.ts';
 import { type Running, Scheduler } from './deploy-model/scheduler.ts';
 import { clientOf } from './deploy-model/world.ts';

@@ -4,7 +4,7 @@ import type { KubeObject } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { DevCluster } from '../src/commands/dev-cluster.ts';
+import { DevCluster } from '../src/commands/dev/dev-cluster.ts';
 
 const thing = { group: 'example.com', version: 'v1', kind: 'Thing', spec: Type.Object({}) } as const;
 const crdOf = (change: object): KubeObject => JSON.parse(JSON.stringify(customResource({ ...thing, ...change }).crd()));

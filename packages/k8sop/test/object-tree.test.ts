@@ -1,7 +1,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import { describe, expect, it } from 'vitest';
 import { objectTree } from '../src/commands/object-tree.ts';
-import { ReconcileLog, reportPrefix } from '../src/commands/reconcile-log.ts';
+import { ReconcileLog, reportPrefix } from '../src/commands/dev/reconcile-log.ts';
 
 function object(type: string, name: string, owner?: string, more: object = {}): KubeObject {
   const [apiVersion = '', kind = ''] = type.split(' ');

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpKubeClient, systemClock } from '@k8sop/runtime';
 import { expect, it } from 'vitest';
-import { logOf, type Pod } from '../src/commands/deploy/pods.ts';
+import { logOf, type Pod } from '../src/commands/installation/pods.ts';
 import { clusterOf } from './deploy-model/commands.ts';
 
 const restarted = {

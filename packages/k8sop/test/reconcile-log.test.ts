@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ReconcileLog, reportPrefix } from '../src/commands/reconcile-log.ts';
-import type { ReconcileReport } from '../src/commands/reconcile-trace.ts';
+import { ReconcileLog, reportPrefix } from '../src/commands/dev/reconcile-log.ts';
+import type { ReconcileReport } from '../src/commands/dev/reconcile-trace.ts';
 
 const time = new Date(2026, 0, 1, 12, 4, 31).toISOString();
 const identity = { controller: 'shops.example.com', key: 'shop/orders', time };

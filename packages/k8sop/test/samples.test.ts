@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { KubeObject } from '@k8sop/builders';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Samples } from '../src/commands/samples.ts';
-import { SourceWatch } from '../src/commands/source-watch.ts';
+import { SourceWatch } from '../src/commands/dev/source-watch.ts';
 
 const crd = (fields: string): KubeObject => ({
   apiVersion: 'v1',

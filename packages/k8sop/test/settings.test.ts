@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { timeoutOf } from '../src/commands/command.ts';
-import { readDeployArguments } from '../src/commands/deploy/deploy-arguments.ts';
+import { readDeployArguments } from '../src/commands/installation/deploy/deploy-arguments.ts';
 import { literalVariables } from '../src/commands/manifest-options.ts';
 import { runCommand } from '../src/commands/run-command.ts';
 import { openCluster, resolveSettings } from '../src/commands/settings.ts';

@@ -2,9 +2,9 @@
 import { ConfigMap, type KubeObject, Namespace } from '@k8sop/builders';
 import { CustomResourceDefinition, Deployment, PersistentVolumeClaim, Pod } from '@k8sop/builders/kinds';
 import { expect, it } from 'vitest';
-import { titleOf } from '../src/commands/deploy/cluster.ts';
-import type { Release } from '../src/commands/deploy/installation.ts';
-import { inventoryLabel } from '../src/commands/deploy/inventory.ts';
+import { titleOf } from '../src/commands/installation/cluster.ts';
+import type { Release } from '../src/commands/installation/installation.ts';
+import { inventoryLabel } from '../src/commands/installation/inventory.ts';
 import { uninstall } from './deploy-model/commands.ts';
 import { applyAll, release, signal, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 

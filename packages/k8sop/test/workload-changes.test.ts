@@ -2,8 +2,8 @@
 import { Deployment, Namespace, ServiceAccount } from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { checkedRollout } from '../src/commands/deploy/preflight.ts';
-import { workloadChanges } from '../src/commands/deploy/workload-changes.ts';
+import { checkedRollout } from '../src/commands/installation/preflight.ts';
+import { workloadChanges } from '../src/commands/installation/deploy/workload-changes.ts';
 import { applyAll, release, signal, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 
 const settings = {

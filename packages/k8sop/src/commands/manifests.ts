@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { printManifests } from '@k8sop/builders/command';
 import { type Command, readArguments, UsageError } from './command.ts';
-import { withInventory } from './deploy/inventory.ts';
+import { withInventory } from './installation/inventory.ts';
 import { isChartVersion } from './helm/chart-metadata.ts';
 import { releaseNamespace } from './helm/chart-template.ts';
 import { writeChart } from './helm/write-chart.ts';

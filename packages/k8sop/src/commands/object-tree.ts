@@ -2,7 +2,7 @@
 import { styleText } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import { Condition } from '@k8sop/runtime';
-import type { ReconcileReport } from './reconcile-trace.ts';
+import type { ReconcileReport } from './dev/reconcile-trace.ts';
 
 export interface Readiness {
   readonly isReady: boolean;

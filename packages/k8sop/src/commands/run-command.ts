@@ -7,11 +7,11 @@ import { type Command, messageOf, type Output, UsageError } from './command.ts';
 const commands: Readonly<Record<string, () => Promise<Command>>> = {
   new: async () => (await import('./new.ts')).newCommand,
   migrate: async () => (await import('./migrate.ts')).migrateCommand,
-  dev: async () => (await import('./dev.ts')).devCommand,
-  operate: async () => (await import('./dev-operator.ts')).operateCommand, // started by dev
+  dev: async () => (await import('./dev/dev.ts')).devCommand,
+  operate: async () => (await import('./dev/dev-operator.ts')).operateCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
-  deploy: async () => (await import('./deploy/deploy-command.ts')).deployCommand,
-  uninstall: async () => (await import('./uninstall/uninstall-command.ts')).uninstallCommand,
+  deploy: async () => (await import('./installation/deploy/deploy-command.ts')).deployCommand,
+  uninstall: async () => (await import('./installation/uninstall/uninstall-command.ts')).uninstallCommand,
   plan: async () => (await import('./plan/plan-command.ts')).planCommand,
   'plan-handlers': async () => (await import('./plan/handler-process-main.ts')).planHandlersCommand, // started by plan
 };

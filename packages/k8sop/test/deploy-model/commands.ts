@@ -1,8 +1,8 @@
 /** `k8sop deploy --yes` and `k8sop uninstall --yes` as a simulated process runs them: without the module, the build and the plan. */
-import { Cluster } from '../../src/commands/deploy/cluster.ts';
-import { deployRelease } from '../../src/commands/deploy/deploy-release.ts';
-import type { Release } from '../../src/commands/deploy/installation.ts';
-import { uninstall as uninstallFrom } from '../../src/commands/uninstall/uninstall.ts';
+import { Cluster } from '../../src/commands/installation/cluster.ts';
+import { deployRelease } from '../../src/commands/installation/deploy/deploy-release.ts';
+import type { Release } from '../../src/commands/installation/installation.ts';
+import { uninstall as uninstallFrom } from '../../src/commands/installation/uninstall/uninstall.ts';
 import type { Process } from './scheduler.ts';
 
 type Log = (line: string) => void;

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import { Namespace } from '@k8sop/builders/kinds';
-import { resourceOf, titleOf } from '../../src/commands/deploy/cluster.ts';
-import { type Release, releaseOf } from '../../src/commands/deploy/installation.ts';
-import { inventoryLabel } from '../../src/commands/deploy/inventory.ts';
+import { resourceOf, titleOf } from '../../src/commands/installation/cluster.ts';
+import { type Release, releaseOf } from '../../src/commands/installation/installation.ts';
+import { inventoryLabel } from '../../src/commands/installation/inventory.ts';
 import type { Workload } from '../../src/commands/workload.ts';
 import { shopOperator } from '../fixtures/shop-operator.ts';
 import { deploy, uninstall } from './commands.ts';

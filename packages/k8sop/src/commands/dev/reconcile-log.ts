@@ -1,6 +1,6 @@
 /** The output of `k8sop dev`: one line per reconcile between the operator's own log lines, with repeated failures collapsed. */
 import type { ObjectMeta } from '@k8sop/builders';
-import { clockOf, entryOf, failureOf, readableLine } from './readable-line.ts';
+import { clockOf, entryOf, failureOf, readableLine } from '../readable-line.ts';
 import type { ReconcileReport } from './reconcile-trace.ts';
 
 /** Reports share the operator's stdout with its log, which keeps both in order. */

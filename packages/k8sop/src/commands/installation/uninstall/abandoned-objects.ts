@@ -14,14 +14,14 @@ import {
   pluralOf,
 } from '@k8sop/operator/plan';
 import { defaultFinalizer, isStatusError, parseLabelSelector } from '@k8sop/runtime';
-import { CommandError } from '../command-error.ts';
-import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
-import { type Inventory, isOfK8sop, nameOf, readInventory, workloadKinds } from '../deploy/installation.ts';
-import { identityAnnotation, type InstallationName, inventoryLabel, inventoryOf } from '../deploy/inventory.ts';
-import { isUnverified } from '../deploy/previous-image.ts';
-import { type Crd, storedKind } from '../deploy/refusals.ts';
-import { namesText } from '../plan/plan-rows.ts';
-import { printable } from '../terminal.ts';
+import { CommandError } from '../../command-error.ts';
+import { type Cluster, ignoring, titleOf } from '../cluster.ts';
+import { type Inventory, isOfK8sop, nameOf, readInventory, workloadKinds } from '../installation.ts';
+import { identityAnnotation, type InstallationName, inventoryLabel, inventoryOf } from '../inventory.ts';
+import { isUnverified } from '../previous-image.ts';
+import { type Crd, storedKind } from '../refusals.ts';
+import { namesText } from '../../plan/plan-rows.ts';
+import { printable } from '../../terminal.ts';
 
 interface Held {
   readonly object: KubeObject;

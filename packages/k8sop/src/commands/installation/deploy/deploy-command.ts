@@ -1,19 +1,19 @@
 /** `k8sop deploy`: build, plan, apply and wait, with one line of output for each. */
-import { type Command, type Output, untilInterrupted } from '../command.ts';
-import { remindersOf } from '../manifest-options.ts';
-import { assertServerVersion } from '../server-version.ts';
-import { oldestKubernetes } from '../workload.ts';
-import type { Cluster } from './cluster.ts';
-import { connect } from './connect.ts';
+import { type Command, type Output, untilInterrupted } from '../../command.ts';
+import { remindersOf } from '../../manifest-options.ts';
+import { assertServerVersion } from '../../server-version.ts';
+import { oldestKubernetes } from '../../workload.ts';
+import type { Cluster } from '../cluster.ts';
+import { connect } from '../connect.ts';
 import { type DeployArguments, deployUsage, readDeployArguments } from './deploy-arguments.ts';
 import { reviewRollout } from './deploy-plan.ts';
 import { deployRelease } from './deploy-release.ts';
 import { platformOfNodes } from './image-platform.ts';
 import { buildAndPush } from './image.ts';
-import { isConfiguration, nameOf, readInstallation, type Release, releaseOf } from './installation.ts';
-import { loadManifests } from './load-release.ts';
-import { assertNamespaces } from './preflight.ts';
-import { assertDeployable } from './refusals.ts';
+import { isConfiguration, nameOf, readInstallation, type Release, releaseOf } from '../installation.ts';
+import { loadManifests } from '../load-release.ts';
+import { assertNamespaces } from '../preflight.ts';
+import { assertDeployable } from '../refusals.ts';
 
 export const deployCommand: Command = {
   usage: deployUsage,

@@ -1,7 +1,7 @@
 /** Keeps files that usually hold credentials out of the build's context. It reads ignore files as the engines do. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, matchesGlob, posix, relative, sep } from 'node:path';
-import { CommandError } from '../command-error.ts';
+import { CommandError } from '../../command-error.ts';
 
 const secretName = /^\.env(?!.*\.(example|sample|template)$)|^\.kube$|kubeconfig/;
 

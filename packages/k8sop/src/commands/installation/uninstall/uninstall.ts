@@ -2,9 +2,9 @@
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment } from '@k8sop/builders/kinds';
 import { pluralOf } from '@k8sop/operator/plan';
-import { CommandError } from '../command-error.ts';
-import { type Cluster, ignoring, titleOf } from '../deploy/cluster.ts';
-import { DeployLock } from '../deploy/deploy-lock.ts';
+import { CommandError } from '../../command-error.ts';
+import { type Cluster, ignoring, titleOf } from '../cluster.ts';
+import { DeployLock } from '../deploy-lock.ts';
 import {
   type Inventory,
   isConfiguration,
@@ -12,15 +12,15 @@ import {
   readInventory,
   servesWebhooks,
   workloadKinds,
-} from '../deploy/installation.ts';
-import { caSourceAnnotation } from '../deploy/interim.ts';
-import type { InstallationName } from '../deploy/inventory.ts';
-import { assertDeletable, problemsOf } from '../deploy/preflight.ts';
-import { assertOurs, assertTarget, type Crd, convertedCrds } from '../deploy/refusals.ts';
-import { leavesCaBundle, type Step, step } from '../deploy/rollout-steps.ts';
-import { runSteps } from '../deploy/run-steps.ts';
-import { printable } from '../terminal.ts';
-import { isWorkload } from '../workload.ts';
+} from '../installation.ts';
+import { caSourceAnnotation } from '../interim.ts';
+import type { InstallationName } from '../inventory.ts';
+import { assertDeletable, problemsOf } from '../preflight.ts';
+import { assertOurs, assertTarget, type Crd, convertedCrds } from '../refusals.ts';
+import { leavesCaBundle, type Step, step } from '../rollout-steps.ts';
+import { runSteps } from '../run-steps.ts';
+import { printable } from '../../terminal.ts';
+import { isWorkload } from '../../workload.ts';
 import { abandonedFinalizers, assertNothingAbandoned } from './abandoned-objects.ts';
 
 /** `confirm` throws to stop the command. @throws CommandError `UNINSTALL_…`, `DEPLOY_…`; `signal.reason` */

@@ -4,15 +4,15 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { CommandError } from './command-error.ts';
-import { type Command, messageOf, onlyOne, type Output, readArguments, timeoutOf } from './command.ts';
+import { CommandError } from '../command-error.ts';
+import { type Command, messageOf, onlyOne, type Output, readArguments, timeoutOf } from '../command.ts';
 import { DevCluster } from './dev-cluster.ts';
 import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
 import { withWebhookAddress, webhookVariables } from './dev-webhooks.ts';
-import { objectTree } from './object-tree.ts';
+import { objectTree } from '../object-tree.ts';
 import { ReconcileLog } from './reconcile-log.ts';
-import { Samples } from './samples.ts';
+import { Samples } from '../samples.ts';
 import { SourceWatch } from './source-watch.ts';
 
 export const devCommand: Command = {

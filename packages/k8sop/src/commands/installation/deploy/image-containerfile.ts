@@ -1,8 +1,8 @@
 /** Chooses the Containerfile that builds the operator, and explains one that cannot work with the project's package manager. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, matchesGlob, posix, relative, resolve, sep } from 'node:path';
-import { CommandError } from '../command-error.ts';
-import { foldersInRepository, readManifest } from '../own-package.ts';
+import { CommandError } from '../../command-error.ts';
+import { foldersInRepository, readManifest } from '../../own-package.ts';
 
 export interface ContainerfileChoice {
   /** The operator's module. */

@@ -12,18 +12,18 @@ import {
   replicatedReason,
 } from '@k8sop/operator/plan';
 import { isStatusError } from '@k8sop/runtime';
-import { CommandError } from '../command-error.ts';
-import { messageOf, type Output } from '../command.ts';
-import { actionWords, numberText, planRows } from '../plan/plan-rows.ts';
-import { makePlan } from '../plan/plan-run.ts';
-import { planTable, terminalOptions } from '../plan/plan-text.ts';
-import { ask } from '../terminal.ts';
-import { isWorkload, type Workload } from '../workload.ts';
-import { type Cluster, keyOf, titleOf } from './cluster.ts';
+import { CommandError } from '../../command-error.ts';
+import { messageOf, type Output } from '../../command.ts';
+import { actionWords, numberText, planRows } from '../../plan/plan-rows.ts';
+import { makePlan } from '../../plan/plan-run.ts';
+import { planTable, terminalOptions } from '../../plan/plan-text.ts';
+import { ask } from '../../terminal.ts';
+import { isWorkload, type Workload } from '../../workload.ts';
+import { type Cluster, keyOf, titleOf } from '../cluster.ts';
 import type { DeployArguments } from './deploy-arguments.ts';
-import { isConfiguration, isCrd, nameOf, otherInstallations } from './installation.ts';
-import type { Rollout } from './preflight.ts';
-import type { Crd } from './refusals.ts';
+import { isConfiguration, isCrd, nameOf, otherInstallations } from '../installation.ts';
+import type { Rollout } from '../preflight.ts';
+import type { Crd } from '../refusals.ts';
 import { workloadChanges } from './workload-changes.ts';
 
 /** Resolves with whether it made a plan or asked, either of which may take long. @throws CommandError `DEPLOY_NEEDS_CONSENT` */

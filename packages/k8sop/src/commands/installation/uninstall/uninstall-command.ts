@@ -1,15 +1,15 @@
 /** The command line of `k8sop uninstall`. */
 import { isDns1035Label, isDnsLabel } from '@k8sop/builders/syntax';
-import { CommandError } from '../command-error.ts';
-import { type Command, readArguments, timeoutOf, untilInterrupted, UsageError } from '../command.ts';
-import type { Cluster } from '../deploy/cluster.ts';
-import { connect } from '../deploy/connect.ts';
-import { nameOf, releaseOf } from '../deploy/installation.ts';
-import type { InstallationName } from '../deploy/inventory.ts';
-import { loadManifests } from '../deploy/load-release.ts';
-import { manifestFlags } from '../manifest-options.ts';
-import { clusterFlags, resolveSettings, type Settings } from '../settings.ts';
-import { ask } from '../terminal.ts';
+import { CommandError } from '../../command-error.ts';
+import { type Command, readArguments, timeoutOf, untilInterrupted, UsageError } from '../../command.ts';
+import type { Cluster } from '../cluster.ts';
+import { connect } from '../connect.ts';
+import { nameOf, releaseOf } from '../installation.ts';
+import type { InstallationName } from '../inventory.ts';
+import { loadManifests } from '../load-release.ts';
+import { manifestFlags } from '../../manifest-options.ts';
+import { clusterFlags, resolveSettings, type Settings } from '../../settings.ts';
+import { ask } from '../../terminal.ts';
 import { uninstall } from './uninstall.ts';
 
 export const uninstallCommand: Command = {

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { CommandError, type CommandErrorCode } from '../command-error.ts';
-import { ask, printable } from '../terminal.ts';
+import { CommandError, type CommandErrorCode } from '../../command-error.ts';
+import { ask, printable } from '../../terminal.ts';
 import { assertInstallable, chooseContainerfile, packageOf } from './image-containerfile.ts';
 import { assertNoSecrets } from './image-secrets.ts';
 

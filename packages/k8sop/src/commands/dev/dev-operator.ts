@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { KubeObject } from '@k8sop/builders';
 import { loadOperator, type RunnableOperator, stopInterceptingRuns } from '@k8sop/builders/command';
 import { openGate } from '@k8sop/runtime';
-import { type Command, messageOf } from './command.ts';
+import { type Command, messageOf } from '../command.ts';
 import { webhookVariables } from './dev-webhooks.ts';
 import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
 import { traceReconciles } from './reconcile-trace.ts';

@@ -1,15 +1,15 @@
 /** Takes a cluster from whatever is installed to one release: lock, check, review, write and wait. */
-import { CommandError } from '../command-error.ts';
-import { messageOf } from '../command.ts';
-import { printable } from '../terminal.ts';
-import { type Cluster, titleOf } from './cluster.ts';
-import { DeployLock } from './deploy-lock.ts';
-import { formerWebhooks, nameOf, type Release } from './installation.ts';
-import { checkedRollout, type Rollout } from './preflight.ts';
-import { imageOf, previousImageOf, workingImage } from './previous-image.ts';
-import { stoppedWorkloads } from './rollout-steps.ts';
-import { RolloutWatch } from './rollout-watch.ts';
-import { runSteps } from './run-steps.ts';
+import { CommandError } from '../../command-error.ts';
+import { messageOf } from '../../command.ts';
+import { printable } from '../../terminal.ts';
+import { type Cluster, titleOf } from '../cluster.ts';
+import { DeployLock } from '../deploy-lock.ts';
+import { formerWebhooks, nameOf, type Release } from '../installation.ts';
+import { checkedRollout, type Rollout } from '../preflight.ts';
+import { imageOf, previousImageOf, workingImage } from '../previous-image.ts';
+import { stoppedWorkloads } from '../rollout-steps.ts';
+import { RolloutWatch } from '../rollout-watch.ts';
+import { runSteps } from '../run-steps.ts';
 
 export interface ReleaseOptions {
   readonly force: boolean;

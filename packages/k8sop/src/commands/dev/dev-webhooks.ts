@@ -1,7 +1,7 @@
 /** Webhooks under `k8sop dev`. The operator manages its certificates as in a cluster; only the address differs. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import { isWorkload } from './workload.ts';
+import { isWorkload } from '../workload.ts';
 
 /** The variables with which an operator serves the webhooks of its manifests; undefined if it has none. */
 export function webhookVariables(manifests: readonly KubeObject[]): Record<string, string> | undefined {

@@ -2,11 +2,11 @@
 import type { V1Container } from '@k8sop/builders/k8s/core/v1';
 import { compareQuantities, parseQuantity } from '@k8sop/builders/quantity';
 import { describeFields, type FieldChange, fieldChanges } from '@k8sop/operator/plan';
-import { printable } from '../terminal.ts';
-import { isWorkload, type Workload } from '../workload.ts';
-import { titleOf } from './cluster.ts';
-import { isCrd, isOfK8sop } from './installation.ts';
-import type { Rollout } from './preflight.ts';
+import { printable } from '../../terminal.ts';
+import { isWorkload, type Workload } from '../../workload.ts';
+import { titleOf } from '../cluster.ts';
+import { isCrd, isOfK8sop } from '../installation.ts';
+import type { Rollout } from '../preflight.ts';
 
 export interface WorkloadChange {
   /** Such as `env LOG_LEVEL removed`. It has no value of a variable, an argument or an annotation, any of which may be secret. */

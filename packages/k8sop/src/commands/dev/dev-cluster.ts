@@ -7,7 +7,7 @@ import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
 import * as builtIn from '@k8sop/builders/kinds';
 import { type AnyKind, controllerName, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
-import { CommandError } from './command-error.ts';
+import { CommandError } from '../command-error.ts';
 
 const { CustomResourceDefinition, kindOf } = builtIn;
 const callLimitMs = 10_000;

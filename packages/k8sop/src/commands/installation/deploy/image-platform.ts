@@ -2,8 +2,8 @@
 import type { V1Node, V1PodSpec, V1Taint } from '@k8sop/builders/k8s/core/v1';
 import { Node } from '@k8sop/builders/kinds';
 import { matchesSelector } from '@k8sop/builders/syntax';
-import { CommandError } from '../command-error.ts';
-import { type Cluster, ignoring } from './cluster.ts';
+import { CommandError } from '../../command-error.ts';
+import { type Cluster, ignoring } from '../cluster.ts';
 
 type Scheduling = Pick<V1PodSpec, 'nodeSelector' | 'affinity' | 'tolerations'>;
 
