@@ -2,10 +2,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { pathWithPrograms } from '../e2e/harness/kubernetes-programs.ts';
+import { usePrograms } from '../e2e/harness/kubernetes-programs.ts';
 
 const [tier, ...filters] = process.argv.slice(2);
-const PATH = tier === 'e2e' ? pathWithPrograms() : process.env.PATH;
+if (tier === 'e2e') usePrograms();
 const report = `results/${tier}.json`;
 rmSync(report, { force: true });
 
@@ -19,7 +19,7 @@ const checked = once(checks, 'close');
 const options = [`--project=${tier}*`, '--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
 const tests = spawn('vitest', ['run', ...options, ...filters], {
   stdio: 'inherit',
-  env: { ...process.env, PATH, K8SOP_TEST_BUILT: 'yes' },
+  env: { ...process.env, K8SOP_TEST_BUILT: 'yes' },
 });
 const [testCode] = await once(tests, 'close');
 const [checkCode] = await checked;

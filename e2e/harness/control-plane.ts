@@ -9,11 +9,10 @@ import { cp, mkdtemp, open, readFile, rename, rm, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { requireProgram } from '../../packages/apiserver/test/find-program.ts';
 import { type ApiAccess, ApiClient } from '../../packages/operator/test/api-client.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
-import { serverPrograms } from './kubernetes-programs.ts';
+import { serverPrograms, usePrograms } from './kubernetes-programs.ts';
 import { selectedKubernetes } from './kubernetes-version.ts';
 
 const names = ['etcd', 'kube-apiserver', 'kube-controller-manager'] as const;
@@ -50,9 +49,9 @@ export class ControlPlane implements AsyncDisposable {
     limit: AbortSignal,
     { controllers = true, version = selectedKubernetes() }: ControlPlaneOptions = {},
   ): Promise<ControlPlane> {
-    const program = (name: string): string =>
-      version === undefined || name === 'etcd' ? requireProgram(name) : join(serverPrograms(version), name);
-    for (const name of names) program(name);
+    usePrograms(version === undefined ? names : ['etcd']);
+    const servers = version === undefined ? '' : serverPrograms(version);
+    const program = (name: string): string => (name === 'etcd' ? name : join(servers, name));
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-control-plane-'));
     const [clients = 0, peers = 0, port = 0] = await freePorts(3);
     const processes: ChildProcess[] = [];

@@ -1,48 +1,60 @@
-/** The programs of the end-to-end tier: those on the PATH, or else conda-forge's builds, installed once below `node_modules`. */
+/** The programs that tests and models run: those on the PATH if their versions fit, or else conda-forge's, installed below `node_modules`. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 
-const programs = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm', 'prometheus'];
-const packages = ['etcd', 'kubernetes-client=1.34', 'kubernetes-server=1.34', 'kubernetes-helm', 'prometheus'];
-const cache = resolve(import.meta.dirname, '../../node_modules/.cache');
+/** For each program: the arguments that print its version, what they must print, and its package. */
+const programs = {
+  etcd: ['--version', /Version: 3\.([4-9]|\d\d)\./, 'etcd>=3.4,<4'],
+  'kube-apiserver': ['--version', /v1\.34\./, 'kubernetes-server=1.34'],
+  'kube-controller-manager': ['--version', /v1\.34\./, 'kubernetes-server=1.34'],
+  kubectl: ['version --client', /v1\.34\./, 'kubernetes-client=1.34'],
+  helm: ['version --short', /^v4\./, 'kubernetes-helm=4'],
+  prometheus: ['--version', /^prometheus/, 'prometheus'],
+} as const;
+type Program = keyof typeof programs;
 
-/** Returns a PATH that has all programs, or exits with one sentence. */
-export function pathWithPrograms(): string {
-  const prefix = join(cache, 'kubernetes');
-  const folders = [...(process.env['PATH'] ?? '').split(delimiter), join(prefix, 'bin')];
-  const missing = () => programs.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
-  if (missing().length > 0) install(prefix, packages);
-  if (missing().length === 0) return folders.join(delimiter);
-  console.error(
-    `The end-to-end tests need ${missing().join(', ')}: put them on the PATH, or a micromamba that can reach conda-forge.`,
-  );
-  process.exit(1);
+const all = Object.keys(programs) as readonly Program[];
+const cache = resolve(import.meta.dirname, '../../node_modules/.cache');
+const checked = new Set<Program>();
+
+/** Changes this process's PATH, if necessary, so that it finds the programs. */
+export function usePrograms(names: readonly Program[] = all): void {
+  const unfit = names.filter((name) => !checked.has(name) && !fits(name));
+  if (unfit.length > 0) {
+    const packages = all.map((name) => programs[name][2]);
+    const need = `the PATH lacks ${unfit.map((name) => `${name} (${programs[name][2]})`).join(', ')}`;
+    process.env['PATH'] = [install('kubernetes', packages, need), process.env['PATH']].join(delimiter);
+  }
+  for (const name of names) checked.add(name);
 }
 
 /** The folder with `kube-apiserver` and `kube-controller-manager` of that version. The first call installs them. */
 export function serverPrograms(version: string): string {
-  const prefix = join(cache, `kubernetes-${version}`);
+  return install(`kubernetes-${version}`, [`kubernetes-server==${version}`], `Kubernetes ${version} is not installed`);
+}
+
+function fits(name: Program): boolean {
+  const [args, version] = programs[name];
+  const { status, stdout } = spawnSync(name, args.split(' '), { encoding: 'utf8', timeout: 60_000 });
+  return status === 0 && version.test(stdout);
+}
+
+/** Returns the folder with the programs. */
+function install(name: string, packages: readonly string[], need: string): string {
+  const prefix = join(cache, name);
   if (existsSync(prefix)) return join(prefix, 'bin');
+  mkdirSync(cache, { recursive: true });
   // Another process must not find half an installation.
   const draft = `${prefix}.${process.pid}`;
-  if (!install(draft, [`kubernetes-server==${version}`]))
-    throw new Error(
-      `cannot install kubernetes-server ${version}: micromamba must be on the PATH and find it on conda-forge`,
-    );
+  const create = ['create', '--yes', '--quiet', '--prefix', draft, '--override-channels', '--channel', 'conda-forge'];
+  const { status } = spawnSync('micromamba', [...create, ...packages], { stdio: ['ignore', 2, 2], timeout: 600_000 });
   try {
+    if (status !== 0) throw new Error(`${need}; put a micromamba that can reach conda-forge on the PATH`);
     renameSync(draft, prefix);
   } catch (error) {
-    rmSync(draft, { recursive: true });
+    rmSync(draft, { recursive: true, force: true });
     if (!existsSync(prefix)) throw error;
   }
   return join(prefix, 'bin');
-}
-
-function install(prefix: string, wanted: readonly string[]): boolean {
-  mkdirSync(cache, { recursive: true });
-  const create = ['create', '--yes', '--quiet', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
-  const { status } = spawnSync('micromamba', [...create, ...wanted], { stdio: ['ignore', 2, 2], timeout: 600_000 });
-  if (status !== 0) rmSync(prefix, { recursive: true, force: true });
-  return status === 0;
 }

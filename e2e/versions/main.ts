@@ -5,7 +5,7 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
-import { pathWithPrograms, serverPrograms } from '../harness/kubernetes-programs.ts';
+import { serverPrograms, usePrograms } from '../harness/kubernetes-programs.ts';
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 import { batchesOn, versions } from './suites.ts';
 
@@ -56,7 +56,7 @@ function select(suites: readonly Suite[], key: 'version' | 'name', wanted: reado
 }
 
 async function runAll(suites: readonly Suite[]): Promise<void> {
-  const PATH = pathWithPrograms();
+  usePrograms();
   for (const { version } of suites) serverPrograms(version);
   await mkdir(join(root, 'results/versions'), { recursive: true });
   const table: Record<string, Record<string, string>> = {};
@@ -64,7 +64,7 @@ async function runAll(suites: readonly Suite[]): Promise<void> {
     const { version, name } = suite;
     const log = `results/versions/${version}-${name}.log`;
     const beganMs = performance.now();
-    const hasPassed = await passes(suite, PATH, join(root, log));
+    const hasPassed = await passes(suite, join(root, log));
     const result = `${hasPassed ? 'ok' : 'FAILED'} (${Math.round((performance.now() - beganMs) / 1_000)} s)`;
     (table[version] ??= {})[name] = result;
     console.log(`${version} ${name}: ${result}`);
@@ -75,14 +75,10 @@ async function runAll(suites: readonly Suite[]): Promise<void> {
   console.table(table);
 }
 
-async function passes(
-  { version, command: [program = '', ...args] }: Suite,
-  PATH: string,
-  log: string,
-): Promise<boolean> {
+async function passes({ version, command: [program = '', ...args] }: Suite, log: string): Promise<boolean> {
   await using file = await open(log, 'w');
   const standsIn = isKubernetesBefore('1.26', version) && { K8SOP_SKIP_VERSION_CHECK: 'true' };
-  const env = { ...process.env, PATH, NO_COLOR: '1', K8SOP_TEST_KUBERNETES: version, ...standsIn };
+  const env = { ...process.env, NO_COLOR: '1', K8SOP_TEST_KUBERNETES: version, ...standsIn };
   const child = spawn(program, args, { cwd: root, env, signal, stdio: ['ignore', file.fd, file.fd] });
   const [code] = await once(child, 'exit');
   return code === 0;
