@@ -270,6 +270,9 @@ importers:
       '@k8sop/runtime':
         specifier: workspace:*
         version: link:../packages/runtime
+      safe-stable-stringify:
+        specifier: 2.5.0
+        version: 2.5.0
       typebox:
         specifier: 1.4.3
         version: 1.4.3

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { selectedKubernetes } from './e2e/harness/kubernetes-version.ts';
-import { shortSetOn, shortSetVersion } from './e2e/versions/suites.ts';
+import { shortSetOn, shortSetVersion } from './e2e/kubernetes-versions/suites.ts';
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
 /** Real processes, Kubernetes binaries, installations and long waits. All other tests are the fast tier. */
-const e2e = ['e2e/test/**/*.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
+const e2e = ['e2e/test/**/*.test.ts', 'e2e/models/**/*.e2e.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
 /** These replace modules of Node. All other files share workers, because loading the packages takes longer than most tests. */
 const isolated = ['packages/raft-{grpc,level}/test/**/*.test.ts'];
 const shared = { isolate: false, setupFiles: ['scripts/restore-globals.ts'] };
@@ -24,7 +24,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'fast',
-          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/harness,scripts}/**/*.test.ts'],
+          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/harness,e2e/models,scripts}/**/*.test.ts'],
           exclude: [...isolated, ...e2e, installed],
           ...shared,
         },

@@ -8,7 +8,7 @@ import { DeployLock } from '../../packages/k8sop/src/commands/installation/deplo
 import { isCrd, type Release } from '../../packages/k8sop/src/commands/installation/installation.ts';
 import { runSteps } from '../../packages/k8sop/src/commands/installation/run-steps.ts';
 import { uninstall } from '../../packages/k8sop/src/commands/installation/uninstall/uninstall.ts';
-import { clusterOf } from '../../packages/k8sop/test/deploy-model/commands.ts';
+import { clusterOf } from '../models/deploy/commands.ts';
 import { applyAll, release, signal, stepsFor } from '../../packages/k8sop/test/deployer.ts';
 import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-control-plane.ts';
 

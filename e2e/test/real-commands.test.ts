@@ -6,8 +6,8 @@ import { RunningOperator } from '../../packages/operator/test/running-operator.t
 import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
-import { runK8sop } from '../versions/run-k8sop.ts';
-import { operator, Store } from '../versions/store-operator.ts';
+import { runK8sop } from '../kubernetes-versions/run-k8sop.ts';
+import { operator, Store } from '../kubernetes-versions/store-operator.ts';
 
 const pods = '/api/v1/namespaces/stores/pods';
 const stores = '/apis/example.com/v1/namespaces/default/stores';

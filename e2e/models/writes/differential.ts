@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type HandlerContext, type KubeObject, Operator, Predicate } from '@k8sop/operator';
 import { type ApiAccess, ApiClient, type Answer, type Thing } from '../../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../../packages/operator/test/running-operator.ts';
-import type { Violation } from '../../sim/run-seeds.ts';
+import type { Violation } from '../run-seeds.ts';
 import type { Edit, History, Step } from './history.ts';
 import { crd, kinds } from './kinds.ts';
 import { explained, oneWrite, repaired, sameAsPlain, type Write } from './rule.ts';

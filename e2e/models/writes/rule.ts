@@ -1,6 +1,6 @@
 /** The rule of writes (invariant `plain-write`), judged for one write and its plain twin. Pure, and shares no code with the runtime. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Violation } from '../../sim/run-seeds.ts';
+import type { Violation } from '../run-seeds.ts';
 
 export interface Write {
   /** The content before the write, each content that a watch has shown since, and the content afterwards. */

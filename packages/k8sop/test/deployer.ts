@@ -14,9 +14,9 @@ import type { Cluster } from '../src/commands/installation/cluster.ts';
 import { type Release, releaseOf } from '../src/commands/installation/installation.ts';
 import { checkedRollout } from '../src/commands/installation/preflight.ts';
 import type { Step } from '../src/commands/installation/rollout-steps.ts';
-import { clusterOf, deploy, uninstall } from './deploy-model/commands.ts';
-import { type Running, Scheduler } from './deploy-model/scheduler.ts';
-import { clientOf } from './deploy-model/world.ts';
+import { clusterOf, deploy, uninstall } from '../../../e2e/models/deploy/commands.ts';
+import { type Running, Scheduler } from '../../../e2e/models/deploy/scheduler.ts';
+import { clientOf } from '../../../e2e/models/deploy/world.ts';
 import { shopOperator } from './fixtures/shop-operator.ts';
 
 export const signal: AbortSignal = new AbortController().signal;

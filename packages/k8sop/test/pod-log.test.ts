@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { HttpKubeClient, systemClock } from '@k8sop/runtime';
 import { expect, it } from 'vitest';
 import { logOf, type Pod } from '../src/commands/installation/pods.ts';
-import { clusterOf } from './deploy-model/commands.ts';
+import { clusterOf } from '../../../e2e/models/deploy/commands.ts';
 
 const restarted = {
   metadata: { namespace: 'shop', name: 'shop-0' },

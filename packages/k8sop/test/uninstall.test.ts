@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { titleOf } from '../src/commands/installation/cluster.ts';
 import type { Release } from '../src/commands/installation/installation.ts';
 import { inventoryLabel } from '../src/commands/installation/inventory.ts';
-import { uninstall } from './deploy-model/commands.ts';
+import { uninstall } from '../../../e2e/models/deploy/commands.ts';
 import { applyAll, release, signal, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 
 const shops = { apiVersion: 'shop.example.com/v1', kind: 'Shop', plural: 'shops', namespaced: true };

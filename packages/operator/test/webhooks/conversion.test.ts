@@ -10,7 +10,7 @@ import { Converter, type VersionedObject } from '../../src/webhooks/conversion/c
 import { withRemainder } from '../../src/webhooks/conversion/whole-object.ts';
 import type { DefinedKind } from '../../src/webhooks/defined-kind.ts';
 import { convertedDatabase } from '../fixtures/databases.ts';
-import { kindOf } from '../versions/releases.ts';
+import { kindOf } from '../../../../e2e/models/versions/releases.ts';
 
 const [v1, v2] = ['example.com/v1', 'example.com/v2'];
 const databases = new Converter(convertedDatabase());

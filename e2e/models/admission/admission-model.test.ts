@@ -1,0 +1,13 @@
+/** A short batch of `npm run sim -- admission`. `e2e/models/admission/admission-model.e2e.test.ts` has a real API server. */
+import { expect, it } from 'vitest';
+import { openAdmissionModel } from './admission-model.ts';
+
+it('keeps the guarantees of admission rules in seeded histories that draw every option', async () => {
+  await using model = await openAdmissionModel();
+  for (let seed = 1; seed <= 30; seed += 1) {
+    const repeat = `npm run sim -- admission --runs 1 --seed ${seed}`;
+    expect({ repeat, ...(await model.run(model.generate(seed))) }).toEqual({ repeat });
+  }
+  expect(model.summary().events['request']).toBeGreaterThan(300);
+  expect(model.summary().problem).toBeUndefined();
+}, 120_000);

@@ -1,0 +1,38 @@
+/** The parts of k8sop that a pod and its manifests consist of, from these sources or from a checkout of 0.3.0 or 0.4.0. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { Pod } from '@k8sop/builders/kinds';
+import { Operator } from '../../../packages/operator/src/operator.ts';
+import { partsOf } from '../../../packages/operator/src/operator-settings.ts';
+import { reviewHandler } from '../../../packages/operator/src/webhooks/server/reviews.ts';
+import { webhookConfigurations } from '../../../packages/operator/src/webhooks/server/webhook-configurations.ts';
+
+export interface Build {
+  readonly Operator: typeof Operator;
+  readonly partsOf: typeof partsOf;
+  readonly reviewHandler: typeof reviewHandler;
+  readonly webhookConfigurations: typeof webhookConfigurations;
+  /** True for 0.3.0. */
+  readonly hasNumberedPaths?: boolean;
+}
+
+export const currentBuild: Build = { Operator, partsOf, reviewHandler, webhookConfigurations };
+
+/** The checkout must have its packages installed. */
+export async function releasedBuild(checkout: string): Promise<Build> {
+  const hasNumberedPaths = !existsSync(resolve(checkout, 'packages/operator/src/webhooks/server'));
+  const server = hasNumberedPaths ? 'webhooks' : 'webhooks/server';
+  const files = ['operator', 'operator-settings', `${server}/reviews`, `${server}/webhook-configurations`];
+  const modules = await Promise.all(files.map((file) => import(resolve(checkout, `packages/operator/src/${file}.ts`))));
+  return Object.assign({ hasNumberedPaths }, ...modules) as Build;
+}
+
+/** The options of `.mutate()`, which include those of `.validate()`. The error for an unknown option lists them. */
+export function optionsOf(build: Build): readonly string[] {
+  try {
+    new build.Operator(Pod).mutate(Pod, { unknown: true } as never, () => {});
+  } catch (error) {
+    return (error as Error).message.split('; use ')[1]?.split(', ') ?? [];
+  }
+  throw new Error('.mutate() accepted an unknown option');
+}

@@ -1,0 +1,64 @@
+/**
+ * `npm run sim -- runtime [--real] [--log]`: the runtime's model. Most seeds give generated handlers, with changes and faults inside
+ * their reconciles. Every fifth gives a history of ownership, shards and releases, which needs the commits of the embedded server; with
+ * `--real`, all seeds give generated handlers. `--log` prints the requests and the log of each shrunk history.
+ */
+import { type Logger, silentLogger } from '@k8sop/runtime';
+import * as ownership from './ownership/history.ts';
+import { runHistory as runOwnership } from './ownership/run-history.ts';
+import * as programs from './programs/history.ts';
+import { embeddedCluster, realCluster } from './programs/model-cluster.ts';
+import { runHistory as runPrograms } from './programs/run-history.ts';
+import { ControlPlane } from '../../harness/control-plane.ts';
+import { type Model, runSeeds, type Violation } from '../run-seeds.ts';
+
+type History = ownership.History | programs.History;
+
+/** The embedded server keeps the namespaces of past histories, so it is replaced after this many. */
+const historiesPerServer = 100;
+
+await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs }, signal): Promise<Model<History>> => {
+  if (jobs > 1 && !real)
+    throw new Error('--jobs needs --real: on the embedded server, a history counts turns of the event loop');
+  await using resources = new AsyncDisposableStack();
+  const plane = real ? resources.use(await ControlPlane.start(signal, { controllers: false })) : undefined;
+  let cluster = await (plane === undefined ? embeddedCluster() : realCluster(plane.access));
+  resources.defer(() => cluster[Symbol.asyncDispose]());
+  const kept = resources.move();
+  let count = 0;
+  const run = async (history: History, logger: Logger = silentLogger): Promise<Violation | undefined> => {
+    if ('release' in history) return (await runOwnership(history, logger))[0];
+    if (!real && ++count % historiesPerServer === 0) {
+      await cluster[Symbol.asyncDispose]();
+      cluster = await embeddedCluster();
+    }
+    return runPrograms(history, cluster, logger);
+  };
+  return {
+    generate: (seed) =>
+      seed % 5 === 0 && !real ? ownership.generateHistory(seed / 5) : programs.generateHistory(seed),
+    run,
+    smaller: (history) =>
+      'release' in history
+        ? history.steps.map((_, at) => ({ ...history, steps: history.steps.toSpliced(at, 1) })).toReversed()
+        : programs.smallerHistories(history),
+    async describe(history) {
+      const lines = Object.entries(history).flatMap(([name, part]) =>
+        [part ?? []].flat().map((one) => `${name} ${JSON.stringify(one)}`),
+      );
+      if (log) await run(history, loggerInto(lines));
+      return lines;
+    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+});
+
+function loggerInto(lines: string[]): Logger {
+  const keep = (message: string, fields?: object): void => {
+    lines.push(
+      `  ${message} ${JSON.stringify(fields, (_, value) => (value instanceof Error ? value.message : value))}`,
+    );
+  };
+  const logger = { debug: keep, info: keep, warn: keep, error: keep, child: () => logger };
+  return logger;
+}

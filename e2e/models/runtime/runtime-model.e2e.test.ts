@@ -1,0 +1,22 @@
+/** A short batch of the runtime's model on a real control plane. `npm run sim -- runtime --real` runs long ones. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { generateHistory } from './programs/history.ts';
+import { type ModelCluster, realCluster } from './programs/model-cluster.ts';
+import { runHistory } from './programs/run-history.ts';
+import { sharedControlPlane } from '../../harness/shared-control-plane.ts';
+
+const resources = new AsyncDisposableStack();
+let cluster: ModelCluster;
+
+beforeAll(async () => {
+  cluster = resources.use(await realCluster(resources.use(await sharedControlPlane()).access));
+}, 180_000);
+afterAll(() => resources.disposeAsync());
+
+it.concurrent.each([7, 8, 23, 26, 27, 87, 138, 259, 269, 301])(
+  'a generated handler keeps all invariants in the history of seed %i',
+  async (seed) => {
+    expect(await runHistory(generateHistory(seed), cluster)).toBeUndefined();
+  },
+  180_000,
+);

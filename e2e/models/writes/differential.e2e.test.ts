@@ -1,0 +1,21 @@
+/** A short batch of the differential of writes. `npm run sim -- writes` runs long ones. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { sharedControlPlane } from '../../harness/shared-control-plane.ts';
+import { Differential } from './differential.ts';
+import { generateHistory } from './history.ts';
+
+const resources = new AsyncDisposableStack();
+let differential: Differential;
+
+beforeAll(async () => {
+  differential = resources.use(await Differential.start(resources.use(await sharedControlPlane())));
+}, 180_000);
+afterAll(() => resources.disposeAsync());
+
+it.concurrent.each(Array.from({ length: 28 }, (_, index) => index + 1))(
+  'each write equals a plain one, is one repair, or says why it fails, in the history of seed %i',
+  async (seed) => {
+    expect(await differential.run(generateHistory(seed))).toBeUndefined();
+  },
+  180_000,
+);
