@@ -62,6 +62,13 @@ describe('the tree', () => {
     expect(sources.filter(isSource).filter((file) => recent.test(read(file)))).toEqual([]);
   });
 
+  it('has a test that cites each invariant of ARCHITECTURE.md, and cites no other', () => {
+    const section = read('ARCHITECTURE.md').split(/^## Invariants$/m)[1]?.split(/^## /m)[0];
+    const namesIn = (text = '', pattern: RegExp) => Array.from(text.matchAll(pattern), ([, name]) => name);
+    const cited = sources.filter(isTest).flatMap((file) => namesIn(read(file), /[iI]nvariant `([a-z-]+)`/g));
+    expect(new Set(cited)).toEqual(new Set(namesIn(section, /^- `([a-z-]+)`: /gm)));
+  });
+
   it('keeps each file small enough to review', () => {
     expect(tracked.filter(isLarge)).toEqual([]);
   });

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { openAdmissionModel } from './admission-model.ts';
 
+// Invariant `enforced-rule`.
 it('keeps the guarantees of admission rules in seeded histories that draw every option', async () => {
   await using model = await openAdmissionModel();
   for (let seed = 1; seed <= 30; seed += 1) {

@@ -13,6 +13,6 @@ it.each([
   [454, 'an uninstall after a failed release with another finalizer'],
   [20, 'a killed uninstall'],
   [875, 'an old Raft pod that begins to crash during the next rollout'],
-])('keeps invariant 13 in history %i, which has %s', async (seed) => {
+])('keeps the invariant `safe-rollout` in history %i, which has %s', async (seed) => {
   expect(await runHistory(generateHistory(seed))).toEqual([]);
 });

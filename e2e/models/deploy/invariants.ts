@@ -46,7 +46,7 @@ export function callersOf(objects: readonly Stored[], name: string): string[] {
   ];
 }
 
-/** Invariant 13 of ARCHITECTURE.md. `releases` has the manifests of each pod, by its variable `ID`. */
+/** The invariant `safe-rollout` of ARCHITECTURE.md. `releases` has the manifests of each pod, by its variable `ID`. */
 export function unmetNeeds(
   objects: readonly Stored[],
   name: string,

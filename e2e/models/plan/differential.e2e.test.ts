@@ -44,6 +44,7 @@ describe('a plan and the rollout after it', { concurrent: true, timeout: 300_000
     expect(plans['plan --server-dry-run']).toMatchObject({ disruptive: false, unknown: false });
   });
 
+  // Invariant `no-false-all-clear`.
   it('gives no false all-clear for the changes of a seed', async () => {
     const { damage, violations } = await compare(cluster, drawPair(14));
     expect(violations).toEqual([]);

@@ -7,6 +7,7 @@ import { nodeArguments } from '../../harness/package-sources.ts';
 
 const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 
+// Invariant `samples-recover`.
 it('the patterns of the manual pass checkRecovery', async () => {
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...nodeArguments,

@@ -7,6 +7,7 @@ import { embeddedCluster, type ModelCluster } from './programs/model-cluster.ts'
 import { runHistory as runPrograms } from './programs/run-history.ts';
 
 // Each seed finds a fault in an earlier release.
+// Invariant `one-access-check`.
 it.each([1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287])(
   'keeps ownership, finalizers, children and conditions right in the history of seed %i',
   async (seed) => {
@@ -14,6 +15,7 @@ it.each([1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287])(
   },
 );
 
+// Invariant `invisible-cache`.
 describe('a generated handler', () => {
   let cluster: ModelCluster;
   beforeAll(async () => void (cluster = await embeddedCluster()));

@@ -2,4 +2,5 @@
 import { openEmbeddedServer } from './embedded-server.ts';
 import { describeVersions } from './version-cases.ts';
 
+// Invariant `one-version`.
 describeVersions('the embedded API server', openEmbeddedServer);

@@ -12,6 +12,7 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => resources.disposeAsync());
 
+// Invariant `plain-write`.
 it.concurrent.each(Array.from({ length: 28 }, (_, index) => index + 1))(
   'each write equals a plain one, is one repair, or says why it fails, in the history of seed %i',
   async (seed) => {

@@ -119,6 +119,7 @@ describe('k8sop-raft on a cluster on disk', () => {
     await writeOfGeneration(stage, 1);
   }, 120_000);
 
+  // Invariant `lossless-recovery`.
   it('recovers a lost majority only with --accept-data-loss, and deletes nothing', async () => {
     const stage = await openBusyStage();
     stage.start(0, 1, 2);

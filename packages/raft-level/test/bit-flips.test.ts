@@ -45,6 +45,7 @@ const files = filesIn(directory).map((path) => ({
   sizeBytes: readFileSync(path).byteLength,
 }));
 
+// Invariant `whole-log`.
 describe('a flipped bit', () => {
   it.each(files)(
     'in $name ($sizeBytes bytes) changes nothing or is detected',

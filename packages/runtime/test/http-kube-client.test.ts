@@ -155,6 +155,7 @@ describe('HttpKubeClient', () => {
     });
   });
 
+  // Invariant `fenced-write`.
   describe('fence', () => {
     it('a lost leadership sends nothing', async () => {
       const fence: Leadership = { ...unelectedLeadership, stamp: 'c.7', assertHeld: leadershipOver };

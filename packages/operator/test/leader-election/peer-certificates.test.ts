@@ -91,6 +91,7 @@ describe('a replica', async () => {
     return Object.assign(keeper, { seen });
   }
 
+  // Invariant `no-plaintext`.
   it.each([
     ['in the code', managed, ''],
     ['in the environment', raft, 'db-tls'],

@@ -91,6 +91,7 @@ describe('OrderingAudit', () => {
     await expect(store.append({ ...batch, entries: [entry(1)] }, wait)).rejects.toThrow(/^O3/);
   });
 
+  // Invariant `persist-first`.
   it('O4: detects a message sent before its write, and a claim that is not on disk', async () => {
     const { transport, drain, audit } = bench();
     const answer: Message = { ...heartbeat, type: 'heartbeatResponse', term: 1, lateMs: 0 };

@@ -145,6 +145,7 @@ function play(
 const seeds = Array.from({ length: 100 }, (_, i) => i);
 
 describe('random scripts: any order of ticks, crashes, losses, changes (seeded)', () => {
+  // Invariant `disjoint-leases`.
   it.each(seeds)(
     'seed %i: one leader per term, committed entries stay, leases don’t overlap, and the cluster recovers',
     { timeout: 240_000 },

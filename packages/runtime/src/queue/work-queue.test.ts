@@ -493,6 +493,7 @@ describe('under random interleavings', () => {
     fc.record({ type: fc.constant('advance' as const), ms: fc.constantFrom(1, 100, 300, 10_000) }),
   );
 
+  // Invariant `one-reconcile-per-key`.
   it('never reconciles one key concurrently, never loses an added key', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {

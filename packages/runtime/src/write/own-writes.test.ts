@@ -91,6 +91,7 @@ describe('OwnWrites', () => {
     expect(seen).toEqual(['updated 4→5']);
   });
 
+  // Invariant `prompt-deletion`.
   it('never holds a deletion, and delivers earlier events first', () => {
     begin();
     deliver(updated(5));

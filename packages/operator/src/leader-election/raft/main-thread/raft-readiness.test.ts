@@ -57,6 +57,7 @@ describe('during a first install', () => {
   });
 });
 
+// Invariant `guarded-majority`.
 describe('in a cluster that has had all its voters', () => {
   it('a partitioned pod is unready, with its log or with an empty disk', () => {
     expect(ready([leaderless, voter, voter], { wasReady: true })).toEqual([false, true, true]);
