@@ -87,11 +87,13 @@ const impure =
 
 export default defineConfig({
   plugins: ['typescript', 'import', 'unicorn', 'oxc', 'promise', 'node', 'vitest'],
+  jsPlugins: ['./scripts/lint-rules.mjs'],
   categories: { correctness: 'error' },
   ignorePatterns: ['**/dist/**', '**/gen/**'],
   rules: {
     'import/no-cycle': ['error', { ignoreTypes: false }],
     'import/no-default-export': 'error',
+    'k8sop/no-object-cast': 'error',
     'no-console': 'error',
     'oxc/no-barrel-file': 'error',
     'typescript/consistent-type-imports': 'error',
@@ -126,7 +128,11 @@ export default defineConfig({
       files: ['packages/*/src/index.ts', 'packages/*/src/*/index.ts', 'packages/k8sop/src/{builders,testing}.ts'],
       rules: { 'oxc/no-barrel-file': 'off' },
     },
-    { files: ['**/*.config.ts', 'docs/site/.vitepress/**'], rules: { 'import/no-default-export': 'off' } },
+    {
+      files: ['**/*.config.ts', 'docs/site/.vitepress/**', 'scripts/lint-rules.mjs'],
+      rules: { 'import/no-default-export': 'off' },
+    },
+    { files: ['**/*.test.ts', '**/test/**'], rules: { 'k8sop/no-object-cast': 'off' } },
     { files: ['apps/**', '{demo,e2e,scripts}/**', '**/{bench,bin}/**'], rules: { 'no-console': 'off' } },
   ],
 });

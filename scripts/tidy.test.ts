@@ -63,7 +63,9 @@ describe('the tree', () => {
   });
 
   it('has a test that cites each invariant of ARCHITECTURE.md, and cites no other', () => {
-    const section = read('ARCHITECTURE.md').split(/^## Invariants$/m)[1]?.split(/^## /m)[0];
+    const section = read('ARCHITECTURE.md')
+      .split(/^## Invariants$/m)[1]
+      ?.split(/^## /m)[0];
     const namesIn = (text = '', pattern: RegExp) => Array.from(text.matchAll(pattern), ([, name]) => name);
     const cited = sources.filter(isTest).flatMap((file) => namesIn(read(file), /[iI]nvariant `([a-z-]+)`/g));
     expect(new Set(cited)).toEqual(new Set(namesIn(section, /^- `([a-z-]+)`: /gm)));
