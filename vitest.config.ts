@@ -24,7 +24,10 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'fast',
-          include: ['{packages,apps}/*/{src,test}/**/*.test.ts', '{e2e/harness,e2e/models,scripts}/**/*.test.ts'],
+          include: [
+            '{packages,apps}/*/{src,test}/**/*.test.ts',
+            '{e2e/fidelity,e2e/harness,e2e/models,scripts}/**/*.test.ts',
+          ],
           exclude: [...isolated, ...e2e, installed],
           ...shared,
         },

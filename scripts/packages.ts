@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
-import { mapLinks } from './markdown.ts';
+import { mapLinks } from './docs/markdown.ts';
 
 export const root: string = resolve(import.meta.dirname, '..');
 

@@ -19,7 +19,7 @@ const selector = "export const { operator } = await import(`./operators/${proces
 
 /** Packs the working tree, and writes the project `folder/current`. */
 export async function writeCurrentProject(folder: string, signal: AbortSignal): Promise<void> {
-  const packed = await run([process.execPath, 'scripts/pack.ts', '--out', folder], { cwd: root, signal });
+  const packed = await run([process.execPath, 'scripts/release/pack.ts', '--out', folder], { cwd: root, signal });
   await writeProject(
     folder,
     'current',

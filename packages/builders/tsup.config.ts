@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { minify, type SourceMapOptions } from 'terser';
 import { defineConfig, type Options } from 'tsup';
-import { declare, moduleOptions } from '../../scripts/package-build.ts';
+import { declare, moduleOptions } from '../../scripts/release/package-build.ts';
 
 /** One entry per group and version: `src/gen/apps/v1.ts` becomes `k8s/apps/v1`. */
 const versions = globSync('src/gen/*/*.ts', { cwd: import.meta.dirname }).map((path) => [

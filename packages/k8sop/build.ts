@@ -7,9 +7,9 @@ import { copyFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } f
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { bundledLicenses } from '../../scripts/bundled-licenses.ts';
-import { writeDeclarations } from '../../scripts/declarations.ts';
-import { lessOfUndici } from '../../scripts/less-of-undici.ts';
+import { bundledLicenses } from '../../scripts/release/bundled-licenses.ts';
+import { writeDeclarations } from '../../scripts/release/declarations.ts';
+import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
 
 interface Manifest {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { defineConfig } from 'tsup';
-import { packageBuild } from '../../scripts/package-build.ts';
+import { packageBuild } from '../../scripts/release/package-build.ts';
 
 export default defineConfig(
   packageBuild({

@@ -1,5 +1,5 @@
 import { defineConfig } from 'tsup';
-import { packageBuild } from '../../scripts/package-build.ts';
+import { packageBuild } from '../../scripts/release/package-build.ts';
 
 export default defineConfig(
   packageBuild({ folder: import.meta.dirname, entry: { index: 'src/index.ts', 'tls-config': 'src/tls-config.ts' } }),

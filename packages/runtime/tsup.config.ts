@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { defineConfig, type Options } from 'tsup';
-import { bundledLicenses } from '../../scripts/bundled-licenses.ts';
-import { lessOfUndici } from '../../scripts/less-of-undici.ts';
-import { packageBuild } from '../../scripts/package-build.ts';
+import { bundledLicenses } from '../../scripts/release/bundled-licenses.ts';
+import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
+import { packageBuild } from '../../scripts/release/package-build.ts';
 
 type Plugin = NonNullable<Options['esbuildPlugins']>[number];
 

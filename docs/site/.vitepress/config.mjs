@@ -1,7 +1,7 @@
-/** The documentation site. `scripts/docs-site.ts` writes its pages, and then builds it. */
+/** The documentation site. `scripts/docs/docs-site.ts` writes its pages, and then builds it. */
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitepress';
-import { anchorOf } from '../../../scripts/markdown.ts';
+import { anchorOf } from '../../../scripts/docs/markdown.ts';
 
 const sidebar = JSON.parse(readFileSync(new URL('../pages/sidebar.json', import.meta.url), 'utf8'));
 

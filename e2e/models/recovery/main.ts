@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { parseArgs } from 'node:util';
 import { checkRecovery } from '@k8sop/operator/testing';
-import { codeBlocks } from '../../../scripts/markdown.ts';
+import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { type Declarations, type RecoveryCase, recoveryCases } from './cases.ts';
 
 const root = new URL('../../../', import.meta.url);

@@ -9,7 +9,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { expect } from 'vitest';
-import { codeBlocks } from '../../../scripts/markdown.ts';
+import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { checkout, mustRun, type Outcome, run } from './empty-project.ts';
 

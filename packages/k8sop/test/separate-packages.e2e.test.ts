@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { codeBlocks } from '../../../scripts/markdown.ts';
+import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { ReplicatedCounter } from './replicated-counter.ts';
@@ -111,7 +111,7 @@ it.each([
 ])('npm pack in $name fails because $reason, and names the right command', async ({ name, parts, reason }) => {
   await using copy = await EmptyProject.create();
   const folder = join(copy.folder, 'packages', name);
-  await cp(join(checkout, 'scripts/prepack.mjs'), join(copy.folder, 'scripts/prepack.mjs'));
+  await cp(join(checkout, 'scripts/release/prepack.mjs'), join(copy.folder, 'scripts/release/prepack.mjs'));
   for (const part of parts) await cp(join(checkout, 'packages', name, 'package.json'), join(folder, part));
   const { code, stderr } = await run(folder, 'npm', 'pack');
   expect(code).not.toBe(0);

@@ -1,14 +1,14 @@
 /**
  * Writes docs/reference/context.md from the comments of `Context`, of its options and of its client.
  *
- *     node scripts/context-reference.ts --write
+ *     node scripts/docs/context-reference.ts --write
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import ts from 'typescript';
 import { nameOf, optionsOf, tableCell } from './option-reference.ts';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 export const contextReferencePath: string = resolve(root, 'docs/reference/context.md');
 
 const read = (file: string): string => readFileSync(resolve(root, 'packages/runtime/src', file), 'utf8');

@@ -1,12 +1,12 @@
 /**
  * Writes docs/reference/errors.md from the comments beside each code, so that the reference cannot drift.
  *
- *     node scripts/error-reference.ts --write
+ *     node scripts/docs/error-reference.ts --write
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 export const referencePath: string = resolve(root, 'docs/reference/errors.md');
 
 const sources: readonly { title: string; file: string; text: string }[] = [

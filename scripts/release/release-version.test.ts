@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { publishedPackages, root } from './packages.ts';
+import { publishedPackages, root } from '../packages.ts';
 import { filesWithOtherVersion, pendingChangesets, setVersion } from './release-version.ts';
 
 it('all packages and instructions name one version', () => {

@@ -6,9 +6,9 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { definitionNames, definitionSchema } from '../packages/apiserver/src/schema/bundle.ts';
+import { definitionNames, definitionSchema } from '../../packages/apiserver/src/schema/bundle.ts';
 
-const outputUrl = new URL('../packages/apiserver/src/schema/gen/message-fields.ts', import.meta.url);
+const outputUrl = new URL('../../packages/apiserver/src/schema/gen/message-fields.ts', import.meta.url);
 
 interface ProtoField {
   readonly name: string;

@@ -1,14 +1,14 @@
 /**
  * Writes docs/reference/builders.md from the docstrings of the builders: each one with its example and its methods.
  *
- *     node scripts/builder-reference.ts --write
+ *     node scripts/docs/builder-reference.ts --write
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import ts from 'typescript';
 import { tableCell } from './option-reference.ts';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 export const builderReferencePath: string = resolve(root, 'docs/reference/builders.md');
 
 /** The base classes, each with the heading of its methods. */

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 const sources = globSync('packages/{apiserver,k8sop,operator,runtime}/src/**/*.ts', { cwd: root }).filter(
   (file) => !file.endsWith('.test.ts'),
 );

@@ -2,7 +2,7 @@
  * Writes each package's public API as one file of declarations, `etc/<entry>.api.md`, so that a change of the API is a diff to
  * review. Without `--write` it only compares, as `npm run verify` does.
  *
- *     node scripts/api-report.ts --write
+ *     node scripts/docs/api-report.ts --write
  *
  * Declarations come from the sources, file by file, which `isolatedDeclarations` makes possible; comments are left out. Generated
  * Kubernetes types (`@k8sop/builders/k8s/…`) are not reported: their source is Kubernetes.
@@ -11,7 +11,7 @@ import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import ts from 'typescript';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 
 interface Entry {
   readonly title: string;

@@ -1,13 +1,13 @@
 /**
  * Writes docs/reference/options.md from the comments of the classes and interfaces that take options.
  *
- *     node scripts/option-reference.ts --write
+ *     node scripts/docs/option-reference.ts --write
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import ts from 'typescript';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 export const optionReferencePath: string = resolve(root, 'docs/reference/options.md');
 
 const operator = 'packages/operator/src';

@@ -7,7 +7,7 @@
  */
 import { relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPackages, pack, publishedPackages, root } from './packages.ts';
+import { buildPackages, pack, publishedPackages, root } from '../packages.ts';
 
 try {
   const { values } = parseArgs({ options: { all: { type: 'boolean' }, out: { type: 'string', default: '.' } } });

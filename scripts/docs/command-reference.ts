@@ -1,13 +1,13 @@
 /**
  * Writes docs/reference/commands.md from the text that each command prints for `--help`.
  *
- *     node scripts/command-reference.ts --write
+ *     node scripts/docs/command-reference.ts --write
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import ts from 'typescript';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 export const commandReferencePath: string = resolve(root, 'docs/reference/commands.md');
 
 /** The strings of a module that begin with `Usage:` and have several lines. Reading them is faster than starting each command. */

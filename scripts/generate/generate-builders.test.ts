@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { generateBuilders } from './generate-builders.ts';
 
-const directory = fileURLToPath(new URL('../packages/builders/src/gen/', import.meta.url));
+const directory = fileURLToPath(new URL('../../packages/builders/src/gen/', import.meta.url));
 
 describe('generated sources of builders', () => {
   let files: ReadonlyMap<string, string>;

@@ -14,7 +14,7 @@ import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { dirname, join, resolve } from 'node:path';
 import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 const homeOfRootBlocks = 'apps/webapp-operator';
 const runLimitMs = 60_000;
 const problems: string[] = [];

@@ -11,7 +11,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPackages, pack, publishedPackages, root, runQuietly } from './packages.ts';
+import { buildPackages, pack, publishedPackages, root, runQuietly } from '../packages.ts';
 import { filesWithOtherVersion, pendingChangesets, setVersion } from './release-version.ts';
 
 try {

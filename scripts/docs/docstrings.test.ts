@@ -54,7 +54,7 @@ it.each([
   ['k8sop', 'index.ts', 'Operator'],
   ['k8sop/testing', 'testing.ts', 'testOperator'],
 ])('every export of %s has a docstring', (_, entry, example) => {
-  const found = exportsOf(resolve(import.meta.dirname, '../packages/k8sop/src', entry));
+  const found = exportsOf(resolve(import.meta.dirname, '../../packages/k8sop/src', entry));
   expect(found.map(({ name }) => name)).toContain(example);
   expect(found.filter(({ hasDocstring }) => !hasDocstring).map(({ name }) => name)).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { existsSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeF
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { codeBlocks, mapLinks } from './markdown.ts';
-import { root, runQuietly } from './packages.ts';
+import { root, runQuietly } from '../packages.ts';
 
 interface Link {
   readonly text: string;

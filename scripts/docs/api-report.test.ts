@@ -11,7 +11,7 @@ describe('API reports', () => {
   });
 
   it('show declarations without bodies, comments and private members', () => {
-    const source = resolve(import.meta.dirname, '../packages/discovery-dns/src/index.ts');
+    const source = resolve(import.meta.dirname, '../../packages/discovery-dns/src/index.ts');
     const report = apiReport({ title: 'x', source });
     expect(report).toMatch(/export declare class HeadlessServiceDiscovery implements PeerDiscovery \{\n {4}#private;/);
     expect(report).toContain('resolve(id: NodeId,');
@@ -19,7 +19,7 @@ describe('API reports', () => {
   });
 
   it('follow an export to the package that declares it', () => {
-    const source = resolve(import.meta.dirname, '../packages/operator/src/index.ts');
+    const source = resolve(import.meta.dirname, '../../packages/operator/src/index.ts');
     expect(apiReport({ title: 'x', source })).toContain("export { Action } from '@k8sop/runtime';");
   });
 });
