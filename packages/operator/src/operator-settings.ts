@@ -16,8 +16,7 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import type { Election } from './leader-election/election.ts';
-import { conversionFailureOf } from './webhooks/conversion-annotations.ts';
-import { originalVersionOf } from './webhooks/conversion/original-version.ts';
+import { conversionFailureOf, originalVersionOf } from './webhooks/conversion-annotations.ts';
 import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
 
 export const defaultProbePort = 8081;

@@ -1,4 +1,5 @@
 /** The annotations that conversions manage. They are stored in clusters, and any client can write them: never trust their content. */
+import { isDnsLabel } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { memberOf, parseJson } from './json-object.ts';
 
@@ -19,6 +20,12 @@ export function conversionFailureOf(object: KubeObject): string | undefined {
     return typeof text === 'string' ? text : 'unknown';
   });
   return `cannot convert ${object.kind} from ${version} to ${object.apiVersion}: ${error}`;
+}
+
+/** The version from which the conversion of a stand-in failed; undefined unless the annotation holds a valid name. */
+export function originalVersionOf(standIn: KubeObject): string | undefined {
+  const version = memberOf(parseJson(standIn.metadata.annotations?.[failedAnnotation]), 'version');
+  return typeof version === 'string' && isDnsLabel(version) ? version : undefined;
 }
 
 /** The API server limits all keys and values of an object's annotations to 256 KiB. */

@@ -3,6 +3,7 @@
  * a nearby double that no other integer of the same JSON has. `withDigits` replaces the digits of that double by the original ones.
  */
 import { statusRemainderField } from '@k8sop/builders/crd';
+import { attempt } from './attempt.ts';
 import { remainderAnnotation } from './conversion-annotations.ts';
 import { type JsonObject, parseJson } from './json-object.ts';
 
@@ -22,11 +23,7 @@ export function hasLargeIntegers(json: string): boolean {
 
 /** Undefined if `json` is malformed. */
 export function parseExact(json: string): ExactJson | undefined {
-  try {
-    return hasLargeIntegers(json) ? parseLarge(json) : { value: JSON.parse(json), withDigits: String };
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (hasLargeIntegers(json) ? parseLarge(json) : { value: JSON.parse(json), withDigits: String }));
 }
 
 function parseLarge(json: string): ExactJson {

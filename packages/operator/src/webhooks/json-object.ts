@@ -1,4 +1,5 @@
 /** JSON objects whose keys come from users: a key such as `__proto__` or `constructor` is data like any other. */
+import { attempt } from './attempt.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -47,9 +48,5 @@ function setMember(object: Record<string, unknown>, name: string, value: unknown
 
 /** Undefined for a missing string and for one that is not JSON. */
 export function parseJson(text: unknown): unknown {
-  try {
-    return typeof text === 'string' ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
+  return typeof text === 'string' ? attempt((): unknown => JSON.parse(text)) : undefined;
 }

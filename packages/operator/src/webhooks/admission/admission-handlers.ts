@@ -1,4 +1,4 @@
-/** The functions that authors pass to `.validate()` and `.defaults()`. */
+/** The functions that authors pass to `.validate()` and `.defaults()`, and the request that they get. */
 import type {
   AnyKind,
   CachedListQuery,
@@ -9,6 +9,7 @@ import type {
   ReadonlyObject,
   ResourceKind,
 } from '@k8sop/runtime';
+import type { ReviewRequest } from './admission-review.ts';
 
 /** A request to create an object or to change its spec. Both objects are in the operator's version, whichever version was written. */
 export interface AdmissionRequest<K extends AnyKind> {
@@ -38,6 +39,29 @@ export interface AdmissionCache {
     kind: ResourceKind<T> | U,
     query?: CachedListQuery,
   ): Promise<readonly (T | ObjectOf<U>)[]>;
+}
+
+/** What a handler can use while it decides one request. */
+export interface HandlerContext {
+  readonly cache: AdmissionCache;
+  readonly signalOf: () => AbortSignal;
+}
+
+export function requestOf(
+  object: KubeObject,
+  previous: KubeObject | undefined,
+  { userInfo }: ReviewRequest,
+  { cache, signalOf }: HandlerContext,
+): AdmissionRequest<ResourceKind> {
+  return {
+    object,
+    previous,
+    user: { username: userInfo?.username ?? '', groups: userInfo?.groups ?? [] },
+    cache,
+    get signal() {
+      return signalOf();
+    },
+  };
 }
 
 /** An error, which rejects the request, or a warning, which kubectl prints. */

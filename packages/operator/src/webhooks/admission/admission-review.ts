@@ -1,6 +1,4 @@
 /** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
-import type { ResourceKind } from '@k8sop/runtime';
-import type { AdmissionRequest } from './admission-handlers.ts';
 import type { VersionedObject } from '../conversion/converter.ts';
 import { parseExact } from '../exact-json.ts';
 import { isJsonObject, memberOf } from '../json-object.ts';
@@ -45,10 +43,6 @@ export function patched(patch: readonly PatchOperation[]): Verdict {
 /** The API server drops a warning that has a control character. */
 export function oneLine(warning: string): string {
   return warning.replaceAll(/\p{Cc}+/gu, ' ').trim();
-}
-
-export function userOf({ userInfo }: ReviewRequest): AdmissionRequest<ResourceKind>['user'] {
-  return { username: userInfo?.username ?? '', groups: userInfo?.groups ?? [] };
 }
 
 /** Counts the verdicts of `decide` under the label `webhook`. `failurePolicy` applies if it throws. */

@@ -20,9 +20,13 @@ export async function withDefaulters(
   return object;
 }
 
+/** The functions may throw on an object of an older schema, which must stay correctable. */
+export const defaultedStored: typeof withDefaulters = (request, defaulters) =>
+  withDefaulters(request, defaulters).catch(() => request.object);
+
 /**
  * The request with the defaults in `previous`, too. A stored object may be older than a default, and a check for immutable fields would
- * then deny each update of it. The functions may throw on an object of an older schema, which must stay correctable.
+ * then deny each update of it.
  */
 export async function withDefaultedPrevious(
   request: AdmissionRequest<ResourceKind>,
@@ -33,8 +37,7 @@ export async function withDefaultedPrevious(
   const changed = (fields: object): AdmissionRequest<ResourceKind> =>
     // Copying the descriptors leaves the signal unmade.
     Object.assign(Object.defineProperties({}, Object.getOwnPropertyDescriptors(request)), fields) as typeof request;
-  const defaulted = () =>
-    withDefaulters(changed({ object: stored, previous: undefined }), defaulters).catch(() => stored);
+  const defaulted = () => defaultedStored(changed({ object: stored, previous: undefined }), defaulters);
   const first = await defaulted();
   return sameJson(first, stored) ? request : changed({ previous: agreed(first, await defaulted(), request.object) });
 }

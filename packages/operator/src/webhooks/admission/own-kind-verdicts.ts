@@ -2,23 +2,21 @@
 import { valueProblem } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
-import type { AdmissionCache, AdmissionRequest } from './admission-handlers.ts';
-import { allowed, denied, patched, type ReviewRequest, userOf, type Verdict } from './admission-review.ts';
+import { type AdmissionRequest, type HandlerContext, requestOf } from './admission-handlers.ts';
+import { allowed, denied, patched, type ReviewRequest, type Verdict } from './admission-review.ts';
 import { guardConversion, inOwnVersion } from './conversion-guard.ts';
 import { conversionFailureOf, incompleteAnnotation } from '../conversion-annotations.ts';
 import type { Converter, VersionedObject } from '../conversion/converter.ts';
 import { memberOf } from '../json-object.ts';
-import { filled, withDefaultedPrevious, withDefaulters } from './defaulting.ts';
+import { defaultedStored, filled, withDefaultedPrevious, withDefaulters } from './defaulting.ts';
 import { verdictOf } from './findings.ts';
 import { jsonPatch } from './json-patch.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
 
-export interface AdmissionContext {
+export interface AdmissionContext extends HandlerContext {
   readonly spec: WebhookSpec;
   readonly converter: Converter;
-  readonly cache: AdmissionCache;
   readonly client: () => Promise<KubeClient>;
-  readonly signalOf: () => AbortSignal;
 }
 
 type ScaleContext = Pick<AdmissionContext, 'converter' | 'client' | 'signalOf'>;
@@ -30,15 +28,16 @@ export async function guardScale(review: ReviewRequest, context: ScaleContext): 
 }
 
 export async function validate(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
+  const { defaulters = [], validators = [] } = context.spec;
   const isScale = review.subResource === 'scale';
   const whole = isScale ? await scaled(review, context) : review;
   const sent = inOwnVersion(whole.object, context.converter);
   const failure = conversionFailureOf(sent);
   if (failure !== undefined) return denied(422, failure);
   // No defaulting webhook runs for a write to /scale.
-  const object = isScale ? await defaulted(sent, review, context) : sent;
+  const object = isScale ? await defaultedStored(requestOf(sent, undefined, review, context), defaulters) : sent;
   const request = await changeOf(object, whole, context);
-  return verdictOf(await Promise.all((context.spec.validators ?? []).map(async (fn) => fn(request))), object);
+  return verdictOf(await Promise.all(validators.map(async (fn) => fn(request))), object);
 }
 
 export async function applyDefaults(review: ReviewRequest, context: AdmissionContext): Promise<Verdict> {
@@ -78,30 +77,6 @@ function changeOf(
   const stored = review.oldObject ? inOwnVersion(review.oldObject, context.converter) : undefined;
   const previous = stored === undefined || conversionFailureOf(stored) !== undefined ? undefined : stored;
   return withDefaultedPrevious(requestOf(object, previous, review, context), context.spec.defaulters ?? []);
-}
-
-/** The functions may throw on an object of an older schema, which must stay correctable. */
-function defaulted(stored: KubeObject, review: ReviewRequest, context: AdmissionContext): Promise<KubeObject> {
-  return withDefaulters(requestOf(stored, undefined, review, context), context.spec.defaulters ?? []).catch(
-    () => stored,
-  );
-}
-
-function requestOf(
-  object: KubeObject,
-  previous: KubeObject | undefined,
-  review: ReviewRequest,
-  { cache, signalOf }: AdmissionContext,
-): AdmissionRequest<ResourceKind> {
-  return {
-    object,
-    previous,
-    user: userOf(review),
-    cache,
-    get signal() {
-      return signalOf();
-    },
-  };
 }
 
 /** A request to `/scale` holds a Scale. Returns the request that changes the replicas of the object itself. */

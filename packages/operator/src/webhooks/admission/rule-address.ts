@@ -24,23 +24,19 @@ export interface Match {
   readonly matchConditions?: readonly { readonly name: string; readonly expression: string }[];
 }
 
-export interface Address {
-  /** Equal for rules whose options are all equal. */
-  readonly options: string;
-  /** Such as `/rule/validate.pods.pods/1f0c2a9be4d7/fail-10s/1-of-2`, for the first of two rules with equal options. */
-  readonly path: string;
-}
-
-/** For each webhook of one family, in the order of the configuration. */
-export function addressesOf(family: string, webhooks: readonly Match[]): readonly Address[] {
+/**
+ * For each webhook of one family, in the order of the configuration. The first of two rules with equal options gets a path such as
+ * `/rule/validate.pods.pods/1f0c2a9be4d7/fail-10s/1-of-2`, and the second differs only in the last segment.
+ */
+export function addressesOf(family: string, webhooks: readonly Match[]): readonly string[] {
   const all = webhooks.map((webhook) => {
     const { failurePolicy, timeoutSeconds, reinvocationPolicy } = webhook;
     const policy = `${failurePolicy.toLowerCase()}-${timeoutSeconds}s${reinvocationPolicy === 'IfNeeded' ? '-again' : ''}`;
-    return { options: `${selectionOf(webhook)}/${policy}` };
+    return `${selectionOf(webhook)}/${policy}`;
   });
-  return all.map((one) => {
-    const twins = all.filter(({ options }) => options === one.options);
-    return { ...one, path: `${rulePath}${family}/${one.options}/${twins.indexOf(one) + 1}-of-${twins.length}` };
+  return all.map((options, index) => {
+    const twins = [...all.keys()].filter((other) => all[other] === options);
+    return `${rulePath}${family}/${options}/${twins.indexOf(index) + 1}-of-${twins.length}`;
   });
 }
 

@@ -6,7 +6,7 @@ import { groupOf } from '../../group-of.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';
 import { withDefaulters, withDefaultedPrevious } from './defaulting.ts';
 import { type Installation, notOwn } from './own-objects.ts';
-import { type Address, addressesOf, type Match } from './rule-address.ts';
+import { addressesOf, type Match } from './rule-address.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
 import { isDefinedKind } from '../defined-kind.ts';
 import { defaultingPath, validationPath } from '../webhook-paths.ts';
@@ -18,8 +18,8 @@ export interface RuleWebhook extends AdmissionRule {
   readonly family: string;
   /** The path that ends in the name. It labels the rule's metrics, and is the only path that pods of k8sop 0.3.0 know. */
   readonly numberedPath: string;
-  readonly address: Address;
-  /** The path in the configuration: `numberedPath` if a pod can tell the rule from the request alone, otherwise that of `address`. */
+  readonly address: string;
+  /** The path in the configuration: `numberedPath` if a pod can tell the rule from the request alone, otherwise `address`. */
   readonly path: string;
 }
 
@@ -45,10 +45,10 @@ export function ruleWebhooks(spec: WebhookSpec): readonly RuleWebhook[] {
     const name = rule.family.replace('.', `-${index + 1}.`);
     const numberedPath = (rule.type === 'mutate' ? defaultingPath : validationPath) + name;
     const matches = relatives.map((other) => matchOf(other, { name: '', namespace: '' }));
-    const address = addressesOf(rule.family, matches)[index] as Address;
+    const address = addressesOf(rule.family, matches)[index] as string;
     const isPlain =
       rule.namespaceSelector === undefined && relatives.every((other) => other === rule || !mayOverlap(rule, other));
-    return { ...rule, name, numberedPath, address, path: isPlain ? numberedPath : address.path };
+    return { ...rule, name, numberedPath, address, path: isPlain ? numberedPath : address };
   });
 }
 

@@ -3,8 +3,8 @@ import type { KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../conversion-annotations.ts';
 import type { VersionedObject } from '../conversion/converter.ts';
 import { copyOf } from '../json-object.ts';
-import type { AdmissionCache } from './admission-handlers.ts';
-import { allowed, denied, patched, type ReviewRequest, userOf, type Verdict } from './admission-review.ts';
+import { type HandlerContext, requestOf } from './admission-handlers.ts';
+import { allowed, denied, patched, type ReviewRequest, type Verdict } from './admission-review.ts';
 import type { AdmissionRule } from './admission-rule.ts';
 import { verdictOf } from './findings.ts';
 import { jsonPatch } from './json-patch.ts';
@@ -14,9 +14,7 @@ import { withoutRepeats } from './without-repeats.ts';
 /** An object as the API server passes it on from a mutator: with defaults, and with `plugins` also as its admission plugins extend it. */
 export type ServerResult = (object: KubeObject, options: { readonly plugins: boolean }) => KubeObject;
 
-export interface RuleContext {
-  readonly cache: AdmissionCache;
-  readonly signalOf: () => AbortSignal;
+export interface RuleContext extends HandlerContext {
   /** For tests: a mutator is called again with this result, and the request is denied if it changes that. */
   readonly serverResult: ServerResult | undefined;
 }
@@ -31,7 +29,8 @@ export function ruleDecision(
     object !== undefined && 'conversions' in rule.kind ? conversionFailureOf(object) : undefined;
   let shape: Shape | undefined;
 
-  return async (review, { cache, signalOf, serverResult }) => {
+  return async (review, context) => {
+    const { serverResult } = context;
     const { object, operation } = review;
     const stored = review.oldObject ?? undefined;
     // A stand-in has no spec. One that is already stored can still be finalized, and its correction counts as no change of the spec.
@@ -40,20 +39,9 @@ export function ruleDecision(
       return rule.type === 'validate' && failureOf(stored) === undefined ? denied(422, failure) : allowed;
     }
     const previous = failureOf(stored) === undefined ? stored : ({ ...stored, spec: object.spec } as KubeObject);
-    const call = (next: KubeObject | undefined): unknown => {
-      const request = {
-        operation,
-        subresource: review.subResource || undefined,
-        object: next as KubeObject,
-        previous,
-        user: userOf(review),
-        cache,
-        get signal() {
-          return signalOf();
-        },
-      };
-      return rule.handler(request);
-    };
+    const ofRule = { operation, subresource: review.subResource || undefined };
+    const call = (next: KubeObject | undefined): unknown =>
+      rule.handler(Object.assign(requestOf(next as KubeObject, previous, review, context), ofRule));
     if (rule.type === 'validate') return verdictOf([await call(operation === 'DELETE' ? undefined : object)], object);
 
     const mutated = async (original: KubeObject): Promise<VersionedObject> => {

@@ -2,6 +2,7 @@
  * Finds the rules that a call of the API server is for. During a rollout the configuration is that of another release, and each call of
  * one request may reach a pod of either release. So a call on a path that this release lacks is for every rule that selects the request.
  */
+import { dirname } from 'node:path/posix';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, parseLabelSelector, RuntimeError } from '@k8sop/runtime';
 import { groupOf } from '../../group-of.ts';
@@ -28,7 +29,7 @@ export function ruleRouter<Rule extends RuleWebhook>(
 ): (path: string, review: ReviewRequest) => Promise<readonly Routed<Rule>[]> {
   const selectors = new Map(rules.map((rule) => [rule, selector(rule, namespace)]));
   return async (path, review) => {
-    const known = rules.find((rule) => rule.path === path || rule.address.path === path);
+    const known = rules.find((rule) => rule.path === path || rule.address === path);
     const possible = rules.filter(
       (rule) =>
         (known === undefined ? hasType(path, rule) : rule.family === known.family) && selectors.get(rule)?.(review),
@@ -67,7 +68,7 @@ function hasType(path: string, { type }: RuleWebhook): boolean {
  * the others remain, because `k8sop deploy` of 0.3.0 suspends a rule whose name is not installed.
  */
 function addressed<Rule extends RuleWebhook>(rule: Rule, possible: readonly Rule[]): readonly Rule[] {
-  const twins = possible.filter(({ address }) => address.options === rule.address.options);
+  const twins = possible.filter(({ address }) => dirname(address) === dirname(rule.address));
   if (rule.type === 'mutate') return twins.filter((twin) => twin === rule);
   return twins[0] === rule ? twins : [];
 }

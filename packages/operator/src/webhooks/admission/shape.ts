@@ -3,7 +3,7 @@ import type { CustomResourceDefinition, StructuralSchema } from '@k8sop/builders
 import { anyDefinitionOf, typeOfKind } from '@k8sop/builders/schema';
 import type { AnyKind } from '@k8sop/runtime';
 import { isDefinedKind } from '../defined-kind.ts';
-import { memberOf } from '../json-object.ts';
+import { fieldSchema } from '../conversion/remainder.ts';
 
 export interface Shape {
   /** Of a member of this object, or, whatever the name, of an item of this list. */
@@ -86,10 +86,9 @@ function shapeOfField(owner: string, name: string): Shape {
 
 function shapeOfSchema(schema: StructuralSchema | undefined): Shape {
   if (schema === undefined) return unknownShape;
-  const { properties, items, additionalProperties, 'x-kubernetes-list-type': listType = 'atomic' } = schema;
-  const child = (name: string) => (memberOf(properties, name) as StructuralSchema | undefined) ?? additionalProperties;
+  const { items, 'x-kubernetes-list-type': listType = 'atomic' } = schema;
   return {
-    at: (name) => shapeOfSchema(items ?? child(name)),
+    at: (name) => shapeOfSchema(items ?? fieldSchema(schema, name)),
     isKeyed: listType !== 'atomic',
     defaults: schema.default === undefined ? [] : [schema.default],
   };

@@ -9,7 +9,7 @@
  */
 import { type ApplyCall, readCall } from './apply-call.ts';
 import { type Marked, markOf, withApplyMarks } from './apply-marks.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import type { Converter, Version, VersionedObject } from './converter.ts';
 import { type Entry, pathsOf, pathsOfEntry } from './field-paths.ts';

@@ -25,7 +25,7 @@ import {
 } from '../conversion-annotations.ts';
 import { roundedField } from '../exact-json.ts';
 import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';
 import { encodeWhole, type Purpose, wholeOf } from './whole-object.ts';
@@ -93,12 +93,8 @@ export class Converter implements Versions {
   refresh(object: VersionedObject): VersionedObject {
     if (conversionFailureOf(object) !== undefined) return object;
     const version = this.version(object.apiVersion);
-    try {
-      const fresh = this.#encode(object, version, version, { keepsUnknownFields: true });
-      return fresh.metadata.annotations?.[incompleteAnnotation] === undefined ? fresh : object;
-    } catch {
-      return object;
-    }
+    const fresh = attempt(() => this.#encode(object, version, version, { keepsUnknownFields: true })) ?? object;
+    return fresh.metadata.annotations?.[incompleteAnnotation] === undefined ? fresh : object;
   }
 
   /** Identifies each list whose hidden items do not fit `object`. None if it does not convert. */

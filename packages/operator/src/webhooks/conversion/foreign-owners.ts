@@ -1,5 +1,5 @@
 /** What `managedFields` reveal about the managers of other versions. Not here: the marks that result (apply-conversion.ts). */
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import type { Converter, Version, VersionedObject } from './converter.ts';
 import { type Entry, pathsOf, pathsOfEntry, select } from './field-paths.ts';
 import { memberOf } from '../json-object.ts';

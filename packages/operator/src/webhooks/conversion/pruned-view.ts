@@ -3,7 +3,7 @@ import type { VersionContent } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { ApplyCall } from './apply-call.ts';
 import { type Marked, markOf } from './apply-marks.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import { pathsOf, select } from './field-paths.ts';
 import { isJsonObject, memberOf, objectFrom } from '../json-object.ts';
 import type { Version, VersionedObject } from './version.ts';

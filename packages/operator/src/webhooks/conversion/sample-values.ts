@@ -47,7 +47,7 @@ function guess(schema: StructuralSchema, random: Random): unknown {
         return objectFrom(keys, () => sampleValue(additionalProperties, random));
       }
       const names = Object.keys(properties ?? {});
-      const share = random.next() * (isLarge(schema) ? Math.min(1, fieldsOfLarge / names.length) : 1);
+      const share = random.next() * (fieldCount(schema) > largeSchema ? Math.min(1, fieldsOfLarge / names.length) : 1);
       return objectFrom(names, (name) =>
         required.includes(name) || random.next() < share ? sampleValue(properties?.[name] ?? {}, random) : undefined,
       );
@@ -76,10 +76,6 @@ function guess(schema: StructuralSchema, random: Random): unknown {
 }
 
 const fieldCounts = new WeakMap<StructuralSchema, number>();
-
-function isLarge(schema: StructuralSchema): boolean {
-  return fieldCount(schema) > largeSchema;
-}
 
 function fieldCount(schema: StructuralSchema): number {
   let count = fieldCounts.get(schema);

@@ -18,7 +18,7 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { sameJson } from '@k8sop/builders/syntax';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { conflictingLists } from './hidden-items.ts';

@@ -53,22 +53,13 @@ export function reviewHandler(specs: readonly WebhookSpec[], ports: ReviewPorts)
   }
   const rules = specs.flatMap((spec) => ruleWebhooks(spec).map((rule) => ({ ...rule, spec })));
   const ruleRoute = ruleRoutes(rules, outcomes, ports);
-  const labels = new Map([
-    ...[...routes.keys()].map((path) => [path, path] as const),
-    ...rules.flatMap(
-      ({ address, numberedPath }) =>
-        [
-          [address.path, numberedPath],
-          [numberedPath, numberedPath],
-        ] as const,
-    ),
-  ]);
   return async (path, body) => {
     const isAdmission = (): boolean =>
       [guardPath, validationPath, defaultingPath, rulePath].some((prefix) => path.startsWith(prefix));
     const route = routes.get(path) ?? (isAdmission() ? ruleRoute(path) : undefined);
     if (route === undefined) return { code: 404, body: 'no webhook has this path' };
-    const webhook = labels.get(path) ?? unknownWebhook;
+    const rule = rules.find(({ address, numberedPath }) => path === address || path === numberedPath);
+    const webhook = rule?.numberedPath ?? (routes.has(path) ? path : unknownWebhook);
     const startMs = performance.now();
     try {
       return await route(body);

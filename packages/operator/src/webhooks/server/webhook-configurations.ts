@@ -43,11 +43,13 @@ export function webhookConfigurations(
     admissionReviewVersions: ['v1'],
     sideEffects: 'None',
   });
+  /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
   const webhook = (name: string, path: string, condition: string, rest: object): object => ({
     ...endpoint(name, path),
     failurePolicy: 'Fail',
     timeoutSeconds: 10,
     matchConditions: [{ name: 'k8sop', expression: condition }],
+    matchPolicy: 'Exact',
     ...rest,
   });
   const ofRules = (type: 'mutate' | 'validate'): readonly object[] =>
@@ -55,7 +57,6 @@ export function webhookConfigurations(
       .flatMap(ruleWebhooks)
       .filter((rule) => rule.type === type)
       .map((rule) => ({ ...endpoint(rule.name, rule.path), ...matchOf(rule, own) }));
-  /** `Exact`: the API server would call the conversion webhook before it evaluates the condition. */
   const admission = (spec: WebhookSpec, verb: string, path: string, subresources: readonly string[]): object => {
     const crd = crdOf(spec.kind as DefinedKind);
     // Only an imported CRD has a conversion here. The operator cannot run it, so the API server has to.
@@ -71,47 +72,33 @@ export function webhookConfigurations(
       ...(matchExpressions.length === 0 ? {} : { namespaceSelector: { matchExpressions } }),
     });
   };
+  const onRemainders = (crd: CustomResourceDefinition, verb: string, path: string, when: typeof needsGuard): object => {
+    const { name } = crd.metadata;
+    const condition = when(crd.spec.versions.find(({ storage }) => storage)?.name ?? '');
+    return webhook(`${verb}.${name}`, path + name, condition, { rules: [ruleOf(crd, crd.spec.versions, ['status'])] });
+  };
   /** `Equivalent`: the condition sees the object as it would be stored. */
   const guards = (crd: CustomResourceDefinition): readonly object[] => {
+    const { name } = crd.metadata;
     const stored = crd.spec.versions.filter(({ storage }) => storage);
     const rest = { matchPolicy: 'Equivalent', rules: [ruleOf(crd, stored, ['status'])] };
-    const guard = webhook(`conversion.${crd.metadata.name}`, guardPath, losesData, rest);
-    const remainderGuard = webhook(
-      `remainder.${crd.metadata.name}`,
-      remainderGuardPath + crd.metadata.name,
-      needsGuard(stored[0]?.name ?? ''),
-      {
-        matchPolicy: 'Exact',
-        rules: [ruleOf(crd, crd.spec.versions, ['status'])],
-      },
-    );
+    const guard = webhook(`conversion.${name}`, guardPath, losesData, rest);
+    const remainderGuard = onRemainders(crd, 'remainder', remainderGuardPath, needsGuard);
     const scaled = convertedScales(crd);
     if (scaled.length === 0) return [guard, remainderGuard];
     const rules = [{ ...ruleOf(crd, scaled, []), resources: [`${crd.spec.names.plural}/scale`] }];
-    const path = scaleGuardPath + crd.metadata.name;
-    return [
-      guard,
-      remainderGuard,
-      webhook(`scale.${crd.metadata.name}`, path, specChanged, { matchPolicy: 'Exact', rules }),
-    ];
+    return [guard, remainderGuard, webhook(`scale.${name}`, scaleGuardPath + name, specChanged, { rules })];
   };
   /** `Ignore`: after a rollback to a release without webhooks, objects still have remainders. */
-  const refresh = (crd: CustomResourceDefinition): object => {
-    const { name } = crd.metadata;
-    const condition = needsRefresh(crd.spec.versions.find(({ storage }) => storage)?.name ?? '');
-    const rules = [ruleOf(crd, crd.spec.versions, ['status'])];
-    return webhook(`refresh.${name}`, refreshPath + name, condition, {
-      failurePolicy: 'Ignore',
-      matchPolicy: 'Exact',
-      rules,
-    });
-  };
+  const refresh = (crd: CustomResourceDefinition): object => ({
+    ...onRemainders(crd, 'refresh', refreshPath, needsRefresh),
+    failurePolicy: 'Ignore',
+  });
   /** Last, and `IfNeeded`: a mutator of another version makes the API server convert the object, which removes the announcement. */
   const dryRun = (crd: CustomResourceDefinition): object => {
     const converted = crd.spec.versions.filter(({ storage }) => !storage);
     return webhook(`dry-run.${crd.metadata.name}`, dryRunPath, mayShowMarks, {
       failurePolicy: 'Ignore',
-      matchPolicy: 'Exact',
       reinvocationPolicy: 'IfNeeded',
       rules: [{ ...ruleOf(crd, converted, []), operations: ['UPDATE'] }],
     });
