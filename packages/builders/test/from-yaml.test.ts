@@ -455,6 +455,16 @@ describe('k8sop-manifests types', () => {
     ]);
   });
 
+  it("with --own, omits the conversion's caBundle", async () => {
+    const crd = definition('example.com', [version('v1', true)]) as { readonly spec: object };
+    const converted = (rest: object): object => {
+      const webhook = { conversionReviewVersions: ['v1'], clientConfig: { url: 'https://old.example.com', ...rest } };
+      return { ...crd, spec: { ...crd.spec, conversion: { strategy: 'Webhook', webhook } } };
+    };
+    const { out } = await run('types', JSON.stringify(converted({ caBundle: btoa('ca') })), '--own');
+    expect(await objectsOf(out)).toEqual([converted({})]);
+  });
+
   it('with --own, rejects two CRDs of one name', async () => {
     const crd = JSON.stringify(definition('example.com', [version('v1', true)]));
     const { code, err } = await run('types', `${crd}\n---\n${crd}`, '--own');
@@ -464,6 +474,7 @@ describe('k8sop-manifests types', () => {
   it.each([
     [{ names: undefined }, 'CustomResourceDefinition "certificates.a.example" spec.names: a value is required'],
     [{ versions: [{ name: 'v1', served: true, storage: true }] }, '"certificates.a.example" has no schema for v1'],
+    [{ versions: [version('V1.0', true)] }, 'version "V1.0" must be a DNS label'],
   ])('rejects an incomplete CRD: %j', async (part, message) => {
     const whole = definition('a.example', []) as { readonly spec: object };
     const { code, err } = await run('types', JSON.stringify({ ...whole, spec: { ...whole.spec, ...part } }));

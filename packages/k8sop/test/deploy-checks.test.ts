@@ -122,6 +122,13 @@ describe('refuses', () => {
     expect(await t.cluster.list(Pod)).toHaveLength(2);
   });
 
+  it("to overwrite another manager's versions of a CRD, without naming k8sop.config.ts", async () => {
+    await using t = await simulatedCluster();
+    const crd = (await release({})).objects.find(isCrd) as KubeObject;
+    await t.cluster.client.apply(resourceOf(crd), crd, { fieldManager: 'old', signal });
+    await expect(t.deploy(await release({ STORED: 'v1' }))).rejects.toThrow(/versions; .*CRD file.*--force-conflicts/);
+  });
+
   it('a release with an unknown field, without mistaking the response for an outage', async () => {
     await using t = await simulatedCluster();
     const next = await release({}, { resources: { limit: {} } as object });

@@ -2,6 +2,8 @@
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment, Event, Lease, Node, Pod, StatefulSet } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
+import { isCrd, type Release } from '../src/commands/installation/installation.ts';
+import { checkedRollout } from '../src/commands/installation/preflight.ts';
 import type { Crd } from '../src/commands/installation/refusals.ts';
 import type { Step } from '../src/commands/installation/rollout-steps.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from './deployer.ts';
@@ -244,4 +246,32 @@ it('adds a first conversion after the old pods, and stores the new version once 
   ]);
   await t.deploy(next);
   expect(await stepsFor(next, t.cluster)).toHaveLength(1);
+});
+
+/** A release whose CRD names the conversion webhook of another program. */
+async function withForeignConversion(rest: object = {}): Promise<Release> {
+  const next = await release({ STORED: 'v1' });
+  const clientConfig = { service: { namespace: 'old', name: 'hooks' }, ...rest };
+  const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } };
+  const objects = next.objects.map((one) =>
+    isCrd(one) ? { ...one, spec: { ...(one as Crd).spec, conversion } } : one,
+  );
+  return { ...next, objects };
+}
+
+it("does not hold back another program's conversion", async () => {
+  await using t = await simulatedCluster();
+  await t.deploy(await release({}));
+  const steps = await stepsFor(await withForeignConversion(), t.cluster);
+  expect(steps.flatMap(crdStep)).toEqual(['apply v1*,v2 Webhook', 'await-ready']);
+});
+
+it("keeps the caBundle that kubectl applied for another program's conversion", async () => {
+  await using t = await simulatedCluster();
+  const caBundle = btoa('installed');
+  await applyAll((await withForeignConversion({ caBundle })).objects.filter(isCrd), t.cluster);
+  const { results } = await checkedRollout(await withForeignConversion(), t.cluster, false);
+  expect([...results].find(([title]) => title.endsWith('shops.shop.example.com'))?.[1]).toMatchObject({
+    spec: { conversion: { webhook: { clientConfig: { caBundle } } } },
+  });
 });

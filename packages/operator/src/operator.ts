@@ -203,9 +203,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   withFinalizer(name?: string): this {
     if (name === undefined) return this.#withIdentity({ finalizer: true });
-    // Custom resources also accept a domain alone, which many Go operators use.
+    // Custom resources also accept a name without a slash, which many Go operators use.
     const { apiVersion, kind } = this.#settings.spec.kind;
-    if (!(kindOf(apiVersion, kind) === undefined ? /[./]/ : /\//).test(name) || !isQualifiedName(name)) {
+    if ((kindOf(apiVersion, kind) !== undefined && !name.includes('/')) || !isQualifiedName(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `.withFinalizer(): ${JSON.stringify(name)} must be a domain and a name, as in 'example.com/finalizer'`,

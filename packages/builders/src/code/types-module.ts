@@ -71,13 +71,14 @@ export function typesModule(objects: readonly KubeObject[], packageName: string,
   return { code: [head, hasQuantity ? quantityType : '', ...types, ...tokens].join(''), kinds };
 }
 
-/** The CRD without what the API server and other tools have added to its metadata. Its spec stays as it is. */
+/** The CRD without what the API server and other tools have added: metadata, and the `caBundle`, which differs by cluster and expires. */
 function manifestOf(crd: CustomResourceDefinition): object {
   const { labels, annotations, name } = withoutServerFields(crd).metadata;
   const maps = Object.entries({ labels, annotations })
     .map(([key, map]) => [key, Object.entries(map ?? {}).filter(([mark]) => !toolMark.test(mark))] as const)
     .flatMap(([key, entries]) => (entries.length === 0 ? [] : [[key, Object.fromEntries(entries)]]));
-  const { apiVersion, kind, spec } = crd;
+  const { apiVersion, kind, spec } = structuredClone(crd);
+  Reflect.deleteProperty(spec.conversion?.webhook?.clientConfig ?? {}, 'caBundle');
   return { apiVersion, kind, metadata: { name, ...Object.fromEntries(maps) }, spec };
 }
 
@@ -98,6 +99,8 @@ function readComplete(written: CustomResourceDefinition): CustomResourceDefiniti
   });
   const bare = crd.spec.versions.find(({ schema }: Partial<CrdVersion>) => schema?.openAPIV3Schema === undefined);
   if (bare !== undefined) throw new DocumentError(`${subject} has no schema for ${bare.name}`);
+  const odd = crd.spec.versions.find(({ name }) => !/^[a-z]([-a-z\d]{0,61}[a-z\d])?$/.test(name));
+  if (odd !== undefined) throw new DocumentError(`${subject}: version "${odd.name}" must be a DNS label, such as v1`);
   return crd;
 }
 

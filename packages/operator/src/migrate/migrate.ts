@@ -86,6 +86,8 @@ async function migrateKind(kind: DefinedKind, specs: readonly ControllerSpec[], 
   const { group, versions } = installed.spec;
   const stored = versions.find(({ storage }) => storage)?.name ?? '';
   const served = new Set(versions.filter((version) => version.served).map((version) => `${group}/${version.name}`));
+  if (!served.has(`${group}/${stored}`))
+    throw blocked(`${name} stores ${stored}, which is not served; move storage: true to a served version, and deploy`);
 
   const storedKind = { ...kind, apiVersion: `${group}/${stored}` };
   const problems = await rewriteAll(installed, { ...run, kind: storedKind, converter, served });

@@ -147,7 +147,7 @@ describe('incomplete definitions', () => {
     { call: () => operator.queue({ rateLimit: { runs: 0, per: '1s' } }), says: 'rateLimit' },
     { call: () => operator.queue({ debounce: { quiet: '2s', maxWait: '1s' } }), says: 'maxWait "1s"' },
     { call: () => operator.index(Service, 'port', () => []).run(), says: '.index(Service, "port")' },
-    { call: () => operator.withFinalizer('no-domain'), says: 'no-domain' },
+    { call: () => operator.withFinalizer('two words'), says: 'two words' },
     { call: () => operator.fieldManager(''), says: 'fieldManager' },
     { call: () => operator.timeout('0s'), says: 'timeout' },
   ])('names the invalid option: $says', ({ call, says }) => {

@@ -89,6 +89,14 @@ it('rewrites nothing while the installed CRD has no conversion for versions that
   expect((await t.get(convertedDatabase().version('v1'), 'shop'))?.spec.size).toBe('1Gi');
 });
 
+it('rejects a storage version that is not served', async () => {
+  await using t = await testOperator(operator, { within });
+  await using client = new ApiClient({ url: t.api.url, ca: t.api.ca, token: 'tester' });
+  const { versions } = convertedDatabase({ stored: 'v1' }).crd().toJSON().spec;
+  await client.patch(crd, { spec: { versions: versions.map((one) => ({ ...one, served: !one.storage })) } });
+  await expect(migrated(t, operator)).rejects.toThrow('stores v1, which is not served; move storage: true');
+});
+
 it('continues past objects that a policy denies, and lists them all', async () => {
   await using t = await testOperator(
     new Operator(DatabaseV2).reconcile(async () => {}),

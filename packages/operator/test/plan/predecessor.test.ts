@@ -154,5 +154,17 @@ it('removes the conditions that .adoptFrom() names, and keeps the others', async
 
 it('accepts a finalizer without a slash only for a custom resource', () => {
   expect(() => operatorOf(crdOf()).withFinalizer('cleanup.example.com')).not.toThrow();
+  expect(() => operatorOf(crdOf()).withFinalizer('siteFinalizer')).not.toThrow();
   expect(() => new Operator(ConfigMap).withFinalizer('cleanup.example.com')).toThrow('must be a domain and a name');
+});
+
+it('names the missing status subresource of an imported CRD when RBAC forbids setStatus', async () => {
+  const Site = kindWithCrd<KubeObject & { status?: object }>(
+    crdOf({ versions: [{ ...version('v2'), subresources: {} }] }),
+    'v2',
+  );
+  const operator = new Operator(Site).reconcile((ctx) => ctx.setStatus({ phase: 'Ready' }));
+  await using api = await startApiServer({ objects: [Site.crd().toJSON() as KubeObject, site] });
+  const { findings } = await planUpdate(operator, { from: { api }, for: '1s' });
+  expect(findings.map(({ summary }) => summary)).toEqual([expect.stringContaining('Site has no status subresource')]);
 });

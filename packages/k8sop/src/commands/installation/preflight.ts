@@ -8,11 +8,11 @@ import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, resourceOf, titleOf } from './cluster.ts';
-import { type Installation, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
+import { type Installation, isCrd, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { imageAnnotations } from './previous-image.ts';
 import { assertDeployable, targetAnnotation } from './refusals.ts';
-import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads } from './rollout-steps.ts';
+import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads, withAppliedCaBundle } from './rollout-steps.ts';
 
 const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
   apiVersion: 'authorization.k8s.io/v1',
@@ -42,10 +42,9 @@ export async function checkedRollout(all: Release, cluster: Cluster, force: bool
   const installation = await readInstallation(wanted, cluster);
   await assertDeployable(wanted, installation, cluster);
   const { target } = cluster.session;
-  const release = annotated(wanted, {
-    ...imageAnnotations(wanted, installation),
-    ...(target && { [targetAnnotation]: target }),
-  });
+  const objects = wanted.objects.map((one) => withAppliedCaBundle(wanted, one, installation.current.get(titleOf(one))));
+  const annotations = { ...imageAnnotations(wanted, installation), ...(target && { [targetAnnotation]: target }) };
+  const release = annotated({ ...wanted, objects }, annotations);
   const isReplaced = stoppedWorkloads(release, installation).some(({ kind }) => kind === release.workload.kind);
   const changed = new Set<string>();
   const results = new Map<string, KubeObject | undefined>();
@@ -114,9 +113,8 @@ export async function problemsOf(
     check(object).catch((error: unknown) => {
       signal.throwIfAborted();
       if (error instanceof CommandError && error.code === 'DEPLOY_UNREACHABLE') throw error;
-      const fix = isStatusError(error, 409)
-        ? '; put the value into k8sop.config.ts, or take the field over with --force-conflicts'
-        : '';
+      const keep = isCrd(object) ? 'put the value into the kind or its CRD file' : 'put the value into k8sop.config.ts';
+      const fix = isStatusError(error, 409) ? `; ${keep}, or take the field over with --force-conflicts` : '';
       problems.push(`${titleOf(object)}: ${messageOf(error)}${fix}`);
     });
   await Promise.all(objects.map(attempt));

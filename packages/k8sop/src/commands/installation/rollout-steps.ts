@@ -58,7 +58,8 @@ export function rolloutSteps(release: Release, installation: Installation, chang
     .map((wanted): Change => {
       const installed = current.get(titleOf(wanted));
       const interim = interimOf(wanted, installed);
-      return { installed, interim: isFreshStart ? interim : withoutFirstConversion(interim, installed), wanted };
+      const isHeld = !isFreshStart && servesConversion(release, wanted);
+      return { installed, interim: isHeld ? withoutFirstConversion(interim, installed) : interim, wanted };
     });
   const configurations = changes.filter(({ wanted }) => isConfiguration(wanted));
   const others = changes.filter(({ wanted }) => !isConfiguration(wanted));
@@ -129,6 +130,16 @@ function servesConversion({ objects }: Release, crd: KubeObject): boolean {
   return objects.some(
     ({ kind, metadata }) => kind === 'Service' && metadata.name === name && metadata.namespace === namespace,
   );
+}
+
+/** An apply removes a `caBundle` that an earlier `kubectl apply` set, so another program's conversion repeats the installed one. */
+export function withAppliedCaBundle(release: Release, wanted: KubeObject, installed?: KubeObject): KubeObject {
+  const isApplied = installed?.metadata.managedFields?.some((one) => one.manager === 'kubectl' && ownsCaBundle(one));
+  if (!isApplied || !isConverted(wanted) || servesConversion(release, wanted)) return wanted;
+  const copy = structuredClone(wanted);
+  const [from, to] = [installed, copy].map((crd) => (crd as Crd).spec.conversion?.webhook?.clientConfig);
+  if (from?.caBundle && to) to.caBundle = from.caBundle;
+  return copy;
 }
 
 /** A new webhook must not fail requests before the pods have set its caBundle. */

@@ -1,6 +1,5 @@
 /** What the operator's own manifests leave behind or break. `kubectl apply` deletes nothing. Each summary ends with the step that avoids it. */
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
-import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { Role } from '@k8sop/builders/kinds';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
 import { ruleWebhooks } from '../../webhooks/admission/rule-configuration.ts';
@@ -15,6 +14,7 @@ import { isAdmissionKind, isOwnConfiguration, noAdmissionSummary } from './admis
 import { finalizerFindings } from './finalizer-findings.ts';
 import type { Harmless } from './harmless.ts';
 import { callsHandlers } from './next-edits.ts';
+import { crdsIn } from './predecessor-findings.ts';
 
 export interface Installation {
   readonly snapshot: Snapshot;
@@ -97,8 +97,6 @@ function webhookFindings(
 
 /** A CRD that the release drops stays installed. cluster-copy.ts checks the CRDs that it keeps. */
 function conversionFindings({ snapshot, manifests, workload }: Installation): readonly Finding[] {
-  const crdsIn = (objects: readonly KubeObject[]) =>
-    objects.filter(({ kind }) => kind === 'CustomResourceDefinition') as Crd[];
   return crdsIn(snapshot.objects).flatMap((crd) => {
     const { metadata, spec, status } = crd;
     const service = spec.conversion?.webhook?.clientConfig?.service;

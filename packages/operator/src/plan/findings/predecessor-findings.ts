@@ -13,6 +13,9 @@ import { isOwnConfiguration } from './admission-gates.ts';
 type Webhook = NonNullable<Configuration['webhooks']>[number];
 type Address = Webhook['clientConfig'] | undefined;
 
+export const crdsIn = (objects: readonly KubeObject[]): readonly (Crd & KubeObject)[] =>
+  objects.filter(({ kind }) => kind === 'CustomResourceDefinition') as (Crd & KubeObject)[];
+
 /** `objects` are those of the cluster, and `ownName` is that of the operator's workload. */
 export function predecessorFindings(
   objects: readonly KubeObject[],
@@ -31,8 +34,6 @@ export function predecessorFindings(
     .filter((spec) => reconciles(spec) && (!isInstalled || spec.earlier?.fieldManagers !== undefined))
     .map(({ kind }) => kind)
     .filter(({ apiVersion, kind }) => kindOf(apiVersion, kind) === undefined);
-  const crdsIn = (list: readonly KubeObject[]) =>
-    list.filter(({ kind }) => kind === 'CustomResourceDefinition') as (Crd & KubeObject)[];
   return [
     ...foreign.flatMap((configuration) => admissionFindings(configuration, taken)),
     ...crdsIn(objects).flatMap((installed) => {

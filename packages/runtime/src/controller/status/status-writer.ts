@@ -208,7 +208,7 @@ export class StatusWriter<T extends KubeObject> {
     try {
       await this.#apply({ onConflict: 'fail' });
     } catch (error) {
-      if (isServerStatus(error, 404)) throw await this.#explained(error);
+      if (isServerStatus(error, 404) || isServerStatus(error, 403)) throw await this.#explained(error);
       if (!isRuntimeError(error, 'APPLY_CONFLICT')) throw error;
       this.#yieldCarriedOver(error.details as readonly FieldConflict[]);
       await this.#apply({ onConflict: 'take', onConflicts: (conflicts) => this.#reportTaken(conflicts) });
@@ -265,10 +265,11 @@ export class StatusWriter<T extends KubeObject> {
     if (taken.length > 0) this.#options.onTaken(taken);
   }
 
-  /** Some servers return the same 404 for a missing subresource as for a missing object. */
+  /** Some servers return the same 404 for a missing subresource as for a missing object. The manifests grant no permission for one. */
   async #explained(error: StatusError): Promise<Error> {
     const { kind, exists } = this.#options;
-    if (!(await exists().catch(() => false))) return error;
+    const hasNone = 'statusSubresource' in kind && kind.statusSubresource === false;
+    if (!(error.code === 403 ? hasNone : await exists().catch(() => false))) return error;
     return new RuntimeError(
       'OPTION_INVALID',
       `${kind.kind} has no status subresource, so its status cannot be written; add "subresources: { status: {} }" to its CRD`,
