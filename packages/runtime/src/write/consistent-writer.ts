@@ -333,9 +333,8 @@ export class ConsistentWriter implements ObjectWriter {
             );
         const shown = informer?.get(keyOf(object));
         const isShown = shown !== undefined && shown.metadata.resourceVersion === object.metadata.resourceVersion;
-        // The next apply restores a lost container. A cached object shares its record of owned fields with others.
-        if (!moved || live === undefined || !hasLostContainer(request, object))
-          this.#configurations.note(configuration, request, isShown ? shown : object);
+        // A cached object shares its record of owned fields with others.
+        this.#configurations.note(configuration, request, isShown ? shown : object);
       }
       const outcome = result.created ? 'created' : moved ? 'updated' : 'noop';
       if (outcome === 'noop' && conflicting === undefined) learnForms(desired, object, request, this.#forms);
@@ -368,6 +367,8 @@ export class ConsistentWriter implements ObjectWriter {
     const { live, isCurrent, metadataOnly } = known;
     const { desired, configuration } = request;
     if (live === undefined || !isCurrent || request.dryRun === true) return false;
+    // No entry in `managedFields` shows that an empty keyed list was dropped.
+    if (!metadataOnly && configuration.text.includes(':[]') && hasLostContainer(request, live)) return false;
     if (this.#configurations.isApplied(configuration, request, live)) return true;
     const matches =
       !metadataOnly &&
