@@ -38,7 +38,7 @@ const content = {
   entries: map,
   tags: strings,
   members: { ...strings, 'x-kubernetes-list-type': 'set' },
-  ports: { ...ports, maxItems: 1 }, // a user's item cannot be merged with the handler's
+  ports,
   group: { type: 'object', required: ['ports'], properties: { ports } },
   patched: { type: 'object', properties: { entries: map, tags: strings, ports } },
 };

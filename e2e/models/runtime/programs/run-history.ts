@@ -11,7 +11,16 @@ import {
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { RestartingOperator } from '../restarting-operator.ts';
-import { type Change, type Contest, type Fault, type History, kindNames, type Step, teams } from './history.ts';
+import {
+  type Change,
+  type Contest,
+  type Fault,
+  type History,
+  isCached,
+  kindNames,
+  type Step,
+  teams,
+} from './history.ts';
 import { Invariants, type Violation } from './invariants.ts';
 import { kinds } from './kinds.ts';
 import type { ModelCluster } from './model-cluster.ts';
@@ -176,13 +185,25 @@ class Run {
     return response;
   }
 
+  /** No watch can show that such a patch changes nothing, so it is sent. */
+  #isUnwatchedPatch(request: string): boolean {
+    const { setup, reconcile } = this.#history;
+    return reconcile.some(
+      (call) =>
+        call.member === 'patch' &&
+        call.kind !== 'Team' &&
+        !isCached(setup, call.kind) &&
+        new RegExp(`^patch ${kinds[call.kind].plural}\\b.*/shared$`).test(request),
+    );
+  }
+
   async #write(name: string, send: () => Promise<unknown>): Promise<unknown> {
     if (++this.#writes > maxBurst) {
       this.#invariants.expect(false, 'no-writes', `it never settles: ${name}`);
       this.#operator.crash();
     }
     const response = (await send()) as { readonly object?: KubeObject };
-    this.#invariants.responded(name, response.object);
+    this.#invariants.responded(name, response.object, this.#isUnwatchedPatch(name));
     if (this.#contest !== undefined && this.#writes > maxContestWrites) this.#contest = undefined;
     if (this.#contest?.against !== 'client') return response;
     await this.#undo(this.#contest.call);
