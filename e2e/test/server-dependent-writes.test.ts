@@ -181,6 +181,17 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       }),
     );
 
+    it("empties a map beside an integer above 2^53 of its own, and rounds none of another manager's", () =>
+      inReconcile(async (ctx) => {
+        const size = 2 ** 60;
+        await ctx.apply(thing('large', { size, notNullable: { cpu: '1' } }));
+        await ctx.apply(thing('large', { size, notNullable: {} }));
+        expect(await specOf('large')).toHaveProperty('notNullable', {});
+        await ctx.apply(thing('large', { notNullable: { cpu: '1' } }));
+        await patchAsOther(ctx, 'large', { spec: { size } });
+        await expect(ctx.apply(thing('large', { notNullable: {} }))).rejects.toThrow(/above 2\^53.*ctx\.patch/);
+      }));
+
     it('counts a custom resource as ready when its schema has no status, and waits for any other', async () => {
       const Rule = { ...Thing, kind: 'Rule', plural: 'rules' };
       const [version] = crd.spec.versions;

@@ -26,10 +26,10 @@ export async function explainRejection<T extends KubeObject>({
     field
       .replaceAll(/\[[^\]]*\]/g, '')
       .split('.')
-      .slice(0, -1),
+      .filter((_, at, { length }) => at === 0 || at < length - 1),
   );
   const beside = (live === undefined ? [] : foreignEntries(live, request)).filter(({ fieldsV1 }) =>
-    parents.some((path) => path.length > 0 && ownsBelow(fieldsV1 as FieldSet, path)),
+    parents.some((path) => ownsBelow(fieldsV1 as FieldSet, path)),
   );
   if (beside.length === 0) return error;
   const managers = [...new Set(beside.map(({ manager }) => JSON.stringify(manager)))].join(', ');

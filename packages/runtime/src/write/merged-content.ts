@@ -70,7 +70,7 @@ export function mayMiss(write: Write, { live, metadataOnly, isCovered }: SeenObj
   return clears || removes;
 }
 
-/** Has no changes where it cannot tell which fields are whose, or would round a number. */
+/** Has no changes where it cannot tell which fields are whose. */
 export function mergedContent(
   write: Write,
   live: KubeObject,
@@ -84,10 +84,11 @@ export function mergedContent(
     ours: ownFields(live, write),
     theirs: others.map(({ fieldsV1 }) => fieldsV1 as FieldSet),
   };
-  if (
-    others.some(({ apiVersion, fieldsV1 }) => apiVersion !== live.apiVersion && !fits(fieldsV1 as FieldSet, root.live))
-  )
-    return none;
+  const isUnclear = ({ apiVersion, subresource, fieldsV1 }: (typeof others)[number]): boolean =>
+    (subresource === 'status') === (write.subresource === 'status') &&
+    apiVersion !== live.apiVersion &&
+    !fits(fieldsV1 as FieldSet, root.live);
+  if (others.some(isUnclear)) return none;
   const names = Object.keys({ ...live, ...write.desired }).filter((name) => name !== 'metadata');
   const paths = write.subresource === 'status' ? [['status']] : [...names.map((name) => [name]), ...metadataPaths];
   const changes: Changes = { ...none };
@@ -99,8 +100,7 @@ export function mergedContent(
       value === undefined ? { op: 'remove', path: pointerTo(path) } : { op: 'add', path: pointerTo(path), value },
     ];
   });
-  const isRounded = (value: Value): boolean => Number.isInteger(value) && !Number.isSafeInteger(value);
-  return holds(operations as JsonValue, isRounded) ? none : { ...changes, operations };
+  return { ...changes, operations };
 }
 
 function merge(place: Place, changes: Changes): Value {

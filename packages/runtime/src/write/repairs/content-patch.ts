@@ -7,12 +7,13 @@
  */
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { isServerStatus, isStatusError } from '../../client/status-error.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { RuntimeError } from '../../errors.ts';
+import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import { asRead, attemptOn, lockOn, manifestOf, optionsOf, type Repair, type Tried } from '../attempt.ts';
 import { derivedManager, patchEntry } from '../field-set.ts';
 import { explainRejection } from '../invalid-apply.ts';
-import { hasLostContainer, isCustom, mayMiss, mergedContent } from '../merged-content.ts';
+import { hasLostContainer, holds, isCustom, mayMiss, mergedContent } from '../merged-content.ts';
 import { maxAttempts, readCurrent } from '../same-object.ts';
 
 export const contentPatch: Repair = {
@@ -42,6 +43,7 @@ export const contentPatch: Repair = {
     const write = { ...request, desired: manifestOf(request, attempt) };
     const { operations, removes, clears, setsNull } = mergedContent(write, live);
     if (!removes && !clears) return undefined;
+    assertExact(write.desired, operations);
     const again = async (current: typeof live | undefined) => {
       await request.admit?.(current);
       return attemptOn(request, asRead(current), lockOn(current));
@@ -61,6 +63,16 @@ export const contentPatch: Repair = {
     }
   },
 };
+
+/** JSON.parse has rounded a large integer of the stored object, and the patch would store that. The manifest's own are as the author wants them. */
+function assertExact(desired: KubeObject, operations: readonly JsonPatchOperation[]): void {
+  const isRounded = (value: unknown): boolean =>
+    Number.isInteger(value) && !Number.isSafeInteger(value) && !holds(asJson(desired), (own) => own === value);
+  if (!holds(operations as JsonValue, isRounded)) return;
+  const problem = 'needs a content patch, which would round an integer above 2^53 that the manifest does not set';
+  const message = `${desired.kind} "${desired.metadata.name}" ${problem}; remove the dropped fields with ctx.patch and null`;
+  throw new RuntimeError('APPLY_CONFLICT', message, { details: [] });
+}
 
 /** Returns `applied` without the entry of a patch. A write to the status cannot change `managedFields`, so that entry stays. */
 export async function dropPatchEntry<T extends KubeObject>(tried: Tried<T>, applied: T): Promise<T> {
