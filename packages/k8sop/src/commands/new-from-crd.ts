@@ -44,11 +44,12 @@ function sampleOf({ crd, version }: Kind, warn: (message: string) => void): Kube
 }
 
 function operatorSource({ name }: Kind, project: string, election: string): string {
-  return `import { ${election.split(/\W/)[1]}, Operator } from 'k8sop';
+  const Class = name === 'Operator' ? 'K8sopOperator' : 'Operator';
+  return `import { ${election.split(/\W/)[1]}, ${Class.replace('K8sop', 'Operator as K8sop')} } from 'k8sop';
 import { ${name} } from './kinds.ts';
 
 // To replace a running operator, keep the names of its Lease, finalizer and children, and add .adoptFrom({ fieldManagers }).
-export const operator = new Operator(${name})
+export const operator = new ${Class}(${name})
   .reconcile(async (ctx) => {
     await ctx.event('Reconciled', \`generation \${ctx.resource.metadata.generation}\`);
   })

@@ -3,7 +3,7 @@
  */
 
 import { copyForAuthor } from '../../cache/exposed-objects.ts';
-import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';

@@ -26,6 +26,7 @@ import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../o
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import { isPermanentlyInvalid } from '../loop/reconcile-outcome.ts';
+import { takesGeneration } from './condition-schema.ts';
 
 export interface StatusWriterOptions<T extends KubeObject> {
   readonly writer: Pick<ObjectWriter, 'apply'>;
@@ -176,11 +177,11 @@ export class StatusWriter<T extends KubeObject> {
   }
 
   #mergeChanges(changes: readonly ConditionInput[]): void {
-    const { clock, object } = this.#options;
+    const { clock, kind, object } = this.#options;
     const { generation } = object.metadata;
     this.#conditions = mergeConditions(this.#conditions, changes, {
       now: formatTime(clock.wallMs()),
-      ...(generation === undefined ? {} : { observedGeneration: generation }),
+      ...(generation === undefined || !takesGeneration(kind) ? {} : { observedGeneration: generation }),
     });
     this.#set = new Set([...this.#set, ...changes.map(({ type }) => type)]);
     for (const { type } of changes) this.#removed.delete(type);
