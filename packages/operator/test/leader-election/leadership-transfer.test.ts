@@ -43,6 +43,7 @@ async function openNode(ordinal: number, peers: Readonly<Record<number, string>>
     .nodeId(ordinal)
     .peers(peers)
     .host('127.0.0.1')
+    .electionTimeout('1s') // a transfer gives up after four of these, and all groups share one event loop
     .namespace('default')
     .settings();
   return await RaftNode.open(settings, {
