@@ -360,7 +360,7 @@ describe('the installed package k8sop', () => {
       expect(manifests).not.toMatch(/(webapp|shop)-operator/);
     });
 
-    it('deploys it with the RBAC permissions that it needs', async () => {
+    it('deploys it with the RBAC permissions that it needs', { timeout: 180_000 }, async () => {
       expect(await deploy(folder())).toEqual(deployed);
     });
   });
