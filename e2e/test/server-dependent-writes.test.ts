@@ -56,9 +56,10 @@ const tied = {
   properties: { enabled: { type: 'boolean' }, headers: { type: 'object', additionalProperties: { type: 'string' } } },
   'x-kubernetes-validations': [{ rule: 'self.enabled == (has(self.headers) && size(self.headers) > 0)' }],
 };
+const free = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const fields = {
   type: 'object',
-  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group, tied },
+  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group, tied, free },
 };
 const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
@@ -71,6 +72,7 @@ const crd = {
     names: { kind: 'Thing', plural: 'things' },
     versions: [
       { name: 'v1', served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: schema } },
+      { name: 'v1beta1', served: true, storage: false, schema: { openAPIV3Schema: schema } },
     ],
   },
 };
@@ -192,6 +194,28 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         await expect(ctx.apply(thing('large', { notNullable: {} }))).rejects.toThrow(/above 2\^53.*ctx\.patch/);
       }));
 
+    it('empties a map after a client-side kubectl apply in another API version', () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('versions', { notNullable: { cpu: '1' } }));
+        const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': '{}' };
+        const path = `${things.replace('/v1/', '/v1beta1/')}/versions?fieldManager=kubectl-client-side-apply`;
+        await api.patch(path, { metadata: { annotations } });
+        await patchAsOther(ctx, 'versions', { spec: { size: 1 } });
+        await ctx.apply(thing('versions', { notNullable: {} }));
+        expect(await specOf('versions')).toMatchObject({
+          size: 1,
+          notNullable: expect.not.objectContaining({ cpu: '1' }),
+        });
+      }));
+
+    it("fails like a plain apply rather than remove another manager's key with the last part of a free-form map", () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('free', { size: 1, free: { part: { ours: '1' } } }));
+        await patchAsOther(ctx, 'free', { spec: { free: { part: { theirs: '1' } } } });
+        await expect(ctx.apply(thing('free', { size: 2, free: {} }))).rejects.toThrow('beside these ("other")');
+        expect(await specOf('free')).toMatchObject({ size: 1, free: { part: { ours: '1', theirs: '1' } } });
+      }));
+
     it('counts a custom resource as ready when its schema has no status, and waits for any other', async () => {
       const Rule = { ...Thing, kind: 'Rule', plural: 'rules' };
       const [version] = crd.spec.versions;
@@ -257,7 +281,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
           );
           const edited = (await api.get(path))?.['spec'];
           await expect(ctx.apply(app('app:2'), { onConflict })).rejects.toThrow(
-            /valueFrom.*beside these \("other"\): .*revert them/,
+            /valueFrom.*beside these \("other"\): .*revert them$/,
           );
           expect((await api.get(path))?.['spec']).toEqual(edited);
         }, Deployment),
@@ -299,7 +323,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       }, Secret),
     );
 
-    it("patches a Secret's stringData again after another manager has changed the key, and removes the key with null", () =>
+    it("patches a Secret's stringData again after another manager has changed the key, and removes keys with null", () =>
       inReconcile(async (ctx) => {
         const path = '/api/v1/namespaces/default/secrets/patched';
         await ctx.apply(Secret.manifest('patched', {}));
@@ -308,7 +332,9 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
           await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { key: 'right' } });
           expect((await api.get(path))?.['data']).toEqual({ key: btoa('right') });
         }
-        await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { key: null } });
+        await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { data: null, stringData: { only: 'new' } });
+        expect((await api.get(path))?.['data']).toEqual({ only: btoa('new') });
+        await ctx.patch((await ctx.get(Secret, 'patched')) as V1Secret, { stringData: { only: null } });
         expect((await api.get(path))?.['data']).toBeUndefined();
       }, Secret));
 

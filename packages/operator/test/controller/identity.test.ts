@@ -196,6 +196,7 @@ describe('what an earlier version left', () => {
     await cluster.create(paths.webapps, webApp('a'));
     const status = { image: 'old', note: 'old' };
     await cluster.patch(`${paths.webapps}/a/status?fieldManager=old-operator`, { status });
+    await cluster.patch(`${paths.webapps}/a/status?fieldManager=old-operator/apply`, { status: { note: 'patched' } });
     const operator = webApps(async (ctx) => {
       await ctx.apply(new ConfigMap('a').data('kept', 'new'));
       await ctx.setStatus({ image: 'new' });

@@ -33,8 +33,7 @@ export async function explainRejection<T extends KubeObject>({
   );
   if (beside.length === 0) return error;
   const managers = [...new Set(beside.map(({ manager }) => JSON.stringify(manager)))].join(', ');
-  const fix =
-    'if the manifest is valid by itself, make it fit those fields, revert them, or delete the object so that it is recreated';
+  const fix = 'if the manifest is valid by itself, make it fit those fields, or revert them';
   const { code, reason, details } = error;
   return new StatusError(`${error.message}; other field managers own fields beside these (${managers}): ${fix}`, {
     code,

@@ -41,6 +41,7 @@ interface Place {
   /** `applied`, and what an earlier patch has written. */
   readonly ours: FieldSet | undefined;
   readonly theirs: readonly FieldSet[];
+  readonly isItem?: boolean;
 }
 
 interface Changes {
@@ -48,6 +49,8 @@ interface Changes {
   setsNull: boolean;
   /** Whether a `null` replaces a map or a list. */
   clears: boolean;
+  /** Whether a free-form map would go with another manager's keys in it. */
+  harms: boolean;
 }
 
 const metadataPaths = ['labels', 'annotations', 'finalizers', 'ownerReferences'].map((name) => ['metadata', name]);
@@ -70,12 +73,12 @@ export function mayMiss(write: Write, { live, metadataOnly, isCovered }: SeenObj
   return clears || removes;
 }
 
-/** Has no changes where it cannot tell which fields are whose. */
+/** Has no changes where it cannot tell which fields are whose, or cannot keep those of others. */
 export function mergedContent(
   write: Write,
   live: KubeObject,
 ): Changes & { readonly operations: readonly JsonPatchOperation[] } {
-  const none = { removes: false, setsNull: false, clears: false, operations: [] };
+  const none = { removes: false, setsNull: false, clears: false, harms: false, operations: [] };
   const others = foreignEntries(live, write);
   const root: Place = {
     desired: asJson(write.desired),
@@ -100,7 +103,7 @@ export function mergedContent(
       value === undefined ? { op: 'remove', path: pointerTo(path) } : { op: 'add', path: pointerTo(path), value },
     ];
   });
-  return { ...changes, operations };
+  return changes.harms ? none : { ...changes, operations };
 }
 
 function merge(place: Place, changes: Changes): Value {
@@ -109,7 +112,10 @@ function merge(place: Place, changes: Changes): Value {
   const isOnlyOurs =
     theirs.length === 0 || (applied?.['.'] !== undefined && !theirs.some((node) => isLeaf(node) || '.' in node));
   if (desired === undefined && (ours === undefined || live === undefined)) return live;
-  if (desired === undefined && isOnlyOurs) return void (changes.removes = true);
+  if (desired === undefined && isOnlyOurs) {
+    changes.harms ||= theirs.length > 0 && place.isItem !== true;
+    return void (changes.removes = true);
+  }
   const nodes = ours === undefined ? theirs : [ours, ...theirs];
   const isWhole =
     typeof live !== 'object' || live === null || (nodes.length > 0 ? nodes.every(isLeaf) : Array.isArray(live));
@@ -136,7 +142,7 @@ function mergeItems(place: Place, changes: Changes): JsonArray {
     const [desired] = keys === undefined ? wanted.filter((item) => sameJson(item, live)) : itemsNamed(wanted, keys);
     // An omitted key has a default, which only our own item is known to have.
     const isMeant = keys === undefined || hasKeys(desired, keys) || place.ours?.[name] !== undefined;
-    return { keys, ...below(place, name, isMeant ? desired : undefined, live) };
+    return { keys, isItem: true, ...below(place, name, isMeant ? desired : undefined, live) };
   });
   const values = wanted.map((desired) => {
     const item = stored.find((one) => one.desired === desired);
@@ -171,9 +177,9 @@ function isLeaf(node: FieldSet): boolean {
   return Object.keys(node).length === 0;
 }
 
-/** Whether a field set of another API version names only fields that `value` has. */
+/** Whether a field set of another API version names only fields that `value` has. All versions have the same metadata. */
 function fits(node: FieldSet, value: Value): boolean {
-  const fields = Object.entries(node).filter(([name]) => name.startsWith('f:'));
+  const fields = Object.entries(node).filter(([name]) => name.startsWith('f:') && name !== 'f:metadata');
   return value !== undefined && fields.every(([name, part]) => fits(part, valueAt(value, [name.slice(2)])));
 }
 

@@ -6,7 +6,7 @@ import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { type FieldSet, unionOf } from '../../write/field-set.ts';
+import { derivedManager, type FieldSet, unionOf } from '../../write/field-set.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import { type FinalizerPorts, patchWithRetry } from '../finalizers/finalizer.ts';
 import { accessTo, type Actor } from './object-access.ts';
@@ -36,7 +36,7 @@ function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOper
   const { fieldManager: own, earlier } = actor.spec;
   const { takeOver, claim } = accessTo(object, actor);
   const isTaken = ({ manager = '', subresource }: ManagedFieldsEntry): boolean =>
-    earlier?.fieldManagers?.includes(manager) === true &&
+    earlier?.fieldManagers?.some((name) => manager === name || manager === derivedManager(name, 'apply')) === true &&
     (takeOver === 'all' || (takeOver === 'status' && subresource === 'status'));
   const isOwn = ({ manager, operation }: ManagedFieldsEntry): boolean => manager === own && operation === 'Apply';
   if (!managedFields.some(isTaken)) return undefined;

@@ -11,7 +11,8 @@ export function withoutStringData<T extends object>(
   removal: null | undefined,
 ): T {
   if (kind !== 'Secret' || apiVersion !== 'v1' || !('stringData' in body)) return body;
-  const { stringData, ...rest } = body as Partial<Record<'data' | 'stringData', object>>;
+  const { stringData, ...rest } = body as Partial<Record<'data' | 'stringData', object | null>>;
+  if (rest.data === null && removal === null) return body; // only the API server can remove all keys and then add these
   const entries = Object.entries(stringData ?? {}).filter(([, value]) => value !== undefined);
   if (entries.some(([, value]) => typeof value !== 'string' && value !== null)) return body;
   const encoded = entries.map(([key, value]) => [
