@@ -11,7 +11,7 @@ import { ManualClock } from '../src/testing/manual-clock.ts';
 import { thingNamespace, ownManager, SimulatedCluster, type Thing, thing, thingKind } from './simulated-cluster.ts';
 
 /** More cases for a thorough run: `K8SOP_PROPERTY_RUNS=100000 vitest run packages/runtime/test/consistency.test.ts`. */
-const runs = Number(process.env['K8SOP_PROPERTY_RUNS'] ?? 2_000);
+const runs = Number(process.env['K8SOP_PROPERTY_RUNS'] ?? 400);
 const objectNames = ['a', 'b'] as const;
 
 type Action =

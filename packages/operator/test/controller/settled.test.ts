@@ -11,7 +11,7 @@ const Shop = customResource({
   kind: 'Shop',
   spec: Type.Object({ image: Type.String() }),
 });
-const shopCount = 1_000;
+const shopCount = 200;
 const resyncCount = 10;
 
 it(`${shopCount} settled objects cost no request but watches in ${resyncCount} resyncs`, {

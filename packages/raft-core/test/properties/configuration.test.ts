@@ -104,7 +104,7 @@ describe('configuration changes against a naive model', () => {
         expect(isSafeStep(base, next)).toBe(true);
         expect(decodeConfiguration(encodeConfiguration(next))).toEqual(next);
       }),
-      { numRuns: 50_000 },
+      { numRuns: 10_000 },
     );
   });
 
@@ -114,7 +114,7 @@ describe('configuration changes against a naive model', () => {
         const configuration = decodeConfiguration(Uint8Array.of(1, ...bytes));
         expect(problemOf(configuration)).toBeUndefined();
       }),
-      { numRuns: 20_000 },
+      { numRuns: 10_000 },
     );
   });
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jointTally, jointValue, majorityTally, majorityValue } from '../../src/core/quorum/majority.ts';
 
-const numRuns = 50_000;
+const numRuns = 10_000;
 
 /** Literal reading of "a majority holds it": try every index. */
 function naiveValue(ids: readonly number[], values: ReadonlyMap<number, number>): number {

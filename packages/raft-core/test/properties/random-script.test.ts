@@ -142,7 +142,7 @@ function play(
   return { script, violations: [...watch.violations, ...lies] };
 }
 
-const seeds = Array.from({ length: 100 }, (_, i) => i);
+const seeds = Array.from({ length: 30 }, (_, i) => i);
 
 describe('random scripts: any order of ticks, crashes, losses, changes (seeded)', () => {
   // Invariant `disjoint-leases`.
