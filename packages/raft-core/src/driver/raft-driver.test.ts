@@ -524,6 +524,33 @@ describe('addVoter', () => {
     expect(await Promise.all(failures)).toMatchObject(codes.map((code) => ({ code })));
   });
 
+  it('waits for the replacement of a voter whose disk is lost, and promotes it', async () => {
+    const world = await threeNodes();
+    const leader = leaderOf(world);
+    const id = (leader.status().id % 3) + 1;
+    await world.drivers.get(id)?.[Symbol.asyncDispose]();
+    await run(world, 60);
+    const added = leader.addVoter(id);
+    await run(world, 10);
+    world.stores.set(id, openMemoryLogStore({ uuid: 'new' }));
+    const joined = (await start(world, id, {}, {})).join(leader.status().id);
+    await run(world, 120);
+    await Promise.all([joined, added]);
+    expect(leader.status().configuration.voters).toContainEqual({ id, uuid: 'new' });
+  });
+
+  it('rejects during a joint configuration that only the caller can leave', async () => {
+    const { world, leader } = await withSilentLearner();
+    world.network.heal();
+    const steps = [{ type: 'remove', id: (leader.status().id % 3) + 1 }] as const;
+    const entered = leader.changeConfiguration({ transition: 'explicit', steps });
+    await run(world, 60);
+    await entered;
+    const failure = failureOf(leader.addVoter(4));
+    await run(world, 60);
+    expect(await Promise.race([failure, setImmediate()])).toMatchObject({ code: 'RAFT_CHANGE_REFUSED' });
+  });
+
   it('rejects a node that has not joined, and names the call', async () => {
     const world = await threeNodes();
     const failure = failureOf(leaderOf(world).addVoter(4));

@@ -139,24 +139,27 @@ export class RaftDriver implements AsyncDisposable {
 
   /**
    * Waits until the learner `id` responds and has everything that was committed before the call, and then makes it a voter. A node
-   * becomes a learner by its `join`. Resolves as `changeConfiguration` does, and immediately for a voter, so a retry is safe.
-   * @throws as `changeConfiguration`; `RAFT_CHANGE_REFUSED` only if `id` is not a member.
+   * becomes a learner by its `join`. Resolves as `changeConfiguration` does. For a voter it only waits, so a retry is safe.
+   * @throws as `changeConfiguration`; `RAFT_CHANGE_REFUSED` only if `id` is not a member, or in an explicit joint configuration.
    */
   async addVoter(id: NodeId, options: CallOptions = {}): Promise<void> {
     for (const index = await this.readIndex(options); ; await this.#loop.nextTick(options.signal)) {
       const { role, leaderId, configuration, peers, timing } = this.status();
       if (role !== 'leader') throw new RaftError('RAFT_NOT_LEADER', 'only the leader adds a voter', { leaderId });
-      if (configuration.voters.some((voter) => voter.id === id)) return;
-      const member = configuration.learners.find((learner) => learner.id === id);
+      if (id === leaderId) return;
+      const member = [...configuration.voters, ...configuration.learners].find((one) => one.id === id);
       if (member === undefined)
         throw new RaftError('RAFT_CHANGE_REFUSED', `node ${id} is not a member; call join(${leaderId}) on it first`);
       const peer = peers.find((one) => one.id === id);
       if (!peer?.caughtUp || peer.match < index || peer.seenMsAgo > timing.electionTimeoutMs) continue;
+      if (configuration.voters.includes(member)) return;
       try {
         await this.changeConfiguration({ transition: 'auto', steps: [{ type: 'addVoter', member }] }, options);
         return;
       } catch (error) {
-        if (!isRaftError(error, 'RAFT_CHANGE_REFUSED')) throw error; // another change or a transfer is in progress
+        // Another change or a transfer ends on its own, but only the caller leaves an explicit joint configuration.
+        const isExplicit = configuration.outgoing.length > 0 && !configuration.autoLeave;
+        if (isExplicit || !isRaftError(error, 'RAFT_CHANGE_REFUSED')) throw error;
       }
     }
   }
