@@ -223,6 +223,19 @@ for (const { server, title } of servers) {
       await expect(operator.list(`/api/v1/namespaces/${operatorName}/secrets`)).rejects.toThrow(/403/);
     });
 
+    it('lets a validator read the cache while its pod keeps serving after the signal', async () => {
+      const Database = convertedDatabase();
+      vi.stubEnv('NODE_ENV', 'production');
+      const [replica] = await site.deploy(
+        databaseOperator(Database).validate(async ({ cache }) => void (await cache.list(Database))),
+      );
+      vi.stubEnv('NODE_ENV', 'test');
+      void replica?.stop();
+      await replica?.log.logged(({ msg }) => msg === 'manager has stopped');
+      await expect(apply(v2, 'busy', { storage: { size: 1 } })).resolves.toBeDefined();
+      await site.stopReplicas();
+    });
+
     it('fails no request during a rolling update', async () => {
       vi.stubEnv('NODE_ENV', 'production'); // keeps serving after the signal
       await site.deploy(storesV2, 2);

@@ -163,6 +163,7 @@ export class Manager {
     } finally {
       await this.#stop(work, gateStop);
       await this.#options.serving?.close();
+      for (const { controller } of this.#controllers) controller.stop();
     }
     await Promise.race([work, Promise.resolve()]); // rejects when the work failed
   }
@@ -277,7 +278,6 @@ export class Manager {
       leftMs(),
     );
     await this.#flushEvents(Math.min(eventFlushLimitMs, leftMs()));
-    for (const { controller } of this.#controllers) controller.stop();
     logger.info('manager has stopped', {
       activeReconciles: this.#activeReconciles(),
       tookMs: Math.round(clock.nowMs() - startedMs),
