@@ -21,7 +21,7 @@ describe('a generated handler', () => {
   beforeAll(async () => void (cluster = await embeddedCluster()));
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it.each([6, 7, 8, 9, 11, 12, 23, 26, 27, 39, 43, 79, 87, 138, 259, 269, 272, 301, 399, 2294])(
+  it.each([6, 7, 8, 9, 11, 12, 23, 26, 27, 39, 43, 79, 87, 138, 259, 269, 272, 301, 399, 1842, 2294])(
     'keeps all invariants in the history of seed %i',
     async (seed) => {
       expect(await runPrograms(programs.generateHistory(seed), cluster)).toBeUndefined();

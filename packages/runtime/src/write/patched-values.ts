@@ -39,11 +39,13 @@ export class PatchedValues {
       // A removal creates the maps above it, and a custom resource stores them.
       const addsMap =
         isCustom(object) && field.path[0] !== 'metadata' && !isObject(valueAt(asJson(object), field.path.slice(0, -1)));
-      if (current.shows(field.path) && isPatched(asJson(object), field) && !addsMap) return true;
       const last = this.#fields.get(idOf(object, field, by));
-      return (
-        last?.sent === digestOf(field.value) && last.isKept && last.resourceVersion === object.metadata.resourceVersion
-      );
+      const isCurrent = last !== undefined && last.resourceVersion === object.metadata.resourceVersion;
+      if (!current.shows(field.path) || !isPatched(asJson(object), field) || addsMap)
+        return isCurrent && last.sent === digestOf(field.value) && last.isKept;
+      // This version shows nothing any more once a handler has read it.
+      if (!isCurrent) this.note([field], undefined, object, by);
+      return true;
     });
   }
 
