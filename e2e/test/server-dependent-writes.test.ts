@@ -194,6 +194,13 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         await expect(ctx.apply(thing('large', { notNullable: {} }))).rejects.toThrow(/above 2\^53.*ctx\.patch/);
       }));
 
+    it('empties a map in a manifest whose annotations are null', () =>
+      inReconcile(async (ctx) => {
+        const metadata = { name: 'bare', annotations: null as never };
+        for (const notNullable of [{ cpu: '1' }, {}]) await ctx.apply({ ...thing('bare', { notNullable }), metadata });
+        expect(await specOf('bare')).toHaveProperty('notNullable', {});
+      }));
+
     it('empties a map after a client-side kubectl apply in another API version', () =>
       inReconcile(async (ctx) => {
         await ctx.apply(thing('versions', { notNullable: { cpu: '1' } }));

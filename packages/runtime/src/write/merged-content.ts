@@ -49,7 +49,7 @@ interface Changes {
   setsNull: boolean;
   /** Whether a `null` replaces a map or a list. */
   clears: boolean;
-  /** Whether a free-form map would go with another manager's keys in it. */
+  /** Whether an entry of a map would go with another manager's fields in it. */
   harms: boolean;
 }
 
@@ -97,7 +97,8 @@ export function mergedContent(
   const changes: Changes = { ...none };
   const operations = paths.flatMap((path): JsonPatchOperation[] => {
     const place = path.reduce(fieldOf, root);
-    const value = merge(place, changes);
+    // The API server reads `null` in the metadata as absent.
+    const value = merge(path[0] === 'metadata' ? { ...place, desired: place.desired ?? undefined } : place, changes);
     if (sameJson(value, place.live)) return [];
     return [
       value === undefined ? { op: 'remove', path: pointerTo(path) } : { op: 'add', path: pointerTo(path), value },
