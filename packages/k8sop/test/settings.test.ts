@@ -112,7 +112,9 @@ describe('the settings', () => {
       await writeFile(join(module, '../..', other), 'module.exports = { name: "other" };');
       const { manifests, warnings } = await resolveSettings({}, [module]);
       expect(manifests.name).toBe('read');
-      expect(warnings).toEqual([expect.stringMatching(`${other} is not read, because .*config.mjs has precedence`)]);
+      expect(warnings).toEqual([
+        expect.stringMatching(`${other} is not read as a configuration, because .*config.mjs has precedence`),
+      ]);
     },
   );
 

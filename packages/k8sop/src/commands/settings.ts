@@ -70,7 +70,8 @@ export async function resolveSettings(values: Values, positionals: readonly stri
     configFile: found?.path,
     warnings: [
       ...(found?.unread ?? []).map(
-        (other) => `${other} is not read, because ${found?.path} has precedence; delete or rename it`,
+        (other) =>
+          `${other} is not read as a configuration, because ${found?.path} has precedence; delete or rename it`,
       ),
       ...variableWarnings(flags),
     ],
