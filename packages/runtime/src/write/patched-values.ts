@@ -33,6 +33,7 @@ export interface Current<T extends KubeObject = KubeObject> {
 export class PatchedValues {
   readonly #fields = new BoundedMap<LastPatch>(maxFields);
 
+  /** Also records each field that `current` shows as patched, so that the result holds until the object changes. */
   isNoOp(fields: readonly PatchedField[], current: Current, by: WriteOptions): boolean {
     const { object } = current;
     return fields.every((field) => {
