@@ -5,6 +5,7 @@
  */
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
+import { endOfExperiment } from '../harness/end-of-experiment.ts';
 
 export interface Violation<History = never> {
   /** Failures are counted by this name, and a smaller history must violate the same invariant. */
@@ -48,7 +49,7 @@ interface Failure<History> extends Violation<History> {
 const progressEveryMs = 10_000;
 const listedFailures = 20;
 
-/** `flags` has the model's own flags, and other defaults for the common ones. `signal` aborts on SIGINT and SIGTERM. */
+/** `flags` has the model's own flags, and other defaults for the common ones. `signal` aborts when the command is interrupted. */
 export async function runSeeds<Own extends Flags, History>(
   name: string,
   flags: Own,
@@ -56,22 +57,21 @@ export async function runSeeds<Own extends Flags, History>(
 ): Promise<void> {
   const defaults: Flags = { ...commonFlags, ...flags };
   const settings = readFlags(name, defaults) as Settings<Own>;
-  const stop = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
-  const interrupted = once(stop.signal, 'abort').then(() => Promise.reject(stop.signal.reason as Error));
+  const signal = endOfExperiment(() => process.exit(130));
+  const interrupted = once(signal, 'abort').then(() => Promise.reject(signal.reason as Error));
   interrupted.catch(() => {});
   let model: Model<History> | undefined;
   try {
-    model = await open(settings, stop.signal);
+    model = await open(settings, signal);
     // A terminal signals the control plane too, so the histories in progress may hang or fail in any way.
-    stop.signal.addEventListener('abort', () => process.on('unhandledRejection', () => {}));
-    await Promise.race([interrupted, report(name, model, { settings, defaults }, stop.signal)]);
+    signal.addEventListener('abort', () => process.on('unhandledRejection', () => {}));
+    await Promise.race([interrupted, report(name, model, { settings, defaults }, signal)]);
   } catch (error) {
-    if (!stop.signal.aborted) throw error;
+    if (!signal.aborted) throw error;
   } finally {
     await model?.[Symbol.asyncDispose]?.();
   }
-  if (!stop.signal.aborted) return;
+  if (!signal.aborted) return;
   console.error('interrupted');
   process.exit(130);
 }

@@ -63,6 +63,26 @@ it.each([
   120_000,
 );
 
+it.each([
+  { target: 'the model', signal: 'SIGINT' },
+  { target: 'npm', signal: 'SIGTERM' },
+] as const)('a model stops its real control plane after a $signal to $target', async ({ target, signal }) => {
+  const env = { PATH, NODE_COMPILE_CACHE, TMPDIR: scratch };
+  const npm = spawn('sleep', ['600'], { env });
+  const program = fileURLToPath(new URL('../../scripts/sim.ts', import.meta.url));
+  const model = spawn(process.execPath, [...nodeArguments, program, 'runtime', '--real'], {
+    env: { ...env, K8SOP_PARENT: String(npm.pid) },
+    stdio: 'ignore',
+  });
+  const exited = once(model, 'exit');
+  await expect.poll(() => kubeconfigsOf(scratch), { timeout: 40_000 }).not.toEqual([]);
+  ({ npm, 'the model': model })[target].kill(signal);
+  expect(await exited).toEqual([130, null]);
+  npm.kill();
+  await expect.poll(() => processesOf(scratch), { timeout: 10_000 }).toEqual([]);
+  expect(await readdir(scratch)).toEqual([]);
+});
+
 /** Polling rarely hits the instant after a directory is created, so this preload sends the signal from within the process. */
 const interruptAfterMkdtemp = `
   import fs from 'node:fs';
