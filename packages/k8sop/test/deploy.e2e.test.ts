@@ -73,7 +73,7 @@ describe.concurrent('k8sop deploy', () => {
     expect(await t.deploy('shop:2', '--replicas=1', '--accept=restarts')).toMatchObject({
       code: 1,
       err: expect.stringMatching(
-        /nothing was changed; .*k8sop.config.ts; .* --accept lost-settings or --yes \[DEPLOY_NEEDS_CONSENT\]\n$/,
+        /loses a setting, so nothing was changed; .*k8sop.config.ts; .* --accept lost-settings or --yes \[DEPLOY_NEEDS_CONSENT\]\n$/,
       ),
     });
     const { out, ...rest } = await t.deploy('shop:2', '--replicas=1', '--accept=restarts,lost-settings');

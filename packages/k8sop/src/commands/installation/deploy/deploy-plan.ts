@@ -60,7 +60,8 @@ export async function reviewRollout(
   if (open.length === 0) return plan !== undefined;
   if (await ask('Deploy anyway?', cluster.signal)) return true;
   const isUnknown = open.every((kind) => kind === 'unknown' || kind === 'replicated');
-  const what = isUnknown ? 'the plan is partly unknown' : 'the release is disruptive';
+  const harm = open.join() === 'lost-settings' ? 'the release loses a setting' : 'the release is disruptive';
+  const what = isUnknown ? 'the plan is partly unknown' : harm;
   const keep = open.includes('lost-settings') ? 'to keep a lost setting, put it into k8sop.config.ts; ' : '';
   const message = `${what}, so nothing was changed; ${keep}to deploy anyway, pass --accept ${open.join()} or --yes`;
   throw new CommandError('DEPLOY_NEEDS_CONSENT', message);
