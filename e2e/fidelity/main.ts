@@ -3,12 +3,12 @@
  * and prints every field in which the responses differ. Exit codes: 0 no difference, 1 differences, 2 no control plane.
  */
 import { ControlPlane } from '../harness/control-plane.ts';
+import { endOfExperiment } from '../harness/end-of-experiment.ts';
 import { compareServers } from './compare.ts';
 import { requests } from './requests.ts';
 
-const interrupted = new AbortController();
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupted.abort());
-const signal = AbortSignal.any([interrupted.signal, AbortSignal.timeout(5 * 60_000)]);
+const interrupted = endOfExperiment(() => process.exit(130));
+const signal = AbortSignal.any([interrupted, AbortSignal.timeout(5 * 60_000)]);
 
 await using plane = await ControlPlane.start(signal).catch((error: Error) => {
   console.error(`fidelity: ${error.message}`);
