@@ -1,6 +1,6 @@
 /**
  * Writes each package's public API as one file of declarations, `etc/<entry>.api.md`, so that a change of the API is a diff to
- * review. Without `--write` it only compares, as `npm run verify` does.
+ * review. Without `--write` it only compares, as `npm run test:e2e` does.
  *
  *     node scripts/docs/api-report.ts --write
  *

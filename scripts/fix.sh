@@ -1,0 +1,11 @@
+#!/bin/sh
+# `npm run fix`: regenerates code and reference pages, repairs lint, and formats.
+set -eu
+
+buf format -w proto
+buf generate
+for generator in error-reference option-reference context-reference command-reference builder-reference api-report; do
+  node "scripts/docs/$generator.ts" --write
+done
+oxlint --type-aware --fix
+biome format --write .
