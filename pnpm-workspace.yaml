@@ -25,11 +25,15 @@ packageExtensions:
       "@bufbuild/buf": 1.75.0
       "@bufbuild/protoc-gen-es": 2.17.0
       "@changesets/cli": 3.0.3
+      "@cyclonedx/cyclonedx-library": 10.5.1
       "@k8sop/apiserver": "workspace:*"
       "@k8sop/builders": "workspace:*"
       "@opentelemetry/api": 1.10.0
       "@types/node": 24.19.2
       "@vitest/coverage-v8": 5.1.1
+      ajv: 8.21.0 # with its formats, for the schema validator of CycloneDX
+      ajv-formats: 3.0.1
+      ajv-formats-draft2019: 1.6.1
       fast-check: 4.10.2
       knip: 6.44.2
       oxlint: 1.94.0

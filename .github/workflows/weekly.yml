@@ -38,3 +38,19 @@ jobs:
       - name: Allow the namespaces in which tests run control planes
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run ${{ matrix.script }}
+
+  audit:
+    name: audit the bundled libraries
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+      - run: npm run pack -- --all
+      - run: micromamba create --yes --prefix "$RUNNER_TEMP/osv" --channel conda-forge osv-scanner
+      - run: >
+          "$RUNNER_TEMP/osv/bin/osv-scanner" scan source
+          --lockfile dist/bundled.cdx.json
+          --lockfile packages/runtime/dist/parts/bundled.cdx.json

@@ -7,7 +7,7 @@ import { copyFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } f
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { bundledLicenses } from '../../scripts/release/bundled-licenses.ts';
+import { writeBundledLibraries } from '../../scripts/release/bundled-libraries.ts';
 import { writeDeclarations } from '../../scripts/release/declarations.ts';
 import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
 
@@ -133,4 +133,4 @@ writeDeclarations({ root: join(root, 'packages'), dist, entries, sources, header
 const level = dirname(createRequire(import.meta.url).resolve('classic-level/package.json'));
 cpSync(join(level, 'prebuilds'), join(dist, 'internal/prebuilds'), { recursive: true });
 
-writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), bundledLicenses(root, metafile));
+writeBundledLibraries({ folder: root, metafile }, dist);

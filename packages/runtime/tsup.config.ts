@@ -1,6 +1,5 @@
-import { mkdir, writeFile } from 'node:fs/promises';
 import { defineConfig, type Options } from 'tsup';
-import { bundledLicenses } from '../../scripts/release/bundled-licenses.ts';
+import { writeBundledLibraries } from '../../scripts/release/bundled-libraries.ts';
 import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
 import { packageBuild } from '../../scripts/release/package-build.ts';
 
@@ -27,12 +26,12 @@ const importParts: Plugin = {
   },
 };
 
-const writeLicenses: Plugin = {
-  name: 'write licenses',
+const listLibraries: Plugin = {
+  name: 'list libraries',
   setup(build) {
-    build.onEnd(async ({ metafile = { inputs: {} } }) => {
-      await mkdir('dist/parts', { recursive: true });
-      await writeFile('dist/parts/THIRD-PARTY-LICENSES', bundledLicenses(import.meta.dirname, metafile));
+    build.onEnd(({ metafile }) => {
+      if (metafile === undefined) return; // the build has failed
+      writeBundledLibraries({ folder: import.meta.dirname, metafile }, 'dist/parts');
     });
   },
 };
@@ -53,7 +52,7 @@ export default defineConfig([
     clean: true,
     target: 'node22.19',
     noExternal: [/./],
-    esbuildPlugins: [lessOfUndici, writeLicenses],
+    esbuildPlugins: [lessOfUndici, listLibraries],
     // The libraries are CommonJS and require modules of Node.
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
   },

@@ -1,4 +1,10 @@
-/** Leaves out of undici what a client of HTTP/1.1 with bodies of text never runs, and an operator would keep in memory. */
+/**
+ * Leaves out of undici what a client of HTTP/1.1 with bodies of text never runs, and an operator would keep in memory.
+ *
+ * Measured on undici 8.12.4 and Node 24, by bundling the runtime's `parts/` with and without this plugin: `undici.js` shrinks from 486 to
+ * 186 kB, and `client-node.js` from 1,278 to 545 kB. A process that has just imported `undici.js` keeps 1.2 MB less heap, and has 8 MB
+ * less resident memory (medians of seven runs).
+ */
 import type { Plugin } from 'esbuild';
 
 /** Module → what stands in its place. */

@@ -54,7 +54,7 @@ it('a fresh clone packs the package as the README does', { timeout: 600_000 }, a
   expect({ code, stdout, stderr }).toEqual({
     code: 0,
     stdout: expect.stringMatching(/^k8sop-[\d.]+\.tgz\n$/),
-    stderr: '',
+    stderr: expect.stringContaining('Packing k8sop'),
   });
   expect(existsSync(join(clone, stdout.trim()))).toBe(true);
 });

@@ -37,6 +37,11 @@ describe('the installed package k8sop', () => {
     expect(await project.run(process.execPath, 'check.ts')).toEqual({ ...passed, stdout: '' });
   });
 
+  it('lists its bundled libraries', async () => {
+    const list = await readFile(join(project.folder, 'node_modules/k8sop/dist/bundled.cdx.json'), 'utf8');
+    expect(list).toContain('pkg:npm/undici@');
+  });
+
   it('has one copy of each class, whichever entry it comes from, and for require too', async () => {
     const script = `import { createRequire } from 'node:module';
       import { Operator, RaftConfig, StatusError } from 'k8sop';

@@ -47,6 +47,11 @@ describe('the separate packages', { timeout: 300_000 }, () => {
     expect(await project.module(script)).toEqual({ ...passed, stdout: 'function function true\n' });
   });
 
+  it('list the libraries that the runtime bundles', () => {
+    const list = readFileSync(join(project.folder, 'node_modules/@k8sop/runtime/dist/parts/bundled.cdx.json'), 'utf8');
+    expect(list).toContain('pkg:npm/undici@');
+  });
+
   it('accept a kubeconfig with an auth-provider, although @kubernetes/client-node is not installed', async () => {
     expect(globSync('node_modules/.pnpm/@kubernetes*', { cwd: project.folder })).toEqual([]);
     expect(await readWithOidc(project, '@k8sop')).toEqual({ ...passed, stdout: 'default\n' });
