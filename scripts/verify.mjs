@@ -16,7 +16,8 @@ const output = [];
 for (const stream of [checks.stdout, checks.stderr]) stream.on('data', (chunk) => output.push(chunk));
 const checked = once(checks, 'close');
 
-const options = [`--project=${tier}*`, '--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+const reporters = ['minimal', './scripts/progress-reporter.ts', 'json'].map((name) => `--reporter=${name}`);
+const options = [`--project=${tier}*`, ...reporters, `--outputFile.json=${report}`];
 const tests = spawn('vitest', ['run', ...options, ...filters], {
   stdio: 'inherit',
   env: { ...process.env, K8SOP_TEST_BUILT: 'yes' },
