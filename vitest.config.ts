@@ -5,8 +5,10 @@ import { shortSetOn, shortSetVersion } from './e2e/kubernetes-versions/suites.ts
 
 const conditions = ['@k8sop/source', 'module', 'node', 'development|production'];
 
-/** Real processes, Kubernetes binaries, installations and long waits. All other tests are the fast tier. */
+/** Real processes, Kubernetes binaries, installations and long waits. */
 const e2e = ['e2e/test/**/*.test.ts', 'e2e/models/**/*.e2e.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
+/** Comparisons with recordings of real servers, which are not in the repository. */
+const conformance = ['packages/*/{src,test}/**/*.conformance.test.ts'];
 /** These replace modules of Node. All other files share workers, because loading the packages takes longer than most tests. */
 const isolated = ['packages/raft-{grpc,level}/test/**/*.test.ts'];
 const shared = { isolate: false, setupFiles: ['scripts/restore-globals.ts'] };
@@ -28,10 +30,11 @@ export default defineConfig({
             '{packages,apps}/*/{src,test}/**/*.test.ts',
             '{e2e/fidelity,e2e/harness,e2e/models,scripts}/**/*.test.ts',
           ],
-          exclude: [...isolated, ...e2e, installed],
+          exclude: [...isolated, ...e2e, ...conformance, installed],
           ...shared,
         },
       },
+      { extends: true, test: { name: 'conformance', include: conformance, exclude: [installed], ...shared } },
       { extends: true, test: { name: 'e2e', include: e2e, exclude: [installed], globalSetup, ...shared } },
       {
         extends: true,

@@ -1,9 +1,9 @@
-/** The last line of `.ci/run`: the tests of both tiers, counted. */
+/** `test-summary.mjs REPORT…` prints the last line of `.ci/run`: the tests in vitest's JSON reports, counted. */
 import { existsSync, readFileSync } from 'node:fs';
 
 let passed = 0;
 let failed = 0;
-for (const report of ['results/fast.json', 'results/e2e.json']) {
+for (const report of process.argv.slice(2)) {
   if (!existsSync(report)) {
     console.log(`vitest did not write ${report}`);
     failed += 1;

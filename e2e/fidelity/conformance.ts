@@ -3,13 +3,15 @@
  *
  *     npm run conformance -- DIR [--group g] [--verbose] [--json]
  *
+ * Without arguments, it runs the `*.conformance.test.ts` files, which read `../shared/conformance`.
+ *
  * DIR holds transcripts or rules. Next to transcripts is `recorder/` with record.mjs (plays the same steps against any
  * server) and compare.mjs (normalises what is volatile and prints each difference). Rules (`rules.jsonl`) bring their
  * play.mjs, and their areas are the groups. The scripts run unchanged. The last line under
  * `--json` is `{"groups":{g:[same,total]},"same":n,"total":n}`; a step that was not played counts in `total`. Exit 0
  * whenever there is a score, 2 with a sentence when there is no data or the arguments are wrong.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -77,6 +79,20 @@ async function playTranscripts(env: NodeJS.ProcessEnv, scratch: string): Promise
   const text = await play(join(recorder, 'compare.mjs'), options, process.env, scratch);
   return { text, score: parseScore(text) };
 }
+
+/** @returns the exit code of the tests */
+function runTests(): number {
+  const recordings = resolve(import.meta.dirname, '../../../shared/conformance');
+  const isElsewhere = 'K8SOP_RULES' in process.env || 'K8SOP_STATES' in process.env;
+  if (!isElsewhere && !existsSync(recordings)) {
+    fail(`no recordings in ${recordings}; npm run fidelity compares with a running control plane instead`);
+  }
+  const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=results/conformance.json'];
+  return spawnSync('vitest', ['run', '--project=conformance', ...reporters], { stdio: 'inherit' }).status ?? 1;
+}
+
+const hasArguments = process.argv.length > 2;
+if (!hasArguments) process.exit(runTests());
 
 const { dir, group, verbose, json } = readArguments();
 const recorder = join(dirname(dir), 'recorder');

@@ -2,32 +2,13 @@
  * The StatefulSet of the manifests under the rules of its controller: it starts from nothing, and an update never
  * breaks the quorum.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { customResource, Operator, RaftConfig } from '@k8sop/operator';
-import type { KubeClient } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
 import { raftReadiness, startHoldMs } from '../../src/leader-election/raft/main-thread/raft-readiness.ts';
-import { readReplicas, type ReplicaSet } from '../../src/leader-election/raft/main-thread/wanted-replicas.ts';
+import type { ReplicaSet } from '../../src/leader-election/raft/main-thread/wanted-replicas.ts';
 import type { NodeView } from '../../src/leader-election/raft/protocol/raft-thread-protocol.ts';
+import { readStatefulSet, type StatefulSetObject } from './read-stateful-set.ts';
 import { nextStep, type PodState, type SetState, type Step } from './stateful-set-rules.ts';
-
-const { signal } = new AbortController();
-
-interface StatefulSetObject {
-  readonly metadata: object;
-  readonly spec: {
-    readonly podManagementPolicy?: SetState['policy'];
-    readonly replicas: number;
-    readonly minReadySeconds?: number;
-  };
-  readonly status?: object;
-}
-
-async function read(object: StatefulSetObject): Promise<ReplicaSet> {
-  const client = { get: async () => object } as unknown as KubeClient;
-  return (await readReplicas(client, { namespace: 'n', set: 's' }, signal)) as ReplicaSet;
-}
 
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: { type: 'object' } });
 const operator = new Operator(Site)
@@ -57,7 +38,7 @@ async function probed(pods: SetState['pods'], down: readonly number[]): Promise<
   const running = pods.filter((pod, ordinal) => pod !== undefined && !down.includes(ordinal)).length;
   const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
   const status = { observedGeneration: 1, replicas: existing };
-  const set = await read({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
+  const set = await readStatefulSet({ metadata, spec: { replicas, podManagementPolicy: policy }, status });
   const seen: NodeView = { ...view, leaderId: running >= majority ? 1 : 0 };
   const around = {
     maxVoters: 5,
@@ -115,7 +96,11 @@ describe('the StatefulSet of the manifests', () => {
 describe('a new pod', () => {
   const metadata = { creationTimestamp: '2026-01-01T00:00:00Z', generation: 1 };
   const setWith = (pods: number, spec: Partial<StatefulSetObject['spec']> = {}): Promise<ReplicaSet> =>
-    read({ metadata, spec: { ...template.spec, ...spec }, status: { observedGeneration: 1, replicas: pods } });
+    readStatefulSet({
+      metadata,
+      spec: { ...template.spec, ...spec },
+      status: { observedGeneration: 1, replicas: pods },
+    });
 
   it.each([
     { why: 'while other pods have yet to be created', pods: 2, spec: {}, holdMs: 0 },
@@ -142,41 +127,5 @@ describe('a new pod', () => {
   it.each([0, 1])('keeps an update waiting while pod %i has no leader and still reports ready', async (broken) => {
     const times = [0, 1_000, 3_999, 4_000, 10_000];
     expect(await Promise.all(times.map((ms) => stepAt(ms, broken)))).toEqual(times.map(() => 'waits'));
-  });
-});
-
-const root = resolve(import.meta.dirname, '../../../..');
-const rules = resolve(root, process.env['K8SOP_RULES'] ?? '../shared/conformance/rules');
-const recorded = resolve(rules, '../kube-controller-manager-1.36.2');
-
-function recording<T>(name: string): T {
-  return (JSON.parse(readFileSync(join(recorded, `${name}.json`), 'utf8')) as { response: { body: T } }).response.body;
-}
-
-interface Pods {
-  readonly items: readonly {
-    readonly metadata: {
-      readonly labels: { readonly 'controller-revision-hash': string };
-      readonly deletionTimestamp?: string;
-    };
-  }[];
-}
-
-describe.skipIf(!existsSync(recorded))(`a recorded controller (skipped unless it is in ${recorded})`, () => {
-  it('waits for the first pod before it creates the second, and its status shows that', async () => {
-    expect((await read(recording('075-statefulset-waits-for-first'))).waits).toBe(true);
-    expect((await read(recording('079-statefulset-updated'))).waits).toBe(false);
-    const pods = [{ revision: 'a', ready: false }, undefined];
-    expect(nextStep({ replicas: 2, policy: 'OrderedReady', revision: 'a', pods })).toBe('waits');
-  });
-
-  it('replaces the last pod first', () => {
-    const { items } = recording<Pods>('078-statefulset-update-last-first');
-    const removed = items.findIndex(({ metadata }) => metadata.deletionTimestamp !== undefined);
-    const pods = items.map(({ metadata }) => ({
-      revision: metadata.labels['controller-revision-hash'],
-      ready: true,
-    }));
-    expect(nextStep({ replicas: 2, policy: 'OrderedReady', revision: 'new', pods })).toEqual({ remove: removed });
   });
 });
