@@ -67,8 +67,8 @@ export interface ManagerOptions {
   readonly liveChecks?: readonly HealthCheck[];
   readonly readyChecks?: readonly HealthCheck[];
   /**
-   * A server that the caches depend on, such as a conversion webhook. Its check replaces those of the caches and controllers in
-   * readiness. It is closed after the controllers have stopped, while the client and the caches still work.
+   * A server that the caches depend on, such as a conversion webhook. Its check decides readiness instead of the caches and controllers;
+   * `?verbose` still describes each watch. It is closed after the controllers have stopped, while the client and the caches still work.
    */
   readonly serving?: { readonly check: HealthCheck; close(): Promise<void> } | undefined;
   /** Called once the controllers have acquired their informers. */
@@ -238,9 +238,10 @@ export class Manager {
   }
 
   #readyChecks(): HealthCheck[] {
+    const { serving } = this.#options;
     const informers = this.#ports.informers.statuses().map((status): HealthCheck => {
       const isRequired = this.#controllers.some(({ controller }) => requiresKind(controller.spec, status.kind));
-      const ok = status.state.phase === 'synced' || !isRequired;
+      const ok = status.state.phase === 'synced' || !isRequired || serving !== undefined;
       return { name: `watch/${status.kind.plural}`, check: () => ({ ok, detail: describeInformer(status) }) };
     });
     const controllers = this.#controllers.map(
@@ -253,8 +254,7 @@ export class Manager {
       name: 'shutdown',
       check: () => (this.#stopping ? { ok: false, detail: 'the process is stopping' } : { ok: true }),
     };
-    const { serving } = this.#options;
-    return serving === undefined ? [stopping, ...informers, ...controllers] : [stopping, serving.check];
+    return serving === undefined ? [stopping, ...informers, ...controllers] : [stopping, serving.check, ...informers];
   }
 
   async #stop(work: Promise<unknown>, gateStop: AbortController): Promise<void> {

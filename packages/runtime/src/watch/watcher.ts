@@ -174,11 +174,14 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       );
       if (!isOutage) this.#interruption = state.reason;
       this.#lastError = undefined;
-    } else if (state.name === 'watching' && this.#rejection !== undefined) {
-      this.#log.info('watch is accepted again', { was: this.#rejection });
-      this.#rejection = undefined;
     }
     this.#options.sink.state(state);
+  }
+
+  #reportAccepted(): void {
+    if (this.#rejection === undefined) return;
+    this.#log.info('watch is accepted again', { was: this.#rejection });
+    this.#rejection = undefined;
   }
 
   #execute(effect: WatchEffect): void {
@@ -304,6 +307,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
       if (!signal.aborted) {
         closed = this.#availability.opened();
         sink.opened();
+        this.#reportAccepted();
         if (this.#wasDisconnected) this.checkVersion();
         health = clock.setTimer(healthyAfterMs, () => {
           if (signal.aborted) return;
