@@ -12,6 +12,9 @@ import {
 } from '@k8sop/runtime';
 import { type WriteRequest, writeVerbs } from '../input/server-dry-run.ts';
 
+/** Each write method has the arguments (kind, object or key, …, options). */
+type WriteArguments = [ResourceKind, KubeObject | ObjectKey, ...object[]];
+
 export interface SentWrite {
   readonly kind: ResourceKind;
   readonly key: ObjectKey;
@@ -22,17 +25,18 @@ export interface SentWrite {
 
 /**
  * Returns a client class that calls `onWrite` after each successful write, in the context of the reconcile that sent it, and
- * `onInvalid` for each manifest that the API server rejects.
+ * `onInvalid` for each manifest that the API server rejects. It calls `onSend` before each write.
  */
 export function reportingClient(
   onWrite: (write: SentWrite) => void,
   onInvalid: (object: KubeObject, error: StatusError) => void,
+  onSend: (request: WriteRequest) => void,
 ): typeof HttpKubeClient {
   class ReportingClient extends HttpKubeClient {}
   for (const verb of writeVerbs) {
-    // Each of these methods has the arguments (kind, object or key, …, options).
-    async function write(this: HttpKubeClient, ...args: [ResourceKind, KubeObject | ObjectKey, ...object[]]) {
+    async function write(this: HttpKubeClient, ...args: WriteArguments) {
       const [kind, target] = args;
+      onSend(requestOf(verb, args));
       const result = await Reflect.apply(HttpKubeClient.prototype[verb], this, args).catch((error: unknown) => {
         if (isStatusError(error, 422) && 'metadata' in target) onInvalid(target, error);
         throw error;
@@ -41,16 +45,7 @@ export function reportingClient(
       const { subresource, dryRun } = args.at(-1) as { readonly subresource?: string; readonly dryRun?: boolean };
       const named = 'metadata' in target ? target.metadata : target;
       const key = { ...named, name: named.name ?? object?.metadata.name ?? '' };
-      const request = (): WriteRequest => {
-        const { signal: _, fence: __, ...options } = args.at(-1) as Readonly<Record<string, unknown>>;
-        const { apiVersion, plural, namespaced } = kind;
-        const plain = { apiVersion, kind: kind.kind, plural, namespaced };
-        const rest =
-          verb === 'create' || verb === 'apply'
-            ? [target]
-            : [{ name: key.name, namespace: key.namespace }, ...args.slice(2, -1)];
-        return JSON.parse(JSON.stringify({ verb, kind: plain, args: rest, options })) as WriteRequest;
-      };
+      const request = (): WriteRequest => requestOf(verb, args);
       if (dryRun !== true && outcome !== 'absent' && kind.kind !== 'Event')
         onWrite({ kind, key, subresource, request });
       return result;
@@ -58,6 +53,15 @@ export function reportingClient(
     Object.defineProperty(ReportingClient.prototype, verb, { value: write });
   }
   return ReportingClient;
+}
+
+function requestOf(verb: WriteRequest['verb'], args: WriteArguments): WriteRequest {
+  const [{ apiVersion, kind, plural, namespaced }, target] = args;
+  const { signal: _, fence: __, ...options } = args.at(-1) as Readonly<Record<string, unknown>>;
+  const { name, namespace } = 'metadata' in target ? target.metadata : target;
+  const rest = verb === 'create' || verb === 'apply' ? [target] : [{ name, namespace }, ...args.slice(2, -1)];
+  const request = { verb, kind: { apiVersion, kind, plural, namespaced }, args: rest, options };
+  return JSON.parse(JSON.stringify(request)) as WriteRequest;
 }
 
 /** Receives each read of a handler, with the objects that it returned. */

@@ -22,6 +22,7 @@ import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-f
 import { Harmless } from '../findings/harmless.ts';
 import { InputGaps } from '../findings/input-gaps.ts';
 import { installationFindings, ownConfigurations } from '../findings/installation-findings.ts';
+import { ownedNewerFields, writtenNewerFields } from '../findings/newer-fields.ts';
 import { nextEditFindings } from '../findings/next-edits.ts';
 import { objectFinding } from '../findings/object-findings.ts';
 import { predecessorFindings } from '../findings/predecessor-findings.ts';
@@ -157,6 +158,7 @@ class Simulation {
       const drafts = [
         ...known,
         ...this.#gaps.findings,
+        ...ownedNewerFields(snapshot.objects, specs),
         ...ofCrds,
         ...installationFindings(this.#subject, this.#harmless),
         ...predecessorFindings(snapshot.objects, this.#subject.manifests, specs, this.#subject.workload.name),
@@ -212,6 +214,9 @@ class Simulation {
         this.#changes.write(write, isUncertain);
       },
       (object, { details }) => this.#changes.rejections.set(objectId(object), details.causes ?? []),
+      (request) => {
+        for (const reason of writtenNewerFields(request)) this.#unknowns.add(reason);
+      },
     );
     const lacksData = this.#gaps.hasUnread || this.#omitted.size > 0;
     const run = (): Promise<void> =>
