@@ -7,33 +7,47 @@ import type { KubeObject } from '../kinds/kind.ts';
 import { listItem } from '../kinds/list-item.ts';
 import { decodeYamlText } from '../values/file-text.ts';
 import { kubectlYaml } from '../values/kubectl-yaml.ts';
+import { expandAliases } from './expand-aliases.ts';
 import { splitJsonStream } from './json-stream.ts';
 import { parseDocuments } from './line-separators.ts';
+import { duplicateKeys, roundedIntegers } from './lost-values.ts';
 import { indentQuotedLines } from './quoted-lines.ts';
-import { takeRepeatedKeys, type YamlProblem, yamlProblem } from './yaml-problem.ts';
+import { isStackOverflow, nestedTooDeeply, type YamlProblem, yamlProblem } from './yaml-problem.ts';
 
 /**
  * Reads all objects of a YAML or JSON file, or of standard input for `-`, as kubectl does. Lists are flattened and empty documents
  * skipped.
  *
  * @param warn receives duplicate keys, which kubectl accepts silently. Without `warn` they are errors.
+ * @param warnOfRounding receives the integers that exceed 2^53 and lose digits
  * @throws DocumentError naming the file and line
  */
-export async function readDocuments(file: string, warn?: (message: string) => void): Promise<KubeObject[]> {
+export async function readDocuments(
+  file: string,
+  warn?: (message: string) => void,
+  warnOfRounding: ((message: string) => void) | undefined = warn,
+): Promise<KubeObject[]> {
   const yaml = await loadParser();
   const name = file === '-' ? 'standard input' : file;
-  const options = { ...kubectlYaml, prettyErrors: false, logLevel: 'error' } as const;
+  const options = { ...kubectlYaml, prettyErrors: false, logLevel: 'error', uniqueKeys: false } as const;
   const whole = indentQuotedLines(yaml, textOf(await bytesOf(file), name));
+  const lines = linesOf(yaml, whole);
   const values: unknown[] = [];
   let start = 0;
+  const located = ({ offset, message }: YamlProblem): string =>
+    `${name}:${lines.linePos(start + offset).line}: ${message}`;
+  const reject = (problem: YamlProblem | undefined): void => {
+    if (problem !== undefined) throw new DocumentError(located(problem));
+  };
   for (const text of splitJsonStream(whole)) {
-    const located = ({ offset, message }: YamlProblem): string =>
-      `${name}:${whole.slice(0, start + offset).split('\n').length}: ${message}`;
-    for (const document of parseDocuments(yaml, text, options)) {
-      if (warn !== undefined) takeRepeatedKeys(document, text).map(located).forEach(warn);
-      const problem = yamlProblem(yaml, document, text);
-      if (problem !== undefined) throw new DocumentError(located(problem));
-      values.push(valueOf(document, name));
+    for (const document of parsing(name, () => parseDocuments(yaml, text, options))) {
+      reject(yamlProblem(yaml, document, text));
+      const duplicates = duplicateKeys(yaml, document);
+      if (warn === undefined) reject(duplicates[0]);
+      for (const duplicate of duplicates) warn?.(located(duplicate));
+      for (const rounded of roundedIntegers(yaml, document)) warnOfRounding?.(located(rounded));
+      reject(expandAliases(yaml, document));
+      values.push(parsing(name, () => document.toJS()));
     }
     start += text.length;
   }
@@ -68,11 +82,20 @@ function textOf(bytes: Uint8Array, name: string): string {
   }
 }
 
-function valueOf(document: Yaml.Document, name: string): unknown {
+function linesOf({ LineCounter }: typeof Yaml, text: string): Yaml.LineCounter {
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
+  return lines;
+}
+
+/** The parser throws some problems instead of listing them, such as `<<` with a string. */
+function parsing<T>(name: string, step: () => T): T {
   try {
-    return document.toJS();
+    return step();
   } catch (error) {
-    throw new DocumentError(`${name}: ${(error as Error).message}`, { cause: error }); // too many aliases
+    const reason = isStackOverflow(error) ? nestedTooDeeply : (error as Error).message;
+    throw new DocumentError(`${name}: ${reason}`, { cause: error });
   }
 }
 

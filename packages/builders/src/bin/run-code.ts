@@ -7,6 +7,7 @@ import type { KubeObject } from '../kinds/kind.ts';
 import { packageName } from './package-name.ts';
 import { readDocuments } from './read-documents.ts';
 import type { ManifestsOutput } from './print-manifests.ts';
+import { isStackOverflow, nestedTooDeeply } from './yaml-problem.ts';
 
 /** Prints one module for all files. Exit codes as for the whole command. */
 export async function runCode(
@@ -40,8 +41,8 @@ export async function runCode(
     }
     return 0;
   } catch (error) {
-    if (!(error instanceof DocumentError)) throw error;
-    output.err(`k8sop-manifests: ${error.message}\n`);
+    if (!(error instanceof DocumentError) && !isStackOverflow(error)) throw error;
+    output.err(`k8sop-manifests: ${error instanceof DocumentError ? error.message : nestedTooDeeply}\n`);
     return 1;
   }
 }

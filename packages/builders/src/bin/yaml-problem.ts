@@ -7,6 +7,9 @@ export interface YamlProblem {
   readonly message: string;
 }
 
+export const nestedTooDeeply =
+  "values are nested beyond the limit of Node's call stack, which is several hundred levels; flatten them";
+
 const noBreakSpace =
   'this line has a no-break space, as text copied from a web page often does; replace it with a normal space';
 
@@ -20,42 +23,29 @@ const causes = [
 /** The first problem; undefined if there is none. */
 export function yamlProblem(yaml: typeof Yaml, document: Yaml.Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
-  const problem = error === undefined ? strangeNode(yaml, document) : syntaxProblem(error, text);
+  const problem = error === undefined ? strangeNode(yaml, document) : syntaxProblem(error);
   if (problem === undefined) return undefined;
   const line = lineAt(text, problem.offset);
   const cause = causes.find(([pattern]) => pattern.test(line));
   return cause === undefined ? problem : { ...problem, message: cause[1] };
 }
 
-/** Removes duplicate keys from the errors of the document: kubectl reads the last, and so does `toJS()`. */
-export function takeRepeatedKeys(document: Yaml.Document, text: string): YamlProblem[] {
-  const repeated = document.errors.filter(isRepeatedKey);
-  document.errors = document.errors.filter((error) => !isRepeatedKey(error));
-  return repeated.map((error) => syntaxProblem(error, text));
+export function problemAt(node: Yaml.Node | null, message: string): YamlProblem {
+  return { offset: node?.range?.[0] ?? 0, message };
 }
 
-function isRepeatedKey({ code }: Yaml.YAMLParseError): boolean {
-  return code === 'DUPLICATE_KEY';
-}
-
-function syntaxProblem({ code, message, pos: [offset] }: Yaml.YAMLParseError, text: string): YamlProblem {
-  if (code !== 'DUPLICATE_KEY') return { offset, message };
-  const key = /^[^:\n]*/.exec(text.slice(offset))?.[0] ?? '';
-  return { offset, message: `${key} is a duplicate key; kubectl uses the last value` };
+function syntaxProblem({ code, message, pos: [offset] }: Yaml.YAMLParseError): YamlProblem {
+  return { offset, message: code === 'RESOURCE_EXHAUSTION' ? nestedTooDeeply : message };
 }
 
 /** Finds a node that the parser accepts but kubectl rejects. */
 function strangeNode({ isCollection, isNode, visit }: typeof Yaml, document: Yaml.Document): YamlProblem | undefined {
   let found: YamlProblem | undefined;
   const stop = (node: Yaml.Node, message: string): symbol => {
-    found = { offset: node.range?.[0] ?? 0, message };
+    found = problemAt(node, message);
     return visit.BREAK;
   };
   visit(document, {
-    Alias: (_, alias) => {
-      if (alias.resolve(document) !== undefined) return undefined;
-      return stop(alias, `*${alias.source} is an alias without an anchor; for a string, write '*${alias.source}'`);
-    },
     Scalar: (_, scalar) =>
       scalar.type === 'PLAIN' && /^\u00a0|:\u00a0/.test(scalar.source ?? '') ? stop(scalar, noBreakSpace) : undefined,
     Pair: (_, { key }) => (isNode(key) && isCollection(key) ? stop(key, 'a key must be a string') : undefined),
@@ -66,4 +56,8 @@ function strangeNode({ isCollection, isNode, visit }: typeof Yaml, document: Yam
 function lineAt(text: string, offset: number): string {
   const end = text.indexOf('\n', offset);
   return text.slice(text.lastIndexOf('\n', offset - 1) + 1, end === -1 ? undefined : end);
+}
+
+export function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message.includes('call stack');
 }

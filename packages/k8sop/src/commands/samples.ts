@@ -40,14 +40,18 @@ export class Samples {
 
   /**
    * Applies the changed samples, CRDs first. A sample that cannot be read or applied does not stop the others, and is retried by the
-   * next call. Returns one message for each such sample.
+   * next call. Returns one message for each such sample. `warn` receives the integers that are rounded.
    */
-  async apply(crds: readonly KubeObject[], apply: (object: KubeObject) => Promise<void>): Promise<readonly string[]> {
+  async apply(
+    crds: readonly KubeObject[],
+    apply: (object: KubeObject) => Promise<void>,
+    warn?: (message: string) => void,
+  ): Promise<readonly string[]> {
     const problems: string[] = [];
     const pending: { readonly file: string; readonly object: KubeObject }[] = [];
     for (const file of await this.files()) {
       try {
-        const objects = await readDocuments(relative('.', file));
+        const objects = await readDocuments(relative('.', file), undefined, warn);
         const state = JSON.stringify([crds, objects]);
         if (this.#applied.get(file) !== state) pending.push(...objects.map((object) => ({ file, object })));
         this.#applied.set(file, state);

@@ -86,7 +86,7 @@ RBAC permissions that k8sop manifests would grant.
         }
         await cluster.prepare(withWebhookAddress(manifests, webhookAddress));
         if (webhookVariables(manifests) !== undefined) await start(); // the samples pass through the webhooks
-        skipped = await samples.apply(crds, (object) => cluster.applySample(object));
+        skipped = await samples.apply(crds, (object) => cluster.applySample(object), warn);
         for (const problem of skipped) warn(problem);
       },
     };

@@ -14,7 +14,8 @@ import { type Coverage, type Snapshot, withoutSecretData } from './snapshot.ts';
 const formatVersion = 1;
 const howToSave = 'write it with k8sop plan --save, or with kubectl get -o yaml --show-managed-fields';
 /** Only these messages of the YAML reader are shown. Others may quote the input, which may be a Secret. */
-const fixedAdvice = /^(this line|this is a template|this command needs|lines end|Tabs are)/;
+const fixedAdvice =
+  /^(this line|this is a template|this command needs|lines end|Tabs are|aliases expand|values are nested)/;
 
 interface SnapshotFile {
   readonly k8sop?: { readonly format?: unknown; readonly coverage?: unknown };

@@ -1,0 +1,46 @@
+/** Finds the values of a YAML document that reading it loses: those of duplicate keys, and the last digits of large integers. */
+import type * as Yaml from 'yaml';
+import { problemAt, type YamlProblem } from './yaml-problem.ts';
+
+/** The parser's own check compares each key with all others. */
+export function duplicateKeys({ isScalar, visit }: typeof Yaml, document: Yaml.Document): YamlProblem[] {
+  const found: YamlProblem[] = [];
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key) || key.value === '<<') continue;
+        if (seen.has(key.value))
+          found.push(problemAt(key, `${key.source} is a duplicate key; kubectl uses the last value`));
+        seen.add(key.value);
+      }
+    },
+  });
+  return found;
+}
+
+/** The integers that JavaScript prints with other digits. */
+export function roundedIntegers(
+  { isPair, isScalar, isCollection }: typeof Yaml,
+  document: Yaml.Document,
+): YamlProblem[] {
+  const search = (node: unknown, path: string): YamlProblem[] => {
+    if (isPair(node)) {
+      const name = isScalar(node.key) ? node.key.source : node.key;
+      return search(node.value, `${path}.${String(name)}`);
+    }
+    if (isCollection(node))
+      return node.items.flatMap((item, index) => search(item, isPair(item) ? path : `${path}[${index}]`));
+    if (!isScalar(node) || typeof node.value !== 'number' || !isRounded(node.value, node.source ?? '')) return [];
+    const change = `${path.replace(/^\./, '')}: ${node.source} exceeds 2^53 and is rounded to ${node.value}`;
+    return [problemAt(node, `${change}; write a smaller number, or a string if the field accepts one`)];
+  };
+  return search(document.contents, '');
+}
+
+function isRounded(value: number, source: string): boolean {
+  if (Number.isSafeInteger(value)) return false;
+  const digits = source.replaceAll(/^[-+]|_/g, '').replace(/^0(?=[0-7]+$)/, '0o');
+  const isInteger = /^(\d+|0[xob][\da-f]+)$/i.test(digits);
+  return isInteger && String(BigInt(digits)) !== String(Math.abs(value));
+}
