@@ -12,6 +12,7 @@ import {
   Probe,
   Resources,
   Service,
+  ServiceAccount,
   StatefulSet,
   ValidatingWebhookConfiguration,
   Volume,
@@ -33,6 +34,8 @@ const App = customResource({ group: 'example.com', version: 'v1', kind: 'App', s
 const scaler = new HorizontalPodAutoscaler('h').target({ apiVersion: 'apps/v1', kind: 'A', name: 'a' }).maxReplicas(3);
 
 it.each<[string, { toJSON(): unknown }]>([
+  ['nameless pull secrets of an account', new ServiceAccount('a').merge({ imagePullSecrets: [{}, { name: '' }] })],
+  ['nameless pull secrets of a pod', web.set('spec.template.spec.imagePullSecrets', [{}, { name: '' }])],
   ['a hardened pod where no standard is enforced', web.volume(Volume.hostPath('logs', '/var/log')).restricted()],
   ['a hardened pod with hostNetwork', web.hostNetwork().restricted()],
   [
