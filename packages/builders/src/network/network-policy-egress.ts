@@ -18,25 +18,45 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
     super({});
   }
 
-  /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
+  /**
+   * Adds one peer: pods that match `pods` in namespaces that match `namespaces`.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * `.allowEgress(peer && rule.to(peer))`, after `.denyAllEgress()`.
+   */
   to(peer: PolicyPeer | undefined): this {
     if (peer === undefined) return this;
     return this.withSelectors(peer);
   }
 
-  /** Adds all pods of matching namespaces as a separate peer. */
+  /**
+   * Adds all pods of matching namespaces as a separate peer.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * `.allowEgress(selector && rule.toNamespaceSelector(selector))`, after `.denyAllEgress()`.
+   */
   toNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
-  /** Adds matching pods of the policy's namespace as a separate peer. */
+  /**
+   * Adds matching pods of the policy's namespace as a separate peer.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * `.allowEgress(selector && rule.toPodSelector(selector))`, after `.denyAllEgress()`.
+   */
   toPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });
   }
 
-  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
+  /**
+   * Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * `.allowEgress(cidr === undefined ? undefined : rule.toIpBlock(cidr))`, after `.denyAllEgress()`.
+   */
   toIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }

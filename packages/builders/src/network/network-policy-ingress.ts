@@ -18,25 +18,45 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
     super({});
   }
 
-  /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
+  /**
+   * Adds one peer: pods that match `pods` in namespaces that match `namespaces`.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * `.allowIngress(peer && rule.from(peer))`, after `.denyAllIngress()`.
+   */
   from(peer: PolicyPeer | undefined): this {
     if (peer === undefined) return this;
     return this.withSelectors(peer);
   }
 
-  /** Adds all pods of matching namespaces as a separate peer. */
+  /**
+   * Adds all pods of matching namespaces as a separate peer.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * `.allowIngress(selector && rule.fromNamespaceSelector(selector))`, after `.denyAllIngress()`.
+   */
   fromNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
-  /** Adds matching pods of the policy's namespace as a separate peer. */
+  /**
+   * Adds matching pods of the policy's namespace as a separate peer.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * `.allowIngress(selector && rule.fromPodSelector(selector))`, after `.denyAllIngress()`.
+   */
   fromPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });
   }
 
-  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
+  /**
+   * Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`.
+   *
+   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * `.allowIngress(cidr === undefined ? undefined : rule.fromIpBlock(cidr))`, after `.denyAllIngress()`.
+   */
   fromIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }
