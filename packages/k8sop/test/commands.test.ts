@@ -1,4 +1,5 @@
 /** The commands of `k8sop` that can run in the test's process; `installed.e2e.test.ts` covers the rest. */
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -139,6 +140,7 @@ it.each([
     'no CustomResourceDefinition of apiextensions.k8s.io/v1, only Pod of v1',
   ],
   [['new', 'FOLDER/a', '--crd', 'crd.yaml', '--sample', 'manifests'], 2, '--crd and --sample exclude each other'],
+  [['new', 'FOLDER/a', '--kind', 'Zone'], 2, '--kind applies only with --crd'],
   [['dev', 'a.ts', '--timeout', '0'], 2, '--timeout 0 must be a whole number of seconds'],
   [['new'], 2, 'name the FOLDER to create'],
   [['new', ''], 2, 'an argument is empty'],
@@ -173,4 +175,38 @@ it('k8sop prints its help, and names an unknown command', async () => {
     code: 2,
     err: expect.stringContaining('k8sop-manifests import'),
   });
+});
+
+describe('k8sop new with a bundle of cluster-scoped CRDs', () => {
+  const crd = (kind: string, plural: string): string => `---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: ${plural}.example.com }
+spec:
+  group: example.com
+  scope: Cluster
+  names: { kind: ${kind}, plural: ${plural} }
+  versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
+`;
+  const create = (name: string, ...flags: string[]) =>
+    run('new', join(folder, name), '--crd', join(folder, 'bundle.yaml'), ...flags);
+  beforeAll(() => writeFile(join(folder, 'bundle.yaml'), crd('Zone', 'zones') + crd('Region', 'regions')));
+
+  it('names the kind that it chose, and prints a cd that a shell can run', async () => {
+    const { out, err } = await create("it's $new/zones");
+    expect(err).toBe(
+      'k8sop new: the operator reconciles Zone, the first kind; for another, pass --kind with one of Region\n',
+    );
+    const sample = execFileSync('sh', ['-c', `${/ cd .*/.exec(out)?.[0]} && cat samples/example.yaml`]);
+    expect(String(sample)).toContain('kind: Zone');
+  }, 120_000);
+
+  it('reconciles the kind of --kind, and lists the kinds for an unknown one', async () => {
+    expect(await create('regions', '--kind', 'Land')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('Zone, Region'),
+    });
+    expect(await create('regions', '--kind', 'Region')).toMatchObject({ code: 0, err: '' });
+    expect(await readFile(join(folder, 'regions/src/operator.ts'), 'utf8')).toContain('new Operator(Region)');
+  }, 120_000);
 });

@@ -7,6 +7,7 @@ import { isDns1035Label } from '@k8sop/builders/syntax';
 import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
 import { sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
+import { shellWord } from './shell-word.ts';
 
 interface Sample {
   /** An operator also gets the template's Containerfile, configuration and scripts, and its `samples` unless it has its own. */
@@ -26,12 +27,13 @@ const samples: Readonly<Record<string, Sample>> = {
 };
 
 export const newCommand: Command = {
-  usage: `Usage: k8sop new FOLDER [--crd FILE] [--ha] [--sample NAME]
+  usage: `Usage: k8sop new FOLDER [--crd FILE [--kind KIND]] [--ha] [--sample NAME]
 
 Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
 folder's name.
 
   --crd FILE       start from the CRDs in this YAML file ('-' reads standard input), instead of a sample
+  --kind KIND      the kind to reconcile, if the file has several (default: the first)
   --ha             three replicas with Raft leader election, instead of two with a Lease
   --sample NAME    webapp-operator      an operator with status, events and a finalizer (the default)
                    ha-webapp-operator   an operator with Raft leader election, and its manifests as code
@@ -42,6 +44,7 @@ folder's name.
   async run(args, output) {
     const { values, positionals } = readArguments(args, {
       crd: { type: 'string' },
+      kind: { type: 'string' },
       ha: { type: 'boolean', default: false },
       sample: { type: 'string', default: template },
     });
@@ -53,6 +56,7 @@ folder's name.
     if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
     if (values.crd !== undefined && values.sample !== template)
       throw new UsageError('--crd and --sample exclude each other');
+    if (values.kind !== undefined && values.crd === undefined) throw new UsageError('--kind applies only with --crd');
     const name = basename(resolve(folder));
     if (name.length > 42 || !isDns1035Label(name)) {
       throw new UsageError(
@@ -62,7 +66,10 @@ folder's name.
     if (existsSync(folder)) throw new UsageError(`${folder} exists; choose another name, or remove it`);
     const warn = (message: string): void => output.err(`k8sop new: ${message}\n`);
     const election = electionOf(name, values.ha);
-    const own = values.crd === undefined ? undefined : await sourcesFromCrd(values.crd, { name, election }, warn);
+    const own =
+      values.crd === undefined
+        ? undefined
+        : await sourcesFromCrd(values.crd, { name, election, kind: values.kind }, warn);
     // The project appears completely or not at all.
     const scratch = `${resolve(folder)}-${randomUUID()}`;
     await mkdir(scratch, { recursive: true });
@@ -73,7 +80,7 @@ folder's name.
     } finally {
       await rm(scratch, { recursive: true, force: true });
     }
-    output.out(`Created ${folder}. Next:\n\n  cd ${folder}\n  npm install\n  npm test\n  ${sample.next}\n`);
+    output.out(`Created ${folder}. Next:\n\n  cd ${shellWord(folder)}\n  npm install\n  npm test\n  ${sample.next}\n`);
   },
 };
 
