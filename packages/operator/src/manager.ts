@@ -35,6 +35,10 @@ export interface AddOptions {
   readonly everywhere?: boolean;
 }
 
+/** Accepts an item of an array of operators, from whose union of kinds TypeScript infers only one. */
+// oxlint-disable-next-line typescript/no-explicit-any
+type OperatorOfAnyKind = Operator<any, never>;
+
 /** Immutable: each call returns a new manager, and nothing happens before `run()`. */
 export class Manager {
   readonly #settings: ManagerSettings;
@@ -51,7 +55,10 @@ export class Manager {
    * Adds a controller. Its process settings, such as its election, probes and logger, are ignored with a warning: set them on the manager.
    * @throws RuntimeError `OPTION_INVALID` when a controller of that name is there already.
    */
-  add<K extends AnyKind>(operator: Operator<K, never>, { everywhere = false }: AddOptions = {}): Manager {
+  add<K extends AnyKind>(
+    operator: Operator<K, never> | OperatorOfAnyKind,
+    { everywhere = false }: AddOptions = {},
+  ): Manager {
     const settings = settingsOf(operator);
     const spec: DeployedSpec = { ...completeSpec(settings), ignoredCalls: processCallsOf(settings) };
     if (this.#controllers.some((present) => present.spec.name === spec.name)) {

@@ -27,7 +27,7 @@ export type {
   ReadOptions,
   StatusOf,
 } from './controller/context/context.ts';
-export { type Duration, parseDuration } from './controller/duration.ts';
+export { type Duration, parseDelay, parseDuration } from './controller/duration.ts';
 export { type CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
 export { parseLabelSelector } from './object/label-selector.ts';
 export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';

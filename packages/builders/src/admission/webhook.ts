@@ -10,7 +10,7 @@ import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { appended } from '../overlay.ts';
 import { base64 } from '../values/base64.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import {
   admissionRule,
   type AdmissionOperation,
@@ -84,7 +84,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   }
 
   /** Timeout of a call, at most 30 s. @default 10 s */
-  timeout(time: Duration | undefined): this {
+  timeout<D extends string>(time: DurationLike<D> | undefined): this {
     return this.with({ timeoutSeconds: seconds(time) });
   }
 

@@ -15,13 +15,18 @@ export interface MergeDirectives {
   readonly [deletion: `$deleteFromPrimitiveList/${string}`]: readonly unknown[];
 }
 
+/** `MergeDirectives` that a `Record<string, unknown>` also fits, which is the type of a CRD's object without a schema. */
+interface OpenDirectives extends Pick<MergeDirectives, '$patch' | '$retainKeys'> {
+  readonly [list: `$setElementOrder/${string}` | `$deleteFromPrimitiveList/${string}`]: unknown;
+}
+
 /** Deep partial; `null` deletes a field, directives such as `$patch` control the merge. */
 export type MergePatch<T> = T extends string // a member of an open enumeration, `string & {}`, is an object, too
   ? T
   : T extends readonly (infer Item)[]
     ? readonly MergePatch<Item>[]
     : T extends object
-      ? { readonly [K in keyof T]?: MergePatch<T[K]> | null } & (string extends keyof T ? unknown : MergeDirectives)
+      ? { readonly [K in keyof T]?: MergePatch<T[K]> | null } & (string extends keyof T ? unknown : OpenDirectives)
       : T;
 
 /**

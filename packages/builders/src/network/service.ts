@@ -6,7 +6,7 @@ import type { KindToken } from '../kinds/kind-token.ts';
 import { dnsLabel, type NameRule } from '../check/names.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 
@@ -140,7 +140,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
   }
 
   /** Sends all connections of a client IP to the same pod. @default 'None'; the timeout is 3 h */
-  sessionAffinity(affinity: 'ClientIP' | 'None' | undefined, timeout?: Duration): this {
+  sessionAffinity<D extends string>(affinity: 'ClientIP' | 'None' | undefined, timeout?: DurationLike<D>): this {
     if (affinity === undefined) return this;
     return this.withSpec({
       sessionAffinity: affinity,

@@ -3,7 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkProbe } from '../check/probe.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1HTTPGetAction, V1Probe } from '../gen/core/v1.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
 
 /** Options of an HTTP probe. */
@@ -65,17 +65,17 @@ export class Probe extends Fluent<V1Probe> {
   }
 
   /** Delay between the container's start and the first probe. @default 0 s */
-  initialDelay(delay: Duration | undefined): this {
+  initialDelay<D extends string>(delay: DurationLike<D> | undefined): this {
     return this.with({ initialDelaySeconds: seconds(delay) });
   }
 
   /** Time between probes, at least 1 s. @default 10 s */
-  period(period: Duration | undefined): this {
+  period<D extends string>(period: DurationLike<D> | undefined): this {
     return this.with({ periodSeconds: seconds(period) });
   }
 
   /** Timeout of one probe, at least 1 s. @default 1 s */
-  timeout(timeout: Duration | undefined): this {
+  timeout<D extends string>(timeout: DurationLike<D> | undefined): this {
     return this.with({ timeoutSeconds: seconds(timeout) });
   }
 
@@ -90,7 +90,7 @@ export class Probe extends Fluent<V1Probe> {
   }
 
   /** The termination grace period when this probe causes a restart. @default the pod's own */
-  terminationGracePeriod(grace: Duration | undefined): this {
+  terminationGracePeriod<D extends string>(grace: DurationLike<D> | undefined): this {
     return this.with({ terminationGracePeriodSeconds: seconds(grace) });
   }
 

@@ -2,7 +2,7 @@
 import { Fluent } from '../fluent.ts';
 import type { V1VolumeProjection } from '../gen/core/v1.ts';
 import { nameOf, type Named } from '../manifest.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import type { DownwardApiItem } from './downward-api-item.ts';
 import { type FileItems, itemsOf } from './file-items.ts';
 import { attempt, optionsOf } from '../guard-calls.ts';
@@ -44,9 +44,9 @@ export class ProjectedVolumeSource extends Fluent<V1VolumeProjection> {
   }
 
   /** A token of the pod's service account, renewed before it expires. @default 1 h, for the API server */
-  static serviceAccountToken(
+  static serviceAccountToken<D extends string>(
     path: string,
-    options: { readonly expirationSeconds?: Duration; readonly audience?: string } = {},
+    options: { readonly expirationSeconds?: DurationLike<D>; readonly audience?: string } = {},
   ): ProjectedVolumeSource {
     return attempt('ProjectedVolumeSource.serviceAccountToken()', () => {
       const { expirationSeconds, audience } = optionsOf(options);

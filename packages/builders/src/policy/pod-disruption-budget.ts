@@ -7,6 +7,7 @@ import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
+import type { Percentage } from '../values/percentage.ts';
 
 /** A number of pods, or a percentage of them. */
 export type PodCount = number | `${number}%`;
@@ -53,14 +54,14 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
   }
 
   /** The pods that must stay available, as a number or percentage. Unsets `.maxUnavailable()`. */
-  minAvailable(count: PodCount | undefined): this {
+  minAvailable<P extends string>(count: PodCount | Percentage<P> | undefined): this {
     if (count === undefined) return this;
     const { maxUnavailable: _other, ...spec } = this.specFields;
     return this.with({ spec: { ...spec, minAvailable: count } });
   }
 
   /** The pods that may be unavailable, as a number or percentage. Unsets `.minAvailable()`. */
-  maxUnavailable(count: PodCount | undefined): this {
+  maxUnavailable<P extends string>(count: PodCount | Percentage<P> | undefined): this {
     if (count === undefined) return this;
     const { minAvailable: _other, ...spec } = this.specFields;
     return this.with({ spec: { ...spec, maxUnavailable: count } });

@@ -3,6 +3,7 @@
  * runtime and the embedded API server share them. Each decides for itself which field must satisfy which rule.
  */
 export { type CronField, type CronFields, type CronProblem, type CronSchedule, parseCron } from './cron.ts';
+export { type GoDuration, parseGoDuration } from './go-duration.ts';
 export { type Cidr, containsCidr, type IpAddress, maskCidr, parseCidr, parseIp } from './ip-address.ts';
 export {
   formatSelector,

@@ -8,7 +8,7 @@ import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { isTimeZone } from '../syntax/time-zone.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import { JobWorkload } from './job-workload.ts';
 
 /** Calls a CronJob needs. */
@@ -72,7 +72,7 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
   }
 
   /** How late a Job that missed its schedule may still start. @default no limit */
-  startingDeadline(time: Duration | undefined): this {
+  startingDeadline<D extends string>(time: DurationLike<D> | undefined): this {
     return this.withSpec({ startingDeadlineSeconds: seconds(time) });
   }
 

@@ -6,6 +6,7 @@ import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
 import { SelectorWorkload } from './selector-workload.ts';
+import type { Percentage } from '../values/percentage.ts';
 
 /** Calls a DaemonSet needs. */
 export type DaemonSetCalls = '.container()';
@@ -14,11 +15,11 @@ export type DaemonSetCalls = '.container()';
  * Limits of a rolling update, each a number of nodes or a percentage such as `'25%'`. Exactly one of the two
  * must be 0.
  */
-export interface DaemonSetUpdateOptions {
+export interface DaemonSetUpdateOptions<P extends string = never> {
   /** Nodes where the new pod starts beside the old one. @default 0 */
-  readonly maxSurge?: number | `${number}%`;
+  readonly maxSurge?: number | Percentage<P>;
   /** Nodes where the old pod stops before the new one starts. @default 1, and 0 with `maxSurge` */
-  readonly maxUnavailable?: number | `${number}%`;
+  readonly maxUnavailable?: number | Percentage<P>;
 }
 
 class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends SelectorWorkload<V1DaemonSet, M> {
@@ -49,9 +50,12 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
   }
 
   /** Replaces pods in a rolling update, or only when they are deleted. */
-  updateStrategy(type: 'RollingUpdate', options?: DaemonSetUpdateOptions): this;
+  updateStrategy<P extends string>(type: 'RollingUpdate', options?: DaemonSetUpdateOptions<P>): this;
   updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined): this;
-  updateStrategy(type: 'RollingUpdate' | 'OnDelete' | undefined, options?: DaemonSetUpdateOptions): this {
+  updateStrategy<P extends string>(
+    type: 'RollingUpdate' | 'OnDelete' | undefined,
+    options?: DaemonSetUpdateOptions<P>,
+  ): this {
     if (type === undefined) return this;
     if (options === undefined) return this.withSpec({ updateStrategy: { type } });
     const rollingUpdate = { ...(!isZero(options.maxSurge ?? 0) && { maxUnavailable: 0 }), ...optionsOf(options) };

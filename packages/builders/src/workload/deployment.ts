@@ -6,18 +6,19 @@ import type { V1Deployment, V1DeploymentStrategy } from '../gen/apps/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
 import type { Container } from '../pod/container.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import { SelectorWorkload } from './selector-workload.ts';
+import type { Percentage } from '../values/percentage.ts';
 
 /** Calls a Deployment needs. */
 export type DeploymentCalls = '.container()';
 
 /** Limits of a rolling update, each a number of pods or a percentage such as `'25%'`. */
-export interface RollingUpdateOptions {
+export interface RollingUpdateOptions<P extends string = never> {
   /** @default '25%' */
-  readonly maxSurge?: number | `${number}%`;
+  readonly maxSurge?: number | Percentage<P>;
   /** @default '25%' */
-  readonly maxUnavailable?: number | `${number}%`;
+  readonly maxUnavailable?: number | Percentage<P>;
 }
 
 class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends SelectorWorkload<V1Deployment, M> {
@@ -59,12 +60,12 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
   }
 
   /** Replaces pods in a rolling update. */
-  rollingUpdate(options: RollingUpdateOptions = {}): this {
+  rollingUpdate<P extends string>(options: RollingUpdateOptions<P> = {}): this {
     return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) } } });
   }
 
   /** Time without progress after which the rollout counts as failed. @default 600 s */
-  progressDeadline(time: Duration | undefined): this {
+  progressDeadline<D extends string>(time: DurationLike<D> | undefined): this {
     return this.withSpec({ progressDeadlineSeconds: seconds(time) });
   }
 

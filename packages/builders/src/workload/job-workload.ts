@@ -7,7 +7,7 @@ import type { V1PodSpec } from '../gen/core/v1.ts';
 import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { type Optional, overlay } from '../overlay.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import { PodWorkload } from './pod-workload.ts';
 
 /** Base of builders whose kind holds the spec of a job. */
@@ -36,12 +36,12 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
   }
 
   /** Time after which the job is stopped and counts as failed. @default none */
-  activeDeadline(time: Duration | undefined): this {
+  activeDeadline<D extends string>(time: DurationLike<D> | undefined): this {
     return this.withJob({ activeDeadlineSeconds: seconds(time) });
   }
 
   /** Time after which a finished job is deleted with its pods. @default never */
-  ttlAfterFinished(time: Duration | undefined): this {
+  ttlAfterFinished<D extends string>(time: DurationLike<D> | undefined): this {
     return this.withJob({ ttlSecondsAfterFinished: seconds(time) });
   }
 

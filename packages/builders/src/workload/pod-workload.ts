@@ -27,17 +27,17 @@ import type { PodSecurityContext } from '../pod/pod-security-context.ts';
 import { restrict, type RestrictedOptions } from '../pod/restricted.ts';
 import type { Volume } from '../pod/volume.ts';
 import { appended, type Optional, overlay } from '../overlay.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 
 /** A toleration; `effect` absent tolerates all effects. */
-export interface TolerationOptions {
+export interface TolerationOptions<D extends string = never> {
   readonly key?: string;
   /** @default 'Equal' */
   readonly operator?: 'Exists' | 'Equal';
   readonly value?: string;
   readonly effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute';
   /** How long a `NoExecute` taint is tolerated. @default forever */
-  readonly tolerationSeconds?: Duration;
+  readonly tolerationSeconds?: DurationLike<D>;
 }
 
 /** Even spreading over a topology. */
@@ -122,7 +122,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
   }
 
   /** Lets pods run on nodes with matching taints. */
-  toleration(options: TolerationOptions | undefined): this {
+  toleration<D extends string>(options: TolerationOptions<D> | undefined): this {
     if (options === undefined) return this;
     const { tolerationSeconds, ...rest } = optionsOf(options);
     const added: V1Toleration = {
@@ -187,7 +187,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
   }
 
   /** Time between SIGTERM and SIGKILL. @default 30 s */
-  terminationGracePeriod(grace: Duration | undefined): this {
+  terminationGracePeriod<D extends string>(grace: DurationLike<D> | undefined): this {
     return this.withPod({ terminationGracePeriodSeconds: seconds(grace) });
   }
 

@@ -13,7 +13,7 @@ import type { KubeObject } from '../kinds/kind.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { matchesSelector } from '../syntax/label-selector.ts';
 import { contentHash } from '../values/content-hash.ts';
-import { type Duration, seconds } from '../values/duration.ts';
+import { type DurationLike, seconds } from '../values/duration.ts';
 import { PodWorkload } from './pod-workload.ts';
 
 /** An object with a selector and a pod template. */
@@ -47,7 +47,7 @@ export abstract class SelectorWorkload<T extends SelectorObject, M extends strin
   }
 
   /** Time a new pod must be ready before it counts as available. @default 0 s */
-  minReady(time: Duration | undefined): this {
+  minReady<D extends string>(time: DurationLike<D> | undefined): this {
     return this.withSpec({ minReadySeconds: seconds(time) } as never);
   }
 

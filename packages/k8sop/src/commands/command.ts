@@ -1,6 +1,6 @@
 /** What the commands of `k8sop` have in common: arguments, output and usage errors. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { type Duration, parseDuration } from '@k8sop/runtime';
+import { parseDuration } from '@k8sop/runtime';
 import { CommandError } from './command-error.ts';
 
 export interface Output {
@@ -72,7 +72,7 @@ export function asUsage<T>(read: () => T): T {
 export function timeoutOf(value: string): number {
   if (/^[1-9]\d{0,4}$/.test(value)) return Number(value) * 1000;
   try {
-    return parseDuration(value as Duration, '--timeout');
+    return parseDuration(value, '--timeout');
   } catch {
     throw new UsageError(`--timeout ${value} must be a whole number of seconds, or a duration such as 90s or 5m`);
   }

@@ -89,7 +89,7 @@ function callOf(args: readonly string[], output: RaftCommandOutput): (() => Prom
       const { namespace, kubeconfig, wait, withdraw = false } = forRecovery;
       const acceptDataLoss = forRecovery['accept-data-loss'] ?? false;
       if (withdraw && acceptDataLoss) throw new TypeError('--withdraw and --accept-data-loss contradict each other');
-      const waitMs = parseDuration((wait ?? '60s') as '60s', '--wait');
+      const waitMs = parseDuration(wait ?? '60s', '--wait');
       const clusterName = only('cluster name');
       return () =>
         recoverCommand({ clusterName, namespace, kubeconfig, acceptDataLoss, withdraw, waitMs, json }, output);

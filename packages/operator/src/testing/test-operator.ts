@@ -3,12 +3,13 @@
  * runs with the machine's, and can be advanced.
  */
 import type { ApiServer } from '@k8sop/apiserver';
+import type { GoDuration } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   type Duration,
   type KubeObject,
   type Manifestable,
-  parseDuration,
+  parseDelay,
   type ResourceKind,
   type StatusOf,
 } from '@k8sop/runtime';
@@ -65,7 +66,7 @@ export interface OperatorTest extends AsyncDisposable {
    * Waits for reconciles in progress, then advances the clocks of operator and API server: whatever is due by then happens immediately.
    * Requeues have ±10 % jitter: `Action.requeue('5m')` is due after `advance('6m')`.
    */
-  advance(by: Duration): Promise<void>;
+  advance<D extends string>(by: Duration | GoDuration<D>): Promise<void>;
   /**
    * Crashes the operator and starts it again, with empty caches. Reconciles in progress make no further write: their `ctx.signal` aborts,
    * and their writes never return. Pass a function to `testOperator`, so that the operator also loses its variables.
@@ -88,7 +89,7 @@ export interface OperatorTest extends AsyncDisposable {
 /**
  * Starts an API server, installs the operator's CRDs, and runs the operator, or all operators of a manager.
  *
- * It leads from the start: an election is left out, and with it `ctx.replicated`.
+ * It leads from the start, without an election. With a `RaftConfig`, `ctx.replicated` is kept in memory and survives `t.restart()`.
  */
 export async function testOperator<K extends AnyKind>(
   operator: OperatorSource<K>,
@@ -137,7 +138,7 @@ export function runOperator<K extends AnyKind>(
     idle,
     async advance(by) {
       await idle();
-      clock.advance(parseDuration(by, 'advance'));
+      clock.advance(parseDelay(by, 'advance'));
     },
     restart: () => (restarting ??= restart()),
     writes: () =>

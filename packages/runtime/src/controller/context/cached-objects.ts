@@ -5,14 +5,14 @@
 import type { CachedListOptions, Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { parseLabelSelector } from '../../object/label-selector.ts';
+import { parseLabelSelector, type SelectorOption, withSelectorInLabels } from '../../object/label-selector.ts';
 import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { KindUnion, ObjectOf } from './context.ts';
 
 type WatchScope = { readonly kind: ResourceKind; readonly namespaces?: readonly string[]; readonly labels?: string };
 
-export interface CachedListQuery extends CachedListOptions {
+export interface CachedListQuery extends CachedListOptions, SelectorOption {
   /** Only objects for which this index yields `value`. */
   readonly index?: { readonly name: string; readonly value: string };
 }
@@ -70,7 +70,7 @@ export class CachedObjects {
     kind: ResourceKind<T> | U,
     query: CachedListQuery = {},
   ): readonly (T | ObjectOf<U>)[] {
-    const { index, namespace, ...selection } = query;
+    const { index, namespace, ...selection } = withSelectorInLabels(query);
     const options = kind.namespaced && namespace !== undefined ? { ...selection, namespace } : selection;
     const [first = [], ...more] = this.#of<T>(kind).map((informer) =>
       index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller),

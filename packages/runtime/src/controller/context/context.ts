@@ -8,6 +8,7 @@ import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
+import type { SelectorOption } from '../../object/label-selector.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
@@ -110,7 +111,7 @@ export interface ReadOptions {
 }
 
 /** Options of `ctx.list`. */
-export interface ListOptions extends ReadOptions {
+export interface ListOptions extends ReadOptions, SelectorOption {
   /** Only children of the reconciled object. @default false */
   readonly owned?: boolean;
   /** All namespaces instead of one. @default false */

@@ -14,6 +14,7 @@ import { listLive } from '../../client/live-list.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
+import { withSelectorInLabels } from '../../object/label-selector.ts';
 import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
@@ -39,7 +40,7 @@ interface ReadScope extends Pick<ReadOptions, 'from'> {
   readonly signal: AbortSignal;
 }
 
-type ListQuery = Pick<ListOptions, 'index' | 'labels'> &
+type ListQuery = Pick<ListOptions, 'index' | 'labels' | 'selector'> &
   ReadScope & { readonly namespace: string | undefined; readonly ownerUid?: string | undefined };
 
 export class ObjectReader {
@@ -86,7 +87,7 @@ export class ObjectReader {
   }
 
   async #list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
-    const { namespace, labels, index, ownerUid, from, signal } = query;
+    const { namespace, labels, index, ownerUid, from, signal } = withSelectorInLabels(query);
     const { spec, client } = this.#options;
     const own = this.#own(kind);
     const scope = namespace === undefined ? {} : { namespace };

@@ -2,7 +2,8 @@
  * What a reconcile returns: when to requeue its object.
  */
 
-import { type Duration, parseDuration } from '../duration.ts';
+import type { GoDuration } from '@k8sop/builders/syntax';
+import { type Duration, parseDelay } from '../duration.ts';
 
 /** The result of a handler. After a handler that returns nothing, the object is requeued after `requeueAfter`. */
 export type Action =
@@ -23,14 +24,14 @@ export interface RequeueOptions {
 
 /** Constructors of `Action`. */
 export const Action: {
-  /** Reconcile again after `after`, or earlier when something changes. */
-  requeue(after: Duration, options?: RequeueOptions): Action;
+  /** Reconcile again after `after`, or earlier when something changes. Accepts the value of a `Duration()` field. */
+  requeue<D extends string>(after: Duration | GoDuration<D>, options?: RequeueOptions): Action;
   /** Reconcile again when something changes, or at the resync after 10 hours (±10 %). */
   awaitChange(): Action;
 } = {
   requeue: (after, options) => ({
     type: 'requeue',
-    afterMs: parseDuration(after, 'Action.requeue()'),
+    afterMs: parseDelay(after, 'Action.requeue()'),
     exact: options?.exact ?? false,
   }),
   awaitChange: () => ({ type: 'awaitChange' }),

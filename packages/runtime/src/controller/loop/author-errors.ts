@@ -1,15 +1,16 @@
 /** Errors that authors throw to control requeueing. Any other error is retried with backoff. */
 
-import { type Duration, parseDuration } from '../duration.ts';
+import type { GoDuration } from '@k8sop/builders/syntax';
+import { type Duration, parseDelay } from '../duration.ts';
 
 /** Requeues the object after a delay of the author's choice; the failure count stays as it is. */
-export class RequeueError extends Error {
+export class RequeueError<D extends string = never> extends Error {
   override readonly name = 'RequeueError';
   readonly afterMs: number;
 
-  constructor(message: string, options: { readonly after: Duration; readonly cause?: unknown }) {
+  constructor(message: string, options: { readonly after: Duration | GoDuration<D>; readonly cause?: unknown }) {
     super(message, { cause: options.cause });
-    this.afterMs = parseDuration(options.after, 'RequeueError');
+    this.afterMs = parseDelay(options.after, 'RequeueError');
   }
 }
 
