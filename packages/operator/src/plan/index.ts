@@ -30,4 +30,5 @@ export {
 } from './plan.ts';
 export { simulate } from './simulation/simulate.ts';
 export { replicatedReason, Unknowns } from './simulation/unknowns.ts';
+export { LocalRaft } from '../testing/local-raft.ts';
 export { smallestObjects } from '../testing/specs/spec-changes.ts';

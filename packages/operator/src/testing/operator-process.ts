@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { type ControllerSpec, type KubeObject, type LeadershipGate, openGate, PrometheusMetrics } from '@k8sop/runtime';
+import { RaftConfig } from '../leader-election/raft/raft-config.ts';
 import type { MetricsRegistry, ProcessParts } from '../operator-settings.ts';
 import { runControllers } from '../run-controllers.ts';
 import { reconciles } from '../webhooks/webhook-needs.ts';
@@ -34,7 +35,7 @@ export class OperatorProcess {
   #hasEnded = false;
 
   constructor(
-    cluster: Pick<TestCluster, 'log' | 'auth' | 'webhooks' | 'withinMs' | 'clock'>,
+    cluster: Pick<TestCluster, 'log' | 'auth' | 'webhooks' | 'withinMs' | 'clock' | 'raft'>,
     { controllers, settings }: ProcessParts,
     interference?: Interference,
   ) {
@@ -48,8 +49,9 @@ export class OperatorProcess {
     this.#authorsMetrics = new Set(this.#metricNames());
     const crashed = this.#crash.signal;
     const isDown = (): boolean => this.#leadership.signal.aborted && webhooks === undefined;
+    const gate = gateUntil(this.#leadership.signal, interference?.gate);
     const ports = {
-      election: gateUntil(this.#leadership.signal, interference?.gate),
+      election: settings.election instanceof RaftConfig ? cluster.raft.election(gate, crashed) : gate,
       logger: log.loggerUntil(crashed),
       metrics: this.#registry,
       webhooks,

@@ -17,6 +17,7 @@ import { partsOf } from '../operator-settings.ts';
 import { ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '../webhooks/webhook-needs.ts';
 import { OperatorLog } from './operator-log.ts';
+import { LocalRaft } from './local-raft.ts';
 import { MovableClock } from './movable-clock.ts';
 import { kindsOf } from './rbac-report.ts';
 import { TestObjects } from './test-objects.ts';
@@ -53,6 +54,8 @@ export interface TestCluster extends AsyncDisposable {
   readonly clock: MovableClock;
   readonly objects: TestObjects;
   readonly log: OperatorLog;
+  /** Keeps `ctx.replicated` across the operator's restarts. */
+  readonly raft: LocalRaft;
   /** The operator's credentials. */
   readonly auth: ClusterAuth;
   readonly webhooks: RunningWebhooks | undefined;
@@ -121,6 +124,7 @@ export async function startTestCluster<K extends AnyKind>(
     clock,
     objects,
     log,
+    raft: new LocalRaft(),
     auth,
     webhooks: webhooks && reattachable(webhooks),
     withinMs,

@@ -10,7 +10,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { KubeObject } from '@k8sop/builders';
 import { loadOperator, type RunnableOperator, stopInterceptingRuns } from '@k8sop/builders/command';
-import { openGate } from '@k8sop/runtime';
+import type { Election } from '@k8sop/operator';
+import { type LeadershipGate, openGate } from '@k8sop/runtime';
 import { type Command, messageOf } from '../command.ts';
 import { webhookVariables } from './dev-webhooks.ts';
 import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
@@ -27,7 +28,7 @@ type Message =
 
 interface DevOperator extends RunnableOperator {
   probes(options: { readonly host: string }): DevOperator;
-  withLeaderElection(gate: typeof openGate): DevOperator;
+  withLeaderElection(by: Election | LeadershipGate): DevOperator;
 }
 
 export const operateCommand: Command = {
@@ -52,12 +53,20 @@ export const operateCommand: Command = {
       await prepared;
       stopInterceptingRuns();
       traceReconciles((report) => process.stdout.write(`${reportPrefix}${JSON.stringify(report)}\n`));
-      await operator.withLeaderElection(openGate).probes({ host: '127.0.0.1' }).run();
+      const election = await localElection(objects);
+      await operator.withLeaderElection(election).probes({ host: '127.0.0.1' }).run();
     } catch (error) {
       notifyParent({ failed: messageOf(error) });
     }
   },
 };
+
+/** The process always leads. Only an operator with Raft, which its manifests deploy as a StatefulSet, gets `ctx.replicated`. */
+async function localElection(manifests: readonly KubeObject[]): Promise<Election | LeadershipGate> {
+  if (!manifests.some(({ kind }) => kind === 'StatefulSet')) return openGate;
+  const { LocalRaft } = await import('@k8sop/operator/plan');
+  return new LocalRaft().election(openGate);
+}
 
 export interface OperatorHost {
   /** Prepares the cluster. The operator starts afterwards, or earlier on `start`, which resolves when it serves its webhooks. */
