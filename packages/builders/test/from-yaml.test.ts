@@ -366,6 +366,7 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     ['a: 1\n{{- if .b }}\nb: 1\n{{- end }}', 'input.yaml:2: this is a template'],
     ['a:\n\u00a0\u00a0b: 1', 'input.yaml:2: this line has a no-break space'],
     ['a:\n  b:\u00a01', 'input.yaml:2: this line has a no-break space'],
+    ['// note\n{\n"a": 1 }', 'input.yaml:1: this line is a // comment'],
     ['a: { [b]: 1 }', 'input.yaml:1: a key must be a string'],
     [Buffer.from('a: gr\xfcn', 'latin1'), 'input.yaml is not UTF-8 text; save it as UTF-8'],
   ])('rejects %j', async (content, message) => {

@@ -18,6 +18,7 @@ const causes = [
   [/\{\{/, 'this is a template; import the rendered manifests, such as the output of helm template'],
   [/\u00a0/, noBreakSpace],
   [/^\s*```/, 'this line is a Markdown code fence; remove it'],
+  [/^\s*\/\//, 'this line is a // comment, which neither JSON nor YAML has; remove it'],
 ] as const;
 
 /** The first problem; undefined if there is none. */
