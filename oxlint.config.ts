@@ -54,7 +54,10 @@ const boundaries: Boundary[] = [
   ['packages/builders/src/syntax/**', [], ['check', 'crd', 'lint', 'meta', 'values']],
   ['packages/builders/src/crd/**', ['typebox']],
   ['packages/builders/src/bin/**', ['node:*']],
-  ['packages/builders/src/bin/{line-separators,quoted-lines,read-documents,yaml-problem}.ts', ['node:*', 'yaml']],
+  [
+    'packages/builders/src/bin/{line-separators,quoted-lines,expand-aliases,lost-values,read-documents,yaml-problem}.ts',
+    ['node:*', 'yaml'],
+  ],
   ['packages/builders/src/render/write-manifests.ts', ['node:*']],
   ['packages/raft-core/src/**', [], ['node']],
   ['packages/raft-core/src/core/**', [], ['driver', 'ports', 'inspect', 'testing', 'node']],

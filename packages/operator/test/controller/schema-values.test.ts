@@ -192,14 +192,13 @@ it.each<[ListOptions, RegExp]>([
   [{ selector: { matchExpressions: [{ key: 'app', operator: 'In' }] } }, /app needs In or NotIn with values/],
   [{ selector: Object.fromEntries([['app', 'web']]) }, /put labels below matchLabels/],
 ])('ctx.list with %j gives %s', async (options, expected) => {
-  let result = '';
+  const results: Record<string, string> = {};
   const operator = new Operator(ConfigMap).reconcile(async (ctx) => {
-    if (ctx.name !== 'c') return;
-    result = await ctx
+    results[ctx.name] = await ctx
       .list(ConfigMap, options)
       .then((found) => found.map(({ metadata }) => metadata.name).join(), String);
   });
   await using t = await testOperator(operator, { within });
   for (const map of maps) await t.apply(map);
-  await expect.poll(() => result, { timeout: 10_000 }).toMatch(expected);
+  await expect.poll(() => results['c'], { timeout: 10_000 }).toMatch(expected);
 });

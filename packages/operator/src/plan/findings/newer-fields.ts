@@ -27,7 +27,7 @@ export function ownedNewerFields(objects: readonly KubeObject[], specs: readonly
 export function writtenNewerFields(request: WriteRequest): readonly string[] {
   const { apiVersion, kind } = request.kind;
   return contentsOf(request)
-    .flatMap((content) => unknownFields({ ...Object(content), apiVersion, kind }))
+    .flatMap((content) => unknownFields({ ...(content as Manifest), apiVersion, kind }))
     .map(({ path }) => `sets ${path} of a ${kind}, ${notKnown}; check the spelling, or upgrade k8sop`);
 }
 
@@ -51,7 +51,7 @@ function owns(fields: unknown, value: unknown, [step, ...rest]: readonly string[
   if (fields === undefined) return false;
   const members = Object.entries(fields as object);
   if (step === undefined || members.length === 0) return true;
-  const inner: unknown = Object(value)[step];
+  const inner = memberOf(value, step);
   const member = members.find(([name]) => name === `f:${step}` || isKeyOf(inner, name));
   return owns(member?.[1], inner, rest);
 }
@@ -59,5 +59,9 @@ function owns(fields: unknown, value: unknown, [step, ...rest]: readonly string[
 function isKeyOf(item: unknown, member: string): boolean {
   if (!member.startsWith('k:')) return false;
   const keys = Object.entries(JSON.parse(member.slice(2)) as object);
-  return keys.every(([name, key]) => (Object(item)[name] ?? key) === key);
+  return keys.every(([name, key]) => (memberOf(item, name) ?? key) === key);
+}
+
+function memberOf(value: unknown, name: string): unknown {
+  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
 }
