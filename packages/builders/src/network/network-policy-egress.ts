@@ -51,12 +51,7 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
     return this.withSelectors({ pods: selector });
   }
 
-  /**
-   * Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
-   * `.allowEgress(cidr === undefined ? undefined : rule.toIpBlock(cidr))`, after `.denyAllEgress()`.
-   */
+  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
   toIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }

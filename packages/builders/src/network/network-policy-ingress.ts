@@ -51,12 +51,7 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
     return this.withSelectors({ pods: selector });
   }
 
-  /**
-   * Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
-   * `.allowIngress(cidr === undefined ? undefined : rule.fromIpBlock(cidr))`, after `.denyAllIngress()`.
-   */
+  /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
   fromIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
     return this.withBlock(cidr, optionsOf(options).except);
   }
