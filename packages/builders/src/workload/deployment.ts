@@ -60,7 +60,7 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
   }
 
   /** Replaces pods in a rolling update. */
-  rollingUpdate<P extends string>(options: RollingUpdateOptions<P> = {}): this {
+  rollingUpdate<P extends string>(options: RollingUpdateOptions | RollingUpdateOptions<P> = {}): this {
     return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) } } });
   }
 
