@@ -3,7 +3,6 @@ import type { Reporter, TestSpecification } from 'vitest/node';
 
 const lines = 20;
 
-// oxlint-disable-next-line import/no-default-export -- vitest loads the default export
 export default class ProgressReporter implements Reporter {
   #total = 0;
   #finished = 0;
