@@ -5,7 +5,7 @@
 const condition = '--conditions=@k8sop/source';
 const { VITEST, K8SOP_TEST_BUILT } = process.env;
 
-export const usesSources: boolean =
+const usesSources: boolean =
   K8SOP_TEST_BUILT !== 'yes' && (VITEST !== undefined || process.execArgv.includes(condition));
 
 /** Arguments of node that come before the program. */

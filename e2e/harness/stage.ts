@@ -15,7 +15,7 @@ import { ApiClient, type Thing } from '../../packages/operator/test/api-client.t
 import { type ApiProcess, startApiProcess } from './api-process.ts';
 import { type DnsServer, startDnsServer } from './dns-server.ts';
 import type { Network } from './network.ts';
-import { nodeArguments, usesSources } from './package-sources.ts';
+import { nodeArguments } from './package-sources.ts';
 import { type LogLine, Replica } from './replica.ts';
 import { SmallDisk } from './small-disk.ts';
 
@@ -284,9 +284,7 @@ function replicaOptions(
   directory: string,
   { program, disk = true, env = {}, network, onLine }: StageOptions,
 ): ConstructorParameters<typeof Replica>[0] {
-  const own = fileURLToPath(
-    new URL(`../../apps/ha-webapp-operator/${usesSources ? 'src/main.ts' : 'dist/main.js'}`, import.meta.url),
-  );
+  const own = fileURLToPath(new URL('webapp-replica.ts', import.meta.url));
   return {
     ordinal,
     command: [...nodeArguments, program ?? own],

@@ -14,11 +14,12 @@ import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { Replica } from '../harness/replica.ts';
 import { webappsPath } from '../harness/steady-load.ts';
-import { stack } from '@k8sop/app-ha-webapp-operator/src/manifests.ts';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
+import { operator } from '@k8sop/app-ha-webapp-operator/src/operator.ts';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
 
-const program = fileURLToPath(new URL('../../apps/ha-webapp-operator/src/main.ts', import.meta.url));
+const stack = await operator.manifests({ certificates: 'secret' });
+const program = fileURLToPath(new URL('../harness/webapp-replica.ts', import.meta.url));
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const services = '/api/v1/namespaces/default/services';
 

@@ -7,4 +7,4 @@ export const operator = new Operator(WebApp)
   .reconcile(reconcile)
   .owns(Deployment, Service)
   .adoptExisting(false)
-  .withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName));
+  .withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName).certificates('managed'));

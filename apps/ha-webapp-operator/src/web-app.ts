@@ -1,5 +1,5 @@
 import { Container, Deployment, Selector, Service } from '@k8sop/builders';
-import { Action, Conditions, type Context, customResource } from '@k8sop/operator';
+import { Action, Conditions, customResource, type HandlerContext } from '@k8sop/operator';
 import { Type } from 'typebox';
 
 /** The custom resource: a container image to run, and how many copies. */
@@ -17,8 +17,8 @@ export const WebApp = customResource({
   }),
 });
 
-/** Runs on the leader only; every write carries its fencing token. */
-export async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
+/** Runs on the leader only; a write is sent only while this replica leads. */
+export async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<Action> {
   const { image, replicas } = ctx.resource.spec;
 
   await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app').image(image).port(80)));

@@ -4,7 +4,7 @@ import type { KubeObject, Manifests } from '@k8sop/builders';
 import { kindOf } from '@k8sop/builders/kinds';
 import { Agent, request } from 'undici';
 import { describe, expect, it } from 'vitest';
-import { certificateNames, external, stack } from '../src/manifests.ts';
+import { stack } from '../src/manifests.ts';
 import { operator } from '../src/operator.ts';
 
 function pathOf({ apiVersion, kind, metadata }: KubeObject): string {
@@ -19,7 +19,7 @@ function specOf(kind: string): unknown {
 
 describe('the manifests', () => {
   it('lint clean', () => {
-    expect(stack.lint({ external })).toEqual([]);
+    expect(stack.lint()).toEqual([]);
   });
 
   it('are accepted by an API server with all fields, and a second apply is a no-op', async () => {
@@ -51,17 +51,16 @@ describe('the manifests', () => {
     });
   });
 
-  it('give the operator a memory request, no CPU limit, and certificates', () => {
-    const { template } = specOf('StatefulSet') as { template: { spec: { containers: unknown[]; volumes: unknown[] } } };
+  it('give the operator a memory request, no CPU limit, and managed certificates', () => {
+    const { template } = specOf('StatefulSet') as { template: { spec: { containers: unknown[] } } };
     expect(template.spec.containers[0]).toMatchObject({
       resources: { limits: { memory: '512Mi' }, requests: { cpu: '250m' } },
       securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
     });
     expect(JSON.stringify(template.spec.containers[0])).not.toContain('"limits":{"cpu"');
-    expect(template.spec.volumes).toContainEqual(
-      expect.objectContaining({ secret: expect.objectContaining({ secretName: 'webapp-operator-tls' }) }),
-    );
-    expect(certificateNames[2]).toBe('webapp-operator-2.webapp-operator-raft.webapp-operator.svc.cluster.local');
+    expect(template.spec.containers[0]).toMatchObject({
+      env: expect.arrayContaining([{ name: 'K8SOP_RAFT_TLS_SECRET', value: 'webapp-operator-tls' }]),
+    });
   });
 
   it('leave user and group ids to OpenShift', async () => {

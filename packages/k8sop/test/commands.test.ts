@@ -73,7 +73,7 @@ describe('k8sop manifests', () => {
   });
 
   it('warns about the default image and the Secret that the pods wait for', async () => {
-    const { err } = await run('manifests', exported);
+    const { err } = await run('manifests', join(import.meta.dirname, 'fixtures/own-certificates.ts'));
     expect(err).toContain('the pods run webapp-operator:latest; --image names yours');
     expect(err).toContain('the pods wait for the Secret webapp-operator-tls');
   });
