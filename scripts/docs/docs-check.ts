@@ -69,7 +69,9 @@ function inspect(file: string, block: CodeBlock): void {
     problems.push(`${at}: unknown word "${word}" behind ts; use run or nocheck REASON`);
     return;
   }
-  const home = /^(?:packages|apps)\/[^/]+/.exec(file)?.[0] ?? homeOfRootBlocks;
+  const ownPackage = /^(?:packages|apps)\/[^/]+/.exec(file)?.[0] ?? homeOfRootBlocks;
+  // In this repository, that package has another name than the `k8sop` that its users import.
+  const home = ownPackage === 'packages/k8sop' ? homeOfRootBlocks : ownPackage;
   const path = join(home, '.docs', `${file.replaceAll(/[^a-z0-9]+/gi, '-')}-${block.line}.ts`);
   mkdirSync(join(root, home, '.docs'), { recursive: true });
   writeFileSync(join(root, path), word === 'run' ? withAssertions(block.code) : `${block.code}export {};\n`);

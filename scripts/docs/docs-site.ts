@@ -77,7 +77,7 @@ function writeFrontPage(): void {
   const [, sentence = '', ...rest] = screen.split('\n\n');
   const actions = [
     { text: 'Start', link: '/docs/guide/first-operator', theme: 'brand' },
-    { text: 'Guide', link: '/overview#manual', theme: 'alt' },
+    { text: 'Guide', link: '/docs/', theme: 'alt' },
     { text: 'Reference', link: '/api/k8sop/classes/Operator', theme: 'alt' },
   ];
   const hero = { name: 'k8sop', tagline: sentence.replaceAll('`', ''), actions };
@@ -141,13 +141,13 @@ function titleOf(file: string): string {
   return /^# (.*)$/m.exec(readFileSync(join(root, file), 'utf8'))?.[1]?.replaceAll('`', '') ?? file;
 }
 
-/** Each table of the README's manual is a section, and so is the table of packages. */
+/** Each table of the manual's index is a section, and so is the table of packages. */
 function manualSidebar(): object[] {
   const tablesBelow = (file: string, heading: string): string[] =>
     withSiteLinks(file, markdownOf(file))
-      .split(`\n## ${heading}\n`)[1]
+      .split(`# ${heading}\n`)[1]
       ?.match(/(^\|.*\n)+/gm) ?? [];
-  const tables = [...tablesBelow('README.md', 'Manual'), ...tablesBelow('docs/how-to/install.md', 'Packages')];
+  const tables = [...tablesBelow('docs/README.md', 'Manual'), ...tablesBelow('docs/how-to/install.md', 'Packages')];
   const sections = tables.map((table) => {
     const [head = '', ...cells] = table.split('\n').map((row) => row.split('|')[1]?.trim() ?? '');
     const items: Link[] = [];

@@ -18,10 +18,10 @@ export const fromRoot: NodeJS.Require = createRequire(join(checkout, 'package.js
 const program = (name: string, file: string): string => join(dirname(fromRoot.resolve(`${name}/package.json`)), file);
 const compiler = program('typescript-7', 'bin/tsc');
 
-/** The commands of the README's first shell block, without comments. */
+/** The commands of the README's shell block that starts a project, without comments. */
 export async function quickStart(): Promise<string> {
   const blocks = codeBlocks(await readFile(join(checkout, 'README.md'), 'utf8'));
-  const { code } = blocks.find(({ language }) => language === 'sh') ?? { code: '' };
+  const { code } = blocks.find((block) => block.code.startsWith('npm run pack')) ?? { code: '' };
   return code.replaceAll(/ +#.*$/gm, '').trim();
 }
 

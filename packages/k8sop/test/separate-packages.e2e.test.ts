@@ -77,7 +77,7 @@ describe('the separate packages', { timeout: 300_000 }, () => {
       const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop', name, 'README.md'), 'utf8');
       const example = codeBlocks(readme).find(({ language }) => language === 'ts')?.code;
       expect(example).toContain(`from '@k8sop/${name}'`);
-      await alone.write('example.ts', `${example}`.replaceAll("'/data/", "'data/"));
+      await alone.write('example.ts', `${example}`);
       expect(await alone.run(process.execPath, 'example.ts')).toMatchObject(passed);
     }
   });
