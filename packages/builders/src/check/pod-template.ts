@@ -67,7 +67,7 @@ function checkPodReferences({ spec }: V1PodTemplateSpec, at: string, report: Rep
   if (serviceAccountName !== undefined) checkName(serviceAccountName, subdomain, `${at}.serviceAccountName`, report);
   if (priorityClassName !== undefined) checkName(priorityClassName, subdomain, `${at}.priorityClassName`, report);
   for (const [index, { name }] of imagePullSecrets.entries()) {
-    if (name !== undefined && name !== '') checkName(name, subdomain, `${at}.imagePullSecrets[${index}].name`, report);
+    if (name !== undefined) checkName(name, subdomain, `${at}.imagePullSecrets[${index}].name`, report);
   }
   checkLabels(nodeSelector, `${at}.nodeSelector`, report);
   checkHostNames(spec ?? {}, at, report);

@@ -46,7 +46,7 @@ export class ServiceAccount extends NamespacedManifest<V1ServiceAccount> {
   protected override check(object: V1ServiceAccount, report: Report): void {
     super.check(object, report);
     for (const [index, { name }] of (object.imagePullSecrets ?? []).entries()) {
-      if (name !== undefined && name !== '') checkName(name, subdomain, `imagePullSecrets[${index}].name`, report);
+      if (name !== undefined) checkName(name, subdomain, `imagePullSecrets[${index}].name`, report);
     }
   }
 }
