@@ -1,111 +1,70 @@
 /**
- * Sends each write of a history to one object through `ctx`, and to a twin as a plain request, while other managers edit both alike. One
- * operator runs all histories, each inside one reconcile.
+ * Sends each write of a history to one object through `ctx`, and to a twin as a plain request, while other managers edit both alike. Each
+ * write has a reconcile of its own.
  */
 import { randomUUID } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
-import { type HandlerContext, type KubeObject, Operator, Predicate } from '@k8sop/operator';
-import { type ApiAccess, ApiClient, type Answer, type Thing } from '../../../packages/operator/test/api-client.ts';
-import { RunningOperator } from '../../../packages/operator/test/running-operator.ts';
+import { Condition, type HandlerContext, type KubeObject } from '@k8sop/operator';
+import type { Answer, Thing } from '../../../packages/operator/test/api-client.ts';
 import type { Violation } from '../run-seeds.ts';
-import type { Edit, History, Step } from './history.ts';
-import { crd, kinds } from './kinds.ts';
+import type { Apply, Edit, History, Step } from './history.ts';
+import { kinds, manager } from './kinds.ts';
 import { explained, oneWrite, repaired, sameAsPlain, type Write } from './rule.ts';
+import { type Cluster, Site } from './site.ts';
 
-const manager = 'writer';
+type Counts = Record<'same' | 'repaired' | 'rejected', number>;
+type Handler = (ctx: HandlerContext) => Promise<unknown>;
+
+const reconcilesAtRest = 3;
+const notQuiet = (detail: string): Violation => ({ invariant: 'quiet-at-rest', detail });
 
 export class Differential implements AsyncDisposable {
   /** How the applies ended, so that a batch shows what it has covered. */
-  readonly counts = { same: 0, repaired: 0, rejected: 0 };
-  readonly api: ApiClient;
-  readonly namespace = `writes-${randomUUID().slice(0, 8)}`;
-  /** By UID, the last resourceVersion that the operator's watch has delivered. */
-  readonly delivered = new Map<string | undefined, number>();
-  readonly #pending = new Map<string, (ctx: HandlerContext) => Promise<void>>();
-  #operator: RunningOperator | undefined;
+  readonly counts: Counts = { same: 0, repaired: 0, rejected: 0 };
+  readonly #site: Site;
 
-  private constructor(access: ApiAccess) {
-    this.api = new ApiClient(access);
+  private constructor(site: Site) {
+    this.#site = site;
   }
 
-  static async start(cluster: { readonly access: ApiAccess; readonly kubeconfig: string }): Promise<Differential> {
-    const one = new Differential(cluster.access);
-    await one.#launch(cluster.kubeconfig);
-    return one;
+  static async start(cluster: Cluster): Promise<Differential> {
+    return new Differential(await Site.start(cluster));
   }
 
-  async #launch(kubeconfig: string): Promise<void> {
-    const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-    await this.api.patch(`${crds}/${crd.metadata.name}?fieldManager=test`, crd, 'apply');
-    await this.api.create('/api/v1/namespaces', { metadata: { name: this.namespace } });
-    await this.api.until(this.pathOf('Policy'), () => true);
-    let operator = new Operator(kinds.Policy)
-      .reconcile(async (ctx) => {
-        const run = this.#pending.get(ctx.name);
-        this.#pending.delete(ctx.name);
-        await run?.(ctx);
-      })
-      .namespaces(this.namespace)
-      .selector('reconciled')
-      .fieldManager(manager)
-      .queue({ concurrency: 16 })
-      .probes(false);
-    const note = ({ object: { metadata } }: { readonly object: KubeObject }): [] => {
-      // A mapper gets the old object too.
-      this.delivered.set(
-        metadata.uid,
-        Math.max(this.delivered.get(metadata.uid) ?? 0, Number(metadata.resourceVersion)),
-      );
-      return [];
-    };
-    for (const kind of Object.values(kinds))
-      operator = operator.owns(kind).watches(kind, note, { where: new Predicate(() => true) });
-    this.#operator = RunningOperator.launch(kubeconfig, operator);
-    await this.#operator.leads();
+  /** The first violation of `plain-write` or `quiet-at-rest`. */
+  run(history: History): Promise<Violation | undefined> {
+    return new Pair(this.#site, this.counts, history).run();
   }
 
-  /** The first violation of the rule. */
-  async run(history: History): Promise<Violation | undefined> {
-    const name = `h${randomUUID().slice(0, 8)}`;
-    const { promise, resolve, reject } = Promise.withResolvers<Violation | undefined>();
-    this.#pending.set(name, (ctx) => new Pair(this, ctx, history).run().then(resolve, reject));
-    const { apiVersion, kind } = kinds.Policy;
-    await this.api.create(this.pathOf('Policy'), { apiVersion, kind, metadata: { name, labels: { reconciled: '' } } });
-    return promise;
-  }
-
-  pathOf(kind: keyof typeof kinds): string {
-    const { apiVersion, plural } = kinds[kind];
-    return `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/namespaces/${this.namespace}/${plural}`;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#operator?.[Symbol.asyncDispose]();
-    await this.api[Symbol.asyncDispose]();
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#site[Symbol.asyncDispose]();
   }
 }
 
 /** The object of one history, and its twin. */
 class Pair {
-  readonly #site: Differential;
-  readonly #ctx: HandlerContext;
+  readonly #site: Site;
+  readonly #counts: Counts;
+  readonly #owner = `h${randomUUID().slice(0, 8)}`;
   readonly #steps: readonly Step[];
   readonly #kind: keyof typeof kinds;
   readonly #isStatus: boolean;
   readonly #name: string;
   readonly #twin: string;
 
-  constructor(site: Differential, ctx: HandlerContext, { subject, steps }: History) {
+  constructor(site: Site, counts: Counts, { subject, steps }: History) {
     this.#site = site;
-    this.#ctx = ctx;
+    this.#counts = counts;
     this.#steps = steps;
     this.#isStatus = subject === 'status';
     this.#kind = subject === 'status' ? 'Policy' : subject;
-    this.#name = this.#isStatus ? ctx.name : `${ctx.name}-child`;
-    this.#twin = `${ctx.name}-twin`;
+    this.#name = this.#isStatus ? this.#owner : `${this.#owner}-child`;
+    this.#twin = `${this.#owner}-twin`;
   }
 
   async run(): Promise<Violation | undefined> {
+    const { apiVersion, kind } = kinds.Policy;
+    const owner = { apiVersion, kind, metadata: { name: this.#owner, labels: { reconciled: '' } } };
+    await this.#site.delivery((await this.#site.api.create(this.#site.pathOf('Policy'), owner)).metadata);
     if (this.#isStatus) await this.#site.api.create(this.#site.pathOf('Policy'), this.#manifest(this.#twin, {}));
     for (const [index, step] of this.#steps.entries()) {
       const violation = await (step.type === 'edit' ? this.#edit(step) : this.#write(step));
@@ -118,44 +77,94 @@ class Pair {
   async #edit({ as, body }: Edit): Promise<undefined> {
     const by = as === 'apply' ? 'applier&force=true' : 'editor';
     await this.#send(this.#twin, by, body, as);
-    const before = await this.#get(this.#name);
     const { status, body: edited } = await this.#send(this.#name, by, body, as);
-    if (status >= 400 || edited.metadata.resourceVersion === before?.metadata.resourceVersion) return;
-    const { uid, resourceVersion } = edited.metadata;
     // A skip may rely on the watch, so the edit has to reach the cache.
-    while ((this.#site.delivered.get(uid) ?? 0) < Number(resourceVersion))
-      await delay(2, undefined, { signal: this.#ctx.signal });
+    if (status < 400) await this.#site.delivery(edited.metadata);
   }
 
   async #write(step: Exclude<Step, Edit>): Promise<Violation | undefined> {
-    const ctx = this.#ctx;
-    if (step.type === 'apply') return this.#apply(step.body, step.forces);
-    const read = (await ctx.get(kinds[this.#kind], this.#name)) as KubeObject;
-    if (step.between !== undefined) await this.#edit(step.between);
-    const write = await this.#watched(() =>
-      ctx.patch(read, step.body, this.#isStatus ? { subresource: 'status' } : {}),
-    );
-    const plain = await this.#send(this.#twin, `${manager}/patch`, step.body, 'merge');
+    if (step.type === 'apply' && step.leftover !== undefined) await this.#leaveEntry(step.leftover);
+    const before = await this.#triggeredReconciles();
+    const violation = await (step.type === 'apply' ? this.#apply(step) : this.#patch(step.body, step.between));
+    if (violation !== undefined || (step.type === 'patch' && step.between !== undefined)) return violation;
+    return (await this.#triggeredReconciles()) > before ? notQuiet('the write triggers its own reconcile') : undefined;
+  }
+
+  /** Counts once all changes so far have been delivered and reconciled. */
+  async #triggeredReconciles(): Promise<number> {
+    const object = await this.#get(this.#name);
+    if (object !== undefined) await this.#site.delivery(object.metadata);
+    return this.#site.reconcile(this.#owner, async () => this.#site.triggeredReconciles(this.#owner));
+  }
+
+  async #leaveEntry(version: string): Promise<void> {
+    const collection = this.#site.pathOf('Policy').replace('/v1/', `/${version}/`);
+    const [part, subresource] = this.#isStatus ? (['status', '/status'] as const) : (['spec', ''] as const);
+    for (const name of [this.#name, this.#twin]) {
+      const path = `${collection}/${name}${subresource}?fieldManager=${manager}/apply`;
+      await this.#site.api.send('PATCH', path, { [part]: { action: 'ours-leftover' } }, 'merge');
+    }
+  }
+
+  async #patch(body: object, between: Edit | undefined): Promise<Violation | undefined> {
+    const write = await this.#site.reconcile(this.#owner, async (ctx) => {
+      const read = (await ctx.get(kinds[this.#kind], this.#name)) as KubeObject;
+      if (between !== undefined) await this.#edit(between);
+      return this.#watched(() => ctx.patch(read, body, this.#isStatus ? { subresource: 'status' } : {}));
+    });
+    const plain = await this.#send(this.#twin, `${manager}/patch`, body, 'merge');
     return oneWrite(write) ?? sameAsPlain(write, this.#contentOf(plain.body));
   }
 
-  async #apply(body: object, forces: boolean): Promise<Violation | undefined> {
-    const { counts } = this.#site;
-    const owners = (await this.#get(this.#name))?.metadata.managedFields ?? [];
-    const others = owners.filter((entry) => !isApplier(entry));
-    const write = await this.#watched(() =>
+  async #apply(step: Apply): Promise<Violation | undefined> {
+    const { body, forces, condition } = step;
+    const apply: Handler = (ctx) =>
       this.#isStatus
-        ? this.#ctx.setStatus((body as { readonly status: never }).status)
-        : this.#ctx.apply(this.#manifest(this.#name, body), { onConflict: forces ? 'owner' : 'fail' }),
-    );
+        ? ctx.setStatus((body as { readonly status: never }).status)
+        : ctx.apply(this.#manifest(this.#name, body), { onConflict: forces ? 'owner' : 'fail' });
+    const before = await this.#get(this.#name);
+    const write = await this.#watched(() => this.#site.reconcile(this.#owner, apply));
+    const violation = await this.#compare(step, write, before);
+    if (violation !== undefined || write.error !== undefined) return violation;
+    return condition === undefined ? this.#rest(apply) : this.#restWithCondition(apply, condition);
+  }
+
+  /** Sets a new condition, which must change nothing else. */
+  async #restWithCondition(setStatus: Handler, when: 'before' | 'after'): Promise<Violation | undefined> {
+    const condition = Condition.custom('Ready', true, 'Checked', randomUUID());
+    const handler: Handler = async (ctx) => {
+      if (when === 'before') await ctx.setCondition(condition);
+      await setStatus(ctx);
+      if (when === 'after') await ctx.setCondition(condition);
+    };
+    const write = await this.#watched(() => this.#site.reconcile(this.#owner, handler));
+    await this.#copyToTwin();
+    return oneWrite(write) ?? sameAsPlain(write, write.before) ?? this.#rest(handler);
+  }
+
+  async #rest(handler: Handler): Promise<Violation | undefined> {
+    const before = this.#site.patches(this.#name);
+    for (let count = 0; count < reconcilesAtRest; count++) await this.#site.reconcile(this.#owner, handler);
+    const sent = this.#site.patches(this.#name) - before;
+    if (sent > 0) return notQuiet(`${reconcilesAtRest} reconciles at rest send ${sent} writes`);
+    const hasEntry = (await this.#get(this.#name))?.metadata.managedFields?.some(isContentPatch);
+    return hasEntry ? { invariant: 'repair', detail: 'the entry of a content patch stays' } : undefined;
+  }
+
+  /** Applies the step to the twin, and judges `write` by the result. */
+  async #compare({ body, forces }: Apply, write: Write, before: Thing | undefined): Promise<Violation | undefined> {
+    const counts = this.#counts;
+    const owners = before?.metadata.managedFields ?? [];
+    const others = owners.filter((entry) => !isApplier(entry));
+    const plainBody = this.#isStatus ? withConditionsOf(before, body) : withoutStringData(body);
     const applyPlainly = (): Promise<Answer> =>
-      this.#send(this.#twin, `${manager}&force=${forces}`, withoutStringData(body), 'apply');
+      this.#send(this.#twin, `${manager}&force=${forces}`, plainBody, 'apply');
     const plain = await applyPlainly();
     // The manual lists these exceptions: an explicit null replaces a default, and an emptied list stays.
     const keepsDefault = hasNullLimits(body) && !hasNullLimits(plain.body);
     const dropsList = this.#kind === 'Policy' && lacksList(plain.body, body);
     // Likewise, a plain apply removes nothing that the entry of a content patch owns.
-    const hasPatchEntry = this.#isStatus && owners.some(isContentPatch) && write.error === undefined;
+    const hasPatchEntry = owners.some(isContentPatch) && write.error === undefined;
     if (plain.status < 400 && !keepsDefault && !dropsList && !hasPatchEntry) {
       counts.same++;
       return oneWrite(write) ?? sameAsPlain(write, this.#contentOf(plain.body));
@@ -201,7 +210,7 @@ class Pair {
     const [from, to] = [before?.metadata.resourceVersion, after?.metadata.resourceVersion];
     if (from !== undefined && from !== to) {
       const path = `${this.#site.pathOf(this.#kind)}?fieldSelector=metadata.name=${this.#name}`;
-      for await (const { object } of this.#site.api.events(path, from, this.#ctx.signal)) {
+      for await (const { object } of this.#site.api.events(path, from, AbortSignal.timeout(60_000))) {
         watched.push(this.#contentOf(object));
         if (object.metadata.resourceVersion === to) break;
       }
@@ -240,7 +249,8 @@ class Pair {
 
   #contentOf(object: Thing | undefined): unknown {
     const { metadata, spec, data, status } = { ...object } as Partial<Thing>;
-    return this.#isStatus ? { status } : { labels: metadata?.labels, spec, data };
+    if (!this.#isStatus) return { labels: metadata?.labels, spec, data };
+    return { status: status && { ...status, conditions: undefined } };
   }
 }
 
@@ -261,11 +271,17 @@ function lacksList(stored: unknown, manifest: unknown): boolean {
   if (Array.isArray(manifest)) return stored === undefined;
   if (typeof manifest !== 'object' || manifest === null) return false;
   const fields = (stored ?? {}) as Readonly<Record<string, unknown>>;
-  return Object.entries(manifest).some(([name, part]) => lacksList(fields[name], part));
+  return Object.entries(manifest).some(([name, part]) => name !== 'omitEmpty' && lacksList(fields[name], part));
 }
 
 /** The manual lists this exception. */
 function withoutStringData({ stringData, ...rest }: { readonly stringData?: Record<string, string> }): object {
   if (stringData === undefined) return rest;
   return { data: Object.fromEntries(Object.entries(stringData).map(([key, value]) => [key, btoa(value)])) };
+}
+
+/** `setStatus` keeps the conditions. */
+function withConditionsOf(object: Thing | undefined, { status }: { readonly status?: object }): object {
+  const { conditions } = (object?.['status'] ?? {}) as { readonly conditions?: unknown };
+  return { status: { ...status, conditions } };
 }

@@ -14,8 +14,18 @@ export interface Edit {
   readonly body: object;
 }
 
+export interface Apply {
+  readonly type: 'apply';
+  readonly body: object;
+  readonly forces: boolean;
+  /** An earlier content patch, in this API version, has left a field and its entry in `managedFields`. */
+  readonly leftover?: 'v1' | 'v2' | undefined;
+  /** The reconciles that follow also call `setCondition`, before or after `setStatus`. */
+  readonly condition?: 'before' | 'after' | undefined;
+}
+
 export type Step =
-  | { readonly type: 'apply'; readonly body: object; readonly forces: boolean }
+  | Apply
   /** `between` happens after the handler has read the object. */
   | { readonly type: 'patch'; readonly body: object; readonly between: Edit | undefined }
   | Edit;
@@ -162,19 +172,44 @@ const writes: Readonly<Record<Subject, Writes>> = {
 };
 const subjects: readonly Subject[] = ['Deployment', 'Policy', 'status', 'Service', 'Policy', 'status', 'Secret'];
 
-export function generateHistory(seed: number): History {
+function diceOf(seed: number): Dice {
   const random = seededRandom(seed);
-  const dice: Dice = {
+  return {
     pick: (...choices) => choices[Math.floor(random.next() * choices.length)] as (typeof choices)[number],
     some: (...items) => items.filter(() => random.next() < 0.5),
   };
+}
+
+/** Adds what the API server does not store as it is written, and what else shares the fields of our manager. */
+function withStoredForms(apply: Apply, part: 'spec' | 'status', dice: Dice): Apply {
+  const fields = dice.some<object>(
+    { routes: dice.some({ filters: ['rewrite'], backend: {} }, { backend: { mode: 'ours-mode' } }, { filters: [] }) },
+    { retry: dice.pick({}, { mode: 'ours-retry' }) },
+    { omitEmpty: dice.some('ours-item') },
+  );
+  return {
+    ...apply,
+    body: { [part]: Object.assign({}, ...Object.values(apply.body), ...fields) },
+    leftover: dice.pick(undefined, undefined, undefined, undefined, dice.pick('v1', 'v2')),
+    condition: part === 'status' ? dice.pick(undefined, 'before', 'after') : undefined,
+  };
+}
+
+export function generateHistory(seed: number): History {
+  const dice = diceOf(seed);
+  // Separate draws, so that the seeds in tests keep the steps for which they were chosen.
+  const formsDice = diceOf(~seed);
   const subject = subjects[seed % subjects.length] as Subject;
   const of = writes[subject];
-  const apply = (): Step => ({
+  const plainApply = (): Apply => ({
     type: 'apply',
     body: JSON.parse(JSON.stringify(of.manifest(dice))) as object,
     forces: subject === 'status' || dice.pick(true, true, false),
   });
+  const apply = (): Step => {
+    if (subject !== 'Policy' && subject !== 'status') return plainApply();
+    return withStoredForms(plainApply(), subject === 'status' ? 'status' : 'spec', formsDice);
+  };
   const patch = (): Step => ({
     type: 'patch',
     body: of.patch(dice.pick('free', 'free', null)),

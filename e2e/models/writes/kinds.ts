@@ -2,8 +2,15 @@
 import { Deployment, Secret, Service } from '@k8sop/builders/kinds';
 import type { AnyKind, KubeObject } from '@k8sop/operator';
 
-const group = 'writes.example.com';
-const Policy: AnyKind = { apiVersion: `${group}/v1`, kind: 'Policy', plural: 'policies', namespaced: true };
+export const manager = 'writer';
+export const group = 'writes.example.com';
+const Policy = {
+  apiVersion: `${group}/v1`,
+  kind: 'Policy',
+  plural: 'policies',
+  namespaced: true,
+  crd: () => ({ toJSON: (): KubeObject => crd }),
+};
 
 export const kinds = { Deployment, Service, Secret, Policy } as Readonly<
   Record<'Deployment' | 'Service' | 'Secret' | 'Policy', AnyKind>
@@ -11,6 +18,18 @@ export const kinds = { Deployment, Service, Secret, Policy } as Readonly<
 
 const text = { type: 'string' };
 const map = { type: 'object', additionalProperties: text };
+const strings = { type: 'array', items: text };
+const withDefault = { type: 'object', properties: { mode: { ...text, default: 'plain' } } };
+const conditions = {
+  type: 'array',
+  'x-kubernetes-list-type': 'map',
+  'x-kubernetes-list-map-keys': ['type'],
+  items: {
+    type: 'object',
+    required: ['type'],
+    properties: { type: text, status: text, reason: text, message: text, lastTransitionTime: text },
+  },
+};
 const rules = {
   type: 'array',
   'x-kubernetes-list-type': 'map',
@@ -27,7 +46,7 @@ const content = {
     action: text,
     match: map,
     atomic: { ...map, 'x-kubernetes-map-type': 'atomic' },
-    sources: { type: 'array', items: text },
+    sources: strings,
     members: { type: 'array', items: text, 'x-kubernetes-list-type': 'set' },
     rules,
     group: { type: 'object', required: ['rules'], properties: { rules, name: text } },
@@ -39,6 +58,10 @@ const content = {
       'x-kubernetes-validations': [{ rule: 'self.enabled == (size(self.headers) > 0)' }],
     },
     limits: { type: 'object', nullable: true, default: { cpu: '1' }, properties: { cpu: text, memory: text } },
+    routes: { type: 'array', items: { type: 'object', properties: { filters: strings, backend: withDefault } } },
+    retry: withDefault,
+    omitEmpty: strings,
+    conditions,
   },
 };
 
@@ -50,14 +73,12 @@ export const crd = {
     group,
     scope: 'Namespaced',
     names: { kind: Policy.kind, plural: Policy.plural },
-    versions: [
-      {
-        name: 'v1',
-        served: true,
-        storage: true,
-        subresources: { status: {} },
-        schema: { openAPIV3Schema: { type: 'object', properties: { spec: content, status: content } } },
-      },
-    ],
+    versions: ['v1', 'v2'].map((name) => ({
+      name,
+      served: true,
+      storage: name === 'v1',
+      subresources: { status: {} },
+      schema: { openAPIV3Schema: { type: 'object', properties: { spec: content, status: content } } },
+    })),
   },
 } as KubeObject;

@@ -16,7 +16,7 @@ export type Invariant =
   | 'reconciled'
   | 'children'
   | 'watches'
-  | 'no-writes'
+  | 'quiet-at-rest'
   | 'ready'
   | 'degraded';
 

@@ -107,7 +107,8 @@ class Run implements AsyncDisposable {
       for (const resync of this.#journal.resyncs) resync();
       await this.#wait(5);
     }
-    if (writes.length > 0) violations.push({ invariant: 'no-writes', detail: `at rest it writes ${writes.join()}` });
+    if (writes.length > 0)
+      violations.push({ invariant: 'quiet-at-rest', detail: `at rest it writes ${writes.join()}` });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -274,7 +275,8 @@ class Run implements AsyncDisposable {
   /** Waits until nothing happens without time passing. A crashed operator is restarted. */
   async #settle(): Promise<void> {
     for (let quiet = 0, turns = 0; quiet < quietTurns && this.violations.length === 0; turns++) {
-      if (turns === maxTurns) this.#invariants.violations.push({ invariant: 'no-writes', detail: 'it never settles' });
+      if (turns === maxTurns)
+        this.#invariants.violations.push({ invariant: 'quiet-at-rest', detail: 'it never settles' });
       const before = this.#activity;
       this.#clock.advance(0);
       await nextTurn();

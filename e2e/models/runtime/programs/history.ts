@@ -28,6 +28,10 @@ export interface Setup {
   readonly ignoresErrors: boolean;
   /** Whether a map or a list without entries is written, or omitted. */
   readonly keepsEmpty: boolean;
+  /** Whether a webhook drops an empty list. */
+  readonly hasWebhook: boolean;
+  /** Whether the user patches custom resources in their second version. */
+  readonly usesSecondVersion: boolean;
   readonly degraded: boolean;
   readonly anyChange: boolean;
   readonly paced: boolean;
@@ -155,7 +159,7 @@ export function generateHistory(seed: number): History {
   const contest = dice.chance(0.25) ? dice.pick<Contest>(...contests) : undefined;
   // Two kinds are enough for one history, and each watch costs time.
   const kinds: readonly KindName[] = ['Widget', dice.pick('ConfigMap', 'ServiceAccount')];
-  const setup = drawSetup(dice, kinds, contest);
+  const setup = { ...drawSetup(dice, kinds, contest), hasWebhook: seed % 7 === 3, usesSecondVersion: seed % 3 === 1 };
   const calls = (count: number, firstId: number): Call[] =>
     Array.from({ length: count }, (_, index) => drawCall(dice, setup, dice.pick(...kinds), firstId + index));
   const reconcile = withCleanup(dice, withoutRepeats(calls(2 + dice.below(5), 0)));
@@ -180,7 +184,11 @@ export function smallerHistories(history: History): readonly History[] {
   ];
 }
 
-function drawSetup(dice: Dice, kinds: readonly KindName[], contest: Contest | undefined): Setup {
+function drawSetup(
+  dice: Dice,
+  kinds: readonly KindName[],
+  contest: Contest | undefined,
+): Omit<Setup, 'hasWebhook' | 'usesSecondVersion'> {
   const declare = (kind: KindName): Declaration => {
     if (!kinds.includes(kind)) return { owns: 'none', watches: 'none', metadataOnly: undefined };
     if (kind === 'Widget' && contest !== undefined) return { owns: 'all', watches: 'all', metadataOnly: undefined };

@@ -14,7 +14,7 @@ export type Invariant =
   | 'successor' // a write to an object that was read never reaches another of the same name
   | 'reads' // at rest, a read returns what a live read returns
   | 'triggers' // at rest, no watched change is left to handle
-  | 'no-writes' // at rest, nothing is written that a watch shows to be a no-op
+  | 'quiet-at-rest' // at rest, no watched kind is written, and no write triggers its own reconcile
   | 'fight' // two writers that set a field to different values are slowed down and logged
   | 'warnings'; // a Warning event is recorded
 
@@ -49,7 +49,7 @@ export class Invariants {
   responded(request: string, object: KubeObject | undefined, isUnwatched: boolean): void {
     const stamp = object && foreignStamp(object);
     this.expect(stamp === undefined, 'successor', `${request} wrote ${stamp} into the object ${object?.metadata.uid}`);
-    this.expect(!this.isAuditing || isUnwatched, 'no-writes', `at rest it sends ${request}`);
+    this.expect(!this.isAuditing || isUnwatched, 'quiet-at-rest', `at rest it sends ${request}`);
   }
 
   async wrote(target: Target, wanted: object | undefined, returned?: KubeObject): Promise<void> {

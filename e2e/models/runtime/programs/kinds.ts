@@ -40,6 +40,8 @@ const content = {
   members: { ...strings, 'x-kubernetes-list-type': 'set' },
   ports,
   group: { type: 'object', required: ['ports'], properties: { ports } },
+  routes: { type: 'array', items: { type: 'object', properties: { tags: strings, ports } } },
+  omitEmpty: strings,
   patched: { type: 'object', properties: { entries: map, tags: strings, ports } },
 };
 const condition = { type: text, status: text, reason: text, message: text, lastTransitionTime: text };
@@ -57,15 +59,13 @@ export const crds: readonly KubeObject[] = [kinds.Team, kinds.Widget].map(({ kin
     group,
     scope: 'Namespaced',
     names: { kind, plural },
-    versions: [
-      {
-        name: 'v1',
-        served: true,
-        storage: true,
-        subresources: { status: {} },
-        schema: { openAPIV3Schema: { type: 'object', properties } },
-      },
-    ],
+    versions: ['v1', 'v2'].map((name) => ({
+      name,
+      served: true,
+      storage: name === 'v1',
+      subresources: { status: {} },
+      schema: { openAPIV3Schema: { type: 'object', properties } },
+    })),
   },
 }));
 

@@ -1,10 +1,11 @@
 /** The API server of the generated programs, embedded or real. Histories share it, each in a namespace of its own. */
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { startApiServer } from '@k8sop/apiserver';
-import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import { CustomResourceDefinition, MutatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import { type AnyKind, type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
+import { type OmitEmptyWebhook, serveOmitEmptyWebhook } from '../../omit-empty-webhook.ts';
 import { authOf } from '../restarting-operator.ts';
-import { crds, kinds } from './kinds.ts';
+import { crds, group, kinds } from './kinds.ts';
 
 export interface ModelCluster extends AsyncDisposable {
   readonly user: HttpKubeClient;
@@ -29,7 +30,8 @@ export async function embeddedCluster(): Promise<ModelCluster> {
       operator: { name: 'operator', deny: [{ verbs: ['get'], resources: ['teams'] }] },
     },
   });
-  const user = await withCrds(authOf({ url: api.url, token: api.token('user') }));
+  const webhook = await serveOmitEmptyWebhook(group);
+  const user = await install(authOf({ url: api.url, token: api.token('user') }), webhook);
   return {
     user,
     operator: authOf({ url: api.url, token: api.token('operator') }),
@@ -40,24 +42,30 @@ export async function embeddedCluster(): Promise<ModelCluster> {
     async [Symbol.asyncDispose]() {
       await user[Symbol.asyncDispose]();
       await api.stop();
+      webhook[Symbol.dispose]();
     },
   };
 }
 
 export async function realCluster(access: Parameters<typeof authOf>[0]): Promise<ModelCluster> {
-  const user = await withCrds(authOf(access));
+  const webhook = await serveOmitEmptyWebhook(group);
+  const user = await install(authOf(access), webhook);
   return {
     user,
     operator: authOf(access),
     isReal: true,
     delivery: (patience) => delay(deliveryMs * patience),
-    [Symbol.asyncDispose]: () => user[Symbol.asyncDispose](),
+    async [Symbol.asyncDispose]() {
+      await user[Symbol.asyncDispose]();
+      webhook[Symbol.dispose]();
+    },
   };
 }
 
-async function withCrds(auth: ClusterAuth): Promise<HttpKubeClient> {
+async function install(auth: ClusterAuth, { configuration }: OmitEmptyWebhook): Promise<HttpKubeClient> {
   const client = new HttpKubeClient({ auth });
   const signal = AbortSignal.timeout(120_000);
+  await client.apply(MutatingWebhookConfiguration as AnyKind, configuration, { fieldManager: 'model', signal });
   for (const crd of crds)
     await client.apply(CustomResourceDefinition as AnyKind, crd, { fieldManager: 'model', signal });
   for (const kind of [kinds.Team, kinds.Widget]) while (!(await client.serves(kind, { signal }))) await delay(50);

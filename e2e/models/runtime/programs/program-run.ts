@@ -26,6 +26,8 @@ export interface Observer {
   warned(team: KubeObject): void;
   /** The handler returns, or throws `error`. */
   ended(team: KubeObject, error: Error | undefined): void;
+  /** Keys from outside the cluster, which the status has instead of those of the spec. */
+  statusKeys(): readonly string[] | undefined;
   /** The contest that this Team takes part in now. */
   contest(team: string): Contest['call'] | undefined;
 }
@@ -94,7 +96,10 @@ export class ProgramRun {
       case 'prune':
         return this.#prune(call.kind);
       case 'setStatus': {
-        const { written, wanted } = this.#content(call.hasValue ? stampOf(this.#team) : undefined);
+        const { written, wanted } = this.#content(
+          call.hasValue ? stampOf(this.#team) : undefined,
+          this.#observer.statusKeys(),
+        );
         await ctx.setStatus(written as never);
         return this.#observer.wrote(self, { status: wanted });
       }
@@ -121,19 +126,23 @@ export class ProgramRun {
   }
 
   /** The maps and lists of a custom resource, as they are written and as they must be stored. */
-  #content(value: string | undefined): { readonly written: object; readonly wanted: object } {
-    const present = this.#spec.keys;
-    const entries = this.#entries();
+  #content(
+    value: string | undefined,
+    present = this.#spec.keys,
+  ): { readonly written: object; readonly wanted: object } {
+    const entries = this.#entries(present);
     const ports = present.map((name) => ({ name }));
     const group = { ports: [...ports, ...(present.includes('x') ? [{ name: 'more', options: entries }] : [])] };
-    const all = { value, entries, tags: present, members: present, ports: [{ name: 'main', options: entries }], group };
+    const routes = [{ tags: ['first'], ports }, { ports: [{ name: 'main' }] }];
+    const lists = { tags: present, members: present, omitEmpty: present, routes };
+    const all = { value, entries, ...lists, ports: [{ name: 'main', options: entries }], group };
     const stored = withRemovals(entries);
     const wanted = { ...all, entries: stored, ports: [{ name: 'main', options: stored }] };
     return { written: this.#setup.keepsEmpty ? all : withoutEmpty(all), wanted };
   }
 
-  #entries(): Readonly<Record<string, string>> {
-    return Object.fromEntries(this.#spec.keys.map((key) => [key, `${this.#ctx.name} ${this.#spec.value}`]));
+  #entries(present = this.#spec.keys): Readonly<Record<string, string>> {
+    return Object.fromEntries(present.map((key) => [key, `${this.#ctx.name} ${this.#spec.value}`]));
   }
 
   async #applyChild({ id, kind, when, options, isPatched }: Extract<Call, { target: 'child' }>): Promise<void> {

@@ -17,6 +17,7 @@ import {
   type Fault,
   type History,
   isCached,
+  keys,
   kindNames,
   type Step,
   teams,
@@ -34,6 +35,7 @@ const restSeconds = [1, 3, 3, 6];
 const maxBurst = 150;
 /** Two writers whose delay doubles from 200 ms write less often in `contestSeconds`. */
 const maxContestWrites = 40;
+const reconcilesAtRest = 3;
 const contestSeconds = 4;
 const contested: Target = { kind: 'Widget', name: 'contested' };
 const emptySpec = { keys: [], value: 'v0' };
@@ -71,6 +73,9 @@ class Run {
   /** What happens to the next request. */
   #breaks: 'reject' | 'loseResponse' | undefined;
   #writes = 0;
+  /** The names of the Teams whose handlers have ended, once for each reconcile. */
+  #reconciled: (string | undefined)[] = [];
+  #statusKeys: readonly string[] | undefined;
   #contest: Contest | undefined;
   /** Whether the operator may not have been told of a change. */
   #isUnaware: boolean;
@@ -84,7 +89,7 @@ class Run {
     const used = kindNames.filter(
       (kind) => kind === 'Widget' || calls.some((call) => 'kind' in call && call.kind === kind),
     );
-    this.#user = new User(cluster.user, this.#namespace, used);
+    this.#user = new User(cluster.user, this.#namespace, used, history.setup);
     this.#invariants = new Invariants(this.#user);
     this.#isUnaware = used.some((kind) => history.setup.kinds[kind].watches !== 'all');
   }
@@ -97,6 +102,8 @@ class Run {
     await this.#settle();
     for (const step of steps) if (violations.length === 0) await this.#perform(step);
     if (violations.length === 0 && steps.at(-1)?.wait !== 'rest') await this.#rest();
+    const setsStatus = this.#history.reconcile.some(({ member }) => member === 'setStatus');
+    if (violations.length === 0 && setsStatus) await this.#changeStatus();
     if (violations.length === 0 && contest !== undefined) await this.#contend(contest);
     return violations[0];
   }
@@ -111,7 +118,11 @@ class Run {
       wrote: (...write) => invariants.wrote(...write),
       read: (...read) => invariants.read(...read),
       warned: (team) => invariants.warned(team),
-      ended: (team, error) => invariants.ended(team, error),
+      ended: (team, error) => {
+        this.#reconciled.push(team.metadata.name);
+        invariants.ended(team, error);
+      },
+      statusKeys: () => this.#statusKeys,
       contest: (team) => (this.#contest?.against === 'team' || team === teams[0] ? this.#contest?.call : undefined),
     };
     const warn = (message: string, fields?: object): void => {
@@ -199,7 +210,7 @@ class Run {
 
   async #write(name: string, send: () => Promise<unknown>): Promise<unknown> {
     if (++this.#writes > maxBurst) {
-      this.#invariants.expect(false, 'no-writes', `it never settles: ${name}`);
+      this.#invariants.expect(false, 'quiet-at-rest', `it never settles: ${name}`);
       this.#operator.crash();
     }
     const response = (await send()) as { readonly object?: KubeObject };
@@ -233,11 +244,29 @@ class Run {
       if (changed.length > 0) objects = await this.#calm();
     }
     if (invariants.violations.length > 0) return;
-    invariants.beginAudit();
-    this.#resync();
-    await this.#wait(1);
-    invariants.isAuditing = false;
+    await this.#audit();
     await invariants.checkWarnings();
+  }
+
+  async #audit(): Promise<void> {
+    this.#invariants.beginAudit();
+    for (let count = 0; count < reconcilesAtRest; count++) {
+      this.#resync();
+      await this.#wait(1);
+    }
+    this.#invariants.isAuditing = false;
+  }
+
+  /** Fills and empties the status while nothing else changes, so only the operator's own writes could trigger a second reconcile. */
+  async #changeStatus(): Promise<void> {
+    for (const present of [keys, []]) {
+      [this.#statusKeys, this.#reconciled] = [present, []];
+      this.#resync();
+      await this.#wait(1);
+      const isOnce = new Set(this.#reconciled).size === this.#reconciled.length;
+      this.#invariants.expect(isOnce, 'quiet-at-rest', 'a write of the status triggers its own reconcile');
+    }
+    await this.#audit();
   }
 
   /** Lets retries and garbage collection finish. Returns all objects. */

@@ -1,8 +1,9 @@
 /** The user of one history, in its namespace. This client reads the truth, and also stands in for the garbage collector. */
 import { type AnyKind, isStatusError, type KubeClient, type KubeObject, type ListOptions } from '@k8sop/runtime';
+import { omitEmptyLabels } from '../../omit-empty-webhook.ts';
 import { merge } from './effects.ts';
-import { type Change, type KindName, sharedNames } from './history.ts';
-import { kinds, lastApplied, manifestOf, withEntries } from './kinds.ts';
+import { type Change, type KindName, type Setup, sharedNames } from './history.ts';
+import { group, kinds, lastApplied, manifestOf, withEntries } from './kinds.ts';
 import type { Target } from './program-run.ts';
 
 const options = { fieldManager: 'kubectl', signal: new AbortController().signal };
@@ -21,15 +22,18 @@ export class User {
   readonly #client: KubeClient;
   readonly #namespace: string;
   readonly #kinds: readonly KindName[];
+  readonly #setup: Setup;
 
-  constructor(client: KubeClient, namespace: string, used: readonly KindName[]) {
+  constructor(client: KubeClient, namespace: string, used: readonly KindName[], setup: Setup) {
+    this.#setup = setup;
     this.#client = client;
     this.#namespace = namespace;
     this.#kinds = used;
   }
 
   async prepare(): Promise<void> {
-    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: this.#namespace } };
+    const labels = this.#setup.hasWebhook ? omitEmptyLabels : {};
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: this.#namespace, labels } };
     await this.#client.create(Namespace, namespace, options);
     for (const kind of this.#kinds) for (const name of sharedNames) await this.create({ kind, name });
   }
@@ -69,7 +73,9 @@ export class User {
 
   async patch({ kind, name }: Target, patch: object): Promise<void> {
     const subresource = 'status' in patch ? { subresource: 'status' } : {};
-    await this.#client.mergePatch(kinds[kind], this.#key(name), patch, { ...options, ...subresource });
+    const isSecond = this.#setup.usesSecondVersion && kinds[kind].apiVersion.startsWith(group);
+    const version = isSecond ? { ...kinds[kind], apiVersion: `${group}/v2` } : kinds[kind];
+    await this.#client.mergePatch(version, this.#key(name), patch, { ...options, ...subresource });
   }
 
   /** Deletes the children of Teams that are gone, and finishes the deletions that wait for dependents. */
