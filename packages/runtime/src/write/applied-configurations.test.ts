@@ -22,7 +22,7 @@ it('evicts the entries of deleted objects and keeps the others, however many are
   };
   const names = Array.from({ length: 5_000 }, (_, i) => `goes-${i}`);
   for (const name of ['stays', ...names]) apply(name);
-  const known = ['stays', ...names].filter((name) => configurations.has(configurationOf(requestFor(name))));
+  const known = ['stays', ...names].filter((name) => configurations.last(configurationOf(requestFor(name)).subject));
   expect(known[0]).toBe('stays');
   expect(known.length).toBeLessThanOrEqual(1_000);
 });

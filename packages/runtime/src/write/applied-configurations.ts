@@ -14,7 +14,7 @@ import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
 import { fenceAnnotation } from './desired-match.ts';
 import { applyEntry, type FieldSet, otherManagersFields } from './field-set.ts';
-import { isCustom } from './merged-content.ts';
+import { isCustom } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
 /** The maximum number of entries, some 800 bytes each. An evicted one costs a no-op request. */
@@ -31,7 +31,7 @@ export interface Configuration {
   readonly text: string;
 }
 
-interface LastApply {
+export interface LastApply {
   readonly kind: ResourceKind;
   readonly key: ObjectKey;
   readonly digest: string;
@@ -80,45 +80,8 @@ export class AppliedConfigurations {
     this.#exists = exists;
   }
 
-  /** Whether there is an entry for the subject. */
-  has({ subject }: Configuration): boolean {
-    return this.#entries.has(subject);
-  }
-
-  /** Whether this exact configuration is still applied to `live`. */
-  isApplied<T extends KubeObject>(configuration: Configuration, request: ApplyRequest<T>, live: T): boolean {
-    const last = this.#entries.get(configuration.subject);
-    if (last === undefined || last.digest !== configuration.digest || last.uid !== live.metadata.uid) return false;
-    if (last.resourceVersion === live.metadata.resourceVersion) return true;
-    const intact =
-      last.owned !== undefined &&
-      sameJson(last.owned, applyEntry(live, request)) &&
-      last.leadership === leadershipOf(request, live) &&
-      (last.others === undefined || sameJson(last.others, otherManagersFields(live, request)));
-    if (intact) this.note(configuration, request, live);
-    return intact;
-  }
-
-  /** Whether this exact configuration was applied last, and another client has since changed or deleted the result. */
-  isUndone<T extends KubeObject>(configuration: Configuration, live: T | undefined): boolean {
-    const last = this.#entries.get(configuration.subject);
-    if (last?.digest !== configuration.digest) return false;
-    return live === undefined || last.uid !== live.metadata.uid || (last.owned !== undefined && !last.yields);
-  }
-
-  /**
-   * Who reverted the apply, where no conflict names a manager: `''` for a client that deleted the object, and
-   * `'unknown'` for one that removed a field, which leaves no trace. Only an apply under our own name renews our entry
-   * in `managedFields` or adds to it.
-   */
-  undoer<T extends KubeObject>({ subject }: Configuration, request: ApplyRequest<T>, live: T | undefined): string {
-    const last = this.#entries.get(subject);
-    if (live === undefined || last?.uid !== live.metadata.uid) return '';
-    const [before, now] = [last?.owned, applyEntry(live, request)];
-    const isReapplied =
-      now !== undefined &&
-      ((now.time ?? '') > (before?.time ?? '') || !isWithin(now.fieldsV1 as FieldSet, before?.fieldsV1 as FieldSet));
-    return isReapplied ? request.fieldManager : 'unknown';
+  last(subject: string): LastApply | undefined {
+    return this.#entries.get(subject);
   }
 
   /** A request is sent: until its response arrives, the last apply that the server carried out is unknown. */
@@ -156,6 +119,37 @@ export class AppliedConfigurations {
     }
     this.#sweepAt = Math.max(minSweepSize, 2 * this.#entries.size);
   }
+}
+
+/** Whether `live` still has what `last` applied. */
+export function isIntact<T extends KubeObject>(last: LastApply, request: ApplyRequest<T>, live: T): boolean {
+  if (last.uid !== live.metadata.uid) return false;
+  if (last.resourceVersion === live.metadata.resourceVersion) return true;
+  return (
+    last.owned !== undefined &&
+    sameJson(last.owned, applyEntry(live, request)) &&
+    last.leadership === leadershipOf(request, live) &&
+    (last.others === undefined || sameJson(last.others, otherManagersFields(live, request)))
+  );
+}
+
+/**
+ * Who has reverted `last`, given that applying it again has changed `live`: `''` for a client that deleted the object, and `'unknown'`
+ * for one that removed a field, which leaves no trace. Undefined if a yielded field may have become free instead.
+ */
+export function undoerOf<T extends KubeObject>(
+  last: LastApply,
+  request: ApplyRequest<T>,
+  live: T | undefined,
+): string | undefined {
+  if (live === undefined || last.uid !== live.metadata.uid) return '';
+  if (last.owned === undefined || last.yields) return undefined;
+  const now = applyEntry(live, request);
+  if (now === undefined) return 'unknown';
+  // Only an apply under our own name renews our entry in `managedFields` or adds to it.
+  const isRenewed = (now.time ?? '') > (last.owned.time ?? '');
+  const hasGrown = !isWithin(now.fieldsV1 as FieldSet, last.owned.fieldsV1 as FieldSet);
+  return isRenewed || hasGrown ? request.fieldManager : 'unknown';
 }
 
 function isWithin(fields: FieldSet | undefined, all: FieldSet | undefined): boolean {

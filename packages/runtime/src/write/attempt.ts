@@ -2,8 +2,9 @@
 import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { fenceAnnotation } from './desired-match.ts';
-import { mayMiss, type SeenObject } from './merged-content.ts';
+import { mayMiss } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
+import type { SeenObject } from './write-caches.ts';
 
 /** The preconditions that the server checks before it writes. */
 export type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;

@@ -44,7 +44,7 @@ export function matchesDesired<T extends KubeObject>(
   desired: T,
   live: T,
   by: MatchRequest,
-  forms: StoredForms = new StoredForms(),
+  forms: Pick<StoredForms, 'isForm'> = new StoredForms(),
 ): boolean {
   return compare(desired, live, by, (...value) => forms.isForm(...value));
 }

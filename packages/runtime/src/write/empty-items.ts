@@ -7,7 +7,8 @@ import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../obj
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { isObject } from './desired-match.ts';
 import { applyEntry, type FieldSet, hasKeys, keyedItems } from './field-set.ts';
-import { holds, isCustom } from './merged-content.ts';
+import { holds } from './merged-content.ts';
+import { isCustom } from './missed-content.ts';
 
 /** `desired` with the keys of its empty items. Sends a request only for a custom resource that has an empty list item. */
 export async function withKeysOfEmptyItems<T extends KubeObject>(

@@ -3,7 +3,15 @@
  * by its key fields, `v:…` an item of a set, `.` the item itself. An empty node is a leaf: a scalar or
  * a value replaced as a whole. The node of a list therefore shows how the server merges that list.
  */
-import type { JsonArray, JsonObject, JsonValue, KubeObject, ManagedFieldsEntry } from '../object/kube-object.ts';
+import { valueAt } from '../object/json-pointer.ts';
+import {
+  asJson,
+  type JsonArray,
+  type JsonObject,
+  type JsonValue,
+  type KubeObject,
+  type ManagedFieldsEntry,
+} from '../object/kube-object.ts';
 
 export interface FieldSet {
   readonly [name: string]: FieldSet;
@@ -82,6 +90,22 @@ function isApplyOf(entry: ManagedFieldsEntry, by: Applier): boolean {
     entry.manager === by.fieldManager &&
     (entry.subresource ?? '') === (by.subresource ?? '')
   );
+}
+
+/** False if `entry` is of another API version, and names a field that `object` lacks. That field may have another name here. */
+export function fitsVersion({ apiVersion, fieldsV1 }: ManagedFieldsEntry, object: KubeObject): boolean {
+  return apiVersion === object.apiVersion || hasFields(asJson(object), fieldsV1 as FieldSet);
+}
+
+/** Ignores the metadata, which is the same in all versions. */
+function hasFields(value: JsonValue | undefined, node: FieldSet): boolean {
+  const fields = Object.entries(node).filter(([name]) => name.startsWith('f:') && name !== 'f:metadata');
+  return value !== undefined && fields.every(([name, below]) => hasFields(valueAt(value, [name.slice(2)]), below));
+}
+
+/** A leaf owns a scalar, a map or a list that is replaced whole, or a map that was applied empty. */
+export function isLeaf(node: FieldSet): boolean {
+  return Object.keys(node).length === 0;
 }
 
 /** The nodes of this name, in the sets that have one. */

@@ -1,213 +1,222 @@
 /**
  * The content that a manifest asks for in a stored custom resource: its values are set, what it no longer sets is removed, and the
- * fields of other managers stay. Pure. `repairs/content-patch.ts` writes it where server-side apply cannot.
+ * fields of other managers stay. Pure. `repairs/content-patch.ts` writes it where server-side apply cannot. The test beside this file is
+ * a table of examples.
  */
-import { kindOf } from '@k8sop/builders/kinds';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';
-import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
+import {
+  asJson,
+  type JsonArray,
+  type JsonObject,
+  type JsonValue,
+  type KubeObject,
+  type ManagedFieldsEntry,
+} from '../object/kube-object.ts';
 import { isObject } from './desired-match.ts';
 import {
   applyEntry,
   type FieldSet,
+  fitsVersion,
   foreignEntries,
   hasKeys,
+  isLeaf,
   itemsNamed,
+  type KeyedItem,
   keyedItems,
+  nodesAt,
   ownFields,
-  patchEntry,
   unionOf,
 } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
-/** The object as it was last seen. */
-export interface SeenObject<T extends KubeObject> {
-  readonly live: T | undefined;
-  /** Whether `live` lacks all but its metadata. */
-  readonly metadataOnly: boolean;
-  /** Whether an absent `live` means that the object does not exist. */
-  readonly isCovered: boolean;
-}
-
-type Write = Pick<ApplyRequest<KubeObject>, 'desired' | 'fieldManager' | 'subresource'>;
+export type Write = Pick<ApplyRequest<KubeObject>, 'desired' | 'fieldManager' | 'subresource'>;
 type Value = JsonValue | undefined;
 
-/** One place in the manifest, in the stored object and in `managedFields`. */
-interface Place {
-  readonly desired: Value;
-  readonly live: Value;
-  readonly applied: FieldSet | undefined;
-  /** `applied`, and what an earlier patch has written. */
-  readonly ours: FieldSet | undefined;
-  readonly theirs: readonly FieldSet[];
-  readonly isItem?: boolean;
-}
-
-interface Changes {
-  removes: boolean;
+/** What the merge has found so far. Paths are like `spec.rules[0].name`. */
+interface Findings {
+  /** Our fields that the manifest no longer sets. */
+  readonly removed: string[];
+  /** The removed entries of maps in which another manager has fields. */
+  readonly harmed: string[];
+  /** Whether a changed value holds a `null`. */
   setsNull: boolean;
   /** Whether a `null` replaces a map or a list. */
   clears: boolean;
-  /** Whether an entry of a map would go with another manager's fields in it. */
-  harms: boolean;
+}
+
+export interface MergedContent extends Readonly<Findings> {
+  readonly operations: readonly JsonPatchOperation[];
+}
+
+/** One place in the manifest, in the stored object and in `managedFields`. */
+interface Place {
+  readonly path: string;
+  readonly desired: Value;
+  readonly live: Value;
+  /** What our last apply owns. */
+  readonly applied: FieldSet | undefined;
+  /** `applied`, and what an earlier content patch owns. */
+  readonly ours: FieldSet | undefined;
+  readonly theirs: readonly FieldSet[];
+  /** Only an item of a list has them. An item of a set has `{}`. */
+  readonly keys?: JsonObject;
 }
 
 const metadataPaths = ['labels', 'annotations', 'finalizers', 'ownerReferences'].map((name) => ['metadata', name]);
+const unchanged: MergedContent = { removed: [], harmed: [], setsNull: false, clears: false, operations: [] };
 
-export function isCustom({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean {
-  return kindOf(apiVersion, kind) === undefined;
-}
-
-/**
- * Whether a successful apply could miss the manifest: drop a list that it empties, keep a value that it replaces by `null`, or keep one
- * that it omits while the entry of a patch holds it.
- */
-export function mayMiss(write: Write, { live, metadataOnly, isCovered }: SeenObject<KubeObject>): boolean {
-  if (!isCustom(write.desired) || (live === undefined && isCovered)) return false;
-  const hasEntry = live !== undefined && patchEntry(live, write) !== undefined;
-  const isBlank = (value: Value): boolean => typeof value === 'object' && Object.keys(value ?? {}).length === 0;
-  if (!hasEntry && !holds({ ...asJson(write.desired), metadata: undefined }, isBlank)) return false;
-  if (live === undefined || metadataOnly) return true;
-  const { removes, clears } = mergedContent(write, live);
-  return clears || removes;
-}
-
-/** Has no changes where it cannot tell which fields are whose, or cannot keep those of others. */
-export function mergedContent(
-  write: Write,
-  live: KubeObject,
-): Changes & { readonly operations: readonly JsonPatchOperation[] } {
-  const none = { removes: false, setsNull: false, clears: false, harms: false, operations: [] };
+/** Changes nothing where it cannot tell which fields are whose, or where it would harm those of others. */
+export function mergedContent(write: Write, live: KubeObject): MergedContent {
   const others = foreignEntries(live, write);
+  if (others.some((entry) => isOfSamePart(entry, write) && !fitsVersion(entry, live))) return unchanged;
   const root: Place = {
+    path: '',
     desired: asJson(write.desired),
     live: asJson(live),
     applied: applyEntry(live, write)?.fieldsV1 as FieldSet | undefined,
     ours: ownFields(live, write),
     theirs: others.map(({ fieldsV1 }) => fieldsV1 as FieldSet),
   };
-  const isUnclear = ({ apiVersion, subresource, fieldsV1 }: (typeof others)[number]): boolean =>
-    (subresource === 'status') === (write.subresource === 'status') &&
-    apiVersion !== live.apiVersion &&
-    !fits(fieldsV1 as FieldSet, root.live);
-  if (others.some(isUnclear)) return none;
-  const names = Object.keys({ ...live, ...write.desired }).filter((name) => name !== 'metadata');
-  const paths = write.subresource === 'status' ? [['status']] : [...names.map((name) => [name]), ...metadataPaths];
-  const changes: Changes = { ...none };
-  const operations = paths.flatMap((path): JsonPatchOperation[] => {
+  const findings: Findings = { removed: [], harmed: [], setsNull: false, clears: false };
+  const operations: JsonPatchOperation[] = [];
+  for (const path of writablePaths(write, live)) {
     const place = path.reduce(fieldOf, root);
     // The API server reads `null` in the metadata as absent.
-    const value = merge(path[0] === 'metadata' ? { ...place, desired: place.desired ?? undefined } : place, changes);
-    if (sameJson(value, place.live)) return [];
-    return [
-      value === undefined ? { op: 'remove', path: pointerTo(path) } : { op: 'add', path: pointerTo(path), value },
-    ];
-  });
-  return changes.harms ? none : { ...changes, operations };
+    const desired = path[0] === 'metadata' && place.desired === null ? undefined : place.desired;
+    const value = merge({ ...place, desired }, findings);
+    if (sameJson(value, place.live)) continue;
+    if (value === undefined) operations.push({ op: 'remove', path: pointerTo(path) });
+    else operations.push({ op: 'add', path: pointerTo(path), value });
+  }
+  if (findings.harmed.length > 0) return { ...unchanged, harmed: findings.harmed };
+  return { ...findings, operations };
 }
 
-function merge(place: Place, changes: Changes): Value {
-  const { desired, live, applied, ours, theirs } = place;
-  // An item goes whole unless another manager has added it too, as in server-side apply.
-  const isOnlyOurs =
-    theirs.length === 0 || (applied?.['.'] !== undefined && !theirs.some((node) => isLeaf(node) || '.' in node));
-  if (desired === undefined && (ours === undefined || live === undefined)) return live;
-  if (desired === undefined && isOnlyOurs) {
-    changes.harms ||= theirs.length > 0 && place.isItem !== true;
-    return void (changes.removes = true);
-  }
-  const nodes = ours === undefined ? theirs : [ours, ...theirs];
-  const isWhole =
-    typeof live !== 'object' || live === null || (nodes.length > 0 ? nodes.every(isLeaf) : Array.isArray(live));
+/** The status and the rest of an object are written separately. */
+function isOfSamePart(entry: ManagedFieldsEntry, write: Write): boolean {
+  return (entry.subresource === 'status') === (write.subresource === 'status');
+}
+
+function writablePaths({ desired, subresource }: Write, live: KubeObject): readonly (readonly string[])[] {
+  if (subresource === 'status') return [['status']];
+  const names = Object.keys({ ...live, ...desired }).filter((name) => name !== 'metadata');
+  return [...names.map((name) => [name]), ...metadataPaths];
+}
+
+/** The value that belongs at `place`; undefined if there is none. */
+function merge(place: Place, findings: Findings): Value {
+  const { desired, live, theirs } = place;
+  if (desired === undefined) return mergeOmitted(place, findings);
   const isCleared = desired === null && theirs.every(isLeaf);
-  if (!isWhole && !isCleared) return Array.isArray(live) ? mergeItems(place, changes) : mergeFields(place, changes);
-  if (desired === undefined || sameJson(desired, live)) return live;
-  changes.setsNull ||= holds(desired, (value) => value === null);
-  changes.clears ||= isCleared && typeof live === 'object';
+  if (!isAtomic(place) && !isCleared) return mergeParts(place, findings);
+  if (sameJson(desired, live)) return live;
+  if (holds(desired, (value) => value === null)) findings.setsNull = true;
+  if (isCleared && typeof live === 'object') findings.clears = true;
   return desired;
 }
 
-function mergeFields(place: Place, changes: Changes): JsonObject {
-  const names = new Set([place.live, place.desired].flatMap((value) => (isObject(value) ? Object.keys(value) : [])));
-  const entries = [...names].map((name) => [name, merge(fieldOf(place, name), changes)] as const);
-  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+function mergeOmitted(place: Place, findings: Findings): Value {
+  const { path, live, ours, theirs, keys } = place;
+  if (ours === undefined || live === undefined) return live;
+  if (isShared(place)) return isAtomic(place) ? live : mergeParts(place, findings);
+  findings.removed.push(path);
+  if (theirs.length > 0 && keys === undefined) findings.harmed.push(path);
+  return undefined;
+}
+
+/** As in server-side apply, an item or an entry that only we have added is not shared, even if others have set fields in it. */
+function isShared({ applied, theirs }: Place): boolean {
+  const weAddedIt = applied?.['.'] !== undefined;
+  const theyAddedIt = theirs.some((node) => isLeaf(node) || '.' in node);
+  return weAddedIt ? theyAddedIt : theirs.length > 0;
+}
+
+/** Whether the stored value is replaced whole. Without an owner, a list counts as atomic and a map does not. */
+function isAtomic({ live, ours, theirs }: Place): boolean {
+  if (typeof live !== 'object' || live === null) return true;
+  const owners = ours === undefined ? theirs : [ours, ...theirs];
+  return owners.length === 0 ? Array.isArray(live) : owners.every(isLeaf);
+}
+
+function mergeParts(place: Place, findings: Findings): JsonValue {
+  return Array.isArray(place.live) ? mergeItems(place, findings) : mergeFields(place, findings);
+}
+
+function mergeFields(place: Place, findings: Findings): JsonObject {
+  const names = new Set([place.live, place.desired].filter(isObject).flatMap((map) => Object.keys(map)));
+  const fields = new Map<string, JsonValue>();
+  for (const name of names) {
+    const value = merge(fieldOf(place, name), findings);
+    if (value !== undefined) fields.set(name, value);
+  }
+  return Object.fromEntries(fields);
 }
 
 /** The items of the manifest come in its order, and the others keep their place between them. */
-function mergeItems(place: Place, changes: Changes): JsonArray {
-  const wanted = (Array.isArray(place.desired) ? place.desired : []) as JsonArray;
-  const keyed = keyedItems(place.theirs.reduce<FieldSet>(unionOf, place.ours ?? {}));
-  const stored = (place.live as JsonArray).map((live) => {
-    const { name = `v:${JSON.stringify(live)}`, keys } = keyed.find((item) => hasKeys(live, item.keys)) ?? {};
-    const [desired] = keys === undefined ? wanted.filter((item) => sameJson(item, live)) : itemsNamed(wanted, keys);
-    // An omitted key has a default, which only our own item is known to have.
-    const isMeant = keys === undefined || hasKeys(desired, keys) || place.ours?.[name] !== undefined;
-    return { keys, isItem: true, ...below(place, name, isMeant ? desired : undefined, live) };
-  });
+function mergeItems(list: Place, findings: Findings): JsonArray {
+  const wanted = wantedItems(list);
+  const owned = keyedItems(list.theirs.reduce<FieldSet>(unionOf, list.ours ?? {}));
+  const stored = (list.live as JsonArray).map((_, index) => storedItem(list, index, owned));
   const values = wanted.map((desired) => {
-    const item = stored.find((one) => one.desired === desired);
-    return merge(item ?? below(place, '', desired, undefined), changes) as JsonValue;
+    const item = stored.find((one) => one.desired === desired) ?? newItem(list, desired);
+    return merge(item, findings) as JsonValue;
   });
-  let next = 0;
-  const merged = stored.flatMap((item) => {
-    if (item.desired !== undefined)
-      return values.slice(next, (next = Math.max(next, wanted.indexOf(item.desired) + 1)));
-    const kept = merge(item, changes);
-    return kept === undefined ? [] : [isObject(kept) ? { ...item.keys, ...kept } : kept];
-  });
-  return [...merged, ...values.slice(next)];
+  const merged: JsonValue[] = [];
+  let placed = 0;
+  for (const item of stored) {
+    if (item.desired === undefined) {
+      const kept = mergeOmitted(item, findings);
+      if (kept !== undefined) merged.push(isObject(kept) ? { ...item.keys, ...kept } : kept);
+      continue;
+    }
+    const end = Math.max(placed, wanted.indexOf(item.desired) + 1);
+    merged.push(...values.slice(placed, end));
+    placed = end;
+  }
+  return [...merged, ...values.slice(placed)];
 }
 
-function fieldOf(place: Place, name: string): Place {
-  return below(place, `f:${name}`, valueAt(place.desired, [name]), valueAt(place.live, [name]));
+function wantedItems({ desired }: Place): JsonArray {
+  return Array.isArray(desired) ? (desired as JsonArray) : [];
 }
 
-function below({ applied, ours, theirs }: Place, node: string, desired: Value, live: Value): Place {
+/** A stored item, with the item of the manifest that means it. `owned`: the keyed items of all managers. */
+function storedItem(list: Place, index: number, owned: readonly KeyedItem[]): Place {
+  const path = `${list.path}[${index}]`;
+  const live = (list.live as JsonArray)[index];
+  const keyed = owned.find(({ keys }) => hasKeys(live, keys));
+  if (keyed === undefined) {
+    const desired = wantedItems(list).find((item) => sameJson(item, live));
+    return { path, desired, live, keys: {}, ...ownersOf(list, `v:${JSON.stringify(live)}`) };
+  }
+  const { name, keys } = keyed;
+  const [candidate] = itemsNamed(wantedItems(list), keys);
+  // An omitted key has a default, which only our own item is known to have.
+  const isMeant = hasKeys(candidate, keys) || list.ours?.[name] !== undefined;
+  return { path, desired: isMeant ? candidate : undefined, live, keys, ...ownersOf(list, name) };
+}
+
+function newItem({ path }: Place, desired: JsonValue): Place {
+  return { path, desired, live: undefined, applied: undefined, ours: undefined, theirs: [] };
+}
+
+function fieldOf(map: Place, name: string): Place {
   return {
-    desired,
-    live,
-    applied: applied?.[node],
-    ours: ours?.[node],
-    theirs: theirs.flatMap((set) => set[node] ?? []),
+    path: map.path === '' ? name : `${map.path}.${name}`,
+    desired: valueAt(map.desired, [name]),
+    live: valueAt(map.live, [name]),
+    ...ownersOf(map, `f:${name}`),
   };
 }
 
-/** A leaf owns a scalar, or a map or a list that is replaced whole. */
-function isLeaf(node: FieldSet): boolean {
-  return Object.keys(node).length === 0;
-}
-
-/** Whether a field set of another API version names only fields that `value` has. All versions have the same metadata. */
-function fits(node: FieldSet, value: Value): boolean {
-  const fields = Object.entries(node).filter(([name]) => name.startsWith('f:') && name !== 'f:metadata');
-  return value !== undefined && fields.every(([name, part]) => fits(part, valueAt(value, [name.slice(2)])));
+function ownersOf({ applied, ours, theirs }: Place, node: string): Pick<Place, 'applied' | 'ours' | 'theirs'> {
+  return { applied: applied?.[node], ours: ours?.[node], theirs: nodesAt(theirs, node) };
 }
 
 /** Whether `value`, or any part of it, is wanted. */
 export function holds(value: Value, isWanted: (value: Value) => boolean): boolean {
-  return (
-    isWanted(value) ||
-    (typeof value === 'object' && value !== null && Object.values(value).some((part) => holds(part, isWanted)))
-  );
-}
-
-/** Whether an empty map or list of the manifest is missing in `applied`. Server-side apply drops one that it has just emptied. */
-export function hasLostContainer({ desired, subresource }: Write, applied: KubeObject): boolean {
-  const names = Object.keys(desired).filter(
-    (name) => name !== 'metadata' && (name === 'status') === (subresource === 'status'),
-  );
-  return isCustom(desired) && names.some((name) => isLost(asJson(desired)[name], asJson(applied)[name]));
-}
-
-function isLost(desired: Value, stored: Value): boolean {
-  if (typeof desired !== 'object' || desired === null) return false;
-  if (stored === undefined || stored === null) return true;
-  if (!Array.isArray(stored))
-    return Object.entries(desired).some(([name, part]) => isLost(part, valueAt(stored, [name])));
-  // The items of other managers lie between ours.
-  return Object.values(desired).some((item) => {
-    const scalars = Object.fromEntries(Object.entries(item ?? {}).filter(([, part]) => typeof part !== 'object'));
-    return (stored as JsonArray).some((one) => hasKeys(one, scalars) && isLost(item, one));
-  });
+  if (isWanted(value)) return true;
+  return typeof value === 'object' && value !== null && Object.values(value).some((part) => holds(part, isWanted));
 }

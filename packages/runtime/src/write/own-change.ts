@@ -4,6 +4,7 @@
  * writer's change would be mistaken for our own and lost.
  */
 import { sameJson } from '@k8sop/builders/syntax';
+import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { isObject } from './desired-match.ts';
 import {
@@ -16,6 +17,7 @@ import {
   listShape,
   nodesAt,
 } from './field-set.ts';
+import { patchedFields } from './merge-patch.ts';
 
 /** Written by the server on every change. */
 const bookkeeping = new Set(['resourceVersion', 'generation', 'managedFields', 'selfLink']);
@@ -62,12 +64,46 @@ export function isOwnApply<T extends KubeObject>(write: AppliedWrite<T>): boolea
   });
 }
 
-/** Rule for patches: nothing changed outside `paths` (each a list of field names). */
-export function changedOnlyWithin<T extends KubeObject>(
-  before: T,
+export function isOwnJsonPatch<T extends KubeObject>(
+  before: T | undefined,
   after: T,
-  paths: readonly (readonly string[])[],
+  operations: readonly JsonPatchOperation[],
 ): boolean {
+  if (!hasMoved(before, after)) return false;
+  const version = before.metadata.resourceVersion;
+  const guarded = operations.some(
+    (one) => one.op === 'test' && one.path === '/metadata/resourceVersion' && one.value === version,
+  );
+  const written = operations.filter(({ op }) => op !== 'test').map(({ path }) => fieldOfPointer(path));
+  return guarded || changedOnlyWithin(before, after, written);
+}
+
+export function isOwnMergePatch<T extends KubeObject>(
+  before: T | undefined,
+  after: T,
+  patch: Partial<KubeObject>,
+): boolean {
+  const written = patchedFields(patch as JsonObject)
+    .filter(({ value }) => !isObject(value))
+    .map(({ path }) => path);
+  return hasMoved(before, after) && changedOnlyWithin(before, after, written);
+}
+
+/** An unchanged version proves nothing: any writer may have made it. */
+export function hasMoved<T extends KubeObject>(before: T | undefined, after: T): before is T {
+  return before !== undefined && before.metadata.resourceVersion !== after.metadata.resourceVersion;
+}
+
+/** Field names of a pointer; a list index or `-` stands for its list. */
+function fieldOfPointer(pointer: string): string[] {
+  const names = pointer.split('/').slice(1);
+  const last = names.at(-1) ?? '';
+  const field = last === '-' || /^\d+$/.test(last) ? names.slice(0, -1) : names;
+  return field.map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
+}
+
+/** Whether nothing changed outside `paths` (each a list of field names). */
+function changedOnlyWithin<T extends KubeObject>(before: T, after: T, paths: readonly (readonly string[])[]): boolean {
   return before.metadata.uid === after.metadata.uid && onlyWithin(forDiff(before), forDiff(after), paths);
 }
 

@@ -7,7 +7,7 @@ import { BoundedMap } from '../bounded-map.ts';
 import { asJson, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { valueAt } from '../object/json-pointer.ts';
 import { isObject } from './desired-match.ts';
-import { isCustom } from './merged-content.ts';
+import { isCustom } from './missed-content.ts';
 import { isPatched, type PatchedField } from './merge-patch.ts';
 import type { WriteOptions } from './object-writer.ts';
 
@@ -33,47 +33,52 @@ export interface Current<T extends KubeObject = KubeObject> {
 export class PatchedValues {
   readonly #fields = new BoundedMap<LastPatch>(maxFields);
 
-  /** Also records each field that `current` shows as patched, so that the result holds until the object changes. */
   isNoOp(fields: readonly PatchedField[], current: Current, by: WriteOptions): boolean {
-    const { object } = current;
-    return fields.every((field) => {
-      // A removal creates the maps above it, and a custom resource stores them.
-      const addsMap =
-        isCustom(object) && field.path[0] !== 'metadata' && !isObject(valueAt(asJson(object), field.path.slice(0, -1)));
-      const last = this.#fields.get(idOf(object, field, by));
-      const isCurrent = last !== undefined && last.resourceVersion === object.metadata.resourceVersion;
-      if (!current.shows(field.path) || !isPatched(asJson(object), field) || addsMap)
-        return isCurrent && last.sent === digestOf(field.value) && last.isKept;
-      // This version shows nothing any more once a handler has read it.
-      if (!isCurrent) this.note([field], undefined, object, by);
-      return true;
-    });
+    return fields.every((field) => showsValue(current, field) || this.#isRecorded(field, current.object, by));
   }
 
   /**
-   * Records a patch that has turned `before` into `after`. If it has set the same value again that another writer had changed, returns
-   * that writer's field manager, or `'unknown'`. A removal never counts: a handler acknowledges a request with it.
+   * A patch has turned `before` into `after`. If it has set the same value again that another writer had changed, returns that writer's
+   * field manager, or `'unknown'`. A removal never counts: a handler acknowledges a request with it.
    */
-  note(
-    fields: readonly PatchedField[],
-    before: Current | undefined,
-    after: KubeObject,
-    by: WriteOptions,
-  ): string | undefined {
-    let undoer: string | undefined;
-    for (const field of fields) {
-      const id = idOf(after, field, by);
-      const last = this.#fields.get(id);
-      const [sent, stored] = [digestOf(field.value), storedIn(after, field)];
-      const isKept = hasParts(valueAt(asJson(after), field.path), field.value);
-      this.#fields.set(id, { sent, stored, isKept, resourceVersion: after.metadata.resourceVersion });
-      if (last === undefined || before?.shows(field.path) !== true) continue;
+  undoer(fields: readonly PatchedField[], before: Current, after: KubeObject, by: WriteOptions): string | undefined {
+    const undone = fields.find((field) => {
+      const last = this.#fields.get(idOf(after, field, by));
+      if (last === undefined || field.value === null || !before.shows(field.path)) return false;
       const found = storedIn(before.object, field);
-      const isUndone = found !== last.stored && found !== stored && sent === last.sent && field.value !== null;
-      if (isUndone) undoer ??= managerOf(before.object, field);
-    }
-    return undoer;
+      return last.sent === digestOf(field.value) && found !== last.stored && found !== storedIn(after, field);
+    });
+    return undone && managerOf(before.object, undone);
   }
+
+  /** Records that patching `fields` gives `result`. */
+  note(fields: readonly PatchedField[], result: KubeObject, by: WriteOptions): void {
+    for (const field of fields) {
+      // A handler may have edited `result` since it was recorded.
+      if (this.#isRecorded(field, result, by)) continue;
+      this.#fields.set(idOf(result, field, by), {
+        sent: digestOf(field.value),
+        stored: storedIn(result, field),
+        isKept: hasParts(valueAt(asJson(result), field.path), field.value),
+        resourceVersion: result.metadata.resourceVersion,
+      });
+    }
+  }
+
+  /** Whether the same patch has given this very version. */
+  #isRecorded(field: PatchedField, object: KubeObject, by: WriteOptions): boolean {
+    const last = this.#fields.get(idOf(object, field, by));
+    if (last === undefined || last.resourceVersion !== object.metadata.resourceVersion) return false;
+    return last.isKept && last.sent === digestOf(field.value);
+  }
+}
+
+function showsValue(current: Current, field: PatchedField): boolean {
+  const { path } = field;
+  const stored = asJson(current.object);
+  // A removal creates the maps above it, and a custom resource stores them.
+  const addsMap = isCustom(current.object) && path[0] !== 'metadata' && !isObject(valueAt(stored, path.slice(0, -1)));
+  return current.shows(path) && isPatched(stored, field) && !addsMap;
 }
 
 function idOf(

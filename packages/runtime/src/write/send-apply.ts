@@ -1,4 +1,4 @@
-/** Sends an apply, and after each response the attempt that a repair proposes. `consistent-writer.ts` decides whether to skip it. */
+/** Sends an apply, and after each response the attempt that a repair proposes. `apply-decision.ts` decides whether to skip it. */
 import type { KubeClient, WriteResult } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import {
@@ -14,12 +14,12 @@ import {
 } from './attempt.ts';
 import { withKeysOfEmptyItems } from './empty-items.ts';
 import { explainRejection } from './invalid-apply.ts';
-import type { SeenObject } from './merged-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 import { conflictingDefault } from './repairs/conflicting-default.ts';
 import { contentPatch, dropPatchEntry } from './repairs/content-patch.ts';
 import { fieldConflict } from './repairs/field-conflict.ts';
 import { isStatusWrite, outdatedRead, statusAttempt } from './repairs/outdated-read.ts';
+import type { SeenObject } from './write-caches.ts';
 
 /** In the order in which they are tried. Each bounds its own uses. docs/reference/children.md lists them. */
 const repairs: readonly Repair[] = [fieldConflict, outdatedRead, contentPatch, conflictingDefault];

@@ -13,7 +13,8 @@ import { keyOf } from '../../object/object-key.ts';
 import { asRead, attemptOn, lockOn, manifestOf, optionsOf, type Repair, type Tried } from '../attempt.ts';
 import { derivedManager, patchEntry } from '../field-set.ts';
 import { explainRejection } from '../invalid-apply.ts';
-import { hasLostContainer, holds, isCustom, mayMiss, mergedContent } from '../merged-content.ts';
+import { holds, mergedContent } from '../merged-content.ts';
+import { hasLostContainer, isCustom, mayMiss } from '../missed-content.ts';
 import { maxAttempts, readCurrent } from '../same-object.ts';
 
 export const contentPatch: Repair = {
@@ -26,7 +27,7 @@ export const contentPatch: Repair = {
     const { live, isCovered, metadataOnly } = attempt;
     return (
       isServerStatus(error, 422) &&
-      (live === undefined ? !isCovered : metadataOnly || mergedContent(write, live).removes)
+      (live === undefined ? !isCovered : metadataOnly || mergedContent(write, live).removed.length > 0)
     );
   },
 
@@ -41,8 +42,8 @@ export const contentPatch: Repair = {
     )
       return undefined;
     const write = { ...request, desired: manifestOf(request, attempt) };
-    const { operations, removes, clears, setsNull } = mergedContent(write, live);
-    if (!removes && !clears) return undefined;
+    const { operations, removed, clears, setsNull } = mergedContent(write, live);
+    if (removed.length === 0 && !clears) return undefined;
     assertExact(write.desired, operations);
     const again = async (current: typeof live | undefined) => {
       await request.admit?.(current);
@@ -81,7 +82,7 @@ export async function dropPatchEntry<T extends KubeObject>(tried: Tried<T>, appl
   if (entry === undefined || request.subresource !== undefined || request.dryRun === true) return applied;
   if (
     attempt.isPatched !== true &&
-    mergedContent({ ...request, desired: manifestOf(request, attempt) }, applied).removes
+    mergedContent({ ...request, desired: manifestOf(request, attempt) }, applied).removed.length > 0
   )
     return applied;
   const path = `/metadata/managedFields/${applied.metadata.managedFields?.indexOf(entry)}`;

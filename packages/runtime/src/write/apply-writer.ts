@@ -1,0 +1,154 @@
+/** An apply: asks `apply-decision.ts`, then skips, reads or sends, and records the result for the next decision. */
+import { isDeepStrictEqual } from 'node:util';
+import { isServerStatus } from '../client/status-error.ts';
+import { isRuntimeError } from '../errors.ts';
+import type { KubeObject } from '../object/kube-object.ts';
+import { keyOf, keyTextOf, objectId } from '../object/object-key.ts';
+import { type Configuration, configurationOf, undoerOf } from './applied-configurations.ts';
+import { type ApplyDecision, decideApply, type Skip } from './apply-decision.ts';
+import { asRead } from './attempt.ts';
+import { learnForms } from './desired-match.ts';
+import { keepReplicas } from './kept-replicas.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
+import type { ApplyRequest, ApplyResult, FieldConflict } from './object-writer.ts';
+import { hasMoved, isOwnApply } from './own-change.ts';
+import { readLive } from './repairs/outdated-read.ts';
+import { sendApply } from './send-apply.ts';
+import { StoredForms } from './stored-forms.ts';
+import { returnsStoredObject, TrackedClient } from './tracked-client.ts';
+import type { KnownObject, SeenObject } from './write-caches.ts';
+import type { WritePorts } from './write-ports.ts';
+
+/** A request, with its configuration as it was when it was made. */
+interface Apply<T extends KubeObject> {
+  readonly request: ApplyRequest<T>;
+  readonly configuration: Configuration;
+}
+
+export class ApplyWriter {
+  readonly #ports: WritePorts;
+  readonly #forms = new StoredForms();
+  readonly #locks = new KeyedMutex();
+
+  constructor(ports: WritePorts) {
+    this.#ports = ports;
+  }
+
+  async apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {
+    const apply = { request, configuration: configurationOf(request) };
+    const decision = this.#decide(apply, this.#cached(request), { mayRead: true });
+    if (decision.type === 'skip') return this.#skip(apply, decision);
+    const copy = withOwnManifest(apply);
+    try {
+      if (request.admit === undefined) return await this.#applyNow(copy);
+      return await this.#locks.take(objectId(request.desired), () => this.#applyNow(copy));
+    } catch (error) {
+      this.#noteFailure(copy.request, error);
+      throw error;
+    }
+  }
+
+  /** Decides again, because an apply that held the lock may have created the object for another owner. */
+  async #applyNow<T extends KubeObject>(apply: Apply<T>): Promise<ApplyResult<T>> {
+    const { request } = apply;
+    let known = this.#cached(request);
+    let decision = this.#decide(apply, known, { mayRead: true });
+    if (decision.type === 'read') {
+      const read = await readLive(this.#ports.client, request);
+      if (read !== undefined) known = { ...asRead(read.live), isCurrent: true };
+      decision = this.#decide(apply, known, { mayRead: false });
+    }
+    if (decision.type === 'skip') return this.#skip(apply, decision);
+    if (known.isCovered) await request.admit?.(known.live);
+    return this.#send(apply, known);
+  }
+
+  #cached<T extends KubeObject>({ kind, desired }: ApplyRequest<T>): KnownObject<T> {
+    return this.#ports.caches.known(kind, keyOf(desired));
+  }
+
+  #decide<T extends KubeObject>(
+    { request, configuration }: Apply<T>,
+    known: KnownObject<T>,
+    { mayRead }: { readonly mayRead: boolean },
+  ): ApplyDecision<T> {
+    const last = this.#ports.configurations.last(configuration.subject);
+    return decideApply({ request, configuration, known, mayRead, last, forms: this.#forms });
+  }
+
+  /** Where only metadata is cached, the object has the applied content, which is known to be unchanged. */
+  #skip<T extends KubeObject>({ request, configuration }: Apply<T>, { live, metadataOnly }: Skip<T>): ApplyResult<T> {
+    this.#ports.configurations.note(configuration, request, live);
+    this.#ports.metrics.countApply(request, 'skipped');
+    return { object: metadataOnly ? { ...request.desired, metadata: live.metadata } : live, outcome: 'skipped' };
+  }
+
+  async #send<T extends KubeObject>(
+    { request, configuration }: Apply<T>,
+    seen: SeenObject<T>,
+  ): Promise<ApplyResult<T>> {
+    const { configurations, metrics } = this.#ports;
+    const { kind, desired } = request;
+    const { client } = this.#ports;
+    const live = (await keepReplicas(client, request, seen.live)) ?? seen.live;
+    if (live !== seen.live) await request.admit?.(live);
+
+    const last = configurations.last(configuration.subject);
+    if (returnsStoredObject(request)) configurations.forget(configuration.subject);
+    let reported: readonly FieldConflict[] = [];
+    const onConflicts: ApplyRequest<T>['onConflicts'] = (conflicts, action) => {
+      // The second attempt, after a change in between, hits them again.
+      if (!isDeepStrictEqual(conflicts, reported)) request.onConflicts?.(conflicts, action);
+      reported = conflicts;
+    };
+    let isGuarded = false;
+    const { object, created } = await new TrackedClient(this.#ports, request).track({
+      kind,
+      key: keyOf(desired),
+      options: request,
+      send: async () => {
+        const { result, guarded } = await sendApply(client, { ...request, onConflicts }, { ...seen, live });
+        isGuarded = guarded && seen.metadataOnly;
+        return result;
+      },
+      isOwn: (_, after) => hasMoved(live, after) && (isGuarded || isOwnApply({ ...request, before: live, after })),
+    });
+
+    const isChanged = live?.metadata.resourceVersion !== object.metadata.resourceVersion;
+    const outcome = created ? 'created' : isChanged ? 'updated' : 'noop';
+    if (returnsStoredObject(request)) configurations.note(configuration, request, this.#shared(request, object));
+    if (outcome === 'noop' && reported.length === 0) learnForms(desired, object, request, this.#forms);
+    metrics.countApply(request, outcome);
+
+    const undoer = isChanged && last?.digest === configuration.digest ? undoerOf(last, request, live) : undefined;
+    const undoneBy = undoer === undefined ? undefined : (reported[0]?.manager ?? undoer);
+    if (undoneBy !== undefined) request.onUndone?.({ kind: kind.kind, object: keyTextOf(desired), manager: undoneBy });
+    return { object, outcome, undoneBy };
+  }
+
+  /** The cached form of `response`, if there is one. It shares the memory of its `managedFields` with other objects. */
+  #shared<T extends KubeObject>({ kind }: ApplyRequest<T>, response: T): T {
+    const cached = this.#ports.caches.get(kind, keyOf(response));
+    return cached !== undefined && cached.metadata.resourceVersion === response.metadata.resourceVersion
+      ? cached
+      : response;
+  }
+
+  #noteFailure<T extends KubeObject>(request: ApplyRequest<T>, error: unknown): void {
+    const { caches, metrics } = this.#ports;
+    const { kind, desired, signal } = request;
+    // The signal aborts with the same code when the object only begins to terminate.
+    const isMissing = isRuntimeError(error, 'OBJECT_DELETED') && error !== signal.reason;
+    if (isMissing) caches.hide(kind, keyOf(desired), desired.metadata.uid);
+    const isConflict = isServerStatus(error, 409) || isRuntimeError(error, 'APPLY_CONFLICT');
+    metrics.countApply(request, isConflict ? 'conflict' : 'error');
+    metrics.countIfFenced(request, error);
+  }
+}
+
+/** The caller may mutate its manifest while the write is pending. */
+function withOwnManifest<T extends KubeObject>(apply: Apply<T>): Apply<T> {
+  const { request, configuration } = apply;
+  if (request.isFresh === true) return apply;
+  return { request: { ...request, desired: JSON.parse(configuration.text) as T }, configuration };
+}

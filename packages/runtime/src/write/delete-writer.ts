@@ -1,0 +1,45 @@
+/**
+ * Deletes. Many reconciles delete what they do not need, such as an optional Ingress. So a delete is skipped if an earlier one has found
+ * or left the object absent, and a watch still shows none. A dry run, and a delete with a UID precondition, are always sent.
+ */
+import { BoundedMap } from '../bounded-map.ts';
+import type { DeleteOptions, DeleteResult } from '../client/kube-client.ts';
+import type { KubeObject } from '../object/kube-object.ts';
+import type { ObjectKey } from '../object/object-key.ts';
+import type { ResourceKind } from '../object/resource-kind.ts';
+import { subjectOf } from './applied-configurations.ts';
+import type { WriteOptions } from './object-writer.ts';
+import type { WritePorts } from './write-ports.ts';
+
+export class DeleteWriter {
+  readonly #ports: WritePorts;
+  readonly #absent = new BoundedMap<true>(10_000);
+
+  constructor(ports: WritePorts) {
+    this.#ports = ports;
+  }
+
+  async delete<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    options: WriteOptions & DeleteOptions,
+  ): Promise<DeleteResult<T>> {
+    const { client, caches, configurations } = this.#ports;
+    const { dryRun, uid, propagationPolicy = 'Background' } = options;
+    const id = subjectOf(kind as ResourceKind, key, {});
+    const maySkip = dryRun !== true && uid === undefined;
+    if (maySkip && this.#absent.get(id) === true && caches.isAbsent(kind, key)) return { outcome: 'absent' };
+
+    const subject = subjectOf(kind as ResourceKind, key, options);
+    configurations.forget(subject);
+    const cachedUid = caches.get(kind, key)?.metadata.uid;
+    const result = await client.delete(kind, key, { ...options, propagationPolicy });
+    if (dryRun === true) return result;
+
+    const { outcome, object } = result;
+    if (outcome !== 'terminating') this.#absent.set(id, true);
+    if (outcome === 'terminating' && object !== undefined) caches.show(kind, object);
+    else caches.hide(kind, key, result.uid ?? uid ?? (outcome === 'absent' ? cachedUid : undefined));
+    return result;
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * Sends the requests of one write. Each response enters the caches, and `OwnWrites` learns whether its version is our own, so that its
+ * watch event does not trigger the reconcile that wrote it. `own-change.ts` has the proofs.
+ */
+import type { JsonPatchOperation, KubeClient, MutationOptions, WriteResult } from '../client/kube-client.ts';
+import type { KubeObject } from '../object/kube-object.ts';
+import type { ObjectKey } from '../object/object-key.ts';
+import type { ResourceKind } from '../object/resource-kind.ts';
+import { isComparableVersion } from '../object/resource-version.ts';
+import type { WriteOptions } from './object-writer.ts';
+import { isOwnJsonPatch, isOwnMergePatch } from './own-change.ts';
+import type { WriteProof } from './own-writes.ts';
+import type { WritePorts } from './write-ports.ts';
+
+interface Request<T extends KubeObject> {
+  readonly kind: ResourceKind<T>;
+  readonly key: ObjectKey;
+  readonly options: MutationOptions;
+  send(): Promise<WriteResult<T>>;
+  /** Whether the request alone has made the version `after`. `before`: the cached object when it was sent. */
+  isOwn(before: T | undefined, after: T): boolean;
+}
+
+export class TrackedClient implements Pick<KubeClient, 'jsonPatch' | 'mergePatch'> {
+  readonly #ports: WritePorts;
+  readonly #writer: Pick<WriteOptions, 'controller' | 'runOf'>;
+
+  constructor(ports: WritePorts, writer: Pick<WriteOptions, 'controller' | 'runOf'>) {
+    this.#ports = ports;
+    this.#writer = writer;
+  }
+
+  jsonPatch<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    operations: readonly JsonPatchOperation[],
+    options: MutationOptions,
+  ): Promise<WriteResult<T>> {
+    return this.track({
+      kind,
+      key,
+      options,
+      send: () => this.#ports.client.jsonPatch(kind, key, operations, options),
+      isOwn: (before, after) => isOwnJsonPatch(before, after, operations),
+    });
+  }
+
+  mergePatch<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    patch: object,
+    options: MutationOptions,
+  ): Promise<WriteResult<T>> {
+    return this.track({
+      kind,
+      key,
+      options,
+      send: () => this.#ports.client.mergePatch(kind, key, patch, options),
+      isOwn: (before, after) => isOwnMergePatch(before, after, patch),
+    });
+  }
+
+  async track<T extends KubeObject>(request: Request<T>): Promise<WriteResult<T>> {
+    const { kind, key, options } = request;
+    if (!returnsStoredObject(options)) return request.send();
+    const { caches, ownWrites } = this.#ports;
+    const before = caches.get(kind, key);
+    const write = ownWrites.begin(this.#writer, kind as ResourceKind, key);
+    let proof: WriteProof = { own: false };
+    try {
+      const result = await request.send();
+      caches.show(kind, result.object);
+      const { resourceVersion } = result.object.metadata;
+      const isOwn = result.created || request.isOwn(before, result.object);
+      if (isOwn && isComparableVersion(resourceVersion)) proof = { own: true, resourceVersion };
+      return result;
+    } finally {
+      write.settle(proof);
+    }
+  }
+}
+
+/** Whether the response of a write is what the server now stores; `scale` responds with another kind. */
+export function returnsStoredObject({ dryRun, subresource }: MutationOptions): boolean {
+  return dryRun !== true && subresource !== 'scale';
+}
