@@ -75,7 +75,6 @@ export class Site implements AsyncDisposable {
     const { configuration } = this.#resources.use(await serveOmitEmptyWebhook(group));
     const webhookPath = `/apis/${configuration.apiVersion}/mutatingwebhookconfigurations/${configuration.metadata.name}`;
     await this.api.patch(`${webhookPath}?fieldManager=test`, configuration, 'apply');
-    this.#resources.defer(async () => void (await this.api.delete(webhookPath)));
     const crdPath = `/apis/${crd.apiVersion}/customresourcedefinitions/${crd.metadata.name}`;
     await this.api.patch(`${crdPath}?fieldManager=test`, crd, 'apply');
     await this.api.create('/api/v1/namespaces', { metadata: { name: this.#namespace, labels: omitEmptyLabels } });

@@ -98,12 +98,12 @@ class Run implements AsyncDisposable {
     if (step.wait === 'rest') await this.#rest();
   }
 
-  /** A first resync may retry a page that was rejected. The second has nothing left to write. */
+  /** A first resync may retry a page that was rejected. Three more have nothing left to write. */
   async finish(): Promise<void> {
     const { writes, violations } = this.#invariants;
     await this.#rest();
-    for (const _ of ['first', 'second']) {
-      writes.length = 0;
+    for (const round of [0, 1, 2, 3]) {
+      if (round === 1) writes.length = 0;
       for (const resync of this.#journal.resyncs) resync();
       await this.#wait(5);
     }

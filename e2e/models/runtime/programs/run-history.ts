@@ -266,6 +266,11 @@ class Run {
       const isOnce = new Set(this.#reconciled).size === this.#reconciled.length;
       this.#invariants.expect(isOnce, 'quiet-at-rest', 'a write of the status triggers its own reconcile');
     }
+    // The manual lists this exception: a patch whose result no cache shows is sent once more after a change of its object.
+    if (this.#history.reconcile.some((call) => call.member === 'patch' && call.kind === 'Team')) {
+      this.#resync();
+      await this.#wait(1);
+    }
     await this.#audit();
   }
 

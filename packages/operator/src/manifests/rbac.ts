@@ -1,5 +1,6 @@
 /** The RBAC permissions of controllers, derived from their operators' calls, with least privilege. */
 import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
+import { kindOf } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
 import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
@@ -92,6 +93,8 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
       : [{ ...permission(kind, ['get', 'list', 'patch']), namespaces: earlier.namespaces }]),
     ...ofScale,
     ...(hasStatus ? [permission(kind, ['get']), permission(kind, ['patch'], 'status')] : []),
+    // Only a patch of the main resource can remove the entry that a content patch of the status leaves in `managedFields`.
+    ...(hasStatus && kindOf(kind.apiVersion, kind.kind) === undefined ? [permission(kind, ['patch'])] : []),
     // Some clusters allow an owner reference only with permission to update the owner's finalizers.
     ...(owns.length === 0 ? [] : [permission(kind, ['update'], 'finalizers')]),
     ...owns.map((owned) => permission(owned.kind, ['get', 'list', 'watch', 'create', 'patch'])),

@@ -36,6 +36,8 @@ export function reportRbac(specs: readonly DeployedSpec[], requests: readonly Tr
 function actsOf(request: TracedRequest): readonly Act[] {
   // Discovery, schemas and reviews of one's own permissions are open to every user.
   if (request.resource === '' || request.resource.startsWith('selfsubject')) return [];
+  // A content patch needs what its apply needs, and an operator can do without the removal of its entry.
+  if (new URLSearchParams(request.query).get('fieldManager')?.endsWith('/apply')) return [];
   const [plural = '', ...group] = request.resource.split('.');
   const resource = [plural, request.subresource].filter(Boolean).join('/');
   const act = { ...request, group: group.join('.'), resource, verb: request.verb as Verb };

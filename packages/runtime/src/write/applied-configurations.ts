@@ -14,7 +14,7 @@ import { kindId, type ResourceKind } from '../object/resource-kind.ts';
 import { isNewerVersion } from '../object/resource-version.ts';
 import { fenceAnnotation } from './desired-match.ts';
 import { applyEntry, type FieldSet, otherManagersFields } from './field-set.ts';
-import { isCustom } from './missed-content.ts';
+import { isCustom, missingContainers } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 
 /** The maximum number of entries, some 800 bytes each. An evicted one costs a no-op request. */
@@ -43,6 +43,8 @@ export interface LastApply {
   readonly yields: boolean;
   /** What other managers owned then, where that matters: yielded fields can become free, and a `null` can be filled without a conflict. */
   readonly others: readonly FieldSet[] | undefined;
+  /** For a manifest with an empty list: how many of its maps and lists the server has not stored. */
+  readonly unstored: number | undefined;
 }
 
 /** The cache key of what `fieldManager` applies to an object. */
@@ -89,8 +91,21 @@ export class AppliedConfigurations {
     this.#entries.delete(subject);
   }
 
-  /** `object` is the server's response, or a cached object that already matches. */
-  note<T extends KubeObject>(configuration: Configuration, request: ApplyRequest<T>, object: T): void {
+  /** The last apply is intact in `live`. That spares the comparison until the object changes again. */
+  confirm(subject: string, { metadata: { resourceVersion } }: KubeObject): void {
+    const last = this.#entries.get(subject);
+    if (last === undefined || !isNewerVersion(resourceVersion, last.resourceVersion)) return;
+    this.#entries.delete(subject);
+    this.#entries.set(subject, { ...last, resourceVersion });
+  }
+
+  /** `whole` is the server's response, or an object that already matches. The record keeps parts of `object`, its cached form. */
+  note<T extends KubeObject>(
+    configuration: Configuration,
+    request: ApplyRequest<T>,
+    whole: T,
+    object: T = whole,
+  ): void {
     const { subject, digest, text } = configuration;
     const yields = request.onConflict === 'yield';
     const { uid, resourceVersion } = object.metadata;
@@ -108,6 +123,7 @@ export class AppliedConfigurations {
       yields,
       others:
         yields || (text.includes(':null') && isCustom(request.kind)) ? otherManagersFields(object, request) : undefined,
+      unstored: text.includes(':[]') ? missingContainers(request, whole) : undefined,
     });
     if (this.#entries.size > this.#sweepAt) this.#evictDeleted();
     if (this.#entries.size > maxEntries) this.#entries.delete(this.#entries.keys().next().value as string);
@@ -122,9 +138,16 @@ export class AppliedConfigurations {
 }
 
 /** Whether `live` still has what `last` applied. */
-export function isIntact<T extends KubeObject>(last: LastApply, request: ApplyRequest<T>, live: T): boolean {
+export function isIntact<T extends KubeObject>(
+  last: LastApply,
+  request: ApplyRequest<T>,
+  live: T,
+  metadataOnly: boolean,
+): boolean {
   if (last.uid !== live.metadata.uid) return false;
   if (last.resourceVersion === live.metadata.resourceVersion) return true;
+  // No entry in `managedFields` shows that another apply has dropped an empty keyed list.
+  if (!metadataOnly && last.unstored !== undefined && missingContainers(request, live) > last.unstored) return false;
   return (
     last.owned !== undefined &&
     sameJson(last.owned, applyEntry(live, request)) &&

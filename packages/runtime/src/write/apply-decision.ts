@@ -2,17 +2,19 @@
  * Whether an apply is skipped, needs a read first, or is sent. Pure; `apply-writer.ts` acts on the decision. The first row that fits
  * decides. After a read the table is consulted again, without the rows that read.
  *
- * | The object                                                          | Decision | Reason                                           |
- * |---------------------------------------------------------------------|----------|--------------------------------------------------|
- * | is cached as metadata, and we and another manager have set content  | read     | the result has to hold the other manager's data  |
- * | is current, and this process has seen the same manifest applied to  | skip     | whoever changes one of its values also changes   |
- * | it, and our entry in `managedFields` is as it was then              |          | that entry (`applied-configurations.ts`)         |
- * | is current and comparable, and we own exactly the manifest's fields | skip     | an apply would set and remove nothing            |
- * | with the manifest's values                                          |          | (`desired-match.ts`)                             |
- * | is not comparable, and has our entry, but this process has not      | read     | a no-op apply costs more: webhooks see it, and   |
- * | applied it                                                          |          | it records the new leadership in the object      |
- * | is covered by no cache, and the request has `admit`                 | read     | `admit` checks whose object it is                |
- * | is in any other state, or absent                                    | send     | `send-apply.ts` has the requests                 |
+ * | The object                                                           | Decision | Reason                                          |
+ * |----------------------------------------------------------------------|----------|-------------------------------------------------|
+ * | 1. is cached as metadata, and we and another manager have set data   | read     | the result has to hold the other manager's data |
+ * | 2. has the entry of a content patch, whose removal is due            | send     | the removal follows the apply                   |
+ * | 3. is current, and the manifest only repeats values of this version  | skip     | `setCondition` has changed no condition         |
+ * | 4. is current, this process has recorded the same manifest, and our  | skip     | whoever changes one of its values also changes  |
+ * |    entry in `managedFields` is as it was then                        |          | that entry (`applied-configurations.ts`)        |
+ * | 5. is current and comparable, and we own exactly the manifest's      | skip     | an apply would set and remove nothing           |
+ * |    fields, with the manifest's values                                |          | (`desired-match.ts`)                            |
+ * | 6. is not comparable and has our entry, but this process has         | read     | a no-op apply costs more: webhooks see it, and  |
+ * |    recorded no apply of it                                           |          | it records the new leadership in the object     |
+ * | 7. is covered by no cache, and the request has `admit`               | read     | `admit` checks whose object it is               |
+ * | 8. is in any other state, or absent                                  | send     | `send-apply.ts` has the requests                |
  *
  * Current: a working watch or a read shows it. Comparable: it has its content, and no handler can have edited it. A dry run is never
  * skipped, and reads only for `admit`.
@@ -22,7 +24,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { type Configuration, isIntact, type LastApply } from './applied-configurations.ts';
 import { matchesDesired } from './desired-match.ts';
 import { applyEntry, contentManagers } from './field-set.ts';
-import { hasLostContainer, mayMiss } from './missed-content.ts';
+import { mayMiss } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 import type { StoredForms } from './stored-forms.ts';
 import type { KnownObject } from './write-caches.ts';
@@ -33,12 +35,15 @@ export interface ApplyFacts<T extends KubeObject> {
   readonly known: KnownObject<T>;
   /** False once the object has been read, or RBAC has forbidden that. */
   readonly mayRead: boolean;
+  readonly isRemovalDue: boolean;
   readonly last: LastApply | undefined;
   readonly forms: Pick<StoredForms, 'isForm'>;
 }
 
 export interface Skip<T extends KubeObject> {
   readonly type: 'skip';
+  /** Row 3, 4 or 5. */
+  readonly reason: 'unchanged' | 'recorded' | 'matches';
   readonly live: T;
   readonly metadataOnly: boolean;
 }
@@ -46,28 +51,29 @@ export interface Skip<T extends KubeObject> {
 export type ApplyDecision<T extends KubeObject> = Skip<T> | { readonly type: 'read' } | { readonly type: 'send' };
 
 export function decideApply<T extends KubeObject>(facts: ApplyFacts<T>): ApplyDecision<T> {
-  const { request, known, mayRead, last } = facts;
+  const { request, known, mayRead, isRemovalDue, last } = facts;
   const { live, metadataOnly, isCurrent, isCovered } = known;
   if (live !== undefined && request.dryRun !== true) {
     const isComparable = !metadataOnly && !isExposed(live);
     const readShowsMore = mayRead && !isComparable && applyEntry(live, request) !== undefined;
-    const maySkip = isCurrent && !lacksEmptyList(facts, live);
     if (readShowsMore && metadataOnly && contentManagers(live, request).length > 0) return { type: 'read' };
-    if (maySkip && isStillApplied(facts, live)) return { type: 'skip', live, metadataOnly };
-    if (maySkip && isComparable && matchesManifest(facts, live)) return { type: 'skip', live, metadataOnly };
+    if (isRemovalDue) return { type: 'send' };
+    const skip = (reason: Skip<T>['reason']): Skip<T> => ({ type: 'skip', reason, live, metadataOnly });
+    if (isCurrent && isUnchanged(request, live)) return skip('unchanged');
+    if (isCurrent && isRecorded(facts, live)) return skip('recorded');
+    if (isCurrent && isComparable && matchesManifest(facts, live)) return skip('matches');
     if (readShowsMore && last === undefined) return { type: 'read' };
   }
   if (mayRead && !isCovered && request.admit !== undefined) return { type: 'read' };
   return { type: 'send' };
 }
 
-/** No entry in `managedFields` shows that an empty keyed list was dropped. */
-function lacksEmptyList<T extends KubeObject>({ request, configuration, known }: ApplyFacts<T>, live: T): boolean {
-  return !known.metadataOnly && configuration.text.includes(':[]') && hasLostContainer(request, live);
+function isUnchanged<T extends KubeObject>({ unchangedAt }: ApplyRequest<T>, live: T): boolean {
+  return unchangedAt !== undefined && unchangedAt === live.metadata.resourceVersion;
 }
 
-function isStillApplied<T extends KubeObject>({ request, configuration, last }: ApplyFacts<T>, live: T): boolean {
-  return last?.digest === configuration.digest && isIntact(last, request, live);
+function isRecorded<T extends KubeObject>({ request, configuration, known, last }: ApplyFacts<T>, live: T): boolean {
+  return last?.digest === configuration.digest && isIntact(last, request, live, known.metadataOnly);
 }
 
 function matchesManifest<T extends KubeObject>({ request, known, forms }: ApplyFacts<T>, live: T): boolean {

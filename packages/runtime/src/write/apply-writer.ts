@@ -11,7 +11,7 @@ import { learnForms } from './desired-match.ts';
 import { keepReplicas } from './kept-replicas.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
 import type { ApplyRequest, ApplyResult, FieldConflict } from './object-writer.ts';
-import { hasMoved, isOwnApply } from './own-change.ts';
+import { PatchEntries } from './patch-entries.ts';
 import { readLive } from './repairs/outdated-read.ts';
 import { sendApply } from './send-apply.ts';
 import { StoredForms } from './stored-forms.ts';
@@ -28,6 +28,7 @@ interface Apply<T extends KubeObject> {
 export class ApplyWriter {
   readonly #ports: WritePorts;
   readonly #forms = new StoredForms();
+  readonly #patchEntries = new PatchEntries();
   readonly #locks = new KeyedMutex();
 
   constructor(ports: WritePorts) {
@@ -73,13 +74,19 @@ export class ApplyWriter {
     { mayRead }: { readonly mayRead: boolean },
   ): ApplyDecision<T> {
     const last = this.#ports.configurations.last(configuration.subject);
-    return decideApply({ request, configuration, known, mayRead, last, forms: this.#forms });
+    const isRemovalDue = this.#patchEntries.isRemovalDue(request, known.live);
+    return decideApply({ request, configuration, known, mayRead, isRemovalDue, last, forms: this.#forms });
   }
 
   /** Where only metadata is cached, the object has the applied content, which is known to be unchanged. */
-  #skip<T extends KubeObject>({ request, configuration }: Apply<T>, { live, metadataOnly }: Skip<T>): ApplyResult<T> {
-    this.#ports.configurations.note(configuration, request, live);
-    this.#ports.metrics.countApply(request, 'skipped');
+  #skip<T extends KubeObject>(
+    { request, configuration }: Apply<T>,
+    { reason, live, metadataOnly }: Skip<T>,
+  ): ApplyResult<T> {
+    const { configurations, metrics } = this.#ports;
+    if (reason === 'recorded') configurations.confirm(configuration.subject, live);
+    if (reason === 'matches') configurations.note(configuration, request, live);
+    metrics.countApply(request, 'skipped');
     return { object: metadataOnly ? { ...request.desired, metadata: live.metadata } : live, outcome: 'skipped' };
   }
 
@@ -89,9 +96,8 @@ export class ApplyWriter {
   ): Promise<ApplyResult<T>> {
     const { configurations, metrics } = this.#ports;
     const { kind, desired } = request;
-    const { client } = this.#ports;
-    const live = (await keepReplicas(client, request, seen.live)) ?? seen.live;
-    if (live !== seen.live) await request.admit?.(live);
+    const client = new TrackedClient(this.#ports, request);
+    const live = seen.live && (await this.#prepare(client, request, seen.live));
 
     const last = configurations.last(configuration.subject);
     if (returnsStoredObject(request)) configurations.forget(configuration.subject);
@@ -101,22 +107,13 @@ export class ApplyWriter {
       if (!isDeepStrictEqual(conflicts, reported)) request.onConflicts?.(conflicts, action);
       reported = conflicts;
     };
-    let isGuarded = false;
-    const { object, created } = await new TrackedClient(this.#ports, request).track({
-      kind,
-      key: keyOf(desired),
-      options: request,
-      send: async () => {
-        const { result, guarded } = await sendApply(client, { ...request, onConflicts }, { ...seen, live });
-        isGuarded = guarded && seen.metadataOnly;
-        return result;
-      },
-      isOwn: (_, after) => hasMoved(live, after) && (isGuarded || isOwnApply({ ...request, before: live, after })),
-    });
+    const { result, attempt } = await sendApply(client, { ...request, onConflicts }, { ...seen, live });
+    const object = await this.#patchEntries.removeAll(client, request, attempt, result.object);
 
-    const isChanged = live?.metadata.resourceVersion !== object.metadata.resourceVersion;
-    const outcome = created ? 'created' : isChanged ? 'updated' : 'noop';
-    if (returnsStoredObject(request)) configurations.note(configuration, request, this.#shared(request, object));
+    const isChanged = live?.metadata.resourceVersion !== result.object.metadata.resourceVersion;
+    const outcome = result.created ? 'created' : isChanged ? 'updated' : 'noop';
+    if (returnsStoredObject(request))
+      configurations.note(configuration, request, object, this.#shared(request, object));
     if (outcome === 'noop' && reported.length === 0) learnForms(desired, object, request, this.#forms);
     metrics.countApply(request, outcome);
 
@@ -124,6 +121,14 @@ export class ApplyWriter {
     const undoneBy = undoer === undefined ? undefined : (reported[0]?.manager ?? undoer);
     if (undoneBy !== undefined) request.onUndone?.({ kind: kind.kind, object: keyTextOf(desired), manager: undoneBy });
     return { object, outcome, undoneBy };
+  }
+
+  /** Sends the rare requests that have to precede an apply. Returns the object after them. */
+  async #prepare<T extends KubeObject>(client: TrackedClient, request: ApplyRequest<T>, seen: T): Promise<T> {
+    const scaled = (await keepReplicas(client, request, seen)) ?? seen;
+    const live = await this.#patchEntries.removeUnfitting(client, request, scaled);
+    if (live !== seen) await request.admit?.(live);
+    return live;
   }
 
   /** The cached form of `response`, if there is one. It shares the memory of its `managedFields` with other objects. */

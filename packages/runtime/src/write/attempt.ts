@@ -6,6 +6,9 @@ import { mayMiss } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 import type { SeenObject } from './write-caches.ts';
 
+/** The requests that an apply and its repairs send. */
+export type WriteClient = Pick<KubeClient, 'get' | 'listPage' | 'apply' | 'jsonPatch'>;
+
 /** The preconditions that the server checks before it writes. */
 export type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;
 
@@ -23,7 +26,7 @@ export interface Attempt<T extends KubeObject> extends SeenObject<T> {
 
 /** An attempt and its outcome: the `result`, or else the `error`. */
 export interface Tried<T extends KubeObject> {
-  readonly client: KubeClient;
+  readonly client: WriteClient;
   readonly request: ApplyRequest<T>;
   readonly attempt: Attempt<T>;
   readonly result?: WriteResult<T>;

@@ -59,7 +59,8 @@ export function learnForms<T extends KubeObject>(desired: T, live: T, by: MatchR
 
 function compare<T extends KubeObject>(desired: T, live: T, by: MatchRequest, different: DifferentValue): boolean {
   const applied = comparable(desired);
-  if (isEmpty(applied) && applyEntry(live, by) === undefined) return true; // nothing is wanted beyond its existence
+  // An apply leaves no entry if it wants only the object's existence, or lists that nobody can own.
+  if (applyEntry(live, by) === undefined) return isEmpty(applied) || isStoredEmptyList(applied, asJson(live));
   const { fieldManager, subresource } = by;
   const owned = appliedFields(live, { fieldManager, apiVersion: desired.apiVersion, subresource });
   const otherManagers = by.onConflict === 'yield' ? otherManagersFields(live, by) : [];

@@ -47,23 +47,21 @@ export function derivedManager(fieldManager: string, use: 'patch' | 'apply'): st
   return `${fieldManager.slice(0, 127 - use.length)}/${use}`;
 }
 
-/** The entry that `repairs/content-patch.ts` has left. */
-export function patchEntry(object: KubeObject, by: Applier): ManagedFieldsEntry | undefined {
-  const manager = derivedManager(by.fieldManager, 'apply');
-  return object.metadata.managedFields?.find(
-    (entry) => entry.manager === manager && (entry.subresource ?? '') === (by.subresource ?? ''),
-  );
+/** The entries that `repairs/content-patch.ts` has left, one for each API version in which it has written. */
+export function patchEntries(object: KubeObject, by: Applier): ManagedFieldsEntry[] {
+  return (object.metadata.managedFields ?? []).filter((entry) => isContentPatchOf(entry, by));
 }
 
-/** The fields of `applyEntry` and `patchEntry`. */
+/** The fields of `applyEntry` and `patchEntries`. */
 export function ownFields(object: KubeObject, by: Applier): FieldSet | undefined {
-  const [applied, patched] = [applyEntry, patchEntry].map((find) => find(object, by)?.fieldsV1 as FieldSet | undefined);
-  return patched === undefined ? applied : unionOf(applied, patched);
+  const applied = applyEntry(object, by)?.fieldsV1 as FieldSet | undefined;
+  return patchEntries(object, by).reduce((all, { fieldsV1 }) => unionOf(all, fieldsV1 as FieldSet), applied);
 }
 
 export function foreignEntries(object: KubeObject, own: Applier): ManagedFieldsEntry[] {
-  const patched = patchEntry(object, own);
-  return (object.metadata.managedFields ?? []).filter((entry) => entry !== patched && !isApplyOf(entry, own));
+  return (object.metadata.managedFields ?? []).filter(
+    (entry) => !isApplyOf(entry, own) && !isContentPatchOf(entry, own),
+  );
 }
 
 /**
@@ -89,6 +87,14 @@ function isApplyOf(entry: ManagedFieldsEntry, by: Applier): boolean {
     entry.operation === 'Apply' &&
     entry.manager === by.fieldManager &&
     (entry.subresource ?? '') === (by.subresource ?? '')
+  );
+}
+
+function isContentPatchOf(entry: ManagedFieldsEntry, by: Applier): boolean {
+  return (
+    entry.operation === 'Update' &&
+    (entry.subresource ?? '') === (by.subresource ?? '') &&
+    entry.manager === derivedManager(by.fieldManager, 'apply')
   );
 }
 

@@ -21,11 +21,11 @@ export function replicasOf(object: KubeObject): number | undefined {
 
 /** The object with its replicas transferred to that manager; undefined if the apply does not drop them. */
 export async function keepReplicas<T extends KubeObject>(
-  client: KubeClient,
+  client: Pick<KubeClient, 'apply'>,
   { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
-  live: T | undefined,
+  live: T,
 ): Promise<T | undefined> {
-  if (live === undefined || dryRun === true || replicasOf(desired) !== undefined) return undefined;
+  if (dryRun === true || replicasOf(desired) !== undefined) return undefined;
   const replicas = replicasOf(live);
   const { apiVersion, metadata } = live;
   const isOurs =

@@ -2,7 +2,7 @@
 import { kindOf } from '@k8sop/builders/kinds';
 import { valueAt } from '../object/json-pointer.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../object/kube-object.ts';
-import { hasKeys, patchEntry } from './field-set.ts';
+import { hasKeys, patchEntries } from './field-set.ts';
 import { holds, mergedContent, type Write } from './merged-content.ts';
 import type { SeenObject } from './write-caches.ts';
 
@@ -19,7 +19,7 @@ export function isCustom({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | '
 export function mayMiss(write: Write, { live, metadataOnly, isCovered }: SeenObject<KubeObject>): boolean {
   const isNew = live === undefined && isCovered;
   if (isNew || !isCustom(write.desired)) return false;
-  const hasEntry = live !== undefined && patchEntry(live, write) !== undefined;
+  const hasEntry = live !== undefined && patchEntries(live, write).length > 0;
   const hasBlank = holds({ ...asJson(write.desired), metadata: undefined }, isBlank);
   if (!hasEntry && !hasBlank) return false;
   if (live === undefined || metadataOnly) return true;
@@ -32,22 +32,33 @@ function isBlank(value: Value): boolean {
   return typeof value === 'object' && Object.keys(value ?? {}).length === 0;
 }
 
-/** Whether an empty map or list of the manifest is missing in `applied`. Server-side apply drops one that it has just emptied. */
-export function hasLostContainer({ desired, subresource }: Write, applied: KubeObject): boolean {
+/**
+ * How many maps and lists of the manifest `stored` lacks. Server-side apply drops one that it has just emptied, and some servers and
+ * webhooks never store an empty one.
+ */
+export function missingContainers({ desired, subresource }: Write, stored: KubeObject): number {
+  if (!isCustom(desired)) return 0;
   const names = Object.keys(desired).filter(
     (name) => name !== 'metadata' && (name === 'status') === (subresource === 'status'),
   );
-  return isCustom(desired) && names.some((name) => isLost(asJson(desired)[name], asJson(applied)[name]));
+  return sum(names.map((name) => countMissing(asJson(desired)[name], asJson(stored)[name])));
 }
 
-function isLost(desired: Value, stored: Value): boolean {
-  if (typeof desired !== 'object' || desired === null) return false;
-  if (stored === undefined || stored === null) return true;
-  if (!Array.isArray(stored))
-    return Object.entries(desired).some(([name, part]) => isLost(part, valueAt(stored, [name])));
-  // The items of other managers lie between ours.
-  return Object.values(desired).some((item) => {
-    const scalars = Object.fromEntries(Object.entries(item ?? {}).filter(([, part]) => typeof part !== 'object'));
-    return (stored as JsonArray).some((one) => hasKeys(one, scalars) && isLost(item, one));
-  });
+function countMissing(desired: Value, stored: Value): number {
+  if (typeof desired !== 'object' || desired === null) return 0;
+  if (Array.isArray(stored)) return sum(Object.values(desired).map((item) => missingInItem(item, stored as JsonArray)));
+  const below = sum(Object.entries(desired).map(([name, part]) => countMissing(part, valueAt(stored, [name]))));
+  return stored === undefined || stored === null ? below + 1 : below;
+}
+
+/** The items of other managers lie between ours, so the stored item is the best match among those with the same scalars. */
+function missingInItem(item: Value, stored: JsonArray): number {
+  if (typeof item !== 'object' || item === null) return 0;
+  const scalars = Object.fromEntries(Object.entries(item).filter(([, part]) => typeof part !== 'object'));
+  const counts = stored.filter((one) => hasKeys(one, scalars)).map((one) => countMissing(item, one));
+  return counts.length === 0 ? 0 : Math.min(...counts);
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((total, count) => total + count, 0);
 }

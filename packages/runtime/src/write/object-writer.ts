@@ -61,6 +61,8 @@ export interface ApplyRequest<T extends KubeObject> extends WriteOptions {
   readonly isFresh?: boolean;
   /** For a status that carries over stored values: `desired` for the version that the write replaces. @default `desired` */
   readonly rebase?: ((live: T) => T) | undefined;
+  /** For such a status: the resourceVersion from which all of `desired` is carried over, so that it sets nothing new. @default none */
+  readonly unchangedAt?: string | undefined;
   readonly fieldManager: string;
   /** UID of the reconciled object, for `onConflict: 'owner'`. */
   readonly ownerUid?: string;

@@ -1,7 +1,7 @@
 /**
- * Whether everything that differs between the object we knew and the response to our write was caused by it. An
- * unlocked write may be a no-op that returns the resourceVersion of another writer; without this proof the other
- * writer's change would be mistaken for our own and lost.
+ * Whether our request has made the version in its response. A request with a resourceVersion as its precondition has, if the version is
+ * another one. An unlocked request may be a no-op that returns the version of another writer, whose change must not be lost. So it has to
+ * explain everything that differs from the object that we knew.
  */
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
@@ -37,7 +37,7 @@ interface Node {
 
 export interface AppliedWrite<T> {
   /** The cached object the write was matched against. */
-  readonly before: T;
+  readonly before: T | undefined;
   /** The response, with all `managedFields`. */
   readonly after: T;
   readonly desired: T;
@@ -45,9 +45,12 @@ export interface AppliedWrite<T> {
   readonly subresource?: string | undefined;
 }
 
-/** Rule for applies: changes inside our fields, prunings of our fields, and defaults without an owner. */
+/** An unlocked apply explains changes inside our fields, prunings of our fields, and defaults without an owner. */
 export function isOwnApply<T extends KubeObject>(write: AppliedWrite<T>): boolean {
   const { before, after, desired, fieldManager, subresource } = write;
+  const lock = desired.metadata.resourceVersion;
+  if (lock) return lock !== after.metadata.resourceVersion;
+  if (!hasMoved(before, after)) return false;
   const [then, now] = [before.metadata, after.metadata];
   // No manager owns the deletionTimestamp, and no apply sets it.
   if (then.uid !== now.uid || then.deletionTimestamp !== now.deletionTimestamp) {
@@ -69,13 +72,13 @@ export function isOwnJsonPatch<T extends KubeObject>(
   after: T,
   operations: readonly JsonPatchOperation[],
 ): boolean {
-  if (!hasMoved(before, after)) return false;
-  const version = before.metadata.resourceVersion;
-  const guarded = operations.some(
-    (one) => one.op === 'test' && one.path === '/metadata/resourceVersion' && one.value === version,
-  );
+  // Only a mutator can have changed the spec in such a patch, and the reconcile does not know that.
+  const isOfOwners = operations.some(({ path }) => path === '/metadata/managedFields');
+  if (isOfOwners && before?.metadata.generation !== after.metadata.generation) return false;
+  const lock = operations.find(({ path }) => path === '/metadata/resourceVersion');
+  if (lock !== undefined && lock.op !== 'remove') return lock.value !== after.metadata.resourceVersion;
   const written = operations.filter(({ op }) => op !== 'test').map(({ path }) => fieldOfPointer(path));
-  return guarded || changedOnlyWithin(before, after, written);
+  return hasMoved(before, after) && changedOnlyWithin(before, after, written);
 }
 
 export function isOwnMergePatch<T extends KubeObject>(
@@ -83,6 +86,8 @@ export function isOwnMergePatch<T extends KubeObject>(
   after: T,
   patch: Partial<KubeObject>,
 ): boolean {
+  const lock = patch.metadata?.resourceVersion;
+  if (lock) return lock !== after.metadata.resourceVersion;
   const written = patchedFields(patch as JsonObject)
     .filter(({ value }) => !isObject(value))
     .map(({ path }) => path);
@@ -90,7 +95,7 @@ export function isOwnMergePatch<T extends KubeObject>(
 }
 
 /** An unchanged version proves nothing: any writer may have made it. */
-export function hasMoved<T extends KubeObject>(before: T | undefined, after: T): before is T {
+function hasMoved<T extends KubeObject>(before: T | undefined, after: T): before is T {
   return before !== undefined && before.metadata.resourceVersion !== after.metadata.resourceVersion;
 }
 

@@ -22,7 +22,7 @@ interface ObjectAddress<T extends KubeObject> {
 
 /** Reads an object from the API server, with whichever of `get` and `list` is permitted. */
 export async function readCurrent<T extends KubeObject>(
-  client: KubeClient,
+  client: Pick<KubeClient, 'get' | 'listPage'>,
   { kind, key, signal, isWatched }: ObjectAddress<T>,
 ): Promise<T | undefined> {
   const read = (lists: boolean): Promise<T | undefined> =>
@@ -32,5 +32,18 @@ export async function readCurrent<T extends KubeObject>(
   } catch (error) {
     if (!isStatusError(error, 403)) throw error;
     return read(!isWatched);
+  }
+}
+
+/** Like `readCurrent`, but undefined also where RBAC forbids both verbs. */
+export async function readIfPermitted<T extends KubeObject>(
+  client: Pick<KubeClient, 'get' | 'listPage'>,
+  address: ObjectAddress<T>,
+): Promise<T | undefined> {
+  try {
+    return await readCurrent(client, address);
+  } catch (error) {
+    if (isStatusError(error, 403)) return undefined;
+    throw error;
   }
 }

@@ -1,5 +1,5 @@
 /** Sends an apply, and after each response the attempt that a repair proposes. `apply-decision.ts` decides whether to skip it. */
-import type { KubeClient, WriteResult } from '../client/kube-client.ts';
+import type { WriteResult } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import {
   type Attempt,
@@ -11,12 +11,13 @@ import {
   optionsOf,
   type Repair,
   type Tried,
+  type WriteClient,
 } from './attempt.ts';
 import { withKeysOfEmptyItems } from './empty-items.ts';
 import { explainRejection } from './invalid-apply.ts';
 import type { ApplyRequest } from './object-writer.ts';
 import { conflictingDefault } from './repairs/conflicting-default.ts';
-import { contentPatch, dropPatchEntry } from './repairs/content-patch.ts';
+import { contentPatch } from './repairs/content-patch.ts';
 import { fieldConflict } from './repairs/field-conflict.ts';
 import { isStatusWrite, outdatedRead, statusAttempt } from './repairs/outdated-read.ts';
 import type { SeenObject } from './write-caches.ts';
@@ -24,12 +25,12 @@ import type { SeenObject } from './write-caches.ts';
 /** In the order in which they are tried. Each bounds its own uses. docs/reference/children.md lists them. */
 const repairs: readonly Repair[] = [fieldConflict, outdatedRead, contentPatch, conflictingDefault];
 
-/** `guarded`: the write was applied to exactly the version that was seen. */
+/** Returns the last attempt with its result. */
 export async function sendApply<T extends KubeObject>(
-  client: KubeClient,
+  client: WriteClient,
   request: ApplyRequest<T>,
   seen: SeenObject<T>,
-): Promise<{ readonly result: WriteResult<T>; readonly guarded: boolean }> {
+): Promise<{ readonly result: WriteResult<T>; readonly attempt: Attempt<T> }> {
   const used: string[] = [];
   let attempt = isStatusWrite(request)
     ? await statusAttempt(client, request, seen.live)
@@ -40,17 +41,12 @@ export async function sendApply<T extends KubeObject>(
     if (next !== undefined) attempt = next;
     else if (tried.result === undefined) throw await explainRejection(tried);
     else if (attempt.isProbe) attempt = { ...attempt, isProbe: false };
-    else {
-      const object = await dropPatchEntry(tried, tried.result.object);
-      const version = attempt.lock?.resourceVersion;
-      const guarded = version !== undefined && version === seen.live?.metadata.resourceVersion;
-      return { result: { ...tried.result, object }, guarded: guarded && object === tried.result.object };
-    }
+    else return { result: tried.result, attempt };
   }
 }
 
 async function send<T extends KubeObject>(
-  client: KubeClient,
+  client: WriteClient,
   request: ApplyRequest<T>,
   attempt: Attempt<T>,
 ): Promise<Tried<T>> {

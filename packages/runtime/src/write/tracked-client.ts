@@ -2,13 +2,22 @@
  * Sends the requests of one write. Each response enters the caches, and `OwnWrites` learns whether its version is our own, so that its
  * watch event does not trigger the reconcile that wrote it. `own-change.ts` has the proofs.
  */
-import type { JsonPatchOperation, KubeClient, MutationOptions, WriteResult } from '../client/kube-client.ts';
+import type {
+  ApplyOptions,
+  CallOptions,
+  JsonPatchOperation,
+  ListOptions,
+  ListPage,
+  MutationOptions,
+  WriteResult,
+} from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
-import type { ObjectKey } from '../object/object-key.ts';
+import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { isComparableVersion } from '../object/resource-version.ts';
-import type { WriteOptions } from './object-writer.ts';
-import { isOwnJsonPatch, isOwnMergePatch } from './own-change.ts';
+import type { WriteClient } from './attempt.ts';
+import type { MergePatchOptions, WriteOptions } from './object-writer.ts';
+import { isOwnApply, isOwnJsonPatch, isOwnMergePatch } from './own-change.ts';
 import type { WriteProof } from './own-writes.ts';
 import type { WritePorts } from './write-ports.ts';
 
@@ -21,7 +30,7 @@ interface Request<T extends KubeObject> {
   isOwn(before: T | undefined, after: T): boolean;
 }
 
-export class TrackedClient implements Pick<KubeClient, 'jsonPatch' | 'mergePatch'> {
+export class TrackedClient implements WriteClient {
   readonly #ports: WritePorts;
   readonly #writer: Pick<WriteOptions, 'controller' | 'runOf'>;
 
@@ -30,13 +39,31 @@ export class TrackedClient implements Pick<KubeClient, 'jsonPatch' | 'mergePatch
     this.#writer = writer;
   }
 
+  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: CallOptions): Promise<T | undefined> {
+    return this.#ports.client.get(kind, key, options);
+  }
+
+  listPage<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions): Promise<ListPage<T>> {
+    return this.#ports.client.listPage(kind, options);
+  }
+
+  apply<T extends KubeObject>(kind: ResourceKind<T>, desired: T, options: ApplyOptions): Promise<WriteResult<T>> {
+    return this.#track({
+      kind,
+      key: keyOf(desired),
+      options,
+      send: () => this.#ports.client.apply(kind, desired, options),
+      isOwn: (before, after) => isOwnApply({ ...options, desired, before, after }),
+    });
+  }
+
   jsonPatch<T extends KubeObject>(
     kind: ResourceKind<T>,
     key: ObjectKey,
     operations: readonly JsonPatchOperation[],
     options: MutationOptions,
   ): Promise<WriteResult<T>> {
-    return this.track({
+    return this.#track({
       kind,
       key,
       options,
@@ -49,18 +76,19 @@ export class TrackedClient implements Pick<KubeClient, 'jsonPatch' | 'mergePatch
     kind: ResourceKind<T>,
     key: ObjectKey,
     patch: object,
-    options: MutationOptions,
+    options: MergePatchOptions<T>,
   ): Promise<WriteResult<T>> {
-    return this.track({
+    return this.#track({
       kind,
       key,
       options,
       send: () => this.#ports.client.mergePatch(kind, key, patch, options),
-      isOwn: (before, after) => isOwnMergePatch(before, after, patch),
+      // The object that the handler has read has the content that a cache of metadata lacks.
+      isOwn: (before, after) => isOwnMergePatch(before, after, patch) || isOwnMergePatch(options.read, after, patch),
     });
   }
 
-  async track<T extends KubeObject>(request: Request<T>): Promise<WriteResult<T>> {
+  async #track<T extends KubeObject>(request: Request<T>): Promise<WriteResult<T>> {
     const { kind, key, options } = request;
     if (!returnsStoredObject(options)) return request.send();
     const { caches, ownWrites } = this.#ports;

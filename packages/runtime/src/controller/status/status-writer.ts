@@ -8,9 +8,8 @@
  */
 
 import { sameJson } from '@k8sop/builders/syntax';
-import { isObject } from '../../write/desired-match.ts';
 import { withoutFields } from '../../write/field-conflicts.ts';
-import { type FieldSet, hasKeys, keyedItems, ownFields, setItems } from '../../write/field-set.ts';
+import { appliedFields, type FieldSet } from '../../write/field-set.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
 import {
@@ -22,11 +21,12 @@ import {
 } from '../../object/conditions.ts';
 import { isServerStatus, type StatusCause, type StatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
-import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import { isPermanentlyInvalid } from '../loop/reconcile-outcome.ts';
-import { takesGeneration } from './condition-schema.ts';
+import { ownStatus } from './own-status.ts';
+import { statusSchemaOf, takesGeneration } from './status-schema.ts';
 
 export interface StatusWriterOptions<T extends KubeObject> {
   readonly writer: Pick<ObjectWriter, 'apply'>;
@@ -76,7 +76,7 @@ export class StatusWriter<T extends KubeObject> {
 
   constructor(options: StatusWriterOptions<T>) {
     this.#options = options;
-    const { kind, object, fieldManager } = options;
+    const { kind, object } = options;
     const { name = '', namespace, uid, resourceVersion = '' } = object.metadata;
     const metadata = {
       name,
@@ -86,10 +86,7 @@ export class StatusWriter<T extends KubeObject> {
     };
     this.#base = object;
     this.#conditions = statusOf(object).conditions ?? [];
-    this.#earlier = withStatus(
-      { apiVersion: kind.apiVersion, kind: kind.kind, metadata },
-      ownStatus(object, fieldManager),
-    );
+    this.#earlier = withStatus({ apiVersion: kind.apiVersion, kind: kind.kind, metadata }, this.#ownStatus(object));
   }
 
   /**
@@ -98,12 +95,12 @@ export class StatusWriter<T extends KubeObject> {
    */
   setStatus(status: object): Promise<void> {
     const { conditions = [], ...fields } = status as Status;
-    const { object, fieldManager } = this.#options;
+    const { object } = this.#options;
     const isOutdatedCopy = (given: StoredCondition): boolean =>
       conditionsOf(object).some((stored) => sameJson(stored, given)) &&
       (this.#set.has(given.type) ||
         this.#removed.has(given.type) ||
-        !(ownStatus(object, fieldManager).conditions ?? []).some(({ type }) => type === given.type));
+        !(this.#ownStatus(object).conditions ?? []).some(({ type }) => type === given.type));
     return this.#serialized(() =>
       this.#write(
         conditions.filter((given) => !isOutdatedCopy(given)),
@@ -200,7 +197,7 @@ export class StatusWriter<T extends KubeObject> {
     const stored = statusOf(object).conditions ?? [];
     const merged = stored.map((condition) => ours.find(({ type }) => type === condition.type) ?? condition);
     this.#conditions = [...new Set([...merged, ...ours])].filter(({ type }) => !this.#removed.has(type));
-    this.#earlier = withStatus(this.#earlier, ownStatus(object, this.#options.fieldManager));
+    this.#earlier = withStatus(this.#earlier, this.#ownStatus(object));
     this.#isAtomic ||= stored.length > 0 && ownsWholeList(object);
     this.#base = object;
   }
@@ -222,6 +219,7 @@ export class StatusWriter<T extends KubeObject> {
     const { object } = await writer.apply({
       kind,
       desired,
+      unchangedAt: this.#isCarriedOver(desired) ? this.#base.metadata.resourceVersion : undefined,
       rebase: (live) => {
         this.#rebase(live);
         return this.#configuration() as T;
@@ -233,6 +231,18 @@ export class StatusWriter<T extends KubeObject> {
     });
     this.#rebase(object);
     this.#postponed = undefined;
+  }
+
+  /** Whether `desired` only repeats what this manager has applied to `#base`, in this API version. */
+  #isCarriedOver(desired: KubeObject): boolean {
+    const by = { fieldManager: this.#options.fieldManager, apiVersion: desired.apiVersion, subresource: 'status' };
+    if (this.#fields !== undefined || appliedFields(this.#base, by) === undefined) return false;
+    return sameJson(statusOf(desired).conditions, statusOf(this.#earlier).conditions);
+  }
+
+  #ownStatus(object: KubeObject): Status {
+    const { kind, fieldManager } = this.#options;
+    return ownStatus(object, fieldManager, statusSchemaOf(kind));
   }
 
   /**
@@ -247,7 +257,7 @@ export class StatusWriter<T extends KubeObject> {
     );
     return withStatus(this.#earlier, {
       ...(this.#fields ?? fields),
-      ...(conditions.length === 0 ? {} : { conditions }),
+      ...(conditions.length === 0 ? {} : { conditions: conditions.map(inUsualOrder) }),
     });
   }
 
@@ -303,30 +313,14 @@ function withStatus(object: KubeObject, status: Status): KubeObject {
   return { ...object, status } as KubeObject;
 }
 
-/** What this manager owns of the status, with the present values. */
-function ownStatus(object: KubeObject, fieldManager: string): Status {
-  const owned = ownFields(object, { fieldManager, subresource: 'status' })?.['f:status'];
-  return owned === undefined ? {} : (ownPart(statusOf(object) as JsonValue, owned) as Status);
-}
-
-/** The part of `value` that `owned` names; a leaf names all of it. */
-function ownPart(value: JsonValue, owned: FieldSet): JsonValue {
-  if (Object.keys(owned).length === 0) return value;
-  if (Array.isArray(value)) return ownItems(value as JsonArray, owned);
-  if (!isObject(value)) return value;
-  const parts = Object.entries(value).flatMap(([name, held]) => {
-    const below = owned[`f:${name}`];
-    return held === undefined || below === undefined ? [] : [[name, ownPart(held, below)] as const];
-  });
-  return Object.fromEntries(parts);
-}
-
-function ownItems(list: JsonArray, owned: FieldSet): JsonArray {
-  const keyed = keyedItems(owned);
-  const members = setItems(owned);
-  return list.flatMap((item) => {
-    const entry = keyed.find(({ keys }) => hasKeys(item, keys));
-    if (entry === undefined) return members.includes(item) ? [item] : [];
-    return [{ ...(ownPart(item, owned[entry.name] ?? {}) as object), ...entry.keys }];
-  });
+/** The fields in the order of a new condition, so that the same status has the same text whichever call has set the condition. */
+function inUsualOrder({
+  type,
+  status,
+  reason,
+  message,
+  lastTransitionTime,
+  ...rest
+}: StoredCondition): StoredCondition {
+  return { type, status, reason, message, lastTransitionTime, ...rest };
 }

@@ -1,10 +1,9 @@
 /** The object has changed since it was seen, so a precondition that k8sop added has failed. The apply is based on the current state. */
-import type { KubeClient } from '../../client/kube-client.ts';
 import { isServerStatus, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
-import { asRead, type Attempt, attemptOn, lockOn, type Repair } from '../attempt.ts';
+import { asRead, type Attempt, attemptOn, lockOn, type Repair, type WriteClient } from '../attempt.ts';
 import type { ApplyRequest } from '../object-writer.ts';
 import { maxAttempts, readCurrent } from '../same-object.ts';
 
@@ -39,7 +38,7 @@ export function isStatusWrite<T extends KubeObject>({ subresource, desired }: Ap
 
 /** @throws RuntimeError `OBJECT_DELETED` when the object is gone or was recreated. */
 export async function statusAttempt<T extends KubeObject>(
-  client: KubeClient,
+  client: WriteClient,
   request: ApplyRequest<T>,
   seen: T | undefined,
 ): Promise<Attempt<T>> {
@@ -53,7 +52,7 @@ export async function statusAttempt<T extends KubeObject>(
 
 /** The object as the server has it; nothing where the operator may write the kind and not read it. */
 export async function readLive<T extends KubeObject>(
-  client: KubeClient,
+  client: WriteClient,
   { kind, desired, mustRead, signal }: ApplyRequest<T>,
 ): Promise<{ readonly live: T | undefined } | undefined> {
   try {

@@ -1,0 +1,80 @@
+/** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
+import { sameJson } from '@k8sop/builders/syntax';
+import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
+import { isObject } from '../../write/desired-match.ts';
+import {
+  applyEntry,
+  type FieldSet,
+  hasKeys,
+  isLeaf,
+  keyedItems,
+  nodesAt,
+  otherManagersFields,
+  ownFields,
+  setItems,
+} from '../../write/field-set.ts';
+import type { Schema } from './status-schema.ts';
+
+/** What `managedFields` and the CRD have for one value. */
+interface Place {
+  readonly applied: FieldSet | undefined;
+  /** `applied`, and what a content patch owns. */
+  readonly ours: FieldSet | undefined;
+  readonly theirs: readonly FieldSet[];
+  /** Undefined if the kind does not carry its CRD. */
+  readonly schema: Schema | undefined;
+}
+
+export function ownStatus(object: KubeObject, fieldManager: string, schema: Schema | undefined): JsonObject {
+  const by = { fieldManager, subresource: 'status' };
+  const root = {
+    applied: applyEntry(object, by)?.fieldsV1 as FieldSet | undefined,
+    ours: ownFields(object, by),
+    theirs: otherManagersFields(object, by),
+    schema: undefined,
+  };
+  return (ownPart(asJson(object)['status'], below(root, 'f:status', schema)) ?? {}) as JsonObject;
+}
+
+function ownPart(value: JsonValue | undefined, place: Place): JsonValue | undefined {
+  const { applied, ours, schema } = place;
+  if (ours === undefined || value === undefined) return undefined;
+  // A content patch owns the defaults that the server has added to it.
+  if (applied === undefined && sameJson(value, schema?.default)) return undefined;
+  if (isLeaf(ours)) return isObject(value) && isGranular(place) ? {} : value;
+  if (Array.isArray(value)) return ownItems(value as JsonArray, ours, place);
+  return isObject(value) ? ownEntries(value, place) : value;
+}
+
+/** Whether the entries of a map have separate owners. The leaf of such a map means that it was applied empty. */
+function isGranular({ theirs, schema }: Place): boolean {
+  if (schema === undefined) return !theirs.every(isLeaf);
+  return schema['x-kubernetes-map-type'] !== 'atomic';
+}
+
+function ownEntries(map: JsonObject, place: Place): JsonObject {
+  const { properties, additionalProperties } = place.schema ?? {};
+  const entries: [string, JsonValue][] = [];
+  for (const name of Object.keys(map)) {
+    const part = ownPart(map[name], below(place, `f:${name}`, properties?.[name] ?? additionalProperties));
+    if (part !== undefined) entries.push([name, part]);
+  }
+  return Object.fromEntries(entries);
+}
+
+function ownItems(list: JsonArray, ours: FieldSet, place: Place): JsonArray {
+  const keyed = keyedItems(ours);
+  const members = setItems(ours);
+  return list.flatMap((item) => {
+    const entry = keyed.find(({ keys }) => hasKeys(item, keys));
+    if (entry === undefined) return members.some((member) => sameJson(member, item)) ? [item] : [];
+    const itemPlace = below(place, entry.name, place.schema?.items);
+    const part = ownPart(item, itemPlace) as JsonObject;
+    // In an item that we have added, a key that we do not own is a default.
+    return [itemPlace.applied?.['.'] === undefined ? { ...part, ...entry.keys } : part];
+  });
+}
+
+function below({ applied, ours, theirs }: Place, node: string, schema: Schema | undefined): Place {
+  return { applied: applied?.[node], ours: ours?.[node], theirs: nodesAt(theirs, node), schema };
+}
