@@ -56,10 +56,11 @@ const tied = {
   properties: { enabled: { type: 'boolean' }, headers: { type: 'object', additionalProperties: { type: 'string' } } },
   'x-kubernetes-validations': [{ rule: 'self.enabled == (has(self.headers) && size(self.headers) > 0)' }],
 };
+const retry = { type: 'object', properties: { attempts: { type: 'integer', default: 3 } } };
 const free = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const fields = {
   type: 'object',
-  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group, tied, free },
+  properties: { size: { type: 'integer' }, limits, ports, zones, routes, notNullable, group, tied, free, retry },
 };
 const schema = { type: 'object', properties: { spec: fields, status: fields } };
 const crd = {
@@ -219,9 +220,47 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       inReconcile(async (ctx) => {
         await ctx.apply(thing('free', { size: 1, free: { part: { ours: '1' } } }));
         await patchAsOther(ctx, 'free', { spec: { free: { part: { theirs: '1' } } } });
-        await expect(ctx.apply(thing('free', { size: 2, free: {} }))).rejects.toThrow('beside these ("other")');
+        await expect(ctx.apply(thing('free', { size: 2, free: {} }))).rejects.toThrow(
+          /does not remove spec.free.part, .*: set it in the manifest.*beside these \("other"\)/,
+        );
         expect(await specOf('free')).toMatchObject({ size: 1, free: { part: { ours: '1', theirs: '1' } } });
       }));
+
+    it('names the field to set when the last field of a map is dropped while it has its default value', () =>
+      inReconcile(async (ctx) => {
+        await ctx.apply(thing('retry', { retry: { attempts: 3 } }));
+        await expect(ctx.apply(thing('retry', { size: 1, retry: {} }))).rejects.toThrow(
+          'set spec.retry.attempts in the manifest',
+        );
+        await ctx.apply(thing('retry', { retry: { attempts: 3 } }));
+        expect(await specOf('retry')).toEqual({ retry: { attempts: 3 }, limits: limits.default });
+      }));
+
+    it("leaves a child's finalizers and status to a manager in .adoptFrom(), and removes its other fields at each takeover", async () => {
+      const path = `${things}/bucket`;
+      const finalizers = ['storage.example.org/cleanup'];
+      const operator = new Operator(Thing)
+        .reconcile(async (ctx) => void (await ctx.apply(thing('bucket', { notNullable: { cpu: '1' } }))))
+        .selector('', 'metadata.name=owner')
+        .withFinalizer()
+        .owns(Thing)
+        .adoptFrom({ fieldManagers: ['manager'] })
+        .probes(false);
+      await api.create(`${things}?fieldManager=manager`, {
+        ...thing('bucket', {}),
+        metadata: { name: 'bucket', finalizers },
+      });
+      await api.patch(`${path}/status?fieldManager=manager`, { status: { size: 1 } });
+      for (const size of [1, 2]) {
+        await api.patch(`${path}?fieldManager=manager`, { spec: { size } });
+        await using _running = RunningOperator.launch(kubeconfig, operator);
+        await expect.poll(() => specOf('bucket'), { timeout: 60_000 }).not.toHaveProperty('size');
+      }
+      expect((await api.get(path))?.metadata).toMatchObject({
+        finalizers,
+        managedFields: expect.arrayContaining([expect.objectContaining({ manager: 'manager', subresource: 'status' })]),
+      });
+    });
 
     it('counts a custom resource as ready when its schema has no status, and waits for any other', async () => {
       const Rule = { ...Thing, kind: 'Rule', plural: 'rules' };

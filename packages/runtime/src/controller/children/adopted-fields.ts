@@ -1,12 +1,15 @@
 /**
  * Takes over the fields that an earlier version of the operator set, so that an apply that omits them removes them. In
  * `managedFields`, the entries of the earlier field managers are merged into ours.
+ *
+ * A child's finalizers and status stay with their manager, because they belong to the child's own controller, which may have the same
+ * name. Other fields are taken over whenever they appear: nothing tells that controller from a predecessor that has run again.
  */
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { derivedManager, type FieldSet, unionOf } from '../../write/field-set.ts';
+import { derivedManager, type FieldSet, isLeaf, unionOf } from '../../write/field-set.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import { type FinalizerPorts, patchWithRetry } from '../finalizers/finalizer.ts';
 import { accessTo, type Actor } from './object-access.ts';
@@ -35,15 +38,18 @@ function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOper
   const { managedFields = [], resourceVersion, creationTimestamp = '' } = object.metadata;
   const { fieldManager: own, earlier } = actor.spec;
   const { takeOver, claim } = accessTo(object, actor);
-  const isTaken = ({ manager = '', subresource }: ManagedFieldsEntry): boolean =>
+  const isTaken = ({ manager = '', subresource, fieldsV1 }: ManagedFieldsEntry): boolean =>
     earlier?.fieldManagers?.some((name) => manager === name || manager === derivedManager(name, 'apply')) === true &&
-    (takeOver === 'all' || (takeOver === 'status' && subresource === 'status'));
+    takeOver === (subresource === 'status' ? 'status' : 'all') &&
+    !isLeaf(withoutFinalizers(fieldsV1 as FieldSet));
   const isOwn = ({ manager, operation }: ManagedFieldsEntry): boolean => manager === own && operation === 'Apply';
-  if (!managedFields.some(isTaken)) return undefined;
+  const taken = managedFields.filter(isTaken);
+  if (taken.length === 0) return undefined;
+  const adopted = taken.map((entry) => ({ ...entry, fieldsV1: withoutFinalizers(entry.fieldsV1 as FieldSet) }));
   // Until the apply has added the owner, only the time of our entry shows that the object is ours.
   const time = claim === 'reclaimed' ? { time: creationTimestamp } : {};
   const merged = new Map<string, ManagedFieldsEntry>();
-  for (const entry of [...managedFields.filter(isOwn), ...managedFields.filter(isTaken)]) {
+  for (const entry of [...managedFields.filter(isOwn), ...adopted]) {
     const { subresource = '' } = entry;
     const before = merged.get(subresource) ?? { ...entry, ...time, manager: own, operation: 'Apply' };
     merged.set(subresource, { ...before, fieldsV1: unionOf(before.fieldsV1 as FieldSet, entry.fieldsV1 as FieldSet) });
@@ -51,6 +57,20 @@ function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOper
   const others = managedFields.filter((entry) => !isTaken(entry) && !isOwn(entry));
   return [
     { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
-    { op: 'replace', path: '/metadata/managedFields', value: [...merged.values(), ...others] },
+    {
+      op: 'replace',
+      path: '/metadata/managedFields',
+      value: [...merged.values(), ...taken.flatMap(onlyFinalizers), ...others],
+    },
   ];
+}
+
+function withoutFinalizers({ 'f:metadata': metadata = {}, ...rest }: FieldSet = {}): FieldSet {
+  const { 'f:finalizers': _, ...kept } = metadata;
+  return isLeaf(kept) ? rest : { ...rest, 'f:metadata': kept };
+}
+
+function onlyFinalizers(entry: ManagedFieldsEntry): ManagedFieldsEntry[] {
+  const finalizers = (entry.fieldsV1 as FieldSet)['f:metadata']?.['f:finalizers'];
+  return finalizers === undefined ? [] : [{ ...entry, fieldsV1: { 'f:metadata': { 'f:finalizers': finalizers } } }];
 }

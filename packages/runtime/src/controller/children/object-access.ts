@@ -45,6 +45,7 @@ export interface Access {
   /**
    * Which fields of the managers in `.adoptFrom()` become ours. An apply that omits them removes them, and other operators may use the
    * same manager's name. `applied`: only those that an apply sets, so nothing is removed. `status`: those, and the whole status.
+   * `all`: every field of a child but its finalizers and its status.
    */
   readonly takeOver: 'all' | 'status' | 'applied' | 'none';
   /** Whether it may be deleted as a child. */
@@ -96,7 +97,8 @@ function holdsOwnerMark(entry: ManagedFieldsEntry | undefined): boolean {
 /**
  * Whether `managedFields` proves that this controller, or an earlier version, created `object`. An entry alone does not:
  * `{ owned: false }` leaves one on a user's object, too. An entry has only the time of its last change, a restore renews the creation
- * time, and whoever creates an object without fields leaves no entry.
+ * time, and whoever creates an object without fields leaves no entry. Such an object counts as ours if we write it within the
+ * same second.
  */
 function wasCreatedBy(object: KubeObject, spec: Identity): boolean {
   const { creationTimestamp: created = '', managedFields = [] } = object.metadata;
