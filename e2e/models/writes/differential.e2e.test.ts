@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => resources.disposeAsync());
 
 // Invariants `plain-write` and `quiet-at-rest`.
-it.concurrent.each([...Array.from({ length: 21 }, (_, index) => index + 1), 44, 126, 201, 337, 410])(
+it.concurrent.each([...Array.from({ length: 21 }, (_, index) => index + 1), 26, 44, 126, 201, 337, 410])(
   'each write equals a plain one, is one repair, or says why it fails, in the history of seed %i',
   async (seed) => {
     expect(await differential.run(generateHistory(seed))).toBeUndefined();

@@ -95,7 +95,7 @@ it.each([
   {
     calls: 'a status',
     operator: new Operator(App).reconcile(async () => {}),
-    grants: ['ClusterRole get,list,watch apps.example.com', 'ClusterRole patch apps/status.example.com'],
+    grants: ['ClusterRole get,list,watch,patch apps.example.com', 'ClusterRole patch apps/status.example.com'],
   },
   {
     calls: 'a Lease',

@@ -61,12 +61,12 @@ export function subjectOf(
 }
 
 export function configurationOf<T extends KubeObject>(request: ApplyRequest<T>): Configuration {
-  const { kind, desired, onConflict = 'owner' } = request;
+  const { kind, desired, onConflict } = request;
   const text = JSON.stringify(desired);
   return {
     subject: subjectOf(kind as ResourceKind, keyOf(desired), request),
-    // The conflict policy is part of it: a field that was yielded is applied again when it is to be forced.
-    digest: hash('sha256', `${onConflict} ${text}`, 'base64'),
+    // Yielding is part of it: a field that was yielded is applied again when it is to be forced.
+    digest: hash('sha256', `${onConflict === 'yield'} ${text}`, 'base64'),
     text,
   };
 }
