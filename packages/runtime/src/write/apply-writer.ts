@@ -120,7 +120,16 @@ export class ApplyWriter {
     const undoer = isChanged && last?.digest === configuration.digest ? undoerOf(last, request, live) : undefined;
     const undoneBy = undoer === undefined ? undefined : (reported[0]?.manager ?? undoer);
     if (undoneBy !== undefined) request.onUndone?.({ kind: kind.kind, object: keyTextOf(desired), manager: undoneBy });
+    if (result.created) this.#noteCreation({ request, configuration }, object);
     return { object, outcome, undoneBy };
+  }
+
+  #noteCreation<T extends KubeObject>({ request, configuration: { subject } }: Apply<T>, object: T): void {
+    const { deletedBy } = this.#ports;
+    const deleter = deletedBy.get(subject);
+    if (deleter === undefined || request.dryRun === true) return;
+    deletedBy.delete(subject);
+    if (deleter === request.runOf) request.onRecreated?.(object);
   }
 
   /** Sends the rare requests that have to precede an apply. Returns the object after them. */

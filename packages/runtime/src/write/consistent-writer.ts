@@ -1,4 +1,5 @@
 /** `ObjectWriter` over a client and the informers. It traces each write, and passes it to the writer of applies, patches or deletes. */
+import { BoundedMap } from '../bounded-map.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
 import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
@@ -33,7 +34,8 @@ export class ConsistentWriter implements ObjectWriter {
     this.#metrics = new WriteMetrics(metrics);
     const caches = new WriteCaches(informers);
     const configurations = new AppliedConfigurations((kind, key) => caches.mayExist(kind, key));
-    const ports = { client, caches, ownWrites, configurations, metrics: this.#metrics };
+    const deletedBy = new BoundedMap<string>(10_000);
+    const ports = { client, caches, ownWrites, configurations, deletedBy, metrics: this.#metrics };
     this.#applies = new ApplyWriter(ports);
     this.#patches = new PatchWriter(ports);
     this.#deletes = new DeleteWriter(ports);

@@ -24,8 +24,8 @@ export class DeleteWriter {
     key: ObjectKey,
     options: WriteOptions & DeleteOptions,
   ): Promise<DeleteResult<T>> {
-    const { client, caches, configurations } = this.#ports;
-    const { dryRun, uid, propagationPolicy = 'Background' } = options;
+    const { client, caches, configurations, deletedBy } = this.#ports;
+    const { dryRun, uid, runOf, propagationPolicy = 'Background' } = options;
     const id = subjectOf(kind as ResourceKind, key, {});
     const maySkip = dryRun !== true && uid === undefined;
     if (maySkip && this.#absent.get(id) === true && caches.isAbsent(kind, key)) return { outcome: 'absent' };
@@ -37,6 +37,7 @@ export class DeleteWriter {
     if (dryRun === true) return result;
 
     const { outcome, object } = result;
+    if (outcome !== 'absent' && runOf !== undefined) deletedBy.set(subject, runOf);
     if (outcome !== 'terminating') this.#absent.set(id, true);
     if (outcome === 'terminating' && object !== undefined) caches.show(kind, object);
     else caches.hide(kind, key, result.uid ?? uid ?? (outcome === 'absent' ? cachedUid : undefined));

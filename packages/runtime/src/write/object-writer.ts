@@ -30,6 +30,8 @@ export interface WriteOptions extends MutationOptions {
   readonly runOf?: string;
   /** Called when the write has restored what another writer had undone. */
   readonly onUndone?: (undone: Undone) => void;
+  /** Called when an apply has created an object that a reconcile of `runOf` had deleted. */
+  readonly onRecreated?: (object: KubeObject) => void;
 }
 
 /** An object on which a write has reverted another writer's change. */

@@ -1,3 +1,4 @@
+import type { BoundedMap } from '../bounded-map.ts';
 import type { KubeClient } from '../client/kube-client.ts';
 import type { AppliedConfigurations } from './applied-configurations.ts';
 import type { OwnWrites } from './own-writes.ts';
@@ -10,5 +11,7 @@ export interface WritePorts {
   readonly caches: WriteCaches;
   readonly ownWrites: OwnWrites;
   readonly configurations: AppliedConfigurations;
+  /** By the subject of an apply: the key of the object whose reconcile has deleted it. */
+  readonly deletedBy: BoundedMap<string>;
   readonly metrics: WriteMetrics;
 }

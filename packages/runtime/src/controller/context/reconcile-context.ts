@@ -417,6 +417,7 @@ export function writeOptions(
     signal: active.signal,
     fence: leadership,
     onUndone: (undone) => active.noteRestored(undone),
+    onRecreated: (child) => active.noteRecreated(child),
   };
 }
 

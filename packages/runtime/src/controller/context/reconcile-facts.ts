@@ -11,7 +11,7 @@ export interface ReconcileFacts {
   /** The reconcile in progress: its abort signal, and whether it has ended. */
   readonly active: Pick<
     ActiveReconcile,
-    'signal' | 'settled' | 'handlesObject' | 'endWithObject' | 'outliveObject' | 'noteRestored'
+    'signal' | 'settled' | 'handlesObject' | 'endWithObject' | 'outliveObject' | 'noteRestored' | 'noteRecreated'
   >;
   readonly leadership: Leadership;
   readonly reconcileId: string;

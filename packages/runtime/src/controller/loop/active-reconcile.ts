@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
 import type { Undone } from '../../write/object-writer.ts';
 
 /** A reconcile that has not settled this long after its signal aborted is stuck. */
@@ -24,6 +25,7 @@ export class ActiveReconcile {
   #settled = false;
   #outlives = false;
   #restored: Undone | undefined;
+  readonly #recreated: KubeObject[] = [];
 
   constructor(options: {
     readonly key: string;
@@ -85,6 +87,15 @@ export class ActiveReconcile {
 
   noteRestored(restored: Undone): void {
     this.#restored = restored;
+  }
+
+  /** The objects that the reconcile created after it, or an earlier reconcile of its key, had deleted them. */
+  get recreated(): readonly KubeObject[] {
+    return this.#recreated;
+  }
+
+  noteRecreated(object: KubeObject): void {
+    this.#recreated.push(object);
   }
 
   /** Whether the handler has returned. */

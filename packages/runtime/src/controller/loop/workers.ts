@@ -11,8 +11,10 @@ import type { Clock } from '../../clock.ts';
 import { isRuntimeError, type RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import { parseKey } from '../../object/object-key.ts';
-import type { TriggerReason } from '../../queue/trigger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf, parseKey } from '../../object/object-key.ts';
+import { isOfOthers } from '../../queue/event-delay.ts';
+import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
 import {
   backgroundPriority,
   type QueueItem,
@@ -149,6 +151,7 @@ export class Workers {
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
     if (reconcile.restored !== undefined) this.#reportFight(item, reconcile.restored);
+    else this.#reportOwnLoop(item, reconcile.recreated);
 
     let next: QueueOutcome;
     switch (outcome.type) {
@@ -265,6 +268,23 @@ export class Workers {
     logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
   }
 
+  /** Only a child's own events make a loop. The spec or a watched object may switch a child on and off as often as it likes. */
+  #reportOwnLoop({ key, triggers }: QueueItem, recreated: readonly KubeObject[]): void {
+    const child = recreated.find((one) => triggers.some((trigger) => isEventOf(trigger, one)));
+    if (child === undefined || !triggers.every(isOfOthers)) return;
+    const { queue, logger } = this.#options;
+    const object = keyTextOf(child);
+    const delayMs = queue.restored(key, `${child.kind} ${object}`);
+    if (delayMs === undefined) return;
+    logger.warn('the reconciles of an object keep applying and deleting a child; the next reconcile waits', {
+      key,
+      kind: child.kind,
+      object,
+      delayMs: Math.round(delayMs),
+      remedy: 'call ctx.prune after the last ctx.apply, and delete only children that the handler does not apply',
+    });
+  }
+
   /** A stuck reconcile may never end, so its object shows the timeout now. Never rejects. */
   async #reportStuck(item: QueueItem, { abortReason }: ActiveReconcile, leadership: Leadership): Promise<void> {
     if (abortReason?.code !== 'RECONCILE_TIMEOUT') return;
@@ -285,6 +305,10 @@ export class Workers {
     this.#options.metrics.stuck(this.#stuck.size);
     this.#options.logger.warn('stuck reconcile has ended', { key });
   }
+}
+
+function isEventOf(trigger: Trigger, { kind, metadata }: KubeObject): boolean {
+  return trigger.kind === kind && trigger.name === metadata.name && trigger.namespace === metadata.namespace;
 }
 
 function requeue(reason: TriggerReason, afterMs: number, options: RequeueOptions): QueueOutcome {

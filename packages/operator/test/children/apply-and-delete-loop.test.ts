@@ -1,0 +1,62 @@
+/** The deletion of a child triggers a reconcile, so a handler that also applies that child would never rest. */
+import { ConfigMap, ServiceAccount } from '@k8sop/builders';
+import { testOperator } from '@k8sop/operator/testing';
+import { expect, it } from 'vitest';
+import { CapturedLog, type Line } from '../running-operator.ts';
+import { after, applyPages, type Ctx, map, options, Site, site, sites } from './child-fixtures.ts';
+
+const isBackoff = ({ msg }: Line): boolean => msg.endsWith('the next reconcile waits');
+const prune = (ctx: Ctx) => ctx.prune(ConfigMap);
+const deleteFirst = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0');
+
+it.for([
+  { mistake: 'prunes before it applies', calls: [prune, applyPages], pages: 1 },
+  { mistake: 'prunes more children than a reconcile has triggers', calls: [prune, applyPages], pages: 18 },
+  { mistake: 'deletes what it has applied', calls: [applyPages, deleteFirst], pages: 1 },
+])('backs off and warns when a handler $mistake', async ({ calls, pages }) => {
+  const log = new CapturedLog();
+  const operator = sites(async (ctx) => {
+    for (const call of calls) await call(ctx);
+  });
+  await using t = await testOperator(operator.logger(log.logger()), options);
+  await after(t, site('p0', 'old'));
+  await t.apply(site(...Array.from({ length: pages }, (_, index) => `p${index}`)));
+  expect(await log.logged((line) => isBackoff(line) && line['delayMs'] === 800)).toMatchObject({
+    msg: expect.stringContaining('keep applying and deleting a child'),
+    kind: 'ConfigMap',
+  });
+});
+
+it('follows a spec that keeps switching a child on and off without a delay', async () => {
+  const log = new CapturedLog();
+  await using t = await testOperator(
+    sites((ctx) => applyPages(ctx).then(() => prune(ctx))).logger(log.logger()),
+    options,
+  );
+  for (const pages of [['a'], [], ['a'], [], ['a'], [], ['a']]) expect(await after(t, site(...pages))).toEqual(pages);
+  expect(log.lines.filter(isBackoff)).toEqual([]);
+});
+
+it('follows a watched object that keeps switching a child on and off without a delay', async () => {
+  const log = new CapturedLog();
+  const operator = sites(async (ctx) => {
+    const isOn = (await ctx.get(ServiceAccount, 'switch'))?.metadata.labels?.['on'] === 'yes';
+    await (isOn ? applyPages(ctx) : prune(ctx));
+  }).watches(ServiceAccount, (_, cache) => cache.list(Site));
+  await using t = await testOperator(operator.logger(log.logger()), options);
+  await after(t, site('a'));
+  for (const _ of [1, 2, 3, 4]) {
+    expect(await after(t, new ServiceAccount('switch').label('on', 'yes').toJSON())).toEqual(['a']);
+    expect(await after(t, new ServiceAccount('switch').label('on', 'no').toJSON())).toEqual([]);
+  }
+  expect(log.lines.filter(isBackoff)).toEqual([]);
+});
+
+it('deletes what another client keeps creating without a delay', async () => {
+  const log = new CapturedLog();
+  const operator = sites(deleteFirst).watches(ConfigMap, (_, cache) => cache.list(Site));
+  await using t = await testOperator(operator.logger(log.logger()), options);
+  await after(t, site());
+  for (const _ of [1, 2, 3, 4]) expect(await after(t, map('p0'))).toEqual([]);
+  expect(log.lines.filter(isBackoff)).toEqual([]);
+});
