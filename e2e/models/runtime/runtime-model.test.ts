@@ -15,7 +15,8 @@ it.each([1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287])(
   },
 );
 
-// Invariants `invisible-cache` and `quiet-at-rest`.
+// Invariant `invisible-cache`.
+// Invariant `quiet-at-rest`.
 describe('a generated handler', () => {
   let cluster: ModelCluster;
   beforeAll(async () => void (cluster = await embeddedCluster()));

@@ -12,7 +12,8 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => resources.disposeAsync());
 
-// Invariants `plain-write` and `quiet-at-rest`.
+// Invariant `plain-write`.
+// Invariant `quiet-at-rest`.
 it.concurrent.each([...Array.from({ length: 21 }, (_, index) => index + 1), 26, 44, 126, 201, 337, 410])(
   'each write equals a plain one, is one repair, or says why it fails, in the history of seed %i',
   async (seed) => {

@@ -51,10 +51,6 @@ async function writesAtRest(t: OperatorTest) {
 
 const managersOf = async (t: OperatorTest) =>
   (await t.until(Pool, 'main')).metadata.managedFields?.map(({ manager }) => manager);
-const removals = (t: OperatorTest) =>
-  t.api.trace
-    .requests({ user: 'operator' })
-    .filter(({ verb, name, subresource }) => verb === 'patch' && name === 'main' && !subresource);
 
 it('removes the entry of a content patch with the generated RBAC, which t.rbac() does not count as a use', async () => {
   await using t = await testOperator(pools, { rights: 'manifests' });
@@ -75,7 +71,7 @@ it('stores the right status if the removal is denied, tries it once, and again a
   const { status } = await go(t, 1, 0, 1, 2);
   expect(status).toEqual({ joining: {}, members: [{ name: 'a', role: 'replica' }], conditions: [expect.anything()] });
   expect(await writesAtRest(t)).toEqual([]);
-  expect(removals(t).map(({ code }) => code)).toEqual([403]);
+  expect(denial.hits).toBe(1);
 
   denial.remove();
   await t.restart();
