@@ -132,12 +132,12 @@ describe('k8sop-raft on a cluster on disk', () => {
     stage.start(0, 1);
     for (const ordinal of [0, 1]) {
       const line = await stage.replica(ordinal).logged(({ msg }) => msg.includes('the majority is lost'));
-      expect(line['command']).toBe(`k8sop-raft recover ${operatorName} --namespace default`);
+      expect(line['command']).toBe(`npx --no-install k8sop-raft recover ${operatorName} --namespace default`);
     }
     const waiting = await command.run(['status', await stage.replica(0).probeUrl()]);
     expect(waiting).toMatchObject({
       code: 1,
-      out: expect.stringContaining(`or run k8sop-raft recover ${operatorName}`),
+      out: expect.stringContaining(`or run npx --no-install k8sop-raft recover ${operatorName}`),
     });
     const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     const asked = await command.run(recover);

@@ -92,6 +92,7 @@ class Newcomer implements AsyncDisposable {
         peers: undefined,
         dataDir,
         clusterName: 'c',
+        set: 'c',
         namespace: 'default',
       },
       clock: this.clock,
@@ -174,9 +175,11 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     expect(newcomer.bootstrapped).toBeUndefined();
     await newcomer.clock.advanceAsync(5_000);
     expect(newcomer.bootstrapped !== undefined).toBe(bootstraps);
-    expect(newcomer.doing.endsWith('silent: 1: start them, or run k8sop-raft recover c --namespace default')).toBe(
-      !bootstraps,
-    );
+    expect(
+      newcomer.doing.endsWith(
+        'silent: 1: start them, or run npx --no-install k8sop-raft recover c --namespace default',
+      ),
+    ).toBe(!bootstraps);
   });
 
   it('joins no other cluster than the one that is recorded meanwhile', async () => {

@@ -30,6 +30,7 @@ import { lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
+import { recoveryAdvice } from './recovery-advice.ts';
 
 export interface NodeLifecycleOptions {
   readonly node: ParticipatingNode;
@@ -37,7 +38,7 @@ export interface NodeLifecycleOptions {
   readonly configMap: MembershipConfigMap;
   readonly settings: Pick<
     RaftSettings,
-    'id' | 'electionTimeoutMs' | 'maxVoters' | 'peers' | 'dataDir' | 'clusterName' | 'namespace'
+    'id' | 'electionTimeoutMs' | 'maxVoters' | 'peers' | 'dataDir' | 'clusterName' | 'namespace' | 'set'
   >;
   /** The StatefulSet as it is now. */
   readonly replicas: (signal: AbortSignal) => Promise<ReplicaReading>;
@@ -249,7 +250,7 @@ export class NodeLifecycle {
     if (verdict.type === 'bootstrap') return await this.#bootstrapFirst(why);
     const missing = `there is no membership ConfigMap ${configMap.name} yet; ${why}`;
     if (verdict.type === 'ask') {
-      const command = recoverCommand(settings);
+      const command = recoveryAdvice(settings);
       doing(`${missing}: start them, or run ${command}`);
       this.#report('warn', 'raft: cannot rule out an earlier cluster; start the silent replicas, or run the command', {
         why,
@@ -316,7 +317,7 @@ export class NodeLifecycle {
       doing(`reinstalled with empty volumes; no response from ${ordinalsOf(silent.map((id) => ({ id })))} yet`);
       return 'suspects';
     }
-    const command = recoverCommand(settings);
+    const command = recoveryAdvice(settings);
     doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
     this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
     return 'suspects';
@@ -429,10 +430,6 @@ function idsToAsk(
 /** The StatefulSet does not want this pod, and has no pods that it does not want. */
 function isScaledAway(reading: ReplicaReading, id: NodeId): boolean {
   return typeof reading === 'object' && reading.trimmed && !wants(reading, ordinalOf(id));
-}
-
-function recoverCommand({ clusterName, namespace }: Pick<RaftSettings, 'clusterName' | 'namespace'>): string {
-  return `k8sop-raft recover ${clusterName} --namespace ${namespace}`;
 }
 
 function listedIds({ peers }: Pick<RaftSettings, 'peers'>): readonly NodeId[] | undefined {
