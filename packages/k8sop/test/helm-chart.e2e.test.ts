@@ -109,6 +109,8 @@ describe('the values of a chart', () => {
     ['no values', replicated, {}, {}],
     ['every value', replicated, {}, settings],
     ['the same settings as its defaults', leased, settings, {}],
+    ['another volumeSize', replicated, { storageClass: 'fast' }, { volumeSize: '2Gi' }],
+    ['another storageClass', replicated, { volumeSize: '2Gi' }, { storageClass: 'fast' }],
     ['webhooks with hostNetwork', validated, {}, { hostNetwork: true }],
     ['another webhookPort', validated, { webhookPort: 10_250 }, { webhookPort: 443 }],
   ])('renders what manifests() returns for %s, also in a numeric namespace', async (_, operator, defaults, values) => {

@@ -40,6 +40,8 @@ const shapes: Readonly<Record<keyof TargetConfig, Shape>> = {
   replicas: number,
   certificates: string,
   clusterDomain: string,
+  volumeSize: string,
+  storageClass: string,
   webhookPort: number,
   hostNetwork: boolean,
   openshift: boolean,

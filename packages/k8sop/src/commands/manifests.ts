@@ -1,6 +1,7 @@
 /** `k8sop manifests`: prints what deploys an operator, or writes it to files or as a Helm chart. */
 import { stat } from 'node:fs/promises';
 import { printManifests } from '@k8sop/builders/command';
+import type { DeployOptions } from '@k8sop/operator';
 import { type Command, readArguments, UsageError } from './command.ts';
 import { withInventory } from './installation/inventory.ts';
 import { isChartVersion } from './helm/chart-metadata.ts';
@@ -70,7 +71,9 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     // A chart checks the installed election itself, so that warning does not apply to it.
     const ofChart = (message: string): void => void (message.startsWith('webhooks add a Lease') || onWarning(message));
     const bundle = await operator.manifests(
-      helm === undefined ? { onWarning, ...options } : { ...options, onWarning: ofChart, namespace: releaseNamespace },
+      helm === undefined
+        ? { onWarning, ...options }
+        : { ...(await chartOptions(operator, options)), onWarning: ofChart },
     );
     if (helm === undefined) {
       const print = { directory: out, format: 'yaml', isWhole: true } as const;
@@ -81,6 +84,17 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
     for (const line of remindersOf(bundle, options)) output.err(`k8sop manifests: ${line}\n`);
   },
 };
+
+/** `helm install` chooses the namespace, unless the leader election names one. Only then do the manifests create none by default. */
+async function chartOptions(
+  operator: Awaited<ReturnType<typeof loadWithEnvironment>>,
+  settings: DeployOptions,
+): Promise<DeployOptions> {
+  const { namespace: _, ...options } = settings;
+  const { objects } = await operator.manifests({ ...options, onWarning() {} });
+  const isFree = objects.some(({ kind }) => kind === 'Namespace');
+  return isFree ? { ...options, namespace: releaseNamespace } : options;
+}
 
 async function assertNoFile(directory: string | undefined): Promise<void> {
   if (directory === undefined) return;

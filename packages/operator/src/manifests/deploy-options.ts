@@ -9,6 +9,7 @@ import type {
   V1Volume,
   V1VolumeMount,
 } from '@k8sop/builders/k8s/core/v1';
+import { parseQuantity } from '@k8sop/builders/quantity';
 import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
 import type { CertificateSource, ElectionNeeds } from '../leader-election/election.ts';
@@ -38,6 +39,10 @@ export interface DeployOptions {
   readonly certificates?: CertificateSource;
   /** The cluster's DNS domain, for the names in generated certificates. @default that of `RaftConfig`, otherwise 'cluster.local' */
   readonly clusterDomain?: string;
+  /** With `RaftConfig`: the size of each replica's volume. @default '1Gi' */
+  readonly volumeSize?: string;
+  /** With `RaftConfig`: the StorageClass of the volumes. @default the cluster's default class */
+  readonly storageClass?: string;
   /** The pods' port for webhooks. Private GKE clusters admit only 10250 and 443 from the control plane. @default 9443 */
   readonly webhookPort?: number;
   /**
@@ -154,6 +159,7 @@ export function resolveDeployment(
   if (options.clusterDomain !== undefined && !isDnsSubdomain(options.clusterDomain)) {
     throw invalid(`clusterDomain ${JSON.stringify(options.clusterDomain)} must be a DNS name, as in "cluster.local"`);
   }
+  assertVolume(options, raft !== undefined);
   for (const [key, value] of Object.entries(options.monitoringLabels ?? {})) {
     if (isQualifiedName(key) && (value === '' || (isQualifiedName(value) && !value.includes('/')))) continue;
     throw invalid(
@@ -184,6 +190,20 @@ export function resolveDeployment(
     image: options.image ?? `${name}:latest`,
     ownNamespace: options.namespace === undefined && election?.namespace === undefined,
   };
+}
+
+function assertVolume({ volumeSize, storageClass }: DeployOptions, hasVolumes: boolean): void {
+  if (!hasVolumes && (volumeSize ?? storageClass) !== undefined) {
+    throw invalid('volumeSize and storageClass need RaftConfig, because only its pods have volumes; omit them');
+  }
+  if (volumeSize !== undefined && (parseQuantity(String(volumeSize))?.amount ?? 0n) <= 0n) {
+    throw invalid(`volumeSize ${JSON.stringify(volumeSize)} must be a positive quantity, as in "2Gi"`);
+  }
+  if (storageClass !== undefined && !isDnsSubdomain(storageClass)) {
+    throw invalid(
+      `storageClass ${JSON.stringify(storageClass)} must name a StorageClass; omit it for the default class`,
+    );
+  }
 }
 
 function variablesOf(env: DeployOptions['env'] = []): readonly V1EnvVar[] {

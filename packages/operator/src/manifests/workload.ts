@@ -95,7 +95,7 @@ export function statefulSetOf(
 ): readonly ManifestsInput[] {
   const { name, namespace, replicas, certificates, openshift, drainTimeoutMs } = deployment;
   const { service, port, tls } = election;
-  const { clusterDomain = election.clusterDomain } = deployment;
+  const { clusterDomain = election.clusterDomain, volumeSize = '1Gi', storageClass } = deployment;
   const hasTls = tls?.mode !== 'disabled';
   const isManaged = certificates === 'managed';
   const tlsPath = (tls?.mode === 'disabled' ? undefined : directoryOf(tls?.files)) ?? defaultTlsPath;
@@ -130,7 +130,7 @@ export function statefulSetOf(
     .replicas(replicas)
     .container(container)
     .volume(hasTls ? tlsVolume : undefined)
-    .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi'))
+    .volumeClaimTemplate(new PersistentVolumeClaim('data', volumeSize).storageClass(storageClass))
     .serviceAccount(account)
     .topologySpread(sameNode, { nodeTaintsPolicy: 'Honor' }) // else a drained node keeps its pod Pending
     .podSecurityContext(openshift ? undefined : new PodSecurityContext().runAsUser(1000).runAsGroup(1000).fsGroup(1000))

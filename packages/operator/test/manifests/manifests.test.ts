@@ -216,6 +216,8 @@ it('rejects a manager without operators', async () => {
   await expect(empty.manifests()).rejects.toThrow('manager both has nothing to deploy; call .add(operator)');
 });
 
+const withVolumes = sites.withLeaderElection(new RaftConfig('sites').serviceName('peers'));
+
 it.each([
   [sites, { replicas: 2 }, 'replicas 2 need leader election, or all of them reconcile; call .withLeaderElection(…)'],
   [sites, { env: { K8SOP_PROBE_PORT: '1' } }, 'env K8SOP_PROBE_PORT cannot be set; call .probes({ port }) instead'],
@@ -223,6 +225,10 @@ it.each([
   [sites, { monitoringLabels: { release: 'a b' } }, 'monitoring label "release=a b" is invalid'],
   [sites.probes(false), { monitoring: true }, 'monitoring needs a probe port that Prometheus can reach'],
   [sites, { extraVolumeMounts: [{ name: 'absent', mountPath: '/tmp' }] }, 'volumeMounts[0].name  REFERENCE'],
+  [sites, { volumeSize: '2Gi' }, 'volumeSize and storageClass need RaftConfig'],
+  [withVolumes, { volumeSize: '2GB' }, 'volumeSize "2GB" must be a positive quantity'],
+  [withVolumes, { volumeSize: '0' }, 'volumeSize "0" must be a positive quantity'],
+  [withVolumes, { storageClass: 'Fast SSD' }, 'storageClass "Fast SSD" must name a StorageClass'],
   [sites, { replicas: 0 }, 'replicas 0 must be an integer of at least 1'],
   [sites, { name: 'My Operator' }, 'name "My Operator" must have at most 52 of a-z, 0-9 and "-"'],
   [

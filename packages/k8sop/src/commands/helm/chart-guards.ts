@@ -15,6 +15,14 @@ export function chartGuards(objects: readonly KubeObject[], workload: KubeObject
   ].join('');
 }
 
+/** For an operator whose leader election names its namespace. */
+export function namespaceGuard(namespace: string): string {
+  return `{{- if ne .Release.Namespace "${namespace}" }}
+{{- fail "the operator's leader election is in the namespace ${namespace}; pass --namespace ${namespace}" }}
+{{- end }}
+`;
+}
+
 const webhookGuards = `{{- if .Values.shard }}{{ fail "shard cannot be set: an operator with webhooks is installed once per cluster" }}{{ end }}
 {{- if or (lt $port 1) (has (toString $port) $otherPorts) (and $hostNetwork (or (eq $port 10250) (lt $port 1024))) }}
 {{- fail (printf "webhookPort %v is in use or reserved; use another, such as 9443" $port) }}

@@ -3,7 +3,8 @@
  * and each marker then becomes a template expression. Values combine with the generated fields as in `operator.manifests()`.
  */
 import { type KubeObject, type Manifests, manifests } from '@k8sop/builders';
-import { chartGuards } from './chart-guards.ts';
+import type { V1StatefulSetSpec } from '@k8sop/builders/k8s/apps/v1';
+import { chartGuards, namespaceGuard } from './chart-guards.ts';
 import { isElectionRole, isWorkload, type Workload } from '../workload.ts';
 
 /** Placeholder for the release's namespace in the manifests that `chartTemplate` receives. */
@@ -36,7 +37,9 @@ export function chartTemplate({ objects }: Manifests, workload: Workload): strin
     })
     .replaceAll(new RegExp(`(?<=[:-] )${releaseNamespace}$`, 'gm'), '{{ quote .Release.Namespace }}') // "123" stays a string
     .replaceAll(releaseNamespace, '{{ .Release.Namespace }}');
-  return `${variables(workload)}${chartGuards(objects, workload)}${body}`;
+  const { namespace = releaseNamespace } = workload.metadata;
+  const fixedNamespace = namespace === releaseNamespace ? '' : namespaceGuard(namespace);
+  return `${fixedNamespace}${variables(workload)}${chartGuards(objects, workload)}${body}`;
 }
 
 /** Placeholder for the number `$port` in a `literal`. */
@@ -144,6 +147,7 @@ function marked(object: KubeObject, workload: Workload, mark: Mark): KubeObject 
   if (object.apiVersion.startsWith('rbac.')) markShard(object, draft, workload, mark);
   if (isWorkload(object)) {
     markNetwork(object, draft.spec, mark);
+    markVolume(draft.spec, mark);
     const template = draft.spec['template'] as { metadata: Fields; spec: Fields & { containers: [Fields] } };
     const { metadata, spec: pod } = template;
     const [container] = pod.containers;
@@ -180,6 +184,15 @@ function markShard(object: KubeObject, draft: Fields & { metadata: Fields }, wor
   if (object.metadata.name !== workload.metadata.name) return;
   draft.metadata['name'] = mark(`(default "${object.metadata.name}" .Values.shard)`);
   if ('roleRef' in draft) (draft['roleRef'] as Fields)['name'] = draft.metadata['name'];
+}
+
+/** The effects of `volumeSize` and `storageClass` on a StatefulSet. */
+function markVolume(spec: Fields, mark: Mark): void {
+  const claim = (spec as Partial<V1StatefulSetSpec>).volumeClaimTemplates?.[0]?.spec;
+  const requests = claim?.resources?.requests;
+  if (claim === undefined || requests === undefined) return;
+  requests['storage'] = mark(`(default ${literal(requests['storage'])} .Values.volumeSize)`);
+  claim.storageClassName = mark(`(default ${literal(claim.storageClassName)} .Values.storageClass)`);
 }
 
 /** The effects of `hostNetwork` and `webhookPort` on the workload. */

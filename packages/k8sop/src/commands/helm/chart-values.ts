@@ -43,6 +43,8 @@ const values: Readonly<Record<string, readonly [description: string, schema: obj
     optional(['string'], { pattern: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$' }),
   ],
   clusterDomain: ["with RaftConfig: the cluster's DNS domain", optional(['string'], { pattern: '^[a-z0-9.-]*$' })],
+  volumeSize: ["with RaftConfig: the size of each replica's volume, such as 2Gi", optional(['string'])],
+  storageClass: ['with RaftConfig: the StorageClass of the volumes', optional(['string'])],
   monitoringLabels: ['with --monitoring: such as { release: prometheus }', optional(['object'], scalars)],
 };
 
