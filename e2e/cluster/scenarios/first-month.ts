@@ -121,7 +121,7 @@ export const scenarios: readonly Scenario[] = [
       const [working, crash] = [await container('image'), 'if (process.pid === 1) process.exit(1);'];
       await project.edit('src/operator.ts', 'const { image, replicas }', `${crash} $&`);
       const failure = await deploy('production').then(assert.fail, (error: Error) => error.message);
-      const [, wayBack = assert.fail(failure)] = /To go back.*\n +k8sop (.*)/.exec(failure) ?? [];
+      const [, wayBack = assert.fail(failure)] = /To go back.*\n +npx k8sop (.*)/.exec(failure) ?? [];
       await project.edit('src/operator.ts', crash, '');
       await project.k8sop(...wayBack.split(' '));
       assert.deepEqual([await container('image'), await container('resources.limits.memory')], [working, '2Gi']);

@@ -82,7 +82,7 @@ describe('refuses', () => {
     await t.deploy(await release({}));
     await t.deploy(await release({ STORED: 'v2' }));
     await expect(t.deploy(await release({ VERSION: 'v2' }))).rejects.toThrow(
-      'removes v1 from shops.shop.example.com, but objects may still be stored in it; first deploy a release with served: false for v1, and run k8sop migrate',
+      'removes v1 from shops.shop.example.com, but objects may still be stored in it; first deploy a release with served: false for v1, and run:\n  npx k8sop migrate',
     );
   });
 

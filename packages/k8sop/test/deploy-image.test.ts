@@ -23,11 +23,12 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** The engine fails for the subcommand `failing`. */
+/** The engine fails for the subcommand `failing`, and for a push to that image. */
 async function install(engine: string, failing = ''): Promise<void> {
   const script = `#!/bin/sh
     (IFS='|'; echo "${engine}|$*") >>"$PATH/calls"
     [ "$1" != '${failing}' ] || { echo 'step 1'; echo '${failing} has failed' >&2; exit 1; }
+    case "$*" in *push*' ${failing}' | *push*'//${failing}') echo 'the tag is immutable' >&2; exit 1 ;; esac
     for arg; do case $arg in --digestfile=*) echo ${digest} >"\${arg#*=}" ;; esac; done
     echo '1: digest: ${digest} size: 1234'`;
   await writeFile(join(folder, engine), script, { mode: 0o755 });
@@ -50,6 +51,7 @@ function build(options: Partial<ImageOptions> = {}): ReturnType<typeof buildAndP
     platform: 'linux/arm64',
     env,
     onProgress() {},
+    onWarning() {},
     signal,
     ...options,
   });
@@ -82,7 +84,8 @@ it.each([
     '--layers|--manifest=TEMPORARY',
     [
       `manifest|push|--all|--digestfile=TEMPORARY|TEMPORARY|docker://${tagged}`,
-      `manifest|push|--all|--rm|TEMPORARY|docker://${image}`,
+      `manifest|push|--all|TEMPORARY|docker://${image}`,
+      'manifest|rm|TEMPORARY',
     ],
   ],
 ])('passes %s each argument whole for %j, and returns the digest', async (engine, builds, target, pushes) => {
@@ -104,6 +107,18 @@ it.each([
   const [first, second] = [await build({ image: name }), await build({ image: name })];
   expect(first.tag).not.toBe(second.tag);
   expect(await readFile(join(folder, 'calls'), 'utf8')).toContain(`|docker://${repository}:${first.tag}\n`);
+});
+
+it.each([
+  ['docker', 'linux/arm64'],
+  ['podman', 'linux/arm64'],
+  ['buildah', 'linux/amd64,linux/arm64'],
+])('warns and returns the digest without the tag if %s cannot move an immutable tag', async (engine, platform) => {
+  await install(engine, image);
+  const warnings: string[] = [];
+  const built = await build({ platform, onWarning: (text) => warnings.push(text) });
+  expect(built.image).toBe(`registry.example.com/shop@${digest}`);
+  expect(warnings).toEqual([expect.stringContaining('the tag is immutable')]);
 });
 
 it('skips an engine whose daemon is stopped, unless --engine names it', async () => {

@@ -25,6 +25,10 @@ const requiring = (...nodeSelectorTerms: object[]) => ({
   affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
 });
 const inPool = (pool: string) => ({ matchExpressions: [{ key: 'pool', operator: 'In', values: [pool] }] });
+const onEmptyPool = (operator: string, ...values: string[]) => ({
+  nodeSelector: { pool: 'scaled-to-zero' },
+  ...requiring({ matchExpressions: [{ key: 'kubernetes.io/arch', operator, values }] }),
+});
 
 it.each<[string, Parameters<typeof platformOfNodes>[1]]>([
   ['amd64,arm64', {}],
@@ -37,11 +41,16 @@ it.each<[string, Parameters<typeof platformOfNodes>[1]]>([
   ['amd64,arm64', { tolerations: [{ operator: 'Exists', effect: 'NoExecute' }] }],
   ['amd64', requiring(inPool('amd64'), inPool('s390x'))],
   ['arm64', requiring({ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['node-arm64'] }] })],
+  ['riscv64', onEmptyPool('In', 'riscv64')],
+  ['amd64', onEmptyPool('In', 'amd64', 'riscv64')],
+  ['arm64,s390x', onEmptyPool('NotIn', 'amd64')],
 ])('builds for %s if the pods have %j', async (architectures, pod) => {
   expect(await platformOfNodes(t.cluster, pod)).toBe(architectures.replaceAll(/\w+/g, 'linux/$&'));
 });
 
 it('asks for --platform without nodes', async () => {
   await using empty = await simulatedCluster({ workloads: false });
-  await expect(platformOfNodes(empty.cluster, {})).rejects.toThrow('has no Linux node; pass it, as in --platform');
+  await expect(platformOfNodes(empty.cluster, {})).rejects.toThrow(
+    'has no Linux node for the pods; pass it, as in --platform',
+  );
 });

@@ -157,7 +157,7 @@ it.each([
     lease,
     Deployment,
     { paused: true },
-    'is paused; to resume it, run kubectl rollout resume deployment shop --namespace shop',
+    'is paused; to resume it, run:\n  kubectl rollout resume deployment shop --namespace shop',
   ],
   [
     { ELECTION: 'raft' },

@@ -158,7 +158,7 @@ describe.concurrent('k8sop deploy', () => {
       code: 1,
       err: expect.stringMatching(/^k8sop deploy: the pod shop-\S+ cannot start: ImagePullBackOff/),
     });
-    expect(err).toContain(`\n  k8sop deploy ${module} --image shop:1 --no-build --context k8sop\n`);
+    expect(err).toContain(`\n  npx k8sop deploy ${module} --image shop:1 --no-build --context k8sop\n`);
     expect(out + err).not.toContain('hunter2');
   });
 
@@ -186,6 +186,25 @@ describe.concurrent('k8sop deploy', () => {
     });
     expect(await t.run('uninstall', module, '--yes')).toMatchObject({ code: 0, err: '' });
     expect(await t.installedImage()).toBe('');
+  });
+
+  it('lists the missing permissions of a user who administers only one namespace', async () => {
+    const tokens = { first: { name: 'admin', groups: ['system:masters'] }, second: { name: 'dev' } };
+    await using t = await startCluster({ auth: 'rbac', tokens }, 'dev');
+    await t.kubectl.run(['create', 'rolebinding', 'dev', '--clusterrole=cluster-admin', '--user=dev']);
+    const { err } = await t.deploy('shop:1', '--namespace=default', '--env=WATCH=default');
+    expect(err.match(/(?<=^ {2}).*/gm)).toEqual([
+      'get, create, patch on customresourcedefinitions.apiextensions.k8s.io, through a ClusterRoleBinding',
+    ]);
+    await t.kubectl.run([
+      'create',
+      'clusterrole',
+      'crds',
+      '--verb=get,create,patch',
+      '--resource=customresourcedefinitions',
+    ]);
+    await t.kubectl.run(['create', 'clusterrolebinding', 'crds', '--clusterrole=crds', '--user=dev']);
+    expect(await t.deploy('shop:1', '--namespace=default', '--env=WATCH=default')).toMatchObject({ code: 0, err: '' });
   });
 
   it('plans the first install if a reconciled kind has objects', async () => {

@@ -9,7 +9,7 @@ export type CommandErrorCode =
   | 'DEV_FAILED' // k8sop dev could not apply a sample or start the operator, or the samples did not settle
   | 'PLAN_FAILED' // the plan's process failed or made no progress: nothing was changed
   | 'KUBERNETES_TOO_OLD' // the API server is older than the operator needs: the message names both versions, and nothing was changed
-  | 'DEPLOY_REJECTED' // the installation is paused, terminating, not migrated, or another tool's: nothing was changed
+  | 'DEPLOY_REJECTED' // the installation is paused, terminating, not migrated, another tool's, or has other volumes: nothing was changed
   | 'DEPLOY_NEEDS_CONSENT' // the user did not agree, or there is no terminal: nothing was changed; pass --accept or --yes
   | 'DEPLOY_LOCKED' // another deploy or uninstall has held the installation's Lease for a minute: nothing was changed; retry after it
   | 'DEPLOY_WRITE_FAILED' // the API server rejected a write, or its dry run: the message names the object; correct it and retry

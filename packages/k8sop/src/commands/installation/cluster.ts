@@ -130,7 +130,7 @@ export class Cluster {
   /** A command line for the user that has this run's target and cluster. */
   k8sop(words: readonly string[], { name, namespace }: Partial<InstallationName>): string {
     const { target, flags } = this.session;
-    return commandLine(['k8sop', ...words, ...flagsOf({ target, name, namespace }), ...flags]);
+    return commandLine(['npx', 'k8sop', ...words, ...flagsOf({ target, name, namespace }), ...flags]);
   }
 }
 

@@ -40,6 +40,11 @@ export function isReady(pod: Pod): boolean {
   return readinessOf(pod)?.status === 'True' && pod.metadata.deletionTimestamp === undefined;
 }
 
+/** Whether the pod has outlived its StatefulSet, as after `kubectl delete --cascade=orphan`. */
+export function isOrphan({ metadata }: Pod): boolean {
+  return !metadata.ownerReferences?.length && metadata.deletionTimestamp === undefined;
+}
+
 export function restartsOf({ status }: Pod): number {
   return (status?.containerStatuses ?? []).reduce((sum, { restartCount }) => sum + restartCount, 0);
 }

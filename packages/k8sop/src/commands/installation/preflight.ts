@@ -1,8 +1,6 @@
 /** Finds out what differs, and what would fail, before the first write. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
-import type { V1SelfSubjectAccessReview } from '@k8sop/builders/k8s/authorization.k8s.io/v1';
-import type { Kind } from '@k8sop/builders/kinds';
 import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
@@ -10,16 +8,10 @@ import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, resourceOf, titleOf } from './cluster.ts';
 import { type Installation, isCrd, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
+import { isAllowed } from './permissions.ts';
 import { imageAnnotations } from './previous-image.ts';
 import { assertDeployable, targetAnnotation } from './refusals.ts';
 import { leavesCaBundle, rolloutSteps, type Step, stoppedWorkloads, withAppliedCaBundle } from './rollout-steps.ts';
-
-const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
-  apiVersion: 'authorization.k8s.io/v1',
-  kind: 'SelfSubjectAccessReview',
-  plural: 'selfsubjectaccessreviews',
-  namespaced: false,
-};
 
 export interface Rollout {
   /** Its workload records the previous image and the target. */
@@ -142,21 +134,7 @@ async function dryRun(
     const isMissing = (one: KubeObject): boolean => resourceOf(one).plural === kind && one.metadata.name === name;
     if (kind === 'namespaces' && !objects.some(isMissing)) throw error;
   }
-  const group = object.apiVersion.replace(/\/?[^/]*$/, '');
-  const resourceAttributes = {
-    verb: 'create',
-    group,
-    resource: resource.plural,
-    namespace: object.metadata.namespace ?? '',
-  };
-  const review = {
-    apiVersion: 'authorization.k8s.io/v1',
-    kind: 'SelfSubjectAccessReview',
-    metadata: {},
-    spec: { resourceAttributes },
-  } as const;
-  const { status } = (await cluster.request((options) => client.create(accessReview, review, options))).object;
-  if (status?.allowed !== true)
+  if (!(await isAllowed('create', object, cluster)))
     throw new CommandError('DEPLOY_WRITE_FAILED', `you lack the permission to create ${resource.plural}`);
   return undefined;
 }

@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { Workload } from '../workload.ts';
 import type { Installation, Release } from './installation.ts';
-import { isReady, restartsOf } from './pods.ts';
+import { isOrphan, isReady, type Pod, restartsOf } from './pods.ts';
 
 const previousAnnotation = 'k8sop.dev/previous-image';
 /** Present until the rollout of the workload's image has finished. */
@@ -10,6 +10,10 @@ const unverifiedAnnotation = 'k8sop.dev/unverified-image';
 
 export function imageOf({ spec }: Workload): string | undefined {
   return spec.template.spec.containers.find(({ name }) => name === 'operator')?.image;
+}
+
+function imageOfPod({ spec }: Pod): string | undefined {
+  return spec?.containers.find(({ name }) => name === 'operator')?.image;
 }
 
 export function previousImageOf({ metadata }: KubeObject): string | undefined {
@@ -21,9 +25,9 @@ export function workingImage(
   { workload }: Release,
   { workloads: [installed], pods }: Installation,
 ): string | undefined {
-  if (installed === undefined) return undefined;
+  if (installed === undefined) return pods.filter((pod) => isReady(pod) || isOrphan(pod)).map(imageOfPod)[0];
   const isResumed = isUnverified(installed) && imageOf(installed) === imageOf(workload);
-  const ready = pods.filter(isReady).map(({ spec }) => spec?.containers.find(({ name }) => name === 'operator')?.image);
+  const ready = pods.filter(isReady).map(imageOfPod);
   // `kubectl rollout undo` restores the annotations from before the verification, and a killed command leaves them.
   const isCalm = pods.length > 0 && ready.length === pods.length && pods.every((pod) => restartsOf(pod) === 0);
   const hasRun = isCalm && ready.every((image) => image === imageOf(installed));

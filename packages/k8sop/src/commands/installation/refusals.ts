@@ -5,18 +5,15 @@ import { CustomResourceDefinition, type Kind } from '@k8sop/builders/kinds';
 import { CommandError } from '../command-error.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
+import { immutableChange } from './immutable-fields.ts';
 import { type Installation, isCrd, isOfK8sop, nameOf, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
+import { managingTool, unmarkCommands } from './other-tools.ts';
+import { stoppedWorkloads } from './rollout-steps.ts';
 import { pauseOf } from './rollout-watch.ts';
 
 export type Crd = V1CustomResourceDefinition & KubeObject;
-
-/** The labels, annotations and field managers that other tools leave on their objects. Flux installs charts through Helm. */
-const otherTools: readonly (readonly [tool: string, mark: RegExp])[] = [
-  ['Flux', /^(kustomize|helm)\.toolkit\.fluxcd\.io\/name$/],
-  ['Helm', /^meta\.helm\.sh\/release-name$/],
-  ['Argo CD', /^argocd\.argoproj\.io\/(tracking-id|instance)$|^argocd-(application-)?controller$/],
-];
+type Verb = 'deploy' | 'uninstall';
 
 export const targetAnnotation = 'k8sop.dev/target';
 
@@ -26,7 +23,7 @@ const rejection = (message: string): CommandError => new CommandError('DEPLOY_RE
 export async function assertDeployable(release: Release, installation: Installation, cluster: Cluster): Promise<void> {
   const { current, dropped } = installation;
   const name = nameOf(release.workload);
-  for (const object of [...current.values(), ...dropped]) assertOurs(object, name, 'deploy');
+  assertOurs([...current.values(), ...dropped], name, 'deploy', cluster);
   const foreign = installation.workloads.find((one) => !isOfK8sop(one) && !one.metadata.labels?.[inventoryLabel]);
   if (foreign !== undefined) throw rejection(`${titleOf(foreign)} belongs to another program; pass another --name`);
   assertTarget(installation.workloads, cluster);
@@ -35,6 +32,9 @@ export async function assertDeployable(release: Release, installation: Installat
   const installed = current.get(titleOf(release.workload));
   const pause = installed && pauseOf(installed, cluster);
   if (pause !== undefined) throw rejection(`nothing was changed, because ${pause}`);
+  const isKept = installed && !stoppedWorkloads(release, installation).some(({ kind }) => kind === installed.kind);
+  const change = isKept ? immutableChange(installed, release.workload, cluster) : undefined;
+  if (change !== undefined) throw rejection(`nothing was changed, because ${change}`);
   for (const crd of release.objects.filter(isCrd)) {
     const found = current.get(titleOf(crd));
     if (found !== undefined) await assertMigrated(crd as Crd, found as Crd, cluster);
@@ -48,18 +48,26 @@ export async function assertDeployable(release: Release, installation: Installat
 }
 
 /** @throws CommandError `DEPLOY_REJECTED` */
-export function assertOurs(object: KubeObject, installation: InstallationName, verb: 'deploy' | 'uninstall'): void {
-  const { labels = {}, annotations, managedFields = [] } = object.metadata;
-  const title = titleOf(object);
-  const marks = [...Object.keys({ ...labels, ...annotations }), ...managedFields.map(({ manager = '' }) => manager)];
-  for (const [tool, pattern] of otherTools) {
-    const mark = marks.find((one) => pattern.test(one));
-    if (mark === undefined) continue;
-    throw rejection(
-      `${tool} manages ${title}; ${verb} with ${tool}, or remove ${mark} from the object if it no longer does`,
-    );
+export function assertOurs(
+  objects: readonly KubeObject[],
+  installation: InstallationName,
+  verb: Verb,
+  cluster: Cluster,
+): void {
+  for (const object of objects) {
+    const tool = managingTool(object);
+    if (tool === undefined) continue;
+    const advice = `${verb} with ${tool}. If it no longer does, remove its marks from the labels, annotations and managedFields:`;
+    const commands = objects.flatMap((one) => unmarkCommands(one, cluster));
+    throw rejection([`${tool} manages ${titleOf(object)}; ${advice}`, ...commands].join('\n  '));
   }
-  if (marks.includes('kubectl-client-side-apply') && object.kind !== 'Namespace') {
+  for (const object of objects) assertOfInstallation(object, installation, verb);
+}
+
+function assertOfInstallation(object: KubeObject, installation: InstallationName, verb: Verb): void {
+  const { labels = {}, managedFields = [] } = object.metadata;
+  const title = titleOf(object);
+  if (managedFields.some(({ manager }) => manager === 'kubectl-client-side-apply') && object.kind !== 'Namespace') {
     const fix = 'apply the installed release once with kubectl apply --server-side';
     throw rejection(
       `${title} was applied client-side, so ${verb === 'deploy' ? 'fields that a release drops' : 'objects'} would stay; ${fix}`,
@@ -80,7 +88,7 @@ export function assertTarget(workloads: readonly KubeObject[], cluster: Cluster)
     const owner = workload.metadata.annotations?.[targetAnnotation];
     if (owner === undefined || owner === target || !boundTargets.includes(owner)) continue;
     const release = cluster.kubectl('annotate', workload, `${targetAnnotation}-`);
-    const message = `${titleOf(workload)} belongs to the target ${owner}; pass --target ${owner}, or if it no longer does, run ${release}`;
+    const message = `${titleOf(workload)} belongs to the target ${owner}; pass --target ${owner}, or if it no longer does, run:\n  ${release}`;
     throw new CommandError('CONTEXT_MISMATCH', message);
   }
 }
@@ -106,7 +114,7 @@ async function assertMigrated(wanted: Crd, installed: Crd, cluster: Cluster): Pr
   for (const { name, served } of removed) {
     const refuse = (why: string): Error =>
       rejection(
-        `this release removes ${name} from ${metadata.name}, but ${why}; first ${served ? `deploy a release with served: false for ${name}, and ` : ''}run k8sop migrate`,
+        `this release removes ${name} from ${metadata.name}, but ${why}; first ${served ? `deploy a release with served: false for ${name}, and ` : ''}run:\n  ${cluster.k8sop(['migrate'], {})}`,
       );
     if (status?.storedVersions?.includes(name)) throw refuse('objects may still be stored in it');
     const user = (await cluster.list(storedKind(installed), { metadataOnly: true })).find((object) =>

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { keepsElection } from '@k8sop/operator/plan';
+import { keepsElection, lockOf } from '@k8sop/operator/plan';
 import { isElectionRole, isWorkload } from '../workload.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, isCrd, type Release } from './installation.ts';
@@ -20,7 +20,7 @@ import {
   withNewWebhooks,
   withoutFirstConversion,
 } from './interim.ts';
-import { isReady, type Pod, problemOf } from './pods.ts';
+import { isOrphan, isReady, type Pod, problemOf } from './pods.ts';
 import { isUnverified } from './previous-image.ts';
 
 export interface Step {
@@ -52,7 +52,7 @@ export function rolloutSteps(release: Release, installation: Installation, chang
   const { objects, workload } = release;
   const { current, dropped, workloads } = installation;
   const stopped = stoppedWorkloads(release, installation);
-  const isFreshStart = stopped.length > 0 || workloads.length === 0;
+  const isFreshStart = stopped.length > 0 || (workloads.length === 0 && !adoptsPods(release, installation));
   const changes = objects
     .filter((object) => object !== workload && changed.has(titleOf(object)))
     .map((wanted): Change => {
@@ -148,6 +148,15 @@ function webhookSteps({ interim, wanted }: Change): Step[] {
   return [apply(withNewWebhooks(interim, wanted)), step('await-ca-bundle')(wanted), apply(wanted)];
 }
 
+/** Whether the release's StatefulSet continues with the pods of a deleted one. They must have its election and its DNS names. */
+export function adoptsPods({ objects, workload }: Release, { current, pods }: Installation): boolean {
+  if (workload.kind !== 'StatefulSet' || !pods.some(isOrphan)) return false;
+  const role = objects.find((object) => isElectionRole(object, workload));
+  const installedRole = role && current.get(titleOf(role));
+  const { serviceName } = (workload as KubeObject as V1StatefulSet).spec ?? {};
+  return lockOf(installedRole) === lockOf(role) && pods.every(({ spec }) => spec?.subdomain === serviceName);
+}
+
 /** The installed workloads whose pods would reconcile beside the new ones, and those that are being deleted. */
 export function stoppedWorkloads(
   { objects, workload }: Release,
@@ -180,7 +189,8 @@ function stuckPods({ workloads: [installed], pods }: Installation, isChanged: bo
   return pods.filter((pod) => {
     const revision = pod.metadata.labels?.['controller-revision-hash'];
     const isOutdated = revision !== undefined && (isChanged || (isObserved && revision !== updateRevision));
-    const isMember = pod.status?.phase === 'Running' && revision === currentRevision && pods.length > 1;
+    const isCurrent = revision === currentRevision || isOrphan(pod);
+    const isMember = pod.status?.phase === 'Running' && isCurrent && pods.length > 1;
     return problemOf(pod) !== undefined || (isOutdated && !isReady(pod) && !isMember);
   });
 }

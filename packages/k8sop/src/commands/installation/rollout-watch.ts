@@ -169,11 +169,11 @@ export class RolloutWatch {
 /** Why the workload's controller replaces no pods, and how to resume it. */
 export function pauseOf(workload: KubeObject, cluster: Cluster): string | undefined {
   if ((workload as V1Deployment).spec?.paused === true)
-    return `${titleOf(workload)} is paused; to resume it, run ${cluster.kubectl('rollout resume', workload)}`;
+    return `${titleOf(workload)} is paused; to resume it, run:\n  ${cluster.kubectl('rollout resume', workload)}`;
   const { type, rollingUpdate } = (workload as V1StatefulSet).spec?.updateStrategy ?? {};
   if (type !== 'OnDelete' && !rollingUpdate?.partition) return undefined;
   const resume = cluster.kubectl('patch', workload, '--patch', '{"spec":{"updateStrategy":null}}');
-  return `${titleOf(workload)} is paused by its updateStrategy; to resume it, run ${resume}`;
+  return `${titleOf(workload)} is paused by its updateStrategy; to resume it, run:\n  ${resume}`;
 }
 
 /** The hash by which the pods of the newest template are labelled. */

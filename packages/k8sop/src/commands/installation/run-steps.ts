@@ -1,5 +1,6 @@
 /** Executes the steps of a rollout or of an uninstall. */
 import type { KubeObject } from '@k8sop/builders';
+import { ReplicaSet } from '@k8sop/builders/kinds';
 import { sleep } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { isWorkload, type Workload } from '../workload.ts';
@@ -60,7 +61,7 @@ async function waitFor(check: () => Promise<Pending | undefined>, { session, sig
   const startMs = clock.nowMs();
   const printed = new Set<string>();
   for (let pending; (pending = await check()) !== undefined; await sleep(clock, pollMs, { signal })) {
-    session.progress(pending.text);
+    session.progress(pending.text.replaceAll(/\n */g, ' '));
     const waitedMs = clock.nowMs() - startMs;
     if (waitedMs >= quietMs && !printed.has(pending.text)) {
       printed.add(pending.text);
@@ -86,11 +87,23 @@ async function disownCaBundle(crd: KubeObject, cluster: Cluster): Promise<void> 
 }
 
 async function remainsOf(workload: KubeObject, cluster: Cluster): Promise<Pending | undefined> {
-  const [found, [pod]] = [await cluster.get(workload), await podsOf(workload, cluster)];
+  const found = await cluster.get(workload);
+  const pods = await podsOf(workload, cluster);
+  const running = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  if (found === undefined && running.length > 0) {
+    const commands = new Set(running.map((pod) => cluster.kubectl('delete', replicaSetOf(pod) ?? pod)));
+    return { text: ['the pods of a deleted workload still run; to stop them, run:', ...commands].join('\n  ') };
+  }
+  const [pod] = pods;
   const left = found ?? pod;
   return (
     left && { text: `${titleOf(left)} still exists`, explain: async () => (pod ? await explainPod(pod, cluster) : '') }
   );
+}
+
+function replicaSetOf({ metadata: { namespace = '', ownerReferences } }: KubeObject): KubeObject | undefined {
+  const owner = ownerReferences?.find(({ kind }) => kind === 'ReplicaSet');
+  return owner && ReplicaSet.manifest(owner.name, { metadata: { namespace } });
 }
 
 async function missingCaBundle(object: KubeObject, cluster: Cluster): Promise<Pending | undefined> {

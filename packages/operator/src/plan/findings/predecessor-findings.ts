@@ -78,9 +78,9 @@ function admissionFindings(configuration: Configuration & KubeObject, kinds: rea
   );
   const effect = hooks.some(({ failurePolicy }) => failurePolicy !== 'Ignore') ? 'fail' : 'skip it';
   const subject = subjectOf(configuration);
-  const others = hooks.length < webhooks.length ? ', which also covers other kinds' : '';
-  const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}${others}`;
-  const summary = `once ${serverOf(hooks[0]?.clientConfig)} stops, writes to ${[...names].join(', ')} ${effect}; if that is the predecessor, first run ${command}`;
+  const others = hooks.length < webhooks.length ? 'it also covers other kinds; ' : '';
+  const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}`;
+  const summary = `once ${serverOf(hooks[0]?.clientConfig)} stops, writes to ${[...names].join(', ')} ${effect}; ${others}if that is the predecessor, first run ${command}`;
   return [note('unknown', summary, subject)];
 }
 

@@ -12,6 +12,7 @@ import { platformOfNodes } from './image-platform.ts';
 import { buildAndPush } from './image.ts';
 import { isConfiguration, nameOf, readInstallation, type Release, releaseOf } from '../installation.ts';
 import { loadManifests } from '../load-release.ts';
+import { withMissingPermissions } from '../permissions.ts';
 import { assertNamespaces } from '../preflight.ts';
 import { assertDeployable } from '../refusals.ts';
 
@@ -42,16 +43,20 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   assertServerVersion(version, oldestKubernetes(bundle.objects), subject);
   await assertNamespaces(unbuilt, cluster);
 
-  const release = releaseOf(await manifestsFor(await imageFor(unbuilt, args, cluster)));
   // Going back removes what this release has added. Without flags, it cannot remove a setting that the user forgets to repeat.
   const accept = args.isConfigured ? ['--accept', 'lost-settings'] : [];
-  await deployRelease(release, cluster, {
-    force: args.force,
-    review: (rollout) => reviewRollout(rollout, kinds, args, cluster, output),
-    // The values of `--env` may be secret, so the command has only the options that select the installation.
-    commandFor: (image) =>
-      cluster.k8sop(['deploy', args.file, '--image', image, '--no-build', ...accept], args.manifests),
-  });
+  try {
+    const release = releaseOf(await manifestsFor(await imageFor(unbuilt, args, cluster)));
+    await deployRelease(release, cluster, {
+      force: args.force,
+      review: (rollout) => reviewRollout(rollout, kinds, args, cluster, output),
+      // The values of `--env` may be secret, so the command has only the options that select the installation.
+      commandFor: (image) =>
+        cluster.k8sop(['deploy', args.file, '--image', image, '--no-build', ...accept], args.manifests),
+    });
+  } catch (error) {
+    throw await withMissingPermissions(error, unbuilt, cluster);
+  }
 }
 
 /** Builds and pushes the image, unless it exists already. */
@@ -73,6 +78,7 @@ async function imageFor(release: Release, args: DeployArguments, cluster: Cluste
     platform,
     env: process.env,
     signal,
+    onWarning: session.warn,
     ...report,
   };
   const built = await buildAndPush(options);

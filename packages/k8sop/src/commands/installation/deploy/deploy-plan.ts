@@ -24,6 +24,7 @@ import type { DeployArguments } from './deploy-arguments.ts';
 import { isConfiguration, isCrd, nameOf, otherInstallations } from '../installation.ts';
 import type { Rollout } from '../preflight.ts';
 import type { Crd } from '../refusals.ts';
+import { adoptsPods } from '../rollout-steps.ts';
 import { workloadChanges } from './workload-changes.ts';
 
 /** Resolves with whether it made a plan or asked, either of which may take long. @throws CommandError `DEPLOY_NEEDS_CONSENT` */
@@ -128,7 +129,7 @@ async function planDeploy(
 
 /** A first install may duplicate another installation. A later release may remove from a CRD what that installation needs. */
 async function sharingFindings({ release, installation, results }: Rollout, cluster: Cluster): Promise<Finding[]> {
-  const isFirst = installation.workloads.length === 0;
+  const isFirst = installation.workloads.length === 0 && !adoptsPods(release, installation);
   const crds = [...installation.current.values()].filter(
     (installed) => isCrd(installed) && (isFirst || narrows(results.get(titleOf(installed)), installed)),
   );

@@ -1,5 +1,5 @@
 /** The platforms that an image needs: those of the nodes on which its pods can be scheduled. */
-import type { V1Node, V1PodSpec, V1Taint } from '@k8sop/builders/k8s/core/v1';
+import type { V1Node, V1NodeSelectorTerm, V1PodSpec, V1Taint } from '@k8sop/builders/k8s/core/v1';
 import { Node } from '@k8sop/builders/kinds';
 import { matchesSelector } from '@k8sop/builders/syntax';
 import { CommandError } from '../../command-error.ts';
@@ -16,25 +16,42 @@ export async function platformOfNodes(cluster: Cluster, pod: Scheduling): Promis
   const selected = pod.nodeSelector?.[architectureLabel];
   if (selected !== undefined) return `linux/${selected}`;
   const nodes = await cluster.list(Node, { labelSelector: 'kubernetes.io/os=linux' }).catch(ignoring(403));
-  const eligible = nodes?.filter((node) => isEligible(node, pod));
-  // No node is eligible while an autoscaler keeps the pods' node pool at zero.
-  const architectures = (eligible?.length ? eligible : (nodes ?? [])).flatMap(
-    ({ metadata }) => metadata.labels?.[architectureLabel] ?? [],
-  );
+  const eligible = nodes?.filter((node) => isEligible(node, pod)) ?? [];
+  const architectures = eligible.length > 0 ? architecturesOf(eligible) : expectedArchitectures(nodes ?? [], pod);
   if (architectures.length > 0) return [...new Set(architectures.map((name) => `linux/${name}`))].sort().join();
-  const why = nodes === undefined ? 'you may not list nodes' : 'the cluster has no Linux node';
+  const why = nodes === undefined ? 'you may not list nodes' : 'the cluster has no Linux node for the pods';
   throw new CommandError(
     'PLATFORM_UNKNOWN',
     `the image's architecture is unknown, because ${why}; pass it, as in --platform linux/amd64, or set platform in k8sop.config.ts`,
   );
 }
 
-function isEligible(
-  { metadata, spec }: V1Node,
-  { nodeSelector = {}, affinity, tolerations = [] }: Scheduling,
-): boolean {
+function architecturesOf(nodes: readonly V1Node[]): readonly string[] {
+  return nodes.flatMap(({ metadata }) => metadata.labels?.[architectureLabel] ?? []);
+}
+
+/**
+ * No node is eligible while an autoscaler keeps the pods' node pool at zero. The other nodes count first, because an affinity often
+ * lists more architectures than the cluster has or the engine can build.
+ */
+function expectedArchitectures(nodes: readonly V1Node[], pod: Scheduling): readonly string[] {
+  const terms = termsOf(pod).map(({ matchExpressions = [] }) =>
+    matchExpressions.filter(({ key }) => key === architectureLabel),
+  );
+  const isAllowed = (name: string): boolean =>
+    terms.some((matchExpressions) => matchesSelector({ matchExpressions }, { [architectureLabel]: name }));
+  const present = architecturesOf(nodes).filter(isAllowed);
+  const named = terms.flat().flatMap(({ operator, values = [] }) => (operator === 'In' ? values : []));
+  return present.length > 0 ? present : named.filter(isAllowed);
+}
+
+function termsOf({ affinity }: Scheduling): readonly V1NodeSelectorTerm[] {
+  return affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [{}];
+}
+
+function isEligible({ metadata, spec }: V1Node, pod: Scheduling): boolean {
+  const { nodeSelector = {}, tolerations = [] } = pod;
   const { name = '', labels = {} } = metadata ?? {};
-  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [{}];
   const isTolerated = (taint: V1Taint): boolean =>
     tolerations.some(
       ({ key, operator, value = '', effect }) =>
@@ -44,7 +61,7 @@ function isEligible(
     );
   return (
     matchesSelector({ matchLabels: nodeSelector }, labels) &&
-    terms.some(
+    termsOf(pod).some(
       ({ matchExpressions = [], matchFields = [] }) =>
         matchesSelector({ matchExpressions }, labels) &&
         matchesSelector({ matchExpressions: matchFields }, { 'metadata.name': name }),

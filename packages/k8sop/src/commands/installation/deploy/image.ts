@@ -6,6 +6,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { CommandError, type CommandErrorCode } from '../../command-error.ts';
+import { messageOf } from '../../command.ts';
 import { ask, printable } from '../../terminal.ts';
 import { assertInstallable, chooseContainerfile, packageOf } from './image-containerfile.ts';
 import { assertNoSecrets } from './image-secrets.ts';
@@ -27,6 +28,7 @@ export interface ImageOptions {
   /** Receives one line that names the Containerfile, before the build starts. */
   readonly onBuild?: (line: string) => void;
   readonly onProgress: (line: string) => void;
+  readonly onWarning: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -58,13 +60,13 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
   options.onBuild?.(`${relative('', containerfile)} with ${engine}, for ${platform}`);
   const pushing: Purpose = ['PUSH_FAILED', `push ${image}; check the name, and that ${engine} login has run`];
   const tag = `k8sop-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}-${randomUUID().slice(0, 8)}`;
-  const tagged = `${image.replace(/:[^/:]*$/, '')}:${tag}`;
+  const tagged = `${repositoryOf(image)}:${tag}`;
   if (engine === 'docker') {
     await buildWithDocker([...build(platform), `--tag=${image}`, `--tag=${tagged}`, context], options);
     try {
       const output = await run(engine, ['push', tagged], options, pushing);
-      await run(engine, ['push', image], options, pushing);
-      return { engine, tag, image: pinned(engine, image, /digest: (\S+) size/.exec(output)?.[1]) };
+      const name = await pushOwnTag(engine, ['push', image], options);
+      return { engine, tag, image: pinned(engine, name, /digest: (\S+) size/.exec(output)?.[1]) };
     } finally {
       // The local tag would keep the image from `docker image prune`.
       await run(engine, ['rmi', tagged], options, pushing).catch(() => {});
@@ -72,20 +74,39 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
   }
   // `--manifest` adds to an existing list, so each build has its own.
   const id = `k8sop-${randomUUID()}`;
-  const [target, push, source, cleanup] = platform.includes(',')
-    ? [`--manifest=localhost/${id}`, ['manifest', 'push', '--all'], `localhost/${id}`, ['--rm']]
-    : [`--tag=${image}`, ['push'], image, []];
+  const isList = platform.includes(',');
+  const [target, push, source] = isList
+    ? [`--manifest=localhost/${id}`, ['manifest', 'push', '--all'], `localhost/${id}`]
+    : [`--tag=${image}`, ['push'], image];
   const digestFile = join(tmpdir(), id);
   // In one call, the order of the list would vary, and so its digest.
   for (const one of platform.split(','))
     await run(engine, [...build(one), '--layers', target, context], options, building);
   try {
     await run(engine, [...push, `--digestfile=${digestFile}`, source, `docker://${tagged}`], options, pushing);
-    await run(engine, [...push, ...cleanup, source, `docker://${image}`], options, pushing);
-    return { engine, tag, image: pinned(engine, image, (await readFile(digestFile, 'utf8')).trim()) };
+    const name = await pushOwnTag(engine, [...push, source, `docker://${image}`], options);
+    return { engine, tag, image: pinned(engine, name, (await readFile(digestFile, 'utf8')).trim()) };
   } finally {
     await rm(digestFile, { force: true });
+    if (isList) await run(engine, ['manifest', 'rm', source], options, pushing).catch(() => {});
   }
+}
+
+/** Resolves with the name to deploy. A registry with immutable tags rejects this second push, and the digest needs no tag. */
+async function pushOwnTag(engine: string, args: readonly string[], options: ImageOptions): Promise<string> {
+  const { image, signal, onWarning } = options;
+  try {
+    await run(engine, args, options, ['PUSH_FAILED', `move the tag of ${image}, which may be immutable`]);
+    return image;
+  } catch (error) {
+    signal.throwIfAborted();
+    onWarning(`the image is deployed by its digest alone, because ${messageOf(error)}`);
+    return repositoryOf(image);
+  }
+}
+
+function repositoryOf(image: string): string {
+  return image.replace(/:[^/:]*$/, '');
 }
 
 function pinned(engine: string, image: string, digest = ''): string {

@@ -55,18 +55,18 @@ export async function assertNothingAbandoned(
       throw blocked(what, ['deploy a release that works, and then delete these objects']);
     });
     if (objects.length === 0) continue;
-    const keepThem = 'to keep them, run k8sop migrate, and deploy a release in which their kind has only one version';
+    const keepThem = `to keep them, deploy a release in which their kind has only one version; first run ${cluster.k8sop(['migrate'], {})}`;
     throw blocked(`the operator converts ${namesText(objects.map(titleOf), printable)}`, [deleteThem, keepThem]);
   }
 
   const abandoned = keepsFinalizers ? undefined : await abandonedFinalizers(inventory, cluster);
   if (abandoned === undefined) return;
-  const stop = workloads.map((workload) => `run ${cluster.kubectl('scale', workload, '--replicas=0')}, and `);
+  const stop = workloads.map((workload) => `; first run ${cluster.kubectl('scale', workload, '--replicas=0')}`);
   throw blocked(`nothing would remove ${abandoned}`, [
     deleteThem,
     'deploy the operator under its new name, or move their namespaces to another shard',
     'if another program removes that finalizer, as a predecessor that runs again does, pass --keep-finalizers',
-    `to keep the objects without their cleanup, ${stop.join('')}remove that finalizer from each with kubectl edit`,
+    `to keep the objects without their cleanup, remove that finalizer from each with kubectl edit${stop.join('')}`,
   ]);
 }
 

@@ -38,7 +38,7 @@ export async function uninstall(
   const read = convertedCrds(installation, cluster);
   const crds = (await (servesWebhooks(workloads) ? read : read.catch(ignoring(403)))) ?? [];
   if (applied.length + crds.length === 0) throw await notFound(installation, cluster);
-  for (const object of [...applied, ...crds]) assertOurs(object, installation, 'uninstall');
+  assertOurs([...applied, ...crds], installation, 'uninstall', cluster);
   assertTarget(workloads, cluster);
   const steps = uninstallSteps(inventory, crds);
   await assertNothingAbandoned(inventory, crds, cluster, keepsFinalizers);
