@@ -24,6 +24,14 @@ export interface ClusterOptions {
   readonly signal: AbortSignal;
 }
 
+interface Volume {
+  readonly name: string;
+  readonly nodes: object;
+  readonly claimRef?: object;
+  readonly storage?: string;
+  readonly storageClassName?: string;
+}
+
 export class Cluster implements AsyncDisposable {
   readonly options: ClusterOptions;
   /** For temporary files. Only this user can read it. */
@@ -87,6 +95,14 @@ export class Cluster implements AsyncDisposable {
     await this.#addVolumes(names.map((name) => ({ name, nodes: { operator: 'Exists' } })));
   }
 
+  /** Adds a StorageClass whose claims can grow, and three volumes of 2Gi. No driver resizes them. */
+  async addStorageClass(name: string): Promise<void> {
+    const fields = { provisioner: 'kubernetes.io/no-provisioner', allowVolumeExpansion: true };
+    await this.apply([{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name }, ...fields }]);
+    const volume = { nodes: { operator: 'Exists' }, storage: '2Gi', storageClassName: name };
+    await this.#addVolumes([0, 1, 2].map((index) => ({ ...volume, name: `${name}-${index}` })));
+  }
+
   /** Reserves a PersistentVolume for each claim, which only that node can mount. */
   async addLocalDisks(namespace: string, claims: readonly { name: string; node: string }[]): Promise<void> {
     await this.#addVolumes(
@@ -103,17 +119,18 @@ export class Cluster implements AsyncDisposable {
     await rm(this.scratch, { recursive: true, force: true });
   }
 
-  async #addVolumes(volumes: readonly { name: string; nodes: object; claimRef?: object }[]): Promise<void> {
+  async #addVolumes(volumes: readonly Volume[]): Promise<void> {
     const { node } = this.options;
     if (node === undefined) return;
     await node.asRoot('mkdir', '-p', ...volumes.map(({ name }) => `/var/lib/volumes/${name}`));
     await this.apply(
-      volumes.map(({ name, nodes, claimRef }) => ({
+      volumes.map(({ name, nodes, claimRef, storage = '1Gi', storageClassName }) => ({
         apiVersion: 'v1',
         kind: 'PersistentVolume',
         metadata: { name },
         spec: {
-          capacity: { storage: '1Gi' },
+          capacity: { storage },
+          storageClassName,
           accessModes: ['ReadWriteOnce'],
           local: { path: `/var/lib/volumes/${name}` },
           claimRef,

@@ -50,6 +50,8 @@ export class Install implements AsyncDisposable {
   readonly env: Record<string, string>;
   flags: readonly string[] = [];
   build: Build;
+  /** Added to the project's `k8sop.config.ts`. */
+  readonly settings: Record<string, unknown> = {};
   /** Printed with the scenario's result. */
   readonly notes: string[] = [];
   readonly figures: Figures = {};
@@ -74,7 +76,7 @@ export class Install implements AsyncDisposable {
   /** Runs a command of the project's `k8sop` on the operator's module. */
   k8sop(command: string, ...args: readonly string[]): Promise<string> {
     const module = `src/operators/${this.env['OPERATOR']}.ts`;
-    const options = { cwd: this.build.project, env: this.env };
+    const options = { cwd: this.build.project, env: { ...this.env, SETTINGS: JSON.stringify(this.settings) } };
     return this.cluster.run(['node_modules/.bin/k8sop', command, module, ...args], options);
   }
 
@@ -112,6 +114,13 @@ export class Install implements AsyncDisposable {
 
   kubectl(...args: readonly string[]): Promise<string> {
     return this.cluster.kubectl('--namespace', this.name, ...args);
+  }
+
+  /** Runs commands of the manual for this install, until one fails. */
+  paste(commands: string, cwd: string = this.cluster.scratch): Promise<string> {
+    const inNamespace = `kubectl() { command kubectl --namespace ${this.name} "$@"; }`;
+    const script = `${inNamespace}\n${commands.replaceAll(/my-operator|\bNAME\b/g, this.name)}`;
+    return this.cluster.run(['timeout', `${limitSeconds}`, 'bash', '-eo', 'pipefail', '-c', script], { cwd });
   }
 
   /** `deployment.apps/NAME` or `statefulset.apps/NAME`. */

@@ -16,6 +16,8 @@ const samples = { 'sidecar-injector.ts': join(root, 'apps/sidecar-injector/src/o
   string
 >;
 const selector = "export const { operator } = await import(`./operators/${process.env['OPERATOR']}.ts`);\n";
+/** `Install` passes its settings in this variable. */
+const settings = " ...JSON.parse(process.env['SETTINGS'] ?? '{}'),";
 
 /** Packs the working tree, and writes the project `folder/current`. */
 export async function writeCurrentProject(folder: string, signal: AbortSignal): Promise<void> {
@@ -64,6 +66,8 @@ async function writeProject(
   await run([join(launcher, 'node_modules/.bin/k8sop'), 'new', project], { cwd: launcher, signal });
   await mkdir(join(project, 'src/operators'));
   await writeFile(join(project, 'src/operator.ts'), selector);
+  const config = await readFile(join(project, 'k8sop.config.ts'), 'utf8');
+  await writeFile(join(project, 'k8sop.config.ts'), config.replace('defineConfig({', `$&${settings}`));
   for (const module of modules) {
     const source = await readFile(samples[module] ?? join(operators, module), 'utf8');
     const adapted = source.replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop');

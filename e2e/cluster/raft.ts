@@ -1,27 +1,21 @@
 /** What scenarios need for an install with Raft. */
+import assert from 'node:assert/strict';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { procedure } from '../harness/procedure.ts';
 import type { Install } from './install.ts';
 
 /** Creates the Secret with the peers' certificate, by the commands of `docs/how-to/certificates.md`. Returns the files' folder. */
 export async function createPeerCertificate(install: Install): Promise<string> {
-  const { cluster, name } = install;
-  const cwd = await mkdtemp(join(cluster.scratch, 'tls-'));
-  const key = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes';
-  const extensions = `-addext subjectAltName=DNS:*.${name}-peers.${name}.svc.cluster.local -addext extendedKeyUsage=serverAuth,clientAuth`;
-  for (const args of [
-    `req -x509 ${key} -days 3650 -subj /CN=peers -addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out ca.crt`,
-    `req ${key} -subj /CN=${name} ${extensions} -keyout tls.key -out tls.csr`,
-    'x509 -req -in tls.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 90 -copy_extensions copy -out tls.crt',
-  ])
-    await cluster.run(['openssl', ...args.split(' ')], { cwd });
+  const cwd = await mkdtemp(join(install.cluster.scratch, 'tls-'));
+  await install.paste(procedure('how-to/certificates.md', '-keyout ca.key'), cwd);
   await createPeerSecret(install, cwd);
   return cwd;
 }
 
+/** Issues a new certificate with the CA in `folder`. */
 export async function createPeerSecret(install: Install, folder: string): Promise<void> {
-  const files = ['tls.crt', 'tls.key', 'ca.crt'].map((file) => `--from-file=${join(folder, file)}`);
-  await install.kubectl('create', 'secret', 'generic', `${install.name}-tls`, '--type=kubernetes.io/tls', ...files);
+  await install.paste(procedure('how-to/certificates.md', 'kubectl create secret'), folder);
 }
 
 export interface Membership {
@@ -53,9 +47,22 @@ export async function votersSeenBy({ cluster, name }: Install, ordinal: number):
   return members.filter(({ role }) => role === 'voter').length;
 }
 
-/** Deletes the claims and the pods, as "Replace a disk" says. */
+/** Deletes the claims and the pods, and does not wait for their successors. */
 export async function loseVolumes(install: Install, ...ordinals: readonly number[]): Promise<void> {
   const pods = ordinals.map((ordinal) => `${install.name}-${ordinal}`);
   await install.kubectl('delete', 'persistentvolumeclaims', '--wait=false', ...pods.map((pod) => `data-${pod}`));
   await install.kubectl('delete', 'pods', ...pods);
+}
+
+export async function replaceDisk(install: Install, ordinal: number): Promise<void> {
+  const names = { 'my-operator-1': `my-operator-${ordinal}` };
+  await install.paste(procedure('how-to/operate-replicas.md', 'kubectl delete pvc data-', names));
+}
+
+/** An ordinary deploy, which must work after every procedure. The resources are those of `install.apply()`. */
+export async function deployRaft(install: Install): Promise<string> {
+  install.settings['resources'] = { requests: { cpu: '10m', memory: '256Mi' }, limits: { memory: '512Mi' } };
+  const output = await install.deploy();
+  assert.match(output, /^ready +3 of 3 pods/m);
+  return output;
 }

@@ -12,6 +12,8 @@ export interface Scenario {
   readonly needsPreviousRelease?: boolean;
   /** It builds images, and pushes them to the registry of the own nodes. */
   readonly needsRegistry?: boolean;
+  /** It adds StorageClasses with volumes on the own nodes. */
+  readonly needsOwnVolumes?: boolean;
   /** It opens the `Workers`, which one scenario at a time may do. All other scenarios share one node. */
   readonly needsAllNodes?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
@@ -36,7 +38,10 @@ export async function selectScenarios(words: readonly string[], hasOwnNodes: boo
   );
   const all = modules
     .flatMap(({ scenarios }) => scenarios)
-    .filter(({ needsAllNodes, needsRegistry }) => hasOwnNodes || !(needsAllNodes || needsRegistry));
+    .filter(
+      ({ needsAllNodes, needsRegistry, needsOwnVolumes }) =>
+        hasOwnNodes || !(needsAllNodes || needsRegistry || needsOwnVolumes),
+    );
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);
   return all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));

@@ -1,6 +1,5 @@
 /** The steps of docs/how-to/from-go.md, and their reverse. A plan reads the whole cluster, so they have a control plane of their own. */
-import { execFile } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Deployment } from '@k8sop/builders';
 import { testOperator } from '@k8sop/operator/testing';
@@ -10,12 +9,13 @@ import { ApiClient, type Thing } from '../../packages/operator/test/api-client.t
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
+import { procedure } from '../harness/procedure.ts';
+import { adviceOf, UserProject } from '../harness/user-project.ts';
 import { Cache } from '../takeover/gen/kinds.ts';
 import { caches, deployments, leaseName, leases, startPredecessor } from '../takeover/predecessor.ts';
 import { operator } from '../takeover/successor.ts';
 
-const node = `'${process.execPath}' --conditions=@k8sop/source`;
-const k8sop = `${node} ../../packages/k8sop/src/bin/k8sop.ts`;
+const fixtures = join(import.meta.dirname, '../takeover');
 const system = '/api/v1/namespaces/cache-system';
 const crdPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/caches.takeover.example.com';
 const configurations = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
@@ -49,23 +49,20 @@ const validation = {
   ],
 };
 
-function shell(
-  line: string,
-  kubeconfig = '/dev/null',
-): Promise<{ readonly code: number | null; readonly output: string }> {
-  const options = { cwd: join(import.meta.dirname, '../takeover'), env: { ...process.env, KUBECONFIG: kubeconfig } };
-  return new Promise((resolve) => {
-    const child = execFile('sh', ['-c', line], options, (_, out, err) =>
-      resolve({ code: child.exitCode, output: out + err }),
-    );
+/** The commands of the page, with the names of this predecessor. */
+const step = (excerpt: string): string =>
+  procedure('how-to/from-go.md', excerpt, {
+    'memcacheds.cache': 'caches.takeover',
+    'memcached-controller': 'cache',
+    memcached: 'cache',
   });
-}
 
 const conditionsOf = (cache: Thing | undefined): string | undefined =>
   (cache as Cache | undefined)?.status?.conditions?.map(({ type }) => type).join();
 
 it("imports the predecessor's CRD, and tests the successor without the predecessor's conversion webhook", async () => {
-  const { output } = await shell(`${node} ../../packages/builders/src/bin/k8sop-manifests.ts types --own crd.yaml`);
+  await using project = await UserProject.create('');
+  const output = await project.paste(`cp '${fixtures}/crd.yaml' .; npx k8sop-manifests types --own crd.yaml`);
   await expect(output).toMatchFileSnapshot('../takeover/gen/kinds.ts');
   await using t = await testOperator(operator, { rights: 'manifests', within: '30s' });
   await t.apply({ ...Cache.manifest('main', { spec }), apiVersion: 'takeover.example.com/v1alpha1' });
@@ -74,12 +71,12 @@ it("imports the predecessor's CRD, and tests the successor without the predecess
 });
 
 it('replaces an operator and gives way to it again, with no pod template changed and no object stuck', {
-  timeout: 280_000,
+  timeout: 600_000,
 }, async () => {
   await using plane = await ControlPlane.start(AbortSignal.timeout(170_000));
   await using api = new ApiClient(plane.access);
-  const run = (line: string) => shell(line, plane.kubeconfig);
-  const succeeds = { code: 0, output: expect.any(String) as string };
+  await using project = await UserProject.create(await readFile(plane.kubeconfig, 'utf8'));
+  const run = (commands: string): Promise<string> => project.paste(commands);
   /** In place of a kubelet. */
   const markPodsReady = async (): Promise<void> => {
     const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
@@ -100,11 +97,12 @@ it('replaces an operator and gives way to it again, with no pod template changed
 
   const install = [
     'kubectl create namespace cache-system',
-    'kubectl apply -f crd.yaml',
-    'kubectl wait --for condition=Established -f crd.yaml',
+    `kubectl apply -f '${fixtures}/crd.yaml'`,
+    'kubectl label crd --all team=cache --field-manager=argocd-controller',
+    'kubectl wait --for condition=Established crd --all',
     'kubectl create deployment cache-manager --namespace cache-system --image manager:1',
   ];
-  expect(await run(install.join(' && '))).toEqual(succeeds);
+  await run(install.join('\n'));
   await api.create(configurations, validation);
   const [pod = ''] = (await api.until(`${system}/pods`, ({ size }) => size === 1)).keys();
   await using predecessor = startPredecessor(api, pod);
@@ -114,22 +112,29 @@ it('replaces an operator and gives way to it again, with no pod template changed
   await api.until('/apis/apps/v1/namespaces/default/replicasets', ({ size }) => size === names.length);
   const before = { child: await childOf('third'), crd: (await api.get(crdPath))?.['spec'] };
 
-  // The first deploy makes a plan, and asks.
-  expect(await run('kubectl apply --server-side -f crd.yaml')).toEqual(succeeds);
-  const deploy = `${k8sop} deploy successor.ts --image cache-operator:1 --no-build`;
-  const asked = await run(deploy);
-  expect(asked).toEqual({ code: 1, output: expect.stringContaining('pass --accept unknown or --yes') as string });
-  const removals = [...asked.output.matchAll(/kubectl (delete|patch) .*/g)].map(([command]) => command);
+  // The project, in place of that of `k8sop new`.
+  const generate = step('types --own');
+  await run(`mkdir src; sed s,gen/,, '${fixtures}/successor.ts' >src/operator.ts`);
+  await run(step('> crd.yaml').replace(/npx k8sop new.*/, generate));
+  await project.configure({ operator: 'src/operator.ts' });
+  const plan = await run(step('k8sop plan')).catch(String);
+  const removals = [...plan.matchAll(/kubectl (delete|patch) .*/g)].map(([command]) => command);
+  const [removeConversion = ''] = removals;
   expect(removals).toEqual([
     expect.stringContaining('patch crd caches.'),
     'kubectl delete validatingwebhookconfiguration cache-validation',
   ]);
 
-  // The successor becomes a standby.
+  // The first deploy rejects the mark of Argo CD, makes a plan, and asks. Then the successor becomes a standby.
+  const deploy = step('--accept unknown');
+  await run(await adviceOf(run(deploy)));
+  await expect(run('npx k8sop deploy')).rejects.toThrow('pass --accept unknown or --yes');
   let deployed: unknown;
-  void run(`${deploy} --accept unknown`).then((ended) => (deployed = ended));
+  void run(deploy)
+    .catch(String)
+    .then((output) => (deployed = output));
   await vi.waitUntil(() => markPodsReady().then(() => deployed), { timeout: 150_000, interval: 500 });
-  expect(deployed).toEqual({ code: 0, output: expect.stringContaining(`; ${pod} leads`) as string });
+  expect(deployed).toContain(`; ${pod} leads`);
   expect((await api.get(crdPath))?.['spec']).toEqual(before.crd);
   const { status } = await api.create(`${system}/serviceaccounts/cache-operator/token`, { spec: {} });
   const cluster = { server: plane.access.url, 'certificate-authority-data': btoa(plane.access.ca) };
@@ -138,7 +143,12 @@ it('replaces an operator and gives way to it again, with no pod template changed
   await successor.log.logged(({ msg }) => msg === 'lease: another replica holds it');
 
   // The old webhooks go, and then the predecessor stops.
-  expect(await run([`${k8sop} migrate successor.ts`, ...removals].join(' && '))).toEqual(succeeds);
+  await run(step('> old-webhooks.yaml'));
+  expect(await run(step('custom-columns'))).not.toContain('cache-validation');
+  await run(`sed -i '0,/served: true/s//served: false/' crd.yaml\n${generate}npx k8sop deploy --accept unknown`);
+  await run(`${step('k8sop migrate')}\n${removeConversion}`);
+  await run(`sed -i '/^  conversion:/,/^  group:/{/^  group:/!d}' crd.yaml\n${generate}npx k8sop deploy`);
+  await run(step('kubectl scale'));
   isServing = false;
   await predecessor[Symbol.asyncDispose]();
   await api.until(caches, (all) => names.every((name) => conditionsOf(all.get(name)) === 'Ready'));
@@ -149,14 +159,11 @@ it('replaces an operator and gives way to it again, with no pod template changed
   // The way back: the predecessor becomes the standby, gets its webhook, and leads after the uninstall.
   await using _again = startPredecessor(api, pod);
   isServing = true;
-  await api.create(configurations, validation);
-  const uninstall = `${k8sop} uninstall --name cache-operator --namespace cache-system --yes`;
-  expect(await run(uninstall)).toEqual({
-    code: 1,
-    output: expect.stringContaining('pass --keep-finalizers') as string,
-  });
+  await run(step('kubectl create -f'));
+  await run(step('ORIGINAL').replace('ORIGINAL', `'${fixtures}'/crd`));
+  await expect(run('npx k8sop uninstall --yes')).rejects.toThrow('pass --keep-finalizers');
   await successor.stop();
-  expect(await run(`${uninstall} --keep-finalizers`)).toEqual(succeeds);
+  await run(`${step('--keep-finalizers')} --yes`);
   await api.delete(`${caches}/second`);
   await api.until(caches, (all) => !all.has('second'));
   await api.until(caches, (all) => conditionsOf(all.get('third')) === 'Ready,Available');

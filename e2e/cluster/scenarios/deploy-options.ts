@@ -1,7 +1,9 @@
 /** Managed peer certificates, the webhooks' port, `hostNetwork`, and the first webhook of an operator without an election. */
 import assert from 'node:assert/strict';
+import { procedure } from '../../harness/procedure.ts';
 import { firstRollout, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
+import { deployRaft } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -40,8 +42,9 @@ export const scenarios: readonly Scenario[] = [
       await install.rolledOut();
       await install.settled(3);
       assert.equal(await peerSecret(install, 'resourceVersion'), before);
-      await install.kubectl('delete', 'secret', `${install.name}-tls`);
+      await install.paste(procedure('how-to/certificates.md', 'kubectl delete secret'));
       await install.until('the replicas have created the Secret', () => peerSecret(install, 'annotations'));
+      await deployRaft(install);
       await traffic.verify();
     },
   },

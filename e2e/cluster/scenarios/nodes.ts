@@ -1,9 +1,10 @@
 /** What happens to the nodes under an operator with webhooks, with a Lease and with Raft. Each node has one replica. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { procedure } from '../../harness/procedure.ts';
 import { during, type Election, type Tool } from '../database.ts';
 import { type Install, isReady, type Pod } from '../install.ts';
-import { loseVolumes, membership } from '../raft.ts';
+import { deployRaft, membership, replaceDisk } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { limitSeconds } from '../shell.ts';
 import type { Traffic } from '../traffic.ts';
@@ -163,13 +164,14 @@ const withRaft: Readonly<Record<string, Run>> = {
       const uuidOf = async () => (await membership(install)).voters.find(({ id }) => id === ordinal + 1)?.uuid;
       const lost = await uuidOf();
       await loseNode(stage);
-      await install.kubectl('taint', 'nodes', stage.node, 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute');
+      await install.paste(procedure('how-to/operate-replicas.md', 'kubectl taint', { NODE: stage.node }));
       await install.until('the new pod is Pending', async () => {
         const pod = (await install.pods()).find(({ metadata }) => metadata.name === name);
         return pod?.status.conditions?.some(({ type, status }) => type === 'PodScheduled' && status === 'False');
       });
-      await loseVolumes(install, ordinal);
+      await replaceDisk(install, ordinal);
       await install.until('the new disk votes', async () => ((await uuidOf()) ?? lost) !== lost);
+      await deployRaft(install);
     })(install, election);
   },
 };

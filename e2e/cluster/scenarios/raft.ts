@@ -1,9 +1,10 @@
 /** Installs, losses and updates that only an operator with Raft has. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { procedure } from '../../harness/procedure.ts';
 import { firstRollout, installDatabase, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
 import { type Install, isReady } from '../install.ts';
-import { loseVolumes, membership, votersRecorded } from '../raft.ts';
+import { deployRaft, loseVolumes, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -23,7 +24,7 @@ async function flappingDuring(install: Install, work: Promise<void>): Promise<re
 
 async function assertNoAdviceToRecover(install: Install): Promise<void> {
   for (const { metadata } of await install.pods())
-    assert.doesNotMatch(await install.log(metadata.name), /k8sop-raft recover/);
+    assert.doesNotMatch(await install.log(metadata.name), /k8sop-raft\S* recover/);
 }
 
 export const scenarios: readonly Scenario[] = [
@@ -102,16 +103,13 @@ export const scenarios: readonly Scenario[] = [
       await sleep(20_000);
       const logged = (await install.log(survivor)).split('\n').slice(linesBefore - 1, -1);
       assert.ok(logged.length <= 5, `the member without a leader logged in 20 s:\n${logged.join('\n')}`);
-      const recover = [
-        'node_modules/k8sop/dist/bin/k8sop-raft.js',
-        'recover',
-        install.name,
-        '--namespace',
-        install.name,
-      ];
-      await install.kubectl('exec', survivor, '--', 'node', ...recover, '--accept-data-loss');
+      const [, advice = ''] = /"command":"([^"]+)"/.exec(await install.log(empty)) ?? [];
+      await assert.rejects(install.cluster.run(['sh', '-c', advice]), /run it again with --accept-data-loss/);
+      // The first call of the page only reports, and exits with 1.
+      await install.paste(`set +e\n${procedure('how-to/operate-replicas.md', 'recover --accept-data-loss')}`);
       await install.settled(3);
       assert.equal((await votersRecorded(install, 3)).generation, 2);
+      await deployRaft(install);
       await traffic.verify({ discardedReplicated: true });
     },
   },

@@ -28,7 +28,7 @@ const impatientClock: Clock = {
 };
 
 export function clientOf(api: ApiServer, user?: string): HttpKubeClient {
-  const credentials = { server: api.url, tls: {}, headers: { authorization: `Bearer ${api.token(user)}` } };
+  const credentials = { server: api.url, tls: { ca: api.ca }, headers: { authorization: `Bearer ${api.token(user)}` } };
   const auth = { credentials: async () => credentials, refresh: async () => false };
   return new HttpKubeClient({ auth, clock: impatientClock });
 }

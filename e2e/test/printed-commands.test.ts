@@ -1,0 +1,77 @@
+/** Pastes the kubectl commands that a failed deploy or uninstall prints into a shell, and tries again. */
+import { describe, expect, it } from 'vitest';
+import { Cluster } from '../../packages/k8sop/src/commands/installation/cluster.ts';
+import { assertNamespaces } from '../../packages/k8sop/src/commands/installation/preflight.ts';
+import { applyAll, release, signal, simulatedCluster, stepsFor } from '../../packages/k8sop/test/deployer.ts';
+import { adviceOf, UserProject } from '../harness/user-project.ts';
+
+const inShop = (command: string): string => `kubectl --namespace shop ${command}`;
+
+describe('a deploy succeeds after the printed commands', () => {
+  it.each([
+    ['rollout pause deployment shop', 'lease', 'lease'],
+    [`patch sts shop -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":1}}}}'`, 'raft', 'raft'],
+    [`patch sts shop -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`, 'raft', 'raft'],
+    ['annotate deployment,sa shop meta.helm.sh/release-name=shop', 'lease', 'lease'],
+    ['label deployment shop kustomize.toolkit.fluxcd.io/name=apps', 'lease', 'lease'],
+    [
+      'label deployment shop team=a argocd.argoproj.io/instance=shop --field-manager=argocd-controller',
+      'lease',
+      'lease',
+    ],
+    ['label deployment shop k8sop.dev/inventory-', 'lease', 'raft'],
+    ['delete deployment shop --cascade=orphan', 'lease', 'lease'],
+    ['delete statefulset shop --cascade=orphan', 'raft', 'lease'],
+  ])('for kubectl %s, from %s to %s', async (change, from, to) => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    await t.deploy(await release({ ELECTION: from }));
+    await project.paste(inShop(change));
+    const next = await release({ ELECTION: to }, { image: 'shop:2' });
+    await project.paste(await adviceOf(t.deploy(next)));
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+
+  it('for another podManagementPolicy', async () => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    const next = await release({ ELECTION: 'raft' });
+    const parallel = { ...next.workload, spec: { ...next.workload.spec, podManagementPolicy: 'Parallel' } };
+    await applyAll(next.objects.with(next.objects.indexOf(next.workload), parallel), t.cluster);
+    await project.paste(await adviceOf(t.deploy(next)));
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+
+  it('for a missing namespace', async () => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    const next = await release({}, { namespace: 'team' });
+    await project.paste(await adviceOf(assertNamespaces(next, t.cluster)));
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+
+  it('for the workload of another target', async () => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    const next = await release({});
+    await t.deploy(next);
+    await project.paste(inShop('annotate deployment shop k8sop.dev/target=production'));
+    const cluster = new Cluster(t.cluster.client, signal, { ...t.cluster.session, boundTargets: ['production'] });
+    await project.paste(await adviceOf(stepsFor(next, cluster)));
+    await expect(stepsFor(next, cluster)).resolves.toBeDefined();
+  });
+
+  it('for an uninstall that a finalizer blocks', async () => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    const next = await release({ FINALIZER: 'example.com/stock' });
+    await t.deploy(next);
+    const metadata = { name: 'main', finalizers: ['example.com/stock'] };
+    const shop = JSON.stringify({ apiVersion: 'shop.example.com/v1', kind: 'Shop', metadata, spec: {} });
+    await project.paste(`echo '${shop}' | kubectl create -f -`);
+    await project.paste(await adviceOf(t.uninstall()));
+    await project.paste(`KUBE_EDITOR='sed -i /stock/d' kubectl edit shop main`);
+    await t.uninstall();
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+});

@@ -1,0 +1,106 @@
+/** The manual's procedures that simulated pods can show, with the commands of their pages. `e2e/cluster` and `takeover.test.ts` run the others. */
+import { join } from 'node:path';
+import { startApiServer } from '@k8sop/apiserver';
+import { describe, expect, it, vi } from 'vitest';
+import { shopOperator } from '../../packages/k8sop/test/fixtures/shop-operator.ts';
+import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { procedure } from '../harness/procedure.ts';
+import { adviceOf, UserProject } from '../harness/user-project.ts';
+
+vi.setConfig({ testTimeout: 600_000 }); // the tests share the machine, and each deploy waits for 10 s
+
+const operator = join(import.meta.dirname, '../../packages/k8sop/test/fixtures/shop-operator.ts');
+const takeover = join(import.meta.dirname, '../takeover');
+const names = { 'my-operator': 'shop', webapp: 'shop', 'old-name': 'shop', uninstall: 'uninstall --yes' };
+const deploying = (excerpt: string): string => procedure('guide/deploying.md', excerpt, names);
+const operating = (excerpt: string): string => procedure('how-to/operate-replicas.md', excerpt, names);
+const deploy = 'npx k8sop deploy --target staging';
+const createShop = `echo '{"apiVersion":"shop.example.com/v1","kind":"Shop","metadata":{"name":"shop"},"spec":{}}' | kubectl create -f -`;
+
+async function openProject() {
+  const api = await startApiServer({ workloads: true });
+  const project = await UserProject.create(api.kubeconfig());
+  const configure = (settings: object) =>
+    project.configure({ operator, targets: { staging: { context: 'k8sop' } }, ...settings });
+  await configure({});
+  return {
+    api,
+    configure,
+    kubeconfig: join(project.folder, 'kubeconfig'),
+    paste: (commands: string) => project.paste(commands),
+    async [Symbol.asyncDispose]() {
+      await project[Symbol.asyncDispose]();
+      await api.stop();
+    },
+  };
+}
+
+describe.concurrent('the commands of the manual', () => {
+  it('remove a failed first release, and go back from a later one', async () => {
+    await using t = await openProject();
+    t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+    const failing = `${deploy} --image shop:2 --no-build`;
+    expect(await t.paste(`${await adviceOf(t.paste(failing))} --yes`)).toMatch(/^removed/m);
+    await t.paste(deploy);
+    await t.paste(await adviceOf(t.paste(failing)));
+    expect(await t.paste(deploy)).toMatch(/^apply +0 changed/m);
+  });
+
+  it('rename an operator, and uninstall it', async () => {
+    await using t = await openProject();
+    const workloads = 'kubectl get deployments --all-namespaces --output name';
+    await t.paste(deploying('| kubectl apply'));
+    await t.paste(createShop);
+    await t.configure({ name: 'store' });
+    await t.paste(deploying('old-name'));
+    expect(await t.paste(workloads)).toBe('deployment.apps/store\n');
+    await t.paste(deploying('kubectl delete webapps'));
+    expect(await t.paste(workloads)).toBe('');
+    await t.paste(deploy);
+  });
+
+  it('change the leader election with kubectl, unblock a rollout, and scale', async () => {
+    await using t = await openProject();
+    const apply = deploying('| kubectl apply');
+    await t.paste(apply);
+    await t.configure({ env: { ELECTION: 'raft' } });
+    const stop = deploying('--cascade=foreground');
+    expect(await adviceOf(t.paste('npx k8sop plan --target staging'))).toBe(stop.trim());
+    await t.paste(`${stop}${apply}`);
+
+    await t.paste('kubectl config set-context --current --namespace shop; kubectl rollout status sts shop');
+    t.api.simulate({ image: 'shop:2' }, { pullFails: true });
+    await t.paste(apply.replace(/--image \S+/, '--image shop:2'));
+    await t.paste(`${apply}${operating('kubectl delete pod my-operator-2')}; kubectl rollout status sts shop`);
+
+    await t.paste('kubectl scale statefulset shop --replicas 5');
+    await t.configure({ env: { ELECTION: 'raft' }, replicas: 5 });
+    expect(await t.paste(deploy)).toMatch(/^ready +5 of 5/m);
+  });
+
+  it('find a failing object, pause it and resume it', async () => {
+    await using t = await openProject();
+    await t.paste(deploying('| kubectl apply'));
+    await t.paste(createShop);
+    const failing = shopOperator({ FAILS: 'true' }) as Parameters<typeof RunningOperator.launch>[1];
+    await using _running = RunningOperator.launch(t.kubeconfig, failing.probes(false));
+    const events = procedure('how-to/alerts.md', 'kubectl get events');
+    const shows = (command: string, text: string) =>
+      vi.waitFor(async () => expect(await t.paste(command)).toContain(text), 60_000);
+    await shows(events, 'out of stock');
+    const [pause = '', resume = ''] = procedure('how-to/alerts.md', 'k8sop.dev/paused', names).split('\n');
+    await t.paste(pause);
+    await shows('kubectl get events', 'restoring a backup');
+    await t.paste(resume);
+    expect(await t.paste('kubectl get shop shop -o jsonpath={.metadata.annotations}')).not.toContain('paused');
+  });
+
+  it("install a chart beside a predecessor's CRD, but only in the namespace of its Lease", async () => {
+    await using t = await openProject();
+    await t.configure({ operator: join(takeover, 'successor.ts') });
+    await t.paste(`kubectl create namespace cache-system; kubectl apply -f '${takeover}/crd.yaml'`);
+    await t.paste(procedure('how-to/from-go.md', 'crds=false', { memcached: 'cache' }));
+    await t.paste('kubectl rollout status deployment cache-operator --namespace cache-system');
+    await expect(t.paste('helm template ./chart')).rejects.toThrow('pass --namespace cache-system');
+  });
+});
