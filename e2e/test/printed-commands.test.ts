@@ -1,9 +1,15 @@
 /** Pastes the kubectl commands that a failed deploy or uninstall prints into a shell, and tries again. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { manifests } from '@k8sop/builders';
+import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../packages/k8sop/src/commands/installation/cluster.ts';
 import { assertNamespaces } from '../../packages/k8sop/src/commands/installation/preflight.ts';
 import { applyAll, release, signal, simulatedCluster, stepsFor } from '../../packages/k8sop/test/deployer.ts';
+import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
+import { clusterOf } from '../models/deploy/commands.ts';
 
 const inShop = (command: string): string => `kubectl --namespace shop ${command}`;
 
@@ -75,3 +81,21 @@ describe('a deploy succeeds after the printed commands', () => {
     await expect(t.deploy(next)).resolves.toBeUndefined();
   });
 });
+
+it.each(['lease', 'raft'])(
+  'accepts a client-side installation with %s after the printed apply, on a real API server',
+  async (election) => {
+    await using plane = await sharedControlPlane();
+    await using project = await UserProject.create(await readFile(plane.kubeconfig, 'utf8'));
+    await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: plane.kubeconfig }) });
+    const cluster = clusterOf({ client, clock: systemClock, signal });
+    const env = { NAME: `client-side-${election}`, ELECTION: election };
+    await writeFile(join(project.folder, 'installed.yaml'), manifests((await release(env)).objects).toYAML());
+    await project.paste('kubectl apply -f installed.yaml');
+    const next = await release(env, { image: 'shop:2' });
+    const rejection = await stepsFor(next, cluster).then(String, String);
+    await project.paste(`${/kubectl apply.*/.exec(rejection)?.[0]} -f installed.yaml`);
+    await expect(stepsFor(next, cluster)).resolves.toBeDefined();
+  },
+  240_000,
+);

@@ -68,7 +68,7 @@ function assertOfInstallation(object: KubeObject, installation: InstallationName
   const { labels = {}, managedFields = [] } = object.metadata;
   const title = titleOf(object);
   if (managedFields.some(({ manager }) => manager === 'kubectl-client-side-apply') && object.kind !== 'Namespace') {
-    const fix = 'apply the installed release once with kubectl apply --server-side';
+    const fix = 'apply the installed release once with kubectl apply --server-side --force-conflicts';
     throw rejection(
       `${title} was applied client-side, so ${verb === 'deploy' ? 'fields that a release drops' : 'objects'} would stay; ${fix}`,
     );
