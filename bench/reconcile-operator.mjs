@@ -15,8 +15,11 @@ const WebApp = customResource({
   spec: Type.Object({ image: Type.String(), replicas: Type.Integer({ minimum: 0 }) }),
 });
 
+const objects = Number(process.env.OBJECTS);
 let reporting = false;
 let editedCpuUs;
+let resync;
+let cpuUsBefore = 0;
 const reconciled = new Set();
 const requests = {};
 
@@ -30,12 +33,12 @@ function readVerb(path) {
   return /\/(webapps|deployments|services)(\?|$)/.test(path) ? 'list' : 'get';
 }
 
-/** Reports once, when every object has been reconciled. */
+/** Reports when every object has been reconciled, since the start or the last resync. */
 function count(name) {
   if (name === edited) editedCpuUs ??= cpuUs();
-  if (reconciled.has(name) || reconciled.add(name).size < Number(process.env.OBJECTS)) return;
+  if (reconciled.has(name) || reconciled.add(name).size < objects) return;
   const peakRssMb = process.resourceUsage().maxRSS / 1024;
-  process.send?.({ type: 'done', cpuUs: cpuUs(), editedCpuUs, peakRssMb, requests });
+  process.send?.({ type: 'done', cpuUs: cpuUs() - cpuUsBefore, editedCpuUs, peakRssMb, requests });
 }
 
 function cpuUs() {
@@ -58,12 +61,22 @@ process.on('message', (message) => {
     reporting = true;
     process.send?.({ type: 'reporting' });
   }
+  if (message === 'resync') {
+    reconciled.clear();
+    cpuUsBefore = cpuUs();
+    resync();
+  }
   if (message === 'stop') stop.abort();
 });
 
 await new Operator(WebApp)
   .reconcile(reconcile)
   .owns(Deployment, Service)
+  .source((enqueue) => {
+    resync = () => {
+      for (let i = 0; i < objects; i++) enqueue({ namespace: 'default', name: `app-${i}` });
+    };
+  })
   .withFinalizer()
   .queue({ concurrency: Number(process.env.CONCURRENCY) })
   .probes(false)

@@ -11,10 +11,14 @@
  * higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone
  * in the same rounds, as `before`; it must be built (`node packages/k8sop/build.ts`), and `toBefore` holds the ratios.
  *
+ * `floor` is a bare program that lists, watches and writes the same objects. `noOpCpuUs` is the CPU time of one reconcile that changes
+ * nothing, in a warm process. `serverCpuSeconds` includes etcd, and needs Linux. `cpuToServer` divides the operator's CPU time by it, which
+ * cancels most changes in the machine's speed. For the same reason, the clones take turns at each restart and each resync.
+ *
  * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects
- * by default and without the bare client. `--restart` then restarts the operator five times, and measures until it has
+ * by default and without the bare client. `--restart` also restarts the operator, and measures until it has
  * reconciled each object once. One object is edited before each restart; `editedCpuSeconds` is the operator's CPU time
- * until it has reconciled that object. `serverCpuSeconds` includes etcd, and needs Linux.
+ * until it has reconciled that object.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +34,11 @@ import { buildPackage, here, median, startOptions } from './as-installed.ts';
 import { nextMessage } from './child-messages.ts';
 import { type Access, Load, webappPath } from './reconcile-load.ts';
 
-const RESTARTS = 5;
+const restarts = 9;
+/** No-op reconciles in one process. The first half warms it up. */
+const noOps = 80_000;
+/** Stands for the floor among the folders of the clones. */
+const floor = '';
 /** The unit of CPU times in /proc. */
 const ticksPerSecond = 100;
 const editsPerSecond = 100;
@@ -45,6 +53,23 @@ interface Server extends Access {
   /** The API server, and its etcd. */
   readonly pids: readonly number[];
 }
+
+/** A server with its WebApps. */
+interface Stage {
+  readonly objects: number;
+  readonly load: Load;
+  readonly server: Server;
+  readonly kubeconfigFile: string;
+}
+
+/** An operator that has reconciled every object, and what that took. */
+interface Started extends AsyncDisposable {
+  readonly process: ChildProcess;
+  readonly figures: Figures;
+}
+
+/** Receives one measurement of a clone or of the floor. */
+type Recorder = (subject: string, phase: 'first' | 'restart' | 'warm', figures: Figures) => void;
 
 /** What the operator reports when it has reconciled every object. */
 interface Done {
@@ -80,20 +105,25 @@ const isReal = options['control-plane'];
 const runs: object[] = [];
 for (const objects of (options.objects ?? (isReal ? '2000' : '1000,10000')).split(',').map(Number)) {
   const ceilings: number[] = [];
-  const measured = clones.map((): Figures[] => []);
+  const samples: { readonly subject: string; readonly phase: string; readonly figures: Figures }[] = [];
   for (let round = 0; round < Number(options.rounds); round++) {
-    if (!isReal) ceilings.push(await withServer(objects, (load) => load.ceiling(objects)));
-    for (const [index, clone] of clones.entries()) {
-      measured[index]?.push(await withServer(objects, (load, access) => measure(objects, clone, load, access)));
-    }
+    if (!isReal) ceilings.push(await withServer(objects, ({ load }) => load.ceiling(objects)));
+    await measureRound(objects, inTurn(round), (subject, phase, figures) => samples.push({ subject, phase, figures }));
   }
   const ceilingSeconds = round(median(ceilings));
-  const [now = {}, before] = measured.map((figures): Figures => {
-    const medians = mediansOf(figures);
-    return isReal ? medians : { ...medians, ratio: round(ceilingSeconds / Number(medians['seconds'])) };
+  const [ofFloor, now = {}, before] = [floor, ...clones].map((subject): Figures => {
+    const of = (phase: string): Figures =>
+      mediansOf(samples.filter((one) => one.subject === subject && one.phase === phase).map(({ figures }) => figures));
+    const ratio = round(ceilingSeconds / Number(of('first')['seconds']));
+    return {
+      ...of('first'),
+      ...of('warm'),
+      ...(options.restart && { restart: of('restart') }),
+      ...(!isReal && { ratio }),
+    };
   });
   const compared = before === undefined ? {} : { before, toBefore: ratiosOf(now, before) };
-  const run = { objects, ...now, ...(isReal ? {} : { ceilingSeconds }), ...compared };
+  const run = { objects, ...now, ...(isReal ? {} : { ceilingSeconds }), floor: ofFloor, ...compared };
   runs.push(run);
   if (!options.json) console.dir(run, { depth: null });
 }
@@ -134,75 +164,114 @@ function launch(
 }
 
 /** A fresh server with `objects` WebApps. */
-async function withServer<T>(objects: number, body: (load: Load, access: Server) => Promise<T>): Promise<T> {
+async function withServer<T>(objects: number, body: (stage: Stage) => Promise<T>): Promise<T> {
   const server = launch('./reconcile-server.ts', {
     args: isReal ? ['control-plane'] : [],
     node: ['--conditions=@k8sop/source'],
   });
   const access = await nextMessage<Server>(server, () => true);
   const load = new Load(access);
+  const directory = await mkdtemp(join(tmpdir(), 'k8sop-bench-'));
+  const kubeconfigFile = join(directory, 'kubeconfig');
   try {
+    await writeFile(kubeconfigFile, access.kubeconfig);
     await load.install(crd.toJSON());
     await load.createWebApps(objects);
-    return await body(load, access);
+    return await body({ objects, load, server: access, kubeconfigFile });
   } finally {
+    await rm(directory, { recursive: true });
     await load.close();
     server.disconnect();
     await once(server, 'exit');
   }
 }
 
-async function measure(objects: number, clone: string, load: Load, access: Server): Promise<Figures> {
-  const directory = await mkdtemp(join(tmpdir(), 'k8sop-bench-'));
-  const kubeconfig = join(directory, 'kubeconfig');
-  await writeFile(kubeconfig, access.kubeconfig);
-  const env = { KUBECONFIG: kubeconfig, CONCURRENCY: options.concurrency, OBJECTS: String(objects) };
-  const node = await startOptions(clone);
-  /** Runs the operator until it has reconciled every object, and until `afterwards` has added its figures. */
-  const run = async (edited: string, afterwards?: (operator: ChildProcess) => Promise<Figures>): Promise<Figures> => {
-    const serverCpuBefore = await cpuSeconds(access.pids);
-    const startedMs = performance.now();
-    const operator = launch('./reconcile-operator.mjs', { args: [clone, edited], env, node });
-    const exited = once(operator, 'exit');
-    try {
-      const { cpuUs, editedCpuUs, peakRssMb, requests } = await nextMessage<Done>(
-        operator,
-        ({ type }) => type === 'done',
-      );
-      const seconds = (performance.now() - startedMs) / 1000;
-      return {
-        seconds: round(seconds),
-        reconcilesPerS: Math.round(objects / seconds),
-        cpuUsPerReconcile: Math.round(cpuUs / objects),
-        ...(editedCpuUs === undefined ? {} : { editedCpuSeconds: round(editedCpuUs / 1e6) }),
-        serverCpuSeconds: round((await cpuSeconds(access.pids)) - serverCpuBefore),
-        peakRssMb: Math.round(peakRssMb),
-        requests,
-        ...(await afterwards?.(operator)),
-      };
-    } finally {
+/** The clones, so that none is always first. */
+function inTurn(turn: number): readonly string[] {
+  return turn % 2 === 0 ? clones : clones.toReversed();
+}
+
+/** Each first convergence needs a fresh server. The last of them serves the other measurements. */
+async function measureRound(objects: number, order: readonly string[], record: Recorder): Promise<void> {
+  for (const subject of [floor, ...order]) {
+    await withServer(objects, async (stage) => {
+      record(subject, 'first', await measureConvergence(stage, subject));
+      if (subject !== order.at(-1)) return;
+      if (options.restart) await measureRestarts(stage, record);
+      await measureNoOps(stage, record);
+    });
+  }
+}
+
+async function measureConvergence(stage: Stage, subject: string): Promise<Figures> {
+  await using operator = await start(stage, subject);
+  if (subject === floor) return operator.figures;
+  const latencies = await editLatencies(stage.objects, stage.load, operator.process);
+  return { ...operator.figures, startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
+}
+
+async function measureRestarts(stage: Stage, record: Recorder): Promise<void> {
+  const { objects, load } = stage;
+  const names = Array.from({ length: objects }, (_, i) => `app-${i}`).sort();
+  for (let turn = 0; turn < restarts; turn++) {
+    const edited = names[Math.floor(((turn + 0.5) * objects) / restarts)] ?? ''; // spread evenly over the order of a list
+    for (const [index, subject] of [floor, ...inTurn(turn)].entries()) {
+      const body = { spec: { replicas: 4 + index } };
+      await load.call({ method: 'PATCH', path: `${webappPath}/${edited}`, type: 'application/merge-patch+json', body });
+      await using operator = await start(stage, subject, edited);
+      record(subject, 'restart', operator.figures);
+    }
+  }
+}
+
+async function measureNoOps(stage: Stage, record: Recorder): Promise<void> {
+  await using running = new AsyncDisposableStack();
+  const operators = new Map<string, ChildProcess>();
+  for (const clone of clones) operators.set(clone, running.use(await start(stage, clone)).process);
+  const resyncs = Math.max(4, noOps / stage.objects);
+  for (let turn = 0; turn < resyncs; turn++) {
+    for (const [clone, operator] of operators) {
+      operator.send('resync');
+      const { cpuUs } = await nextMessage<Done>(operator, ({ type }) => type === 'done');
+      if (turn >= resyncs / 2) record(clone, 'warm', { noOpCpuUs: round(cpuUs / stage.objects) });
+    }
+  }
+}
+
+/** Starts the operator of a clone, or the floor, and waits until it has reconciled every object. */
+async function start({ objects, server, kubeconfigFile }: Stage, subject: string, edited = ''): Promise<Started> {
+  const env = {
+    KUBECONFIG: kubeconfigFile,
+    ACCESS: JSON.stringify(server),
+    CONCURRENCY: options.concurrency,
+    OBJECTS: String(objects),
+  };
+  const file = subject === floor ? './reconcile-floor.mjs' : './reconcile-operator.mjs';
+  const node = await startOptions(subject === floor ? here : subject);
+  const serverCpuBefore = await cpuSeconds(server.pids);
+  const startedMs = performance.now();
+  const operator = launch(file, { args: [subject, edited], env, node });
+  const exited = once(operator, 'exit');
+  const { cpuUs, editedCpuUs, peakRssMb, requests } = await nextMessage<Done>(operator, ({ type }) => type === 'done');
+  const seconds = (performance.now() - startedMs) / 1000;
+  const serverCpuSeconds = (await cpuSeconds(server.pids)) - serverCpuBefore;
+  return {
+    process: operator,
+    figures: {
+      seconds: round(seconds),
+      reconcilesPerS: Math.round(objects / seconds),
+      cpuUsPerReconcile: Math.round(cpuUs / objects),
+      ...(editedCpuUs === undefined ? {} : { editedCpuSeconds: round(editedCpuUs / 1e6) }),
+      serverCpuSeconds: round(serverCpuSeconds),
+      cpuToServer: round(cpuUs / 1e6 / serverCpuSeconds),
+      peakRssMb: Math.round(peakRssMb),
+      requests,
+    },
+    async [Symbol.asyncDispose]() {
       if (operator.connected) operator.send('stop');
       await exited;
-    }
+    },
   };
-  try {
-    const first = await run('', async (operator) => {
-      const latencies = await editLatencies(objects, load, operator);
-      return { startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
-    });
-    if (!options.restart) return first;
-    const restarts: Figures[] = [];
-    const names = Array.from({ length: objects }, (_, i) => `app-${i}`).sort();
-    for (let i = 0; i < RESTARTS; i++) {
-      const edited = names[Math.floor(((i + 0.5) * objects) / RESTARTS)] ?? ''; // spread evenly over the order of a list
-      const body = { spec: { replicas: 4 } };
-      await load.call({ method: 'PATCH', path: `${webappPath}/${edited}`, type: 'application/merge-patch+json', body });
-      restarts.push(await run(edited));
-    }
-    return { ...first, restart: mediansOf(restarts) };
-  } finally {
-    await rm(directory, { recursive: true });
-  }
 }
 
 /** User and system time of the processes together; NaN without /proc. */
@@ -256,5 +325,5 @@ function percentile(values: readonly number[], share: number): number {
 }
 
 function round(value: number): number {
-  return Math.round(value * 100) / 100;
+  return Math.round(value * 1000) / 1000;
 }
