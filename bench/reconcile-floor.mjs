@@ -10,7 +10,7 @@ const { url, ca, token } = JSON.parse(process.env.ACCESS);
 const agent = new Agent({ ca, keepAlive: true });
 const requests = { list: 0, watch: 0, patch: 0 };
 
-async function send(verb, path, type = 'json', body = undefined) {
+async function send(verb, path, type = 'json', body) {
   requests[verb]++;
   const headers = { authorization: `Bearer ${token}`, 'content-type': `application/${type}` };
   const options = { method: verb === 'patch' ? 'PATCH' : 'GET', agent, headers };

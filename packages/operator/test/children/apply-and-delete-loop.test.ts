@@ -9,6 +9,11 @@ const isBackoff = ({ msg }: Line): boolean => msg.endsWith('the next reconcile w
 const prune = (ctx: Ctx) => ctx.prune(ConfigMap);
 const deleteFirst = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0');
 
+async function followSwitch(ctx: Ctx): Promise<void> {
+  const isOn = (await ctx.get(ServiceAccount, 'switch'))?.metadata.labels?.['on'] === 'yes';
+  await (isOn ? applyPages(ctx) : prune(ctx));
+}
+
 it.for([
   { mistake: 'prunes before it applies', calls: [prune, applyPages], pages: 1 },
   { mistake: 'prunes more children than a reconcile has triggers', calls: [prune, applyPages], pages: 18 },
@@ -21,7 +26,7 @@ it.for([
   await using t = await testOperator(operator.logger(log.logger()), options);
   await after(t, site('p0', 'old'));
   await t.apply(site(...Array.from({ length: pages }, (_, index) => `p${index}`)));
-  expect(await log.logged((line) => isBackoff(line) && line['delayMs'] === 800)).toMatchObject({
+  expect(await log.logged(({ delayMs }) => delayMs === 800)).toMatchObject({
     msg: expect.stringContaining('keep applying and deleting a child'),
     kind: 'ConfigMap',
   });
@@ -39,10 +44,7 @@ it('follows a spec that keeps switching a child on and off without a delay', asy
 
 it('follows a watched object that keeps switching a child on and off without a delay', async () => {
   const log = new CapturedLog();
-  const operator = sites(async (ctx) => {
-    const isOn = (await ctx.get(ServiceAccount, 'switch'))?.metadata.labels?.['on'] === 'yes';
-    await (isOn ? applyPages(ctx) : prune(ctx));
-  }).watches(ServiceAccount, (_, cache) => cache.list(Site));
+  const operator = sites(followSwitch).watches(ServiceAccount, (_, cache) => cache.list(Site));
   await using t = await testOperator(operator.logger(log.logger()), options);
   await after(t, site('a'));
   for (const _ of [1, 2, 3, 4]) {

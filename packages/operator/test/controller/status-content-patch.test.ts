@@ -99,11 +99,11 @@ it('removes an omitted field that the entry of an earlier API version holds unde
         ...v1,
         up: ({ spec, status: { problem, ...rest } = {} }) => ({
           spec,
-          status: { ...rest, ...(problem && { error: problem }) },
+          status: { ...rest, error: problem },
         }),
         down: ({ spec, status: { error, ...rest } = {} }) => ({
           spec,
-          status: { ...rest, ...(error && { problem: error }) },
+          status: { ...rest, problem: error },
         }),
       },
     },

@@ -33,7 +33,7 @@ const examples = [
   { rule: 'declines if another manager owns a field that only its API version has', stored: { a: 1 }, ours: fields('a'), theirs: fields('renamed'), manifest: {}, result: { a: 1 } },
 ];
 
-it.for(examples)('$rule', ({ rule: _, stored, ours, patched, theirs, manifest, result, ...findings }) => {
+it.for(examples)('$rule', ({ rule: _rule, stored, ours, patched, theirs, manifest, result, ...findings }) => {
   const managedFields = [
     { manager: 'ours', operation: 'Apply', apiVersion: head.apiVersion, node: ours },
     { manager: 'ours/apply', operation: 'Update', apiVersion: head.apiVersion, node: patched },
@@ -44,6 +44,7 @@ it.for(examples)('$rule', ({ rule: _, stored, ours, patched, theirs, manifest, r
   const live = { ...head, metadata: { managedFields }, spec: { x: stored } };
   const desired = { ...head, metadata: {}, spec: { x: manifest } };
   const { operations, ...found } = mergedContent({ desired, fieldManager: 'ours' }, live);
-  expect(operations.find((one) => one.op !== 'remove')?.value ?? live.spec).toEqual({ x: result });
+  const written = operations.filter((one) => one.op !== 'remove').map(({ value }) => value);
+  expect([live.spec, ...written].at(-1)).toEqual({ x: result });
   expect(found).toEqual({ removed: [], harmed: [], setsNull: false, clears: false, ...findings });
 });
