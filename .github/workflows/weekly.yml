@@ -20,6 +20,7 @@ jobs:
           - sim -- raft --runs 2000
           - sim -- raft --runs 2000 --driver
           - sim -- runtime --runs 5000
+          - sim -- runtime --kinds --runs 2000
           - sim -- writes --runs 500
           - sim -- admission --runs 2000
           - sim -- versions --runs 2000

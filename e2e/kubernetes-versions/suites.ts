@@ -30,6 +30,7 @@ const shortSet: Readonly<Record<string, Range>> = {
 /** The arguments of `npm run sim`. */
 const batches: Readonly<Record<string, Range>> = {
   'runtime --real --jobs 3 --runs 20': {},
+  'runtime --kinds --real --jobs 5 --runs 10': {},
   'admission --real --runs 20': withWebhooks,
   'versions --real --jobs 3 --runs 30': withWebhooks,
   'plan --runs 12': withWebhooks,

@@ -41,6 +41,7 @@ export function contextReference(): string {
     ApplyOptions: '`apply`',
     PatchOptions: '`patch`',
     ReadOptions: '`get`, `list`',
+    GetOptions: '`get`',
     ListOptions: '`list`',
     DeleteOptions: '`delete`',
   };
@@ -74,7 +75,7 @@ ${options.join('\n')}
 
 ## \`ctx.client\`
 
-A \`key\` is \`{ namespace, name }\`, and \`options\` must have a \`signal\`. Writes also accept \`subresource\`, \`fieldManager\` and \`dryRun\`. They
+A \`key\` is \`{ namespace, name }\`, and \`options\` must have a \`signal\`. \`get\` also accepts \`subresource\`. Writes also accept \`subresource\`, \`fieldManager\` and \`dryRun\`. They
 are fenced only with \`fence: ctx.leadership\`. An error response throws a \`StatusError\`.
 
 ${members(memberRows(read('client/kube-client.ts'), 'KubeClient', 'ctx.client')).replaceAll(/ (Throws|---|) \|$/gm, '')}

@@ -16,6 +16,7 @@ const notDrawn: Readonly<Record<string, readonly string[]>> = {
     'resource name namespace labels annotations signal attempt triggers reconcileId planning log leadership now ownerReference',
   ),
   'raw, so the invariants on writes leave it out': ['ctx.client'],
+  'follows a reference, which run-time-kinds.test.ts covers': ['ctx.kindOf', 'ctx.get.watch'],
   'needs Raft, which has a simulator of its own': ['ctx.replicated'],
   'a webhook, which the models of admission and versions cover': named('Operator', 'validate mutate defaults'),
   'configures the process or its manifests, which the model replaces': named(

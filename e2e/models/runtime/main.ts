@@ -1,9 +1,12 @@
 /**
- * `npm run sim -- runtime [--real] [--log]`: the runtime's model. Most seeds give generated handlers, with changes and faults inside
+ * `npm run sim -- runtime [--real] [--kinds] [--log]`: the runtime's model. Most seeds give generated handlers, with changes and faults inside
  * their reconciles. Every fifth gives a history of ownership, shards and releases, which needs the commits of the embedded server; with
  * `--real`, all seeds give generated handlers. `--log` prints the requests and the log of each shrunk history.
+ * With `--kinds`, all seeds give histories that compare `kindsIn` with kinds that are declared by name.
  */
 import { type Logger, silentLogger } from '@k8sop/runtime';
+import * as bundles from './kinds/history.ts';
+import { runHistory as runBundles } from './kinds/run-history.ts';
 import * as ownership from './ownership/history.ts';
 import { runHistory as runOwnership } from './ownership/run-history.ts';
 import * as programs from './programs/history.ts';
@@ -12,12 +15,14 @@ import { runHistory as runPrograms } from './programs/run-history.ts';
 import { ControlPlane } from '../../harness/control-plane.ts';
 import { type Model, runSeeds, type Violation } from '../run-seeds.ts';
 
-type History = ownership.History | programs.History;
+type History = ownership.History | programs.History | bundles.History;
 
 /** The embedded server keeps the namespaces of past histories, so it is replaced after this many. */
 const historiesPerServer = 100;
 
-await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs }, signal): Promise<Model<History>> => {
+const flags = { real: false, kinds: false, log: false };
+
+await runSeeds('runtime', flags, async ({ real, kinds, log, jobs }, signal): Promise<Model<History>> => {
   if (jobs > 1 && !real)
     throw new Error('--jobs needs --real: on the embedded server, a history counts turns of the event loop');
   await using resources = new AsyncDisposableStack();
@@ -32,16 +37,20 @@ await runSeeds('runtime', { real: false, log: false }, async ({ real, log, jobs 
       await cluster[Symbol.asyncDispose]();
       cluster = await embeddedCluster();
     }
-    return runPrograms(history, cluster, logger);
+    return 'applies' in history ? runBundles(history, cluster, logger) : runPrograms(history, cluster, logger);
   };
   return {
-    generate: (seed) =>
-      seed % 5 === 0 && !real ? ownership.generateHistory(seed / 5) : programs.generateHistory(seed),
+    generate(seed) {
+      if (kinds) return bundles.generateHistory(seed);
+      return seed % 5 === 0 && !real ? ownership.generateHistory(seed / 5) : programs.generateHistory(seed);
+    },
     run,
-    smaller: (history) =>
-      'release' in history
+    smaller(history) {
+      if ('applies' in history) return bundles.smallerHistories(history);
+      return 'release' in history
         ? history.steps.map((_, at) => ({ ...history, steps: history.steps.toSpliced(at, 1) })).toReversed()
-        : programs.smallerHistories(history),
+        : programs.smallerHistories(history);
+    },
     async describe(history) {
       const lines = Object.entries(history).flatMap(([name, part]) =>
         [part ?? []].flat().map((one) => `${name} ${JSON.stringify(one)}`),

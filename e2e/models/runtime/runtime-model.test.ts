@@ -1,5 +1,7 @@
 /** A short batch of the runtime's model. `npm run sim -- runtime` runs long ones, and shrinks a failing history. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import * as bundles from './kinds/history.ts';
+import { runHistory as runBundles } from './kinds/run-history.ts';
 import * as ownership from './ownership/history.ts';
 import { runHistory as runOwnership } from './ownership/run-history.ts';
 import * as programs from './programs/history.ts';
@@ -28,4 +30,15 @@ describe('a generated handler', () => {
       expect(await runPrograms(programs.generateHistory(seed), cluster)).toBeUndefined();
     },
   );
+});
+
+// Invariant `inventory-first`.
+describe('an operator with kindsIn', () => {
+  let cluster: ModelCluster;
+  beforeAll(async () => void (cluster = await embeddedCluster()));
+  afterAll(() => cluster[Symbol.asyncDispose]());
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('ends like one with declared kinds in the history of seed %i', async (seed) => {
+    expect(await runBundles(bundles.generateHistory(seed), cluster)).toBeUndefined();
+  });
 });

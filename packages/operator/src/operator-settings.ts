@@ -9,6 +9,7 @@ import {
   defaultFinalizer,
   desiredStateChanged,
   type IndexedKind,
+  type KindsIn,
   type LeadershipGate,
   type Logger,
   type ManagedController,
@@ -90,6 +91,7 @@ export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
   /** The argument of `.named()`. */
   readonly label?: string;
   readonly uses?: readonly Use[];
+  readonly usedGroups?: readonly (KindsIn & UseOptions & { readonly verbs: readonly string[] })[];
   /** For a warning: the calls of an operator that have no effect, because a `Manager` runs it. */
   readonly ignoredCalls?: readonly string[];
   /** For a warning: the calls whose handler a later call has replaced. */
@@ -154,7 +156,8 @@ export function partsOf(runnable: object): ProcessParts {
 export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec {
   const { reconcile, kind } = spec;
   const needsController =
-    [spec.owns, spec.sources ?? [], spec.indexes].flat().length > 0 || identity.finalizer !== undefined;
+    [spec.owns, spec.ownedGroups ?? [], spec.sources ?? [], spec.indexes].flat().length > 0 ||
+    identity.finalizer !== undefined;
   if (reconcile === undefined && (spec.rules === undefined || needsController)) {
     const hasHandlers = (spec.rules ?? spec.validators ?? spec.defaulters) !== undefined;
     const hint =
@@ -168,6 +171,12 @@ export function completeSpec({ spec, identity }: OperatorSettings): DeployedSpec
     throw new RuntimeError(
       'OPTION_INVALID',
       `operator of ${kind.kind}: .namespaces() and .namespaceSelector() exclude each other; omit one`,
+    );
+  }
+  if (spec.ownedGroups !== undefined && spec.adoptExisting === undefined) {
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `operator of ${kind.kind}: with .owns(kindsIn(…)), a manifest could adopt an existing object and later delete it; call .adoptExisting(false), or allow that with .adoptExisting(true)`,
     );
   }
   for (const index of spec.indexes) assertCached(spec, index);

@@ -17,6 +17,8 @@ import {
   type Handler,
   type HandlerContext,
   type IndexedKind,
+  isKindsIn,
+  type KindsIn,
   type KubeObject,
   type Logger,
   type LeadershipGate,
@@ -234,11 +236,20 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Kinds this controller creates: a change of a child reconciles its owner, so drift is repaired. `{ kind, where }` narrows which changes
-   * do; `{ kind: Secret, metadataOnly: false }` has the `data` of Secrets and ConfigMaps cached, too.
+   * do; `{ kind: Secret, metadataOnly: false }` has the `data` of Secrets and ConfigMaps cached, too. `kindsIn(…)` stands for
+   * all kinds of some API groups, and needs an explicit `.adoptExisting()`.
    */
-  owns(...kinds: readonly (AnyKind | Owned)[]): this {
-    const owned = kinds.map((kind): OwnedKind => ('plural' in kind ? { kind } : kind));
-    return this.#with({ owns: [...this.#settings.spec.owns, ...owned] });
+  owns(
+    ...kinds: readonly (AnyKind | Owned | KindsIn | { readonly kind: KindsIn; readonly deletable?: boolean })[]
+  ): this {
+    const { owns, ownedGroups = [] } = this.#settings.spec;
+    const declared = kinds.map((kind) => ('plural' in kind || isKindsIn(kind) ? { kind } : kind));
+    const named = declared.filter((owned): owned is Owned => !isKindsIn(owned.kind));
+    const groups = declared.flatMap(({ kind, ...options }) => (isKindsIn(kind) ? [ownedGroupsOf(kind, options)] : []));
+    return this.#with({
+      owns: [...owns, ...named],
+      ...(groups.length === 0 ? {} : { ownedGroups: [...ownedGroups, ...groups] }),
+    });
   }
 
   /**
@@ -261,9 +272,13 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Requests that handlers make beyond `.owns()` and `.watches()`, so that `manifests()` grants RBAC permissions for them: `.uses(Secret, ['get'])`. Children
-   * are read, created and changed without it; `ctx.delete` of one needs `['delete']`.
+   * are read, created and changed without it; `ctx.delete` of one needs `['delete']`. `kindsIn(…)` stands for all kinds of some API groups.
    */
-  uses(kind: AnyKind, verbs: readonly Verb[], options: UseOptions = {}): this {
+  uses(kind: AnyKind | KindsIn, verbs: readonly Verb[], options: UseOptions = {}): this {
+    if (isKindsIn(kind)) {
+      assertGroupVerbs(verbs);
+      return this.#with({ usedGroups: [...(this.#settings.spec.usedGroups ?? []), { ...options, ...kind, verbs }] });
+    }
     return this.#with({ uses: [...(this.#settings.spec.uses ?? []), { ...options, kind, verbs }] });
   }
 
@@ -458,6 +473,24 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 function handlerOf(fn: unknown, call: string): unknown {
   if (typeof fn === 'function') return fn;
   throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
+}
+
+function ownedGroupsOf({ groups }: KindsIn, options: Omit<Owned, 'kind'>): KindsIn & Pick<Owned, 'deletable'> {
+  const other = Object.keys(options).find((option) => option !== 'deletable');
+  if (other === undefined) return { groups, ...options };
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `.owns(kindsIn(…)) has no option ${other}; omit it, or declare the kind by name`,
+  );
+}
+
+function assertGroupVerbs(verbs: readonly string[]): void {
+  const verb = verbs.find((one) => ['bind', 'escalate', 'impersonate', '*'].includes(one));
+  if (verb === undefined) return;
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `.uses(kindsIn(…)) never grants '${verb}'; declare the kind by name, as in .uses(ClusterRole, ['${verb}'])`,
+  );
 }
 
 function assertWatchScope(

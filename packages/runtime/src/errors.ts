@@ -12,7 +12,7 @@ export type RuntimeErrorCode =
   | 'OWNER_TAKEN' // the child belongs to another owner: give each owner's child its own name
   | 'ADOPTION_REJECTED' // an object of the child's name already exists, and adoption is off: use another name, or allow adoption; retried
   | 'OBJECT_DELETED' // the reconciled object was deleted meanwhile: nothing more is written for it
-  | 'CHILDREN_UNREACHABLE' // a deleted object is kept, because children outside its namespace cannot be listed: the message says why
+  | 'CHILDREN_UNREACHABLE' // children cannot be listed, so they are not pruned, or their deleted owner is kept: the message says why; retried
   | 'FINALIZER_CONTENDED' // other writers changed the finalizer list five times in a row: retried
   | 'RECONCILE_TIMEOUT' // the reconcile exceeded timeout(): retried with backoff; pass ctx.signal on to what it waits for
   | 'WATCH_DENIED' // RBAC permissions are missing for the named verb and resource
@@ -20,7 +20,7 @@ export type RuntimeErrorCode =
   | 'STREAM_CORRUPT' // a watch stream broke inside a line: reconnected
   | 'REPLICATION_UNAVAILABLE' // not the leader, or no quorum: retry. If the message says that the state is full (256 MiB), delete keys first
   | 'API_UNREACHABLE' // no usable response from the API server after all attempts: check the address; retried
-  | 'KIND_UNKNOWN' // neither built in, registered nor installed: pass the kind's token, or in a test its CRD
+  | 'KIND_UNKNOWN' // the kind is not declared or not installed: declare its token or its group, or install its CRD; retried
   | 'CONVERSION_FAILED' // an object cannot be converted to another version, or checkConversions found data loss: fix up or down
   | 'INTEGER_ROUNDED' // the write was not sent, because it has an integer above 2^53 that was rounded when it was read: declare the field as a string
   | 'MIGRATION_BLOCKED' // k8sop migrate left storedVersions unchanged: fix what the message lists, and run it again

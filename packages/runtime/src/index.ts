@@ -13,6 +13,7 @@ export type {
   Context,
   DeepReadonly,
   DeleteOptions,
+  GetOptions,
   Handler,
   HandlerContext,
   KindUnion,
@@ -26,7 +27,9 @@ export type {
   ReadonlyObject,
   ReadOptions,
   StatusOf,
+  UntypedObject,
 } from './controller/context/context.ts';
+export { type KindsIn, kindsIn } from './controller/kinds-in.ts';
 export { type Duration, parseDelay, parseDuration } from './controller/duration.ts';
 export { type CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
 export { parseLabelSelector } from './object/label-selector.ts';
@@ -78,6 +81,8 @@ export {
   type OwnedKind,
   type WatchedKind,
 } from './controller/controller-spec.ts';
+export { includesGroup, isKindsIn } from './controller/kinds-in.ts';
+export { inventoryKinds } from './controller/children/inventory.ts';
 export { defaultFinalizer } from './controller/finalizers/finalizer.ts';
 export type { CheckResult, HealthCheck } from './manager/health-endpoint.ts';
 export {

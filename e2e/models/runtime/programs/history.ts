@@ -129,7 +129,7 @@ export interface History {
   readonly contest: Contest | undefined;
 }
 
-class Dice {
+export class Dice {
   readonly #random: { next(): number };
 
   constructor(seed: number) {

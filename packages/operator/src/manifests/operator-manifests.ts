@@ -20,6 +20,7 @@ import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
 import { hasWebhooks, reconciles } from '../webhooks/webhook-needs.ts';
 import { definedKinds } from '../webhooks/defined-kind.ts';
 import { type Deployment, type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
+import { groupWarnings } from './group-warnings.ts';
 import { monitoringOf } from './monitoring.ts';
 import { rolesOf } from './rbac.ts';
 import { withRecommendedLabels } from './recommended-labels.ts';
@@ -45,6 +46,7 @@ export function operatorManifests(
   const { name, namespace } = deployment;
   if (settings.election === undefined && election !== undefined) options.onWarning?.(impliedLease(name, namespace));
   for (const crd of missingCrds(specs)) options.onWarning?.(missingCrd(crd));
+  for (const warning of specs.flatMap(groupWarnings)) options.onWarning?.(warning);
   const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';
   const account = new ServiceAccount(name).namespace(namespace).annotations(options.serviceAccountAnnotations ?? {});
   const roles = rolesOf(specs, name);

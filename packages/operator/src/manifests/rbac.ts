@@ -1,6 +1,6 @@
 /** The RBAC permissions of controllers, derived from their operators' calls, with least privilege. */
 import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
-import { kindOf } from '@k8sop/builders/kinds';
+import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
 import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
@@ -31,6 +31,8 @@ const order: readonly Verb[] = [
   'escalate',
 ];
 
+const ownedVerbs: readonly Verb[] = ['get', 'list', 'watch', 'create', 'patch'];
+
 /** One role for the whole cluster, and one for each namespace that an operator names; none without rules. */
 export function rolesOf(specs: readonly DeployedSpec[], name: string): readonly (ClusterRole | Role)[] {
   const permissions = specs.flatMap(permissionsOf);
@@ -49,7 +51,7 @@ export function rolesOf(specs: readonly DeployedSpec[], name: string): readonly 
 
 /** All RBAC permissions of one controller. */
 export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
-  const { kind, finalizer, earlier, owns, watches, uses = [], namespaces } = spec;
+  const { kind, finalizer, earlier, owns, ownedGroups, watches, uses = [], namespaces } = spec;
   const within = (of: { readonly namespaced: boolean }): Permission['namespaces'] =>
     of.namespaced && namespaces.length > 0 ? namespaces : undefined;
   const permission = (
@@ -96,14 +98,19 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
     // Only a patch of the main resource can remove the entry that a content patch of the status leaves in `managedFields`.
     ...(hasStatus && kindOf(kind.apiVersion, kind.kind) === undefined ? [permission(kind, ['patch'])] : []),
     // Some clusters allow an owner reference only with permission to update the owner's finalizers.
-    ...(owns.length === 0 ? [] : [permission(kind, ['update'], 'finalizers')]),
-    ...owns.map((owned) => permission(owned.kind, ['get', 'list', 'watch', 'create', 'patch'])),
+    ...(owns.length === 0 && ownedGroups === undefined ? [] : [permission(kind, ['update'], 'finalizers')]),
+    ...owns.map((owned) => permission(owned.kind, ownedVerbs)),
     // Garbage collection leaves these to the finalizer. Whether others are in another namespace, only the author knows.
     ...owns
       .filter(
         (owned) => owned.deletable === true || (finalizer !== undefined && kind.namespaced && !owned.kind.namespaced),
       )
       .map((owned) => permission(owned.kind, ['delete'])),
+    // The inventory is an annotation of the owner, and an entry goes when its CRD is gone.
+    ...(ownedGroups === undefined
+      ? []
+      : [permission(kind, ['get', 'patch']), permission(CustomResourceDefinition, ['get'])]),
+    ...groupPermissionsOf(spec),
     ...ofNamespaces,
     ...ofWatches,
     ...uses.map(({ kind: used, verbs, subresource, names }) => permission(used, verbs, subresource, names)),
@@ -116,6 +123,27 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
       namespaces: kind.namespaced ? within(kind) : namespaces.length > 0 ? ['default'] : undefined,
     },
   ];
+}
+
+/** The permissions that `kindsIn` grants. */
+export function groupPermissionsOf({
+  ownedGroups = [],
+  usedGroups = [],
+  namespaces,
+}: DeployedSpec): readonly Permission[] {
+  const owned: typeof usedGroups = ownedGroups.map(({ groups, deletable }) => ({
+    groups,
+    verbs: deletable === true ? [...ownedVerbs, 'delete'] : ownedVerbs,
+  }));
+  return [...owned, ...usedGroups].flatMap(({ groups, verbs, subresource, names = [] }) =>
+    groups.map((group) => ({
+      group,
+      resource: subresource ? `*/${subresource}` : '*',
+      verbs: order.filter((verb) => verbs.includes(verb)),
+      names,
+      namespaces: namespaces.length > 0 ? namespaces : undefined,
+    })),
+  );
 }
 
 function isSameResource(a: AnyKind, b: AnyKind): boolean {

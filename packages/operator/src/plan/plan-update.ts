@@ -17,7 +17,13 @@ import { gateKinds } from './findings/admission-gates.ts';
 import { assertHarmlessEntries } from './findings/harmless.ts';
 import { groupKind } from './identity.ts';
 import { ClusterReader } from './input/cluster-reader.ts';
-import { needsOfBoth, type OperatorNeeds, operatorNeeds, type PlannedOperator } from './input/operator-needs.ts';
+import {
+  inventoryNeeds,
+  needsOfBoth,
+  type OperatorNeeds,
+  operatorNeeds,
+  type PlannedOperator,
+} from './input/operator-needs.ts';
 import { serverDryRun } from './input/server-dry-run.ts';
 import { assertManagedFields, distinct, readSnapshot } from './input/snapshot-file.ts';
 import type { Snapshot } from './input/snapshot.ts';
@@ -81,7 +87,7 @@ async function snapshotOf(from: PlanOptions['from'], needs: OperatorNeeds): Prom
   }
   const source = 'the list of objects';
   assertManagedFields(source, from);
-  const coverage = [...needs.kinds, ...gateKinds, Role].map(
+  const coverage = [...needs.kinds, ...inventoryNeeds(needs, from), ...gateKinds, Role].map(
     (kind) => ({ kind: groupKind(kind), namespaces: [], names: [], result: 'copied' }) as const,
   );
   return { source, objects: distinct(from), coverage };

@@ -88,6 +88,7 @@ export function operatorClient({ traffic, crashed, isDown, clock, interference }
     return schema;
   });
   wrap('serves', (send, [kind]: [ResourceKind]) => read(`discover ${kind.plural}`, send));
+  wrap('servedKinds', (send, [apiVersion]: [string]) => read(`discover ${apiVersion}`, send));
   wrap('listPage', (send, [kind]: [ResourceKind]) => read(`list ${kind.plural}`, send));
   wrap('get', (send, [kind, { namespace, name }]: [ResourceKind, ObjectKey]) =>
     unlessCrashed(() => read(`get ${kind.plural} ${joined(namespace, name)}`, send)),

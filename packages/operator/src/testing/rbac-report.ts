@@ -1,7 +1,7 @@
 /** Compares what an operator did in a test with what its manifests grant, in calls that its author can add or remove. */
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
-import type { AnyKind } from '@k8sop/runtime';
+import { type AnyKind, includesGroup } from '@k8sop/runtime';
 import { type Permission, permissionsOf } from '../manifests/rbac.ts';
 import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
@@ -29,7 +29,7 @@ export function reportRbac(specs: readonly DeployedSpec[], requests: readonly Tr
   const acts = requests.flatMap(actsOf);
   const permissions = specs.flatMap(permissionsOf);
   const beyond = acts.filter((act) => !permissions.some((permission) => allows(permission, act)));
-  const unused = new Set(specs.flatMap((spec) => unusedCalls(spec, acts)));
+  const unused = new Set(specs.flatMap((spec) => [...unusedCalls(spec, acts), ...unusedGroups(spec, acts)]));
   return { missing: callsFor(beyond, permissions, specs), unused: [...unused] };
 }
 
@@ -48,12 +48,17 @@ function allows(permission: Permission, { group, resource, verb, namespace, name
   const isWithin = permission.namespaces === undefined || permission.namespaces.includes(namespace ?? '');
   const isNamed = permission.names.length === 0 || permission.names.includes(name);
   return (
-    permission.group === group &&
-    permission.resource === resource &&
+    (permission.group === group || permission.group === '*') &&
+    matchesResource(permission.resource, resource) &&
     permission.verbs.includes(verb) &&
     isWithin &&
     isNamed
   );
+}
+
+/** As in RBAC, a wildcard alone also matches all subresources. */
+function matchesResource(granted: string, resource: string): boolean {
+  return granted === '*' || granted === resource || granted === resource.replace(/^[^/]+/, '*');
 }
 
 function callsFor(
@@ -62,7 +67,10 @@ function callsFor(
   specs: readonly DeployedSpec[],
 ): readonly string[] {
   const isElsewhere = (act: Act): boolean =>
-    permissions.some((permission) => allows({ ...permission, namespaces: undefined }, act));
+    permissions
+      // No namespace extends `kindsIn` to a cluster-scoped kind.
+      .filter(({ resource }) => Boolean(act.namespace) || !resource.startsWith('*'))
+      .some((permission) => allows({ ...permission, namespaces: undefined }, act));
   const namespaces = acts.filter(isElsewhere).map(({ namespace = '' }) => `.namespaces('${namespace}')`);
   const byTarget = Map.groupBy(
     acts.filter((act) => !isElsewhere(act)),
@@ -96,7 +104,34 @@ function unusedCalls({ owns, uses = [] }: DeployedSpec, acts: readonly Act[]): r
   ];
 }
 
-function usesCall(kind: string, verbs: readonly Verb[], subresource?: string): string {
+function unusedGroups(
+  { kind, ownedGroups = [], usedGroups = [] }: DeployedSpec,
+  acts: readonly Act[],
+): readonly string[] {
+  // Every operator sends requests for its own kind and for events.
+  const isRoutine = ({ group, resource }: Act): boolean =>
+    group === 'events.k8s.io' || (group === groupOf(kind) && resource.split('/')[0] === kind.plural);
+  const others = acts.filter((act) => !isRoutine(act));
+  const did = (group: string, verb: string, subresource?: string): boolean =>
+    others.some(
+      (act) =>
+        act.verb === verb &&
+        includesGroup([{ groups: [group] }], act.group) &&
+        matchesResource(subresource ? `*/${subresource}` : '*', act.resource),
+    );
+  const unowned = ownedGroups.flatMap(({ groups }) => groups).filter((group) => !did(group, 'patch'));
+  return [
+    ...unowned.map((group) => `.owns(kindsIn('${group}'))`),
+    ...usedGroups.flatMap(({ groups, verbs, subresource }) =>
+      groups.flatMap((group) => {
+        const idle = verbs.filter((verb) => !did(group, verb, subresource));
+        return idle.length === 0 ? [] : [usesCall(`kindsIn('${group}')`, idle, subresource)];
+      }),
+    ),
+  ];
+}
+
+function usesCall(kind: string, verbs: readonly string[], subresource?: string): string {
   const list = [...new Set(verbs)].map((verb) => `'${verb}'`).join(', ');
   return `.uses(${kind}, [${list}]${subresource === undefined ? '' : `, { subresource: '${subresource}' }`})`;
 }

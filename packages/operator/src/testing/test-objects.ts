@@ -79,11 +79,12 @@ export class TestObjects {
     const kind =
       this.#kinds.find((known) => same(known, object)) ??
       this.#kindOf(object) ??
-      kindOf(object.apiVersion, object.kind);
+      kindOf(object.apiVersion, object.kind) ??
+      (await this.#discover(object));
     if (kind === undefined) {
       throw new RuntimeError(
         'KIND_UNKNOWN',
-        `no kind ${object.kind} in ${object.apiVersion} is built in; add it to \`kinds\` of testOperator`,
+        `no kind ${object.kind} in ${object.apiVersion} is built in or installed; add it to \`kinds\` of testOperator`,
       );
     }
     const namespace = object.metadata.namespace ?? 'default';
@@ -114,6 +115,12 @@ export class TestObjects {
   #kindOf({ apiVersion, kind }: KubeObject): AnyKind | undefined {
     const known = this.#kinds.find((other) => other.kind === kind && apiVersion.startsWith(`${groupOf(other)}/`));
     return known === undefined ? undefined : { apiVersion, kind, plural: known.plural, namespaced: known.namespaced };
+  }
+
+  /** A kind whose CRD the test or the operator has applied. */
+  async #discover({ apiVersion, kind }: KubeObject): Promise<AnyKind | undefined> {
+    const served = await this.#client.servedKinds?.(String(apiVersion), { signal: AbortSignal.timeout(callLimitMs) });
+    return served?.find((one) => one.kind === kind);
   }
 
   /** Waits until a CRD is established. */

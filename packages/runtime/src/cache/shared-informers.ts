@@ -228,6 +228,8 @@ function specId<T extends KubeObject>(spec: InformerSpec<T>): string {
   const namespaces = [...(spec.namespaces ?? [])].toSorted();
   return JSON.stringify([
     kindId(spec.kind),
+    spec.kind.plural,
+    spec.kind.namespaced,
     namespaces,
     spec.namespaceSelector,
     selectionOf(spec),

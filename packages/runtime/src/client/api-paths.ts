@@ -12,7 +12,7 @@ export function versionPath(apiVersion: string): string {
 
 /** Path of a kind's collection, in one namespace or over all of them. */
 export function collectionPath(kind: AnyKind, namespace?: string): string {
-  const scope = kind.namespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : '';
+  const scope = kind.namespaced && namespace !== undefined ? `/namespaces/${segment('namespace', namespace)}` : '';
   return `${versionPath(kind.apiVersion)}${scope}/${kind.plural}`;
 }
 
@@ -32,7 +32,20 @@ export function objectPath(kind: AnyKind, key: ObjectKey, subresource?: string):
     );
   }
   const suffix = subresource === undefined ? '' : `/${subresource}`;
-  return `${collectionPath(kind, key.namespace)}/${encodeURIComponent(key.name)}${suffix}`;
+  return `${collectionPath(kind, key.namespace)}/${segment('name', key.name)}${suffix}`;
+}
+
+/** The API server decodes `%2F` before it routes a request, and proxies resolve dots, so escaping is not enough. */
+export function isPathSegment(value: string): boolean {
+  return !/^\.\.?$|\//.test(value);
+}
+
+function segment(field: string, value: string): string {
+  if (isPathSegment(value)) return encodeURIComponent(value);
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `the ${field} ${JSON.stringify(value)} is not valid; it must not be "." or "..", or contain "/"`,
+  );
 }
 
 /** `?a=1&b=2` from the defined entries, or the empty string. */

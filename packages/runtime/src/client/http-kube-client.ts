@@ -8,7 +8,7 @@ import { type Logger, silentLogger } from '../logger.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
-import { groupOf, type ResourceKind } from '../object/resource-kind.ts';
+import { groupOf, pluralPattern, type ResourceKind } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
 import { complete, deleteResultOf, objectOf, parseBody } from './response-body.ts';
 import type { ApiCall } from './api-call.ts';
@@ -72,6 +72,11 @@ interface OpenApiDocument {
   };
 }
 
+/** The discovery document of one version of a group. It also lists subresources, such as `deployments/scale`. */
+interface ResourceList {
+  readonly resources?: readonly { readonly name: string; readonly kind: string; readonly namespaced: boolean }[];
+}
+
 export class HttpKubeClient implements KubeClient {
   readonly #pool: ConnectionPool = new ConnectionPool();
   readonly #sender: RequestSender;
@@ -90,9 +95,14 @@ export class HttpKubeClient implements KubeClient {
     this.#readTimeoutMs = options.readTimeoutMs ?? 30_000;
   }
 
-  async get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: CallOptions): Promise<T | undefined> {
+  async get<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    options: CallOptions & Pick<MutationOptions, 'subresource'>,
+  ): Promise<T | undefined> {
     try {
-      return objectOf(kind, await this.#sender.send(this.#read(objectPath(kind, key), options.signal)));
+      const path = objectPath(kind, key, options.subresource);
+      return objectOf(kind, await this.#sender.send(this.#read(path, options.signal)));
     } catch (error) {
       if (isObjectMissing(error)) {
         return undefined;
@@ -265,16 +275,22 @@ export class HttpKubeClient implements KubeClient {
   }
 
   async serves(kind: ResourceKind, options: CallOptions): Promise<boolean> {
+    const resources = await this.#discover(kind.apiVersion, options);
+    return resources.some((served) => served.plural === kind.plural && served.kind === kind.kind);
+  }
+
+  async servedKinds(apiVersion: string, options: CallOptions): Promise<readonly ResourceKind[]> {
+    const resources = await this.#discover(apiVersion, options);
+    return resources.filter(({ plural }) => pluralPattern.test(plural));
+  }
+
+  async #discover(apiVersion: string, { signal }: CallOptions): Promise<readonly ResourceKind[]> {
     try {
-      const response = await this.#sender.send(this.#read(versionPath(kind.apiVersion), options.signal));
-      const { resources = [] } = parseBody<{ readonly resources?: readonly { name: string; kind: string }[] }>(
-        response,
-      );
-      return resources.some((resource) => resource.name === kind.plural && resource.kind === kind.kind);
+      const response = await this.#sender.send(this.#read(versionPath(apiVersion), signal));
+      const { resources = [] } = parseBody<ResourceList>(response);
+      return resources.map(({ name, kind, namespaced }) => ({ apiVersion, kind, plural: name, namespaced }));
     } catch (error) {
-      if (isStatusError(error, 404)) {
-        return false;
-      }
+      if (isStatusError(error, 404)) return [];
       throw error;
     }
   }

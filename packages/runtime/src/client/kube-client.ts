@@ -130,7 +130,11 @@ export type JsonPatchOperation =
 
 export interface KubeClient extends AsyncDisposable {
   /** Reads from the API server. `undefined` when the object does not exist; 404 for an unknown kind still throws. */
-  get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: CallOptions): Promise<T | undefined>;
+  get<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    options: CallOptions & Pick<MutationOptions, 'subresource'>,
+  ): Promise<T | undefined>;
   /** One page of a list; with `limit`, pass its `continue` to get the next. */
   listPage<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions): Promise<ListPage<T>>;
   /** Opens a watch, and resolves when the server has accepted it. Bookmarks are always requested. */
@@ -159,6 +163,8 @@ export interface KubeClient extends AsyncDisposable {
   serves(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<boolean>;
   /** Every `apiVersion` at which the server serves this resource now (discovery). Absent: only the kind's own version is known. */
   servedVersions?(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<readonly string[]>;
+  /** The kinds that the server serves in this `apiVersion` now (discovery). Absent: no kind can be discovered. */
+  servedKinds?(apiVersion: string, options: CallOptions): Promise<readonly ResourceKind[]>;
   /** The OpenAPI schema of this kind; undefined when it publishes none. Every user may read it. */
   schemaOf?(kind: ResourceKind<KubeObject>, options: CallOptions): Promise<object | undefined>;
 }

@@ -9,6 +9,7 @@ import { groupOf, isSameKind, type ResourceKind } from '../object/resource-kind.
 import type { PacingOptions } from '../queue/pacing.ts';
 import type { CachedObjects } from './context/cached-objects.ts';
 import type { AnyKind, Handler } from './context/context.ts';
+import { includesKind, type KindsIn } from './kinds-in.ts';
 import type { Predicate } from './sources/predicates.ts';
 
 /** A kind whose objects this controller creates; a change of a child reconciles its owner. */
@@ -100,6 +101,10 @@ export interface ControllerSpec {
   readonly finalizer?: string;
   readonly owns: readonly OwnedKind[];
   readonly watches: readonly WatchedKind[];
+  /** API groups in which the controller creates children of any kind. @default none */
+  readonly ownedGroups?: readonly (KindsIn & Pick<OwnedKind, 'deletable'>)[];
+  /** Requests that handlers make for any kind of some API groups. @default none */
+  readonly usedGroups?: readonly (KindsIn & { readonly verbs: readonly string[]; readonly subresource?: string })[];
   /** Which changes of the controller's own kind trigger a reconcile. */
   readonly predicate: Predicate;
   /** Empty: all namespaces. */
@@ -145,6 +150,16 @@ export interface ControllerSpec {
   readonly planning?: boolean;
 }
 
+/** The kinds that the controller declares by name. */
+export function declaredKinds({ kind, owns, watches, extraRequests = [] }: ControllerSpec): readonly AnyKind[] {
+  return [{ kind }, ...owns, ...watches, ...extraRequests].map((declared) => declared.kind);
+}
+
+/** Whether the controller uses `kindsIn`. */
+export function declaresGroups({ ownedGroups, usedGroups }: ControllerSpec): boolean {
+  return ownedGroups !== undefined || usedGroups !== undefined;
+}
+
 /** Whether the controller cannot work without watching `kind`. */
 export function requiresKind({ kind: own, owns, watches }: ControllerSpec, kind: ResourceKind): boolean {
   const required = [...owns, ...watches].filter(({ optional }) => optional !== true);
@@ -157,7 +172,13 @@ export function isOptionalKind(spec: ControllerSpec, kind: ResourceKind): boolea
 }
 
 /** Whether the controller has declared `verb` for `kind` in `.uses()`. */
-export function declaresUse({ extraRequests = [] }: ControllerSpec, kind: ResourceKind, verb: string): boolean {
+export function declaresUse(
+  { extraRequests = [], usedGroups }: ControllerSpec,
+  kind: ResourceKind,
+  verb: string,
+): boolean {
+  const sets = usedGroups?.filter(({ verbs, subresource }) => verbs.includes(verb) && subresource === undefined);
+  if (includesKind(sets, kind)) return true;
   return extraRequests.some((used) => isSameKind(used.kind, kind) && used.verbs.includes(verb));
 }
 

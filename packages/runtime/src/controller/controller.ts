@@ -15,6 +15,7 @@ import type { Leadership } from '../leadership-gate.ts';
 import type { Logger } from '../logger.ts';
 import type { Metrics } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
+import { keyTextOf } from '../object/object-key.ts';
 import { type QueueStats, WorkQueue } from '../queue/work-queue.ts';
 import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
@@ -25,7 +26,7 @@ import { ChildReplacement } from './children/child-replacement.ts';
 import { BoundedMap } from '../bounded-map.ts';
 import { StatuslessKinds } from './children/statusless-kinds.ts';
 import { controllerMetrics } from './diagnostics/controller-metrics.ts';
-import type { ControllerSpec } from './controller-spec.ts';
+import { type ControllerSpec, declaredKinds } from './controller-spec.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { FailureReport } from './diagnostics/failure-report.ts';
 import { OrphanDeletions } from './finalizers/orphan-deletion.ts';
@@ -33,6 +34,7 @@ import type { KindRegistry } from './context/kind-registry.ts';
 import { ObjectReader } from './context/object-reader.ts';
 import { Reconciler } from './loop/reconciler.ts';
 import { Sources } from './sources/sources.ts';
+import { TriggerWatches } from './sources/trigger-watches.ts';
 import { DegradedCondition } from './status/degraded-condition.ts';
 import { Workers } from './loop/workers.ts';
 import { Pause } from './loop/pause.ts';
@@ -63,6 +65,7 @@ export class Controller {
   readonly #logger: Logger;
   readonly #queue: WorkQueue;
   readonly #sources: Sources;
+  readonly #triggerWatches: TriggerWatches;
   readonly #workers: Workers;
   readonly #recorder: EventRecorder;
   readonly #orphans: OrphanDeletions;
@@ -110,7 +113,15 @@ export class Controller {
       ...parts,
       isStandby: () => this.#leading === 0,
       ended: (key) => this.#workers.endWithObject(key),
-      observed: (change) => pause.observe(change),
+      observed: (change) => {
+        pause.observe(change);
+        if (change.type === 'deleted') this.#triggerWatches.retain(keyTextOf(change.object), []);
+      },
+    });
+    this.#triggerWatches = new TriggerWatches({
+      ...parts,
+      recorder: this.#recorder,
+      primary: (key) => this.#sources.get(key),
     });
     this.#orphans = new OrphanDeletions(ports, spec);
     const advice = new Advice(logger);
@@ -124,6 +135,7 @@ export class Controller {
       statusless: new StatuslessKinds(ports),
       cleanedUp: new Set<string>(),
       orphans: this.#orphans,
+      triggerWatches: this.#triggerWatches,
     };
     const pause: Pause = new Pause(environment);
     const failures = new FailureReport({ ...environment, sources: this.#sources });
@@ -137,8 +149,7 @@ export class Controller {
 
   /** Acquires informers and fills the queue; returns immediately, before anything has synced. */
   start(): void {
-    const { kind, owns, watches, extraRequests = [] } = this.spec;
-    for (const declared of [{ kind }, ...owns, ...watches, ...extraRequests]) this.#kinds.add(declared.kind);
+    for (const kind of declaredKinds(this.spec)) this.#kinds.add(kind);
     this.#sources.start();
     this.#endObserving = this.#sources.informers[0]?.addHandler((change) => this.#orphans.observe(change));
     this.#endListening = this.#informers.onServerBack?.(() => this.#queue.retryFailed());
@@ -209,6 +220,7 @@ export class Controller {
       this.#hasLed = true;
       this.#leading += 1;
       this.#leadsSinceMs = this.#clock.nowMs();
+      this.#triggerWatches.lead(leadership, stop.signal);
       this.#sources.startExternal({ signal: stop.signal });
       const workers = this.#workers.run(leadership, stop.signal);
       await Promise.all([

@@ -15,6 +15,8 @@ export const ownerNameAnnotation = 'k8sop.dev/owner';
  * also copies it.
  */
 export const childLabel = 'k8sop.dev/child';
+/** Finds the children in the groups of `kindsIn`, and proves no ownership. Its value is `childLabelOf` the owner. */
+export const partOfLabel = 'k8sop.dev/part-of';
 
 /** The labels and the annotation, as the API server names them in an apply conflict. */
 export const ownershipFields: readonly string[] = [

@@ -21,7 +21,12 @@ export function groupOf(apiVersion: string): string {
   return slash < 0 ? '' : apiVersion.slice(0, slash);
 }
 
-interface KindName {
+/** These strings become parts of URL paths. */
+export const apiVersionPattern: RegExp = /^([a-z0-9][a-z0-9.-]*\/)?[a-z0-9-]+$/;
+export const kindPattern: RegExp = /^[\w-]+$/;
+export const pluralPattern: RegExp = /^[a-z0-9-]+$/;
+
+export interface KindName {
   readonly apiVersion: string;
   readonly kind: string;
 }

@@ -7,7 +7,7 @@ import { gateKinds } from '../findings/admission-gates.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, grantKinds, installedGrants, scopeCoverage } from './installed-scope.ts';
 import { electionRoles } from '../../manifests/election-role.ts';
-import type { NeededKind, OperatorNeeds } from './operator-needs.ts';
+import { inventoryNeeds, type NeededKind, type OperatorNeeds } from './operator-needs.ts';
 import type { Finder } from './pod-environment.ts';
 import { distinct } from './snapshot-file.ts';
 import type { Coverage, Snapshot } from './snapshot.ts';
@@ -49,21 +49,26 @@ export class ClusterReader {
    * Records the kinds that it may not read, and continues.
    * @throws RuntimeError `PLAN_FAILED` if it may read none of the kinds that the operator reconciles.
    */
-  async snapshot({ kinds, workload }: OperatorNeeds): Promise<Snapshot> {
+  async snapshot(needs: OperatorNeeds): Promise<Snapshot> {
     const { source } = this.#options;
-    const custom = kinds.filter(({ apiVersion, kind }) => kindOf(apiVersion, kind) === undefined);
+    const { workload } = needs;
     const copies: Copy[] = [];
-    if (custom.length > 0) {
-      copies.push(await this.#copy(CustomResourceDefinition, { namespaces: [], names: custom.map(resourceName) }));
-    }
-    const crds = (copies[0]?.objects ?? []) as readonly V1CustomResourceDefinition[];
+    const crds: V1CustomResourceDefinition[] = [];
+    const copyCrds = async (of: readonly NeededKind[]): Promise<void> => {
+      const names = of.filter(isCustom).map(resourceName);
+      if (names.length === 0) return;
+      const copy = await this.#copy(CustomResourceDefinition, { namespaces: [], names });
+      copies.push(copy);
+      crds.push(...(copy.objects as readonly V1CustomResourceDefinition[]));
+    };
     const copyKind = async (kind: NeededKind, scope: Scope = kind): Promise<Copy> => {
-      const apiVersion = custom.includes(kind) ? await this.#versionToRead(kind, crds) : kind.apiVersion;
+      const apiVersion = isCustom(kind) ? await this.#versionToRead(kind, crds) : kind.apiVersion;
       const copy = await this.#copy({ ...kind, apiVersion }, scope);
       copies.push(copy);
       return copy;
     };
-    const primaries = kinds.filter(({ primary }) => primary);
+    await copyCrds(needs.kinds);
+    const primaries = needs.kinds.filter(({ primary }) => primary);
     const own = await Promise.all(primaries.map((kind) => copyKind(kind)));
     if (own.length > 0 && own.every(({ coverage }) => coverage.result === 'forbidden')) {
       const resources = primaries.map(resourceName).join(', ');
@@ -72,6 +77,10 @@ export class ClusterReader {
         `cannot list ${resources} in ${source} (forbidden); use a context with permission to list them, or --from`,
       );
     }
+    const owners = own.flatMap(({ objects }) => objects);
+    const listed = inventoryNeeds(needs, owners);
+    await copyCrds(listed);
+    const kinds = [...needs.kinds, ...listed];
     for (const kind of kinds) if (!kind.primary) await copyKind(kind);
     // A CRD applies to all namespaces, also to those of other installations.
     for (const kind of primaries) if (kind.ownCrd && kind.namespaces.length > 0) await copyKind(kind, everything);
@@ -193,6 +202,10 @@ export class ClusterReader {
       cause,
     });
   }
+}
+
+function isCustom({ apiVersion, kind }: ResourceKind): boolean {
+  return kindOf(apiVersion, kind) === undefined;
 }
 
 /** In the storage version if that is served, so that reading needs no conversion webhook. */

@@ -19,7 +19,7 @@ export interface Grant {
   readonly verbs: readonly string[];
 }
 
-/** Leaves out roles of the same name that are bound to an installation in another namespace. */
+/** Leaves out roles of the same name that are bound to an installation in another namespace, and the wildcards of `kindsIn`. */
 export function installedGrants(objects: readonly KubeObject[], workload: OperatorNeeds['workload']): readonly Grant[] {
   const named: readonly object[] = objects.filter(
     (one) => one.metadata.name === workload.name && grantKinds.some((kind) => groupKind(kind) === groupKind(one)),
@@ -33,7 +33,9 @@ export function installedGrants(objects: readonly KubeObject[], workload: Operat
       rules
         .filter(({ resourceNames }) => resourceNames === undefined)
         .flatMap(({ apiGroups: [group] = [], resources = [], verbs }) =>
-          resources.map((plural) => ({ resource: group ? `${plural}.${group}` : plural, namespace, verbs })),
+          resources
+            .filter((plural) => !plural.startsWith('*'))
+            .map((plural) => ({ resource: group ? `${plural}.${group}` : plural, namespace, verbs })),
         ),
     );
 }

@@ -1,12 +1,19 @@
 /** The kinds and namespaces that `k8sop plan` must copy for an operator, as plain data that can cross a process boundary. */
 import type { Manifests } from '@k8sop/builders';
-import { Namespace } from '@k8sop/builders/kinds';
-import type { AnyKind, ResourceKind } from '@k8sop/runtime';
+import { kindOf, Namespace } from '@k8sop/builders/kinds';
+import {
+  type AnyKind,
+  includesGroup,
+  inventoryKinds,
+  type KindsIn,
+  type KubeObject,
+  type ResourceKind,
+} from '@k8sop/runtime';
 import type { DeployOptions } from '../../manifests/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
 import { reconciles } from '../../webhooks/webhook-needs.ts';
 import { isDefinedKind } from '../../webhooks/defined-kind.ts';
-import { groupKind, resourceName } from '../identity.ts';
+import { apiGroup, groupKind, resourceName } from '../identity.ts';
 
 /** An `Operator` with a reconcile function, or a `Manager`. */
 export interface PlannedOperator {
@@ -29,6 +36,8 @@ export interface NeededKind extends ResourceKind {
 
 export interface OperatorNeeds {
   readonly kinds: readonly NeededKind[];
+  /** The groups of `.owns(kindsIn(…))`. The owners' inventories say which of their kinds to copy. */
+  readonly ownedGroups?: readonly (KindsIn & Pick<NeededKind, 'namespaces'>)[];
   /** The Deployment or StatefulSet of the operator in its manifests. */
   readonly workload: { readonly name: string; readonly namespace: string };
 }
@@ -46,6 +55,9 @@ export async function operatorNeeds(operator: PlannedOperator, options: DeployOp
   const kinds = [...Map.groupBy(declared, groupKind).values()].map((same) => same.reduce(merged));
   return {
     kinds: kinds.map((kind) => ({ ...kind, ownCrd: crds.includes(resourceName(kind)) })),
+    ownedGroups: specs.flatMap(({ ownedGroups = [], namespaces }) =>
+      ownedGroups.map(({ groups }) => ({ groups, namespaces })),
+    ),
     workload: { name, namespace },
   };
 }
@@ -53,10 +65,38 @@ export async function operatorNeeds(operator: PlannedOperator, options: DeployOp
 /** What to copy for a plan of `next`, and for one of its baseline. */
 export function needsOfBoth(next: OperatorNeeds, baseline: OperatorNeeds | undefined): OperatorNeeds {
   const kinds = Map.groupBy([...next.kinds, ...(baseline?.kinds ?? [])], groupKind);
-  return { ...next, kinds: [...kinds.values()].map((same) => same.reduce(merged)) };
+  const ownedGroups = [...(next.ownedGroups ?? []), ...(baseline?.ownedGroups ?? [])];
+  return { ...next, ownedGroups, kinds: [...kinds.values()].map((same) => same.reduce(merged)) };
 }
 
-function isNeverCopied({ apiVersion, kind }: ResourceKind): boolean {
+/** The further kinds that the inventories of the owners among `objects` list. */
+export function inventoryNeeds(
+  { kinds, ownedGroups = [] }: OperatorNeeds,
+  objects: readonly KubeObject[],
+): readonly NeededKind[] {
+  if (ownedGroups.length === 0) return [];
+  const primaries = new Set(kinds.filter(({ primary }) => primary).map(groupKind));
+  const declared = new Set(kinds.map(resourceName));
+  const needed = objects
+    .filter((object) => primaries.has(groupKind(object)))
+    .flatMap(inventoryKinds)
+    .filter((kind) => !declared.has(resourceName(kind)) && isPlausible(kind) && !isNeverCopied(kind))
+    .flatMap((kind) =>
+      ownedGroups
+        .filter((owned) => includesGroup([owned], apiGroup(kind)))
+        .map(({ namespaces }) => neededKind(kind, namespaces)),
+    );
+  return [...Map.groupBy(needed, resourceName).values()].map((same) => same.reduce(merged));
+}
+
+/** Users can edit an inventory. Secrets that were copied under another kind would not be masked. */
+function isPlausible(listed: ResourceKind): boolean {
+  const builtIn = kindOf(listed.apiVersion, listed.kind);
+  if (builtIn === undefined) return apiGroup(listed).includes('.');
+  return builtIn.plural === listed.plural && builtIn.namespaced === listed.namespaced;
+}
+
+export function isNeverCopied({ apiVersion, kind }: ResourceKind): boolean {
   return neverCopied.test(kind) && /^v1$|\.k8s\.io\//.test(apiVersion);
 }
 
@@ -64,18 +104,7 @@ function isNeverCopied({ apiVersion, kind }: ResourceKind): boolean {
 function needsOf(spec: DeployedSpec): readonly NeededKind[] {
   const { namespaces: watched, earlier, owns, watches, uses = [] } = spec;
   const namespaces = watched.length === 0 ? [] : [...watched, ...(earlier?.namespaces ?? [])];
-  const need = ({ apiVersion, kind, plural, namespaced }: AnyKind, more: Partial<NeededKind>): NeededKind => ({
-    apiVersion,
-    kind,
-    plural,
-    namespaced,
-    namespaces: namespaced ? namespaces : [],
-    names: [],
-    primary: false,
-    required: false,
-    ownCrd: false,
-    ...more,
-  });
+  const need = (kind: AnyKind, more: Partial<NeededKind>): NeededKind => ({ ...neededKind(kind, namespaces), ...more });
   return [
     ...(reconciles(spec) || isDefinedKind(spec.kind) ? [need(spec.kind, { primary: true, required: true })] : []),
     ...owns.map(({ kind, optional }) => need(kind, { required: optional !== true })),
@@ -85,6 +114,20 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
     ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
     ...uses.map(({ kind, names = [] }) => need(kind, { names })),
   ];
+}
+
+function neededKind({ apiVersion, kind, plural, namespaced }: AnyKind, namespaces: readonly string[]): NeededKind {
+  return {
+    apiVersion,
+    kind,
+    plural,
+    namespaced,
+    namespaces: namespaced ? namespaces : [],
+    names: [],
+    primary: false,
+    required: false,
+    ownCrd: false,
+  };
 }
 
 function merged(a: NeededKind, b: NeededKind): NeededKind {

@@ -30,7 +30,13 @@ import { reconcileFindings } from '../findings/reconcile-findings.ts';
 import { SecretMask } from '../findings/secret-mask.ts';
 import { type ChangedObject, writeFindings } from '../findings/write-findings.ts';
 import { apiGroup, groupKind, objectId } from '../identity.ts';
-import { type NeededKind, type OperatorNeeds, operatorNeeds, type PlannedOperator } from '../input/operator-needs.ts';
+import {
+  inventoryNeeds,
+  type NeededKind,
+  type OperatorNeeds,
+  operatorNeeds,
+  type PlannedOperator,
+} from '../input/operator-needs.ts';
 import type { DryRun } from '../input/server-dry-run.ts';
 import { lacksSecretData, omittedValue, type Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, type Plan, planOf, pluralOf } from '../plan.ts';
@@ -42,6 +48,7 @@ import { type OperatorRunOptions, runPlanned } from './planned-operator.ts';
 import { ReconcileMonitor } from './reconcile-monitor.ts';
 import { Rollouts } from './rollouts.ts';
 import { inRealTime, runToHorizon } from './simulated-time.ts';
+import { UncopiedKinds } from './uncopied-kinds.ts';
 import { scopeId, Unknowns } from './unknowns.ts';
 
 const maxHungAfterMs = 10_000;
@@ -70,7 +77,9 @@ export interface SimulateOptions {
 }
 
 export async function simulate(operator: PlannedOperator, snapshot: Snapshot, options: SimulateOptions): Promise<Plan> {
-  const { kinds, workload } = await operatorNeeds(operator, options.deploy);
+  const needs = await operatorNeeds(operator, options.deploy);
+  const { workload } = needs;
+  const kinds = [...needs.kinds, ...inventoryNeeds(needs, snapshot.objects)];
   const { objects: manifests } = await operator.manifests(options.deploy);
   const specs = partsOf(operator).controllers.map(({ spec }) => spec);
   return new Simulation({ operator, specs, snapshot, kinds, manifests, workload }, options).run();
@@ -219,13 +228,16 @@ class Simulation {
       },
     );
     const lacksData = this.#gaps.hasUnread || this.#omitted.size > 0;
+    const uncopied = new UncopiedKinds(this.#subject.specs, this.#subject.kinds, this.#unknowns);
     const run = (): Promise<void> =>
       runPlanned(this.#subject.operator, {
         clock: this.#clock,
         logger: this.#options.logger ?? silentLogger,
-        connection: { auth: copy.operatorAuth, Client },
-        observed: (handler) =>
-          this.#monitor.guard(lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler),
+        connection: { auth: copy.operatorAuth, Client: uncopied.observeClient(Client) },
+        observed: (handler) => {
+          const reporting = lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler;
+          return this.#monitor.guard(uncopied.observeHandler(reporting));
+        },
         webhooks,
         onSynced: () => {
           const { startMs } = this.#options;

@@ -99,6 +99,13 @@ export async function deleteChild(
   await deleteIf(ports, { kind, seen }, isWanted, { ...write, ...options });
 }
 
+interface Pruning {
+  /** The children that live lists have found. Undefined if the call names no group. */
+  readonly listed: readonly { readonly kind: ResourceKind; readonly children: readonly KubeObject[] }[] | undefined;
+  readonly isApplied: (child: KubeObject) => boolean;
+  readonly onPruned: (child: KubeObject) => void;
+}
+
 /**
  * `ctx.prune`.
  * @throws RequeueError when the owner's spec has changed: an earlier leader may already have created children for the new spec.
@@ -107,10 +114,10 @@ export async function pruneChildren(
   ports: ChildDeletionPorts,
   { owner, existence, write }: Parent,
   kinds: readonly ResourceKind[],
-  { isApplied, onPruned }: { isApplied: (child: KubeObject) => boolean; onPruned: (child: KubeObject) => void },
+  { listed, isApplied, onPruned }: Pruning,
 ): Promise<void> {
   const { spec, informers } = ports;
-  assertPrunable(spec, kinds);
+  if (listed === undefined || kinds.length > 0) assertPrunable(spec, kinds);
   const isWanted = (child: KubeObject): boolean =>
     !isApplied(child) &&
     child.metadata.deletionTimestamp === undefined &&
@@ -119,6 +126,9 @@ export async function pruneChildren(
   const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
   for (const kind of kinds) {
     const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
+    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
+  }
+  for (const { kind, children } of listed ?? []) {
     for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
   }
   if (unwanted.size === 0) return;

@@ -4,7 +4,7 @@
  *
  * A namespaced owner cannot own an object of another namespace or of the cluster: the garbage collector would delete
  * the child immediately. Such a child gets the label instead and is deleted when the owner is finalized, by whichever
- * replica is the leader then: it has to be in the cache of an owned kind.
+ * replica is the leader then: it has to be in the cache of an owned kind, or in an owned group.
  */
 
 import type { Informer } from '../../cache/informer.ts';
@@ -21,15 +21,20 @@ import {
   labelledOwnerUid,
   ownerNameAnnotation,
   ownerUidLabel,
+  partOfLabel,
   qualifiedName,
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
+import { includesKind } from '../kinds-in.ts';
 
 /** The options that determine whether children outside the owner's scope can be found for deletion. */
-export type ChildScope = Pick<ControllerSpec, 'finalizer' | 'owns' | 'namespaces' | 'namespaceSelector'>;
+export type ChildScope = Pick<
+  ControllerSpec,
+  'finalizer' | 'owns' | 'ownedGroups' | 'namespaces' | 'namespaceSelector'
+>;
 
 /** Whether an owner reference from `child` to `owner` is legal. */
 export function canReference(owner: KubeObject, childNamespace: string | undefined): boolean {
@@ -65,6 +70,12 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
       annotations: { ...metadata.annotations, [ownerNameAnnotation]: qualifiedName(owner) },
     },
   };
+}
+
+/** `child` with the label by which the children in owned groups are listed and watched. */
+export function withPartOf<T extends KubeObject>(child: T, owner: KubeObject): T {
+  const labels = { ...child.metadata.labels, [partOfLabel]: childLabelOf(owner) };
+  return { ...child, metadata: { ...child.metadata, labels } };
 }
 
 /**
@@ -162,20 +173,23 @@ function namedHolder(text: string | undefined, uid: string, kind: ResourceKind):
 /** What the author has to add so that the child is found when its owner is deleted. */
 function missingDeclaration(
   child: KubeObject,
-  { finalizer, owns, namespaces, namespaceSelector }: ChildScope,
+  { finalizer, owns, ownedGroups, namespaces, namespaceSelector }: ChildScope,
 ): string | undefined {
   if (namespaceSelector !== undefined && child.metadata.namespace !== undefined) {
     return "put it into its owner's namespace, because with .namespaceSelector() another namespace may not be watched";
   }
+  const isInGroups = includesKind(ownedGroups, child);
   if (finalizer === undefined) {
-    const permission = child.metadata.namespace === undefined ? '' : ` and .uses(${child.kind}, ['delete'])`;
+    const permission =
+      child.metadata.namespace === undefined || isInGroups ? '' : ` and .uses(${child.kind}, ['delete'])`;
     return `call .withFinalizer()${permission}`;
   }
   const owned = owns.find(({ kind }) => refersToKind(child, kind));
-  if (owned === undefined) return `declare its kind with .owns(${child.kind})`;
+  if (owned === undefined && !isInGroups) return `declare its kind with .owns(${child.kind})`;
   const { namespace, labels = {} } = child.metadata;
   if (namespace !== undefined && namespaces.length > 0 && !namespaces.includes(namespace))
     return `add ${namespace} to .namespaces()`;
+  if (owned === undefined) return undefined;
   const matches = parseLabelSelector(owned.labels ?? '');
   return matches(labels) ? undefined : `give it the labels that .owns(${child.kind}) selects (${owned.labels})`;
 }

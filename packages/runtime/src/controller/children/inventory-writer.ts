@@ -1,6 +1,6 @@
 /**
  * Keeps the inventory of one owner up to date during one reconcile. A child is listed before it is created, so that a crash in between
- * leaves nothing unlisted. An owner whose children all have owner references gets no annotation and causes no work here.
+ * leaves nothing unlisted. An owner whose children all have owner references and declared kinds gets no annotation and causes no work here.
  */
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import { isDenied, isServerStatus } from '../../client/status-error.ts';
@@ -20,7 +20,8 @@ import {
   formatInventory,
   type Inventory,
   inventoryAnnotation,
-  parseInventory,
+  outsideNamespace,
+  readInventory,
   withChild,
   type Witness,
   witnessOf,
@@ -32,6 +33,8 @@ export interface InventoryPorts extends FinalizerPorts {
   readonly logger: Logger;
   readonly advice: Advice;
 }
+
+type InventoryChange = (inventory: Inventory, owner: KubeObject) => Inventory;
 
 export class InventoryWriter {
   readonly #ports: InventoryPorts;
@@ -55,24 +58,40 @@ export class InventoryWriter {
 
   /** Before `.onDelete()` removes a child's owner reference: that must not count as evidence of an orphan deletion. */
   release(child: KubeObject): Promise<void> {
-    return this.#update(({ children, witness }, owner) => {
+    return this.#update(({ witness, ...entries }, owner) => {
       const { namespace, name } = child.metadata;
       const isWitness =
         witness?.name === name && namespace === owner.metadata.namespace && witness?.kind === child.kind;
-      return { children, witness: isWitness ? undefined : witness };
+      return { ...entries, witness: isWitness ? undefined : witness };
     });
   }
 
-  /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. */
-  settle(): Promise<void> {
+  /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. `uncached`: further witnesses. */
+  settle(uncached: readonly Witness[] = []): Promise<void> {
     return this.#update((inventory, owner) => {
       if (owner.metadata.deletionTimestamp !== undefined) return inventory; // finalization needs it unchanged
       const children = inventory.children.map((listed) => ({
         ...listed,
         keys: listed.keys.filter((key) => !this.#isGone(listed, key)),
       }));
-      return { children, witness: this.#witness(inventory.witness) };
+      const { resources } = inventory;
+      const needsWitness =
+        children.some(({ keys }) => keys.length > 0) || outsideNamespace(resources, owner).length > 0;
+      return { children, resources, witness: needsWitness ? this.#witness(inventory.witness, uncached) : undefined };
     });
+  }
+
+  /** The inventory after the writes so far. */
+  async read(): Promise<Inventory> {
+    return readInventory(this.#latest(await this.#owner), this.#ports.spec);
+  }
+
+  /** Sends nothing if nothing changes. @throws if the owner cannot be changed. */
+  async store(change: InventoryChange): Promise<void> {
+    const before = this.#owner;
+    const written = before.then((owner) => this.#write(owner, change));
+    this.#owner = written.catch(() => before);
+    await written;
   }
 
   #isGone(kind: ResourceKind, keyText: string): boolean {
@@ -84,44 +103,47 @@ export class InventoryWriter {
     return object === undefined || !isChildOf(object, this.#parent.owner);
   }
 
-  #witness(present: Witness | undefined): Witness | undefined {
+  #witness(present: Witness | undefined, uncached: readonly Witness[]): Witness | undefined {
     const { spec, informers } = this.#ports;
     const { owner } = this.#parent;
     const { uid = '' } = owner.metadata;
-    const candidates = spec.owns.flatMap(({ kind }) =>
+    const cached = spec.owns.flatMap(({ kind }) =>
       informers
         .all(kind)
         .flatMap((informer) => cachedChildren(informer, owner))
         .filter((child) => findControllerRef(child)?.uid === uid && isManagedBy(child, spec))
         .map((child) => witnessOf(kind, child, uid)),
     );
+    const candidates = [...cached, ...uncached];
     return candidates.find((candidate) => candidate.uid === present?.uid) ?? candidates[0];
   }
 
-  async #update(change: (inventory: Inventory, owner: KubeObject) => Inventory): Promise<void> {
-    const before = this.#owner;
-    const written = before.then((owner) => this.#write(owner, change));
-    this.#owner = written.catch(() => before);
-    await written;
+  /** An owner that cannot be changed still gets its children. They are found as long as their kind is declared. */
+  async #update(change: InventoryChange): Promise<void> {
+    const { spec, logger, advice } = this.#ports;
+    try {
+      await this.store(change);
+    } catch (error) {
+      if (!isDenied(error) && !isServerStatus(error, 403) && !isServerStatus(error, 422)) throw error;
+      const fields = { key: formatKey(keyOf(this.#parent.owner)), annotation: inventoryAnnotation(spec), err: error };
+      if (advice.begins('inventory')) logger.warn('cannot list the children outside its namespace on an owner', fields);
+    }
   }
 
-  async #write(known: KubeObject, change: (inventory: Inventory, owner: KubeObject) => Inventory): Promise<KubeObject> {
-    const { spec, informers, logger, advice } = this.#ports;
+  async #write(known: KubeObject, change: InventoryChange): Promise<KubeObject> {
+    const { spec } = this.#ports;
     const { write, existence } = this.#parent;
     const name = inventoryAnnotation(spec);
     const build = (owner: KubeObject) =>
-      annotationPatch(owner, name, formatInventory(change(parseInventory(owner.metadata.annotations?.[name]), owner)));
-    const cached = informers.locate(spec.kind, keyOf(known))?.get(keyOf(known)); // has the version after our status writes
-    const latest = cached !== undefined && cached.metadata.uid === known.metadata.uid ? cached : known;
-    try {
-      const options = { what: name, options: write, build, skipIfTerminating: false };
-      return (await patchWithRetry(this.#ports, spec.kind, latest, options)) ?? (await existence.confirm());
-    } catch (error) {
-      // An owner that cannot be changed still gets its children. They are found as long as their kind is declared.
-      if (!isDenied(error) && !isServerStatus(error, 403) && !isServerStatus(error, 422)) throw error;
-      const fields = { key: formatKey(keyOf(known)), annotation: name, err: error };
-      if (advice.begins('inventory')) logger.warn('cannot list the children outside its namespace on an owner', fields);
-      return known;
-    }
+      annotationPatch(owner, name, formatInventory(change(readInventory(owner, spec), owner)));
+    const options = { what: name, options: write, build, skipIfTerminating: false };
+    return (await patchWithRetry(this.#ports, spec.kind, this.#latest(known), options)) ?? (await existence.confirm());
+  }
+
+  /** The cache has the version after our status writes. */
+  #latest(known: KubeObject): KubeObject {
+    const { spec, informers } = this.#ports;
+    const cached = informers.locate(spec.kind, keyOf(known))?.get(keyOf(known));
+    return cached !== undefined && cached.metadata.uid === known.metadata.uid ? cached : known;
   }
 }

@@ -20,6 +20,7 @@ import {
   labelledOwnerUid,
   ownerNameAnnotation,
   ownerUidLabel,
+  partOfLabel,
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
@@ -27,9 +28,16 @@ import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { patchWithRetry } from '../finalizers/finalizer.ts';
 import { orphansChildren } from '../finalizers/orphan-deletion.ts';
+import { includesKind } from '../kinds-in.ts';
 import { deleteIf, forEachChild, type Parent } from './child-deletion.ts';
 import { cachedChildren, canReference, isManagedBy } from './child-ownership.ts';
-import { wildcardName, inventoryAnnotation, type ListedChildren, parseInventory } from './inventory.ts';
+import {
+  wildcardName,
+  inventoryAnnotation,
+  type ListedChildren,
+  outsideNamespace,
+  readInventory,
+} from './inventory.ts';
 import { accessTo } from './object-access.ts';
 
 export interface LabelledChildrenPorts {
@@ -63,15 +71,17 @@ export async function finalizeLabelledChildren(
   await forEachChild(owned, async (informer) => {
     const found = await findWatched(ports.client, parent, informer);
     watched.push(...found.children);
-    terminating.push(...(await finalize(ports, parent, found)));
+    terminating.push(...(await finalizeFound(ports, parent, found)));
   });
   const stranded: ListedChildren[] = [];
-  for (const listed of parseInventory(owner.metadata.annotations?.[inventoryAnnotation(ports.spec)]).children) {
+  const { children, resources } = readInventory(owner, ports.spec);
+  const ofEarlierGroups = resources.filter((listed) => !includesKind(ports.spec.ownedGroups, listed));
+  for (const listed of [...children, ...outsideNamespace(ofEarlierGroups, owner)]) {
     const known = new Set(watched.filter((child) => refersToKind(child, listed)).map(keyTextOf));
     const unseen = listed.keys.filter((key) => !known.has(key));
     for (const [namespace, keys] of groupByNamespace(unseen)) {
       try {
-        await finalize(
+        await finalizeFound(
           ports,
           parent,
           await findOnServer(ports.client, parent, listed, { namespaces: [namespace], mayExist: true }),
@@ -96,7 +106,7 @@ function groupByNamespace(keys: readonly string[]): ReadonlyMap<string | undefin
 }
 
 /** Returns the children that are still terminating. */
-async function finalize(
+export async function finalizeFound(
   ports: LabelledChildrenPorts,
   parent: Parent,
   { kind, children }: Found,
@@ -140,6 +150,7 @@ function unmarkingPatch({ metadata }: KubeObject): readonly JsonPatchOperation[]
   const marks = [
     ['labels', ownerUidLabel],
     ['labels', childLabel],
+    ['labels', partOfLabel],
     ['annotations', ownerNameAnnotation],
   ] as const;
   return [

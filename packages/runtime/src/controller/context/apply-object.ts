@@ -9,12 +9,14 @@ import type { ApplyOutcome, ApplyRequest, ApplyResult, FieldConflict } from '../
 import { adoptFields } from '../children/adopted-fields.ts';
 import { type ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
 import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
-import { canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import { canReference, hasEarlierManager, isSelfOrOwner, withOwner, withPartOf } from '../children/child-ownership.ts';
 import { isImmutable } from '../children/child-replacement.ts';
+import type { GroupChildren } from '../children/group-children.ts';
 import type { InventoryWriter } from '../children/inventory-writer.ts';
 import { accessTo, isOwn } from '../children/object-access.ts';
 import { declaresUse } from '../controller-spec.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
+import { includesKind } from '../kinds-in.ts';
 import type { AnyKind, ApplyOptions, HandlerContext } from './context.ts';
 import type { ContextEnvironment } from './context-environment.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
@@ -24,6 +26,8 @@ interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
   readonly ctx: Pick<HandlerContext<AnyKind>, 'log' | 'event' | 'warning'>;
   readonly claim: ChildClaim;
   readonly advice: ReconcileAdvice;
+  /** Undefined unless the controller owns groups. */
+  readonly groupChildren: GroupChildren | undefined;
   inventory(): InventoryWriter;
   beforeRelease(child: KubeObject): Promise<void> | undefined;
   onSpecWritten(written: KubeObject): void;
@@ -66,10 +70,15 @@ export class ObjectApplier {
     const { spec, replacement } = this.#environment;
     const { kind, inherited } = target;
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
-    const marked = withOwner(target.desired, this.#object, spec);
+    const group = includesKind(spec.ownedGroups, kind) ? this.#reconcile.groupChildren : undefined;
+    const owned = withOwner(target.desired, this.#object, spec);
+    const marked = group === undefined ? owned : withPartOf(owned, this.#object);
     const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
     const { namespace } = desired.metadata;
-    const inventory = canReference(this.#object, namespace) ? undefined : this.#reconcile.inventory();
+    const isElsewhere = !canReference(this.#object, namespace);
+    const inventory = group ?? (isElsewhere ? this.#reconcile.inventory() : undefined);
+    const mustRead = !adoptExisting || group !== undefined; // only a read leads to `admit`, which stores the entry
+    group?.beforeApply(kind);
     const key = keyOf(desired);
     const actor = this.#reconcile.claim.actor(adoptExisting ? 'any' : 'own');
     let existing: KubeObject | undefined;
@@ -88,7 +97,7 @@ export class ObjectApplier {
         await admit(inherited);
         await adoptFields(this.#environment, kind, inherited, actor, this.#reconcile.write);
       }
-      ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead: !adoptExisting }));
+      ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead }));
     } catch (rejection) {
       if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
       if (onImmutable !== 'fail') {
@@ -107,7 +116,7 @@ export class ObjectApplier {
     if (missed.length > 0) await this.#reportUnwatched(object, missed);
     if (inventory === undefined) return object;
     await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
-    await this.#reconcile.advice.onChildElsewhere(kind, namespace);
+    if (isElsewhere) await this.#reconcile.advice.onChildElsewhere(kind, namespace);
     return object;
   }
 
@@ -120,7 +129,8 @@ export class ObjectApplier {
     const pinned = isSelf ? { ...desired, metadata: { uid, ...desired.metadata } } : desired;
     const takesOver = inherited !== undefined && accessTo(inherited, this.#reconcile.claim.actor()).takeOver !== 'none';
     // The check reads the object where no cache has it. That needs a permission, and spares a no-op apply.
-    const mayRead = isOwnedKind(spec, kind) || (!isSelf && declaresUse(spec, kind, 'get'));
+    const isOwned = isOwnedKind(spec, kind) || includesKind(spec.ownedGroups, kind);
+    const mayRead = isOwned || (!isSelf && declaresUse(spec, kind, 'get'));
     const { object, outcome, undoneBy } = await this.#send({ ...target, desired: pinned }, options, {
       ...checks,
       supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,

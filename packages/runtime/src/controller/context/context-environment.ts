@@ -12,6 +12,7 @@ import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { OrphanDeletions } from '../finalizers/orphan-deletion.ts';
+import type { TriggerWatches } from '../sources/trigger-watches.ts';
 import type { KindRegistry } from './kind-registry.ts';
 import type { ObjectReader } from './object-reader.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
@@ -38,4 +39,5 @@ export interface ContextEnvironment {
   /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
   readonly cleanedUp: Set<string>;
   readonly orphans: OrphanDeletions;
+  readonly triggerWatches: TriggerWatches;
 }

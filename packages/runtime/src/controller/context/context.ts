@@ -12,6 +12,7 @@ import type { SelectorOption } from '../../object/label-selector.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
+import type { KindsIn } from '../kinds-in.ts';
 import type { Action } from '../loop/action.ts';
 
 /** A kind token: a builder class, the result of `customResource()`, or a row of the kind table. */
@@ -26,6 +27,12 @@ export type ObjectOf<K> = K extends ResourceKind<infer T> ? T : never;
  */
 // oxlint-disable-next-line typescript/no-explicit-any
 export type KindUnion = ResourceKind<any>;
+
+/** An object of a kind that is known only at run time. */
+export interface UntypedObject extends KubeObject {
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly [field: string]: any;
+}
 
 /** The `status` of a kind's objects. */
 export type StatusOf<K> = ObjectOf<K> extends { readonly status?: infer S } ? NonNullable<S> : never;
@@ -110,6 +117,16 @@ export interface ReadOptions {
   readonly from?: 'cache' | 'live';
 }
 
+/** Options of `ctx.get`. */
+export interface GetOptions extends ReadOptions {
+  /**
+   * Reconciles this object again when the one that is read is created, changed or deleted, until a reconcile succeeds without this read.
+   * The operator then holds the metadata of all objects of the kind in its namespaces, and needs permission to `list` and `watch` them.
+   * @default false
+   */
+  readonly watch?: boolean;
+}
+
 /** Options of `ctx.list`. */
 export interface ListOptions extends ReadOptions, SelectorOption {
   /** Only children of the reconciled object. @default false */
@@ -164,10 +181,20 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
   patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
   /** Removes the conditions of these types, whoever set them. Sends nothing when the object has none of them. */
   removeCondition(...types: string[]): Promise<void>;
+  /**
+   * The token of a kind that a user's object names, such as in a `targetRef`. Declare its group with `kindsIn`.
+   * @throws RuntimeError `KIND_UNKNOWN` for a kind that is outside the groups or not served, `OPTION_INVALID` for a malformed reference.
+   */
+  kindOf(reference: { readonly apiVersion: string; readonly kind: string }): Promise<ResourceKind<UntypedObject>>;
+  /**
+   * As in `Context`, but also accepts `kindsIn(…)`, whose children it lists on the API server.
+   * @throws RuntimeError `CHILDREN_UNREACHABLE` when a list fails, after it has pruned the rest.
+   */
+  prune(...kinds: readonly [AnyKind | KindsIn, ...(AnyKind | KindsIn)[]]): Promise<void>;
 }
 
 /**
- * One reconcile of one object. For `patch` and `removeCondition`, declare the parameter as `HandlerContext`.
+ * One reconcile of one object. For `patch`, `removeCondition` and `kindOf`, declare the parameter as `HandlerContext`.
  *
  * Every write is fenced: it is rejected once the leadership under which the reconcile began is lost. Reads include the reconcile's
  * own writes. `signal` aborts on timeout, on loss of leadership, on shutdown, and when the object is deleted meanwhile, so that
@@ -234,7 +261,7 @@ export interface Context<K = AnyKind> {
   get<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     name: string,
-    options?: ReadOptions,
+    options?: GetOptions,
   ): Promise<Stored<T | ObjectOf<U>> | undefined>;
   /** The objects in the namespace of the reconciled object, unless `options` select others. Sorted by namespace and name. */
   list<T extends KubeObject, U extends KindUnion = never>(

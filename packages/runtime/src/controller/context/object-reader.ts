@@ -24,6 +24,7 @@ import { dataRemedy, listIndexed } from './cached-objects.ts';
 import type { AnyKind, ListOptions, ReadOptions } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
+import { includesKind } from '../kinds-in.ts';
 
 export interface ObjectReaderOptions {
   readonly spec: ControllerSpec;
@@ -159,7 +160,8 @@ export class ObjectReader {
     const lacksData = found === undefined && informers.find(kind, { ...scope, metadataOnly: true }) !== undefined;
     if (from === 'cache') throw new RuntimeError('CACHE_NOT_DECLARED', whyNotCached(kind, found, lacksData));
     metrics.liveRead(kind.kind);
-    const isIntended = spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
+    const isInGroups = includesKind(spec.ownedGroups, kind) || includesKind(spec.usedGroups, kind);
+    const isIntended = isInGroups || spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
     // It cannot be watched at present, or is cached without its data: both have been logged.
     if (found !== undefined || lacksData || isIntended) return undefined;
     const message = 'live read of a kind without informer; declare it with owns(), watches() or uses()';

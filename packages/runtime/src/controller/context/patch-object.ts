@@ -20,24 +20,22 @@ import { isPatched, type PatchedField, patchedFields } from '../../write/merge-p
 import type { MergePatchOptions, ObjectWriter } from '../../write/object-writer.ts';
 import { maxAttempts, readCurrent } from '../../write/same-object.ts';
 import { RequeueError } from '../loop/author-errors.ts';
-import type { KindRegistry } from './kind-registry.ts';
 import { withoutStringData } from './string-data.ts';
 
 export interface PatchPorts {
   readonly client: KubeClient;
   readonly informers: Pick<InformerRegistry, 'locate'>;
   readonly writer: Pick<ObjectWriter, 'mergePatch'>;
-  readonly kinds: Pick<KindRegistry, 'resolve'>;
 }
 
 /** @throws RequeueError when the object was deleted or replaced since `read`, or a list of the patch has changed. */
 export async function patchObject(
   ports: PatchPorts,
+  kind: ResourceKind,
   read: KubeObject,
   patch: JsonObject,
   write: MergePatchOptions<KubeObject>,
 ): Promise<KubeObject> {
-  const kind = ports.kinds.resolve(read);
   const lists = patchedFields(patch).filter((field) => replacesList(field, read));
   const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
   const { uid, resourceVersion } = read.metadata;

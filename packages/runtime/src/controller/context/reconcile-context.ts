@@ -13,7 +13,7 @@ import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { controllerRef, refersToKind } from '../../object/owner-ref.ts';
-import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { kindId, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import { Action } from '../loop/action.ts';
@@ -25,15 +25,16 @@ import type {
   AnyKind,
   ApplyOptions,
   DeleteOptions,
+  GetOptions,
   Handler,
   HandlerContext,
   ListOptions,
   Manifestable,
   PatchOptions,
   ReadonlyObject,
-  ReadOptions,
+  UntypedObject,
 } from './context.ts';
-import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
+import { type ControllerSpec, declaresGroups, isOptionalKind } from '../controller-spec.ts';
 import { orphansChildren } from '../finalizers/orphan-deletion.ts';
 import { inventoryAnnotation } from '../children/inventory.ts';
 import { InventoryWriter } from '../children/inventory-writer.ts';
@@ -46,6 +47,13 @@ import { capturePatch, patchObject } from './patch-object.ts';
 import { withoutStringData } from './string-data.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
+import { assertOwnedGroups, GroupChildren } from '../children/group-children.ts';
+import type { LiveEntry } from '../children/live-children.ts';
+import { isKindsIn, type KindsIn } from '../kinds-in.ts';
+import type { Subscription } from '../sources/trigger-watch.ts';
+import { KindResolver } from './kind-resolver.ts';
+import { assertKey, captureManifest } from './user-references.ts';
+import { assertWatchedNamespace } from './watched-namespace.ts';
 
 /** Delay when the time has passed. Not 0: a handler that returns the same time again would hot-loop. */
 const pastTimeDelayMs = 1_000;
@@ -67,11 +75,17 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   readonly #advice: ReconcileAdvice;
   readonly #parent: Parent;
   readonly #applied: AppliedManifests = new AppliedManifests();
-  /** The error of an apply whose manifest could not be read: prune cannot know which child to keep for it. */
+  /** The error of a manifest or reference that could not be resolved: prune cannot know which child to keep for it. */
   #unreadable: { readonly error: unknown } | undefined;
   #inventory: InventoryWriter | undefined;
   /** By UID, the result of the last apply or patch. The handler has a copy, which it may edit. */
   readonly #results = new Map<string | undefined, KubeObject>();
+  /** Undefined unless the controller owns groups. */
+  readonly #groupChildren: GroupChildren | undefined;
+  /** The applies so far, if they may wait for discovery. Never rejects. */
+  #applies: Promise<unknown> | undefined;
+  #resolver: KindResolver | undefined;
+  #subscriptions: Subscription[] | undefined;
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -91,12 +105,15 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.#parent = { owner: facts.object, existence, write: this.#write };
     this.#advice = new ReconcileAdvice(environment, facts);
     this.#claim = new ChildClaim(environment, this.#parent);
+    this.#groupChildren =
+      environment.spec.ownedGroups && new GroupChildren(environment, this.#parent, this.#inventoryWriter());
     this.#applier = new ObjectApplier(environment, {
       ...this.#parent,
       ctx: this,
       active: facts.active,
       claim: this.#claim,
       advice: this.#advice,
+      groupChildren: this.#groupChildren,
       inventory: () => this.#inventoryWriter(),
       beforeRelease: (child) => this.#beforeRelease(child),
       onSpecWritten: (written) => this.#requeueForSpec(written),
@@ -158,14 +175,56 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return { type: 'requeue', afterMs: leftMs, exact: true, atMs: Number(time) };
   }
 
-  async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
+  async kindOf(reference: KindName): Promise<ResourceKind<UntypedObject>> {
+    try {
+      return await this.#resolve(reference);
+    } catch (error) {
+      this.#unreadable = { error };
+      throw error;
+    }
+  }
+
+  #resolve(reference: KindName): Promise<ResourceKind> {
+    this.#resolver ??= new KindResolver(this.#environment, this.signal);
+    return this.#resolver.resolve(reference);
+  }
+
+  apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
+    return declaresGroups(this.#environment.spec)
+      ? this.#applyAnyKind(manifest, options)
+      : this.#apply(manifest, options);
+  }
+
+  /** `async` creates a new promise: if nobody awaits it, its rejection is unhandled and so is logged. */
+  async #applyAnyKind<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions): Promise<Stored<T>> {
+    const applying = this.#discover(manifest).then(({ kind, captured }) => this.#apply(captured as T, options, kind));
+    this.#applies = Promise.allSettled([this.#applies, applying]);
+    return await applying;
+  }
+
+  async #discover(manifest: unknown): Promise<{ readonly kind: ResourceKind; readonly captured: KubeObject }> {
+    try {
+      const captured = captureManifest(manifest);
+      return { kind: await this.#resolve(captured), captured };
+    } catch (error) {
+      this.#unreadable = { error };
+      throw error;
+    }
+  }
+
+  async #apply<T extends KubeObject>(
+    manifest: Manifestable<T>,
+    options: ApplyOptions,
+    discovered?: ResourceKind,
+  ): Promise<Stored<T>> {
     this.#advice.onWrite();
-    const { kind, placed } = this.#read(manifest);
+    const { kind, placed } = this.#read(manifest, discovered);
     this.#advice.onApply(kind, this.#applied.add(placed));
     const isFresh = isBuilder(manifest) && Object.isFrozen(manifest); // our builders are frozen, and return a new object from each call
     const result = this.#copyOfResult(
       await this.#applier.apply({ kind: kind as ResourceKind, desired: placed, isFresh }, options),
     );
+    this.#groupChildren?.afterWrite(kind as ResourceKind, result);
     await this.#environment.statusless.mark(kind as ResourceKind, result, this.signal);
     return result as Stored<T>;
   }
@@ -182,7 +241,10 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const originals = [this.#object, this.#results.get(object.metadata.uid)];
     const read = originals.find((known) => known && isSameVersion(known, object)) ?? object;
     const write = { ...this.#write, ...(subresource && { subresource }) };
-    const patched = await patchObject(this.#environment, read, patch, write);
+    const { spec, kinds } = this.#environment;
+    const kind = declaresGroups(spec) ? await this.#resolve(read) : kinds.resolve(read);
+    const patched = await patchObject(this.#environment, kind, read, patch, write);
+    this.#groupChildren?.afterWrite(kind, patched);
     this.#advice.onPatched(patched, patch, subresource);
     if ('spec' in patch) this.#requeueForSpec(patched);
     return this.#copyOfResult(patched) as T;
@@ -229,11 +291,28 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     if (owned === undefined && outcome !== 'absent' && object !== undefined) this.#warnUnlessChild(kind, object);
   }
 
-  async prune(...kinds: readonly AnyKind[]): Promise<void> {
+  async prune(...kinds: readonly (AnyKind | KindsIn)[]): Promise<void> {
     this.#advice.onWrite();
+    if (this.#applies !== undefined) await this.#applies;
     if (this.#unreadable !== undefined) throw this.#unreadable.error;
     if (orphansChildren(this.#object)) return;
-    await pruneChildren(this.#environment, this.#parent, kinds, {
+    await (kinds.some(isKindsIn) ? this.#pruneGroups(kinds) : this.#prune(kinds as readonly AnyKind[]));
+  }
+
+  async #pruneGroups(kinds: readonly (AnyKind | KindsIn)[]): Promise<void> {
+    const sets = kinds.filter(isKindsIn);
+    const named = kinds.filter((kind): kind is AnyKind => !isKindsIn(kind));
+    assertOwnedGroups(this.#environment.spec, sets);
+    const groupChildren = this.#groupChildren as GroupChildren;
+    const { entries, failure } = await groupChildren.list(sets);
+    await this.#prune(named, entries);
+    await groupChildren.update(entries);
+    if (failure !== undefined) throw failure;
+  }
+
+  #prune(kinds: readonly AnyKind[], listed?: readonly LiveEntry[]): Promise<void> {
+    return pruneChildren(this.#environment, this.#parent, kinds, {
+      listed,
       isApplied: (child) => this.#applied.has(child),
       onPruned: (child) => this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) }),
     });
@@ -242,11 +321,20 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   async get<T extends KubeObject>(
     kind: ResourceKind<T>,
     name: string,
-    options: ReadOptions = {},
+    options: GetOptions = {},
   ): Promise<Stored<T> | undefined> {
     const key = this.#key(kind, name, options.namespace);
+    if (options.watch === true) await this.#watch(kind, key);
     const { reader } = this.#environment;
     return reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
+  }
+
+  async #watch(kind: ResourceKind, key: ObjectKey): Promise<void> {
+    await assertWatchedNamespace(this.#environment, kind, key, this.signal);
+    const subscription = { kind, reason: 'watched', target: formatKey(key) } as const;
+    this.#environment.triggerWatches.subscribe(keyTextOf(this.#object), subscription);
+    this.#subscriptions ??= [];
+    this.#subscriptions.push(subscription);
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, options: ListOptions = {}): Promise<readonly Stored<T>[]> {
@@ -295,7 +383,22 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const hasInventory =
       this.#inventory !== undefined ||
       this.#object.metadata.annotations?.[inventoryAnnotation(this.#environment.spec)] !== undefined;
-    return hasInventory && !this.signal.aborted ? this.#inventoryWriter().settle() : undefined;
+    if (!hasInventory || this.signal.aborted) return undefined;
+    return this.#groupChildren === undefined
+      ? this.#inventoryWriter().settle()
+      : this.#settleGroups(this.#groupChildren);
+  }
+
+  async #settleGroups(groupChildren: GroupChildren): Promise<void> {
+    const ofChildren = await groupChildren.settle();
+    this.#subscriptions = [...(this.#subscriptions ?? []), ...ofChildren];
+  }
+
+  /** The handler has succeeded, so the object needs only the watches of this reconcile. */
+  endOtherSubscriptions(): void {
+    const { triggerWatches } = this.#environment;
+    if (triggerWatches.isEmpty || this.signal.aborted) return;
+    triggerWatches.retain(keyTextOf(this.#object), this.#subscriptions ?? []);
   }
 
   /** `settleInventory` replaces a released witness, but not while the object is being deleted. */
@@ -341,6 +444,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   }
 
   #key(kind: ResourceKind, name: string, namespace: string | undefined): ObjectKey {
+    if (declaresGroups(this.#environment.spec)) this.#assertKey(kind, name, namespace);
     if (!kind.namespaced) return { name };
     const chosen = namespace ?? this.#object.metadata.namespace;
     if (chosen !== undefined) return { namespace: chosen, name };
@@ -350,11 +454,23 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     );
   }
 
-  #read<T extends KubeObject>(manifest: Manifestable<T>): { readonly kind: ResourceKind<T>; readonly placed: T } {
+  #assertKey(kind: ResourceKind, name: string, namespace: string | undefined): void {
+    try {
+      assertKey(kind, name, namespace ?? undefined);
+    } catch (error) {
+      this.#unreadable = { error };
+      throw error;
+    }
+  }
+
+  #read<T extends KubeObject>(
+    manifest: Manifestable<T>,
+    discovered: ResourceKind | undefined,
+  ): { readonly kind: ResourceKind<T>; readonly placed: T } {
     try {
       const given = toObject(manifest);
       const object = withoutStringData(given, given, undefined);
-      const kind = this.#environment.kinds.resolve(object) as ResourceKind<T>;
+      const kind = (discovered ?? this.#environment.kinds.resolve(object)) as ResourceKind<T>;
       return { kind, placed: this.#placed(object, kind) };
     } catch (error) {
       this.#unreadable = { error };
@@ -401,6 +517,7 @@ export async function callHandler(
     throw error;
   }
   await context.settleInventory();
+  context.endOtherSubscriptions();
   return action;
 }
 

@@ -5,13 +5,14 @@
 import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
+import { includesGroup } from '../kinds-in.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';
 
 /** What `.owns()` grants. */
 const ownedVerbs = ['get', 'list', 'watch', 'create', 'patch'];
 const watchedVerbs = ['list', 'watch'];
 
-type Declarations = Pick<ControllerSpec, 'kind' | 'owns' | 'watches' | 'extraRequests'>;
+type Declarations = Pick<ControllerSpec, 'kind' | 'owns' | 'watches' | 'extraRequests' | 'ownedGroups' | 'usedGroups'>;
 
 export function hintFor(error: Error, spec: Declarations): string | undefined {
   if (isDenied(error)) return undefined; // an admission webhook chooses any status code
@@ -42,7 +43,10 @@ function rbacRemedy(message: string, spec: Declarations): string | undefined {
   const [plural, subresource] = resource.split('/');
   const isTarget = ({ kind }: { readonly kind: ResourceKind }): boolean =>
     kind.plural === plural && groupOf(kind.apiVersion) === group;
+  const usedGroups = spec.usedGroups?.filter((used) => used.subresource === subresource && used.verbs.includes(verb));
   const isDeclared =
+    includesGroup(usedGroups, group) ||
+    (ownedVerbs.includes(verb) && includesGroup(spec.ownedGroups, group)) ||
     spec.extraRequests?.some(
       (used) => isTarget(used) && used.subresource === subresource && used.verbs.includes(verb),
     ) === true ||

@@ -8,6 +8,7 @@ import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kin
 import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import type { Advice } from './advice.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
+import { includesKind } from '../kinds-in.ts';
 import { mayDelete } from '../children/delete-permission.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
@@ -43,6 +44,7 @@ export class ReconcileAdvice {
     }
     const isKind = (declared: { readonly kind: ResourceKind }): boolean => isSameKind(declared.kind, kind);
     if (isKind(spec) || spec.owns.some(isKind) || spec.watches.some(isKind)) return;
+    if (includesKind(spec.ownedGroups, kind)) return;
     const message = 'applied kind is not owned, so drift is not repaired; declare it with owns()';
     advice.give(`apply ${kindId(kind)}`, message, kind);
   }

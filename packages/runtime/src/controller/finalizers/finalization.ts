@@ -12,7 +12,9 @@ import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
 import { orphansChildren } from './orphan-deletion.ts';
-import { inventoryAnnotation, type ListedChildren, parseInventory } from '../children/inventory.ts';
+import { GroupChildren } from '../children/group-children.ts';
+import { type ListedChildren, outsideNamespace, readInventory } from '../children/inventory.ts';
+import { InventoryWriter } from '../children/inventory-writer.ts';
 import { finalizeLabelledChildren } from '../children/labelled-children.ts';
 import { ObjectExistence } from '../context/object-existence.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
@@ -51,7 +53,9 @@ export async function finalizeObject(
   if (object === undefined) return { left: undefined };
   facts.active.signal.throwIfAborted();
   const parent = { owner: object, existence: new ObjectExistence(environment, spec.kind, facts), write };
-  const { terminating, stranded } = await finalizeLabelledChildren(environment, parent, owned);
+  const { terminating: declared, stranded } = await finalizeLabelledChildren(environment, parent, owned);
+  const groups = spec.ownedGroups && new GroupChildren(environment, parent, new InventoryWriter(environment, parent));
+  const terminating = groups === undefined ? declared : [...declared, ...(await groups.finalize())];
   if (terminating.length > 0) {
     cleanedUp.add(uid);
     const children = terminating.map((child) => `${child.kind} ${keyTextOf(child)}`);
@@ -73,8 +77,9 @@ export async function finalizeObject(
 
 /** This version of the operator holds no finalizer, and is about to remove that of an earlier one. */
 export function reportUnfinalizedChildren(environment: ContextEnvironment, facts: ReconcileFacts): Promise<void> {
-  const { children } = parseInventory(facts.object.metadata.annotations?.[inventoryAnnotation(environment.spec)]);
-  return reportStranded(environment, facts, children, 'the operator no longer holds a finalizer');
+  const { children, resources } = readInventory(facts.object, environment.spec);
+  const stranded = [...children, ...outsideNamespace(resources, facts.object)];
+  return reportStranded(environment, facts, stranded, 'the operator no longer holds a finalizer');
 }
 
 async function reportStranded(

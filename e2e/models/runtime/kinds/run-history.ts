@@ -1,0 +1,208 @@
+/**
+ * Runs a history twice in virtual time, with kinds declared by name and with `kindsIn`. Invariants:
+ *
+ * - `converges`: without faults, the cluster reaches exactly what the specs ask for.
+ * - `same-as-declared`: both forms end in the same state, except for the label `k8sop.dev/part-of` and the inventory.
+ * - `only-children`: the operator deletes only children that a spec has dropped.
+ * - `inventory-first`: the inventory has a child's resource and namespace before the child is written.
+ * - `quiet-at-rest`: a resync sends no write.
+ */
+import { type KubeObject, type Logger, seededRandom, silentLogger, StatusError } from '@k8sop/runtime';
+import { ManualClock } from '@k8sop/runtime/testing';
+import { readInventory } from '../../../../packages/runtime/src/controller/children/inventory.ts';
+import { formatKey, parseKey } from '../../../../packages/runtime/src/object/object-key.ts';
+import type { Violation } from '../../run-seeds.ts';
+import type { ModelCluster } from '../programs/model-cluster.ts';
+import { RestartingOperator } from '../restarting-operator.ts';
+import { bundleOperator, type Form } from './bundle-operator.ts';
+import { BundleWorld, summaryOf } from './bundle-world.ts';
+import type { Fault, History, Step } from './history.ts';
+
+/** Each round lasts longer than the backoff of a reconcile, and all together longer than that of a watch. */
+const roundMs = 3_000;
+const maxRounds = 40;
+const maxWrites = 500;
+
+export async function runHistory(
+  history: History,
+  cluster: ModelCluster,
+  logger: Logger = silentLogger,
+): Promise<Violation | undefined> {
+  const states: (readonly string[])[] = [];
+  for (const form of ['kindsIn', 'byName'] as const) {
+    const world = new BundleWorld(cluster);
+    await world.start();
+    await using run = new Run({ form, history, world, cluster, logger });
+    states.push(await run.toEnd());
+    if (run.violation !== undefined) return run.violation;
+  }
+  const detail = differenceOf(states[0] ?? [], states[1] ?? []);
+  return detail === '' ? undefined : { invariant: 'same-as-declared', detail };
+}
+
+interface RunOptions {
+  readonly form: Form;
+  readonly history: History;
+  readonly world: BundleWorld;
+  readonly cluster: ModelCluster;
+  readonly logger: Logger;
+}
+
+class Run implements AsyncDisposable {
+  violation: Violation | undefined;
+  readonly #options: RunOptions;
+  readonly #clock = new ManualClock();
+  readonly #resyncs = new EventTarget();
+  readonly #operator: RestartingOperator;
+  /** Since the step began. */
+  #writes: string[] = [];
+  #fault: Fault | undefined;
+  #isDown = false;
+
+  constructor(options: RunOptions) {
+    const { form, history, world, cluster, logger } = options;
+    this.#options = options;
+    this.#operator = new RestartingOperator({
+      operators: () => [bundleOperator(form, history, world, this.#resyncs)],
+      auth: cluster.operator,
+      clock: this.#clock,
+      random: seededRandom(history.seed),
+      logger,
+      isElected: true,
+      read: (name, send) => this.#read(name, send),
+      write: (name, send) => this.#write(name, send),
+    });
+  }
+
+  /** Returns the state at rest. */
+  async toEnd(): Promise<readonly string[]> {
+    const { history, world } = this.#options;
+    await this.#settle();
+    for (const step of history.steps) await this.#perform(step);
+    await this.#perform({ change: { type: 'installCrd' }, fault: undefined, staysDown: false });
+    const objects = await this.#converge();
+    await this.#resync(); // may drop the entries of the children that were pruned last
+    this.#writes = [];
+    await this.#resync();
+    if (this.#writes.length > 0) this.#violate('quiet-at-rest', this.#writes.join());
+    return objects.map((object) => comparable(object).replaceAll(world.id, 'run'));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#operator[Symbol.asyncDispose]();
+    await this.#options.world.perform({ type: 'removeCrd' });
+  }
+
+  async #perform({ change, fault, staysDown }: Step): Promise<void> {
+    this.#options.logger.info('step', { change, fault });
+    this.#writes = [];
+    this.#fault = fault;
+    if (fault?.type === 'down') this.#crash();
+    if (change.type === 'endTerm') this.#operator.endTerm();
+    await this.#options.world.perform(change);
+    await this.#settle();
+    this.#fault = undefined;
+    if (this.#isDown && staysDown) return;
+    await this.#operator.recover();
+    this.#isDown = false;
+    await this.#wait(500);
+  }
+
+  async #converge(): Promise<readonly KubeObject[]> {
+    const { world } = this.#options;
+    for (let round = 1; this.violation === undefined; round++) {
+      await this.#wait(roundMs);
+      const objects = await world.objects();
+      const difference = differenceOf(objects.map(summaryOf), world.wanted());
+      if (difference === '') return objects;
+      if (round === maxRounds) this.#violate('converges', difference);
+      await world.recreateOwners();
+    }
+    return [];
+  }
+
+  #read(name: string, send: () => Promise<unknown>): Promise<unknown> {
+    const fails = this.#fault?.type === 'failRead' && name.startsWith(this.#fault.verb);
+    return fails ? Promise.reject(new StatusError('unavailable', { code: 503, reason: 'ServiceUnavailable' })) : send();
+  }
+
+  async #write(name: string, send: () => Promise<unknown>): Promise<unknown> {
+    const isDue = this.#fault !== undefined && 'write' in this.#fault && this.#fault.write === this.#writes.length;
+    const fault = isDue ? this.#fault?.type : undefined;
+    this.#writes.push(name);
+    this.#options.logger.info(name, { fault });
+    await this.#check(name);
+    if (fault === 'rejectWrite') throw new StatusError('forbidden', { code: 403, reason: 'Forbidden' });
+    if (fault === 'crashBefore') this.#crash();
+    if (this.#isDown) throw new Error('crashed');
+    try {
+      return await send();
+    } finally {
+      if (fault === 'crashAfter') this.#crash();
+    }
+  }
+
+  /** `write` is like `patch configmaps shop/a-1`. */
+  async #check(write: string): Promise<void> {
+    const { form, world } = this.#options;
+    const [verb, plural, keyText = ''] = write.split(' ');
+    if (this.#writes.length > maxWrites) this.#violate('quiet-at-rest', `it never settles: ${write}`);
+    if (verb === 'delete' && !world.mayBeDeleted(`${plural} ${keyText}`)) this.#violate('only-children', write);
+    if (form === 'byName' || verb !== 'patch' || plural === 'bundles') return;
+    const key = parseKey(keyText);
+    const owner = await world.owner(key.name.charAt(0));
+    const resources = owner === undefined ? [] : readInventory(owner, { name: 'bundles.kinds.example.com' }).resources;
+    const entry = formatKey({ ...key, name: '*' });
+    if (!resources.some((one) => one.plural === plural && one.keys.includes(entry)))
+      this.#violate('inventory-first', write);
+  }
+
+  #violate(invariant: string, detail: string): void {
+    this.violation ??= { invariant, detail: `${this.#options.form}: ${detail}` };
+  }
+
+  #crash(): void {
+    this.#isDown = true;
+    this.#operator.crash();
+  }
+
+  async #resync(): Promise<void> {
+    this.#resyncs.dispatchEvent(new Event('resync'));
+    await this.#wait(roundMs);
+  }
+
+  async #wait(ms: number): Promise<void> {
+    await this.#settle();
+    this.#clock.advance(ms);
+    await this.#settle();
+  }
+
+  /** Waits until nothing happens without time passing. */
+  async #settle(): Promise<void> {
+    let before: number | undefined;
+    while (!this.#isDown && this.violation === undefined) {
+      this.#clock.advance(0);
+      await this.#options.cluster.delivery(1);
+      const now = await this.#operator.activity();
+      if (now !== undefined && now === before) return;
+      before = now;
+    }
+  }
+}
+
+/** Of k8sop's labels and annotations only the names count, because their values hold UIDs, hashes and terms. */
+function comparable(object: KubeObject): string {
+  const { metadata, ...content } = object;
+  const { labels, annotations, ownerReferences = [], finalizers } = metadata;
+  const marks = Object.keys({ ...labels, ...annotations }).filter(
+    (name) => name !== 'k8sop.dev/part-of' && !name.startsWith('children.k8sop.dev/'),
+  );
+  const owners = ownerReferences.map((reference) => ({ ...reference, uid: '' }));
+  return JSON.stringify([summaryOf(object), marks.toSorted(), owners, finalizers, content]);
+}
+
+function differenceOf(actual: readonly string[], expected: readonly string[]): string {
+  const surplus = actual.filter((line) => !expected.includes(line)).map((line) => `surplus ${line}`);
+  const missing = expected.filter((line) => !actual.includes(line)).map((line) => `missing ${line}`);
+  return [...surplus, ...missing].join('; ');
+}

@@ -1,0 +1,178 @@
+/**
+ * The children of one owner in the groups of `.owns(kindsIn(…))`, during one reconcile. No cache holds them, so the owner's inventory
+ * says where to look. An entry is stored before its first child, and goes only after a live list has shown none.
+ */
+import { isStatusError } from '../../client/status-error.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import { findControllerRef } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
+import { includesGroup, includesKind, type KindsIn } from '../kinds-in.ts';
+import type { Subscription } from '../sources/trigger-watch.ts';
+import { forEachChild, isOwnedKind, type Parent } from './child-deletion.ts';
+import {
+  type Inventory,
+  type ListedChildren,
+  outsideNamespace,
+  plainKind,
+  readInventory,
+  resourceId,
+  wildcardName,
+  withResource,
+  type Witness,
+  witnessOf,
+} from './inventory.ts';
+import type { InventoryWriter } from './inventory-writer.ts';
+import { finalizeFound } from './labelled-children.ts';
+import { listLiveChildren, type LiveChildren, type LiveEntry } from './live-children.ts';
+
+type Ports = Pick<ContextEnvironment, 'spec' | 'client' | 'writer' | 'triggerWatches'>;
+
+export class GroupChildren {
+  readonly #ports: Ports;
+  readonly #parent: Parent;
+  readonly #inventory: InventoryWriter;
+  /** By `resourceId`: the version in which this reconcile applies a resource. Its watch must use the same, to recognise own writes. */
+  readonly #appliedKinds = new Map<string, ResourceKind>();
+  /** By `entryId`: the writes of the entries that this reconcile needs. */
+  readonly #recorded = new Map<string, Promise<void>>();
+  /** By UID: the applied children that have an owner reference. */
+  readonly #witnesses = new Map<string | undefined, Witness>();
+
+  constructor(ports: Ports, parent: Parent, inventory: InventoryWriter) {
+    this.#ports = ports;
+    this.#parent = parent;
+    this.#inventory = inventory;
+  }
+
+  /** Call it before the child is read. */
+  beforeApply(kind: ResourceKind): void {
+    if (this.#appliedKinds.has(resourceId(kind))) return;
+    this.#appliedKinds.set(resourceId(kind), kind);
+    this.#watch([kind]);
+  }
+
+  /** Stores the entry of a child, unless it is stored. @throws if the owner cannot be changed. */
+  async add(kind: ResourceKind, key: ObjectKey): Promise<void> {
+    const entryKey = formatKey({ ...key, name: wildcardName });
+    const id = entryId(kind, entryKey);
+    const written =
+      this.#recorded.get(id) ?? this.#inventory.store((inventory) => withResource(inventory, kind, entryKey));
+    this.#recorded.set(id, written);
+    await written;
+  }
+
+  /** `object` is the result of any apply or patch, which may also have released a child. */
+  afterWrite(kind: ResourceKind, object: KubeObject): void {
+    const { uid = '' } = this.#parent.owner.metadata;
+    if (this.#isWitness(object)) this.#witnesses.set(object.metadata.uid, witnessOf(kind, object, uid));
+    else this.#witnesses.delete(object.metadata.uid);
+  }
+
+  /** The candidates of `ctx.prune`. */
+  async list(sets: readonly KindsIn[]): Promise<LiveChildren> {
+    const { resources } = await this.#inventory.read();
+    const selected = resources.filter((listed) => includesKind(sets, listed));
+    this.#watch(selected);
+    return listLiveChildren(this.#ports, this.#parent, selected);
+  }
+
+  /** Drops the entries without children, and records the versions that are served. */
+  async update(entries: readonly LiveEntry[]): Promise<void> {
+    const updated = (listed: ListedChildren): ListedChildren => {
+      const own = entries.filter(({ kind }) => resourceId(kind) === resourceId(listed));
+      const unused = own.filter((entry) => this.#isUnused(entry)).map(({ key }) => key);
+      const { apiVersion } = own[0]?.kind ?? listed;
+      return { ...listed, apiVersion, keys: listed.keys.filter((key) => !unused.includes(key)) };
+    };
+    await this.#inventory.store((inventory) => ({ ...inventory, resources: inventory.resources.map(updated) }));
+  }
+
+  /** After the handler: watches every entry, and settles the inventory. Returns the subscriptions that the owner still needs. */
+  async settle(): Promise<readonly Subscription[]> {
+    const inventory = await this.#inventory.read();
+    const subscriptions = this.#watch(this.#owned(inventory));
+    const earlier = await this.#unwrittenWitness(inventory);
+    await this.#inventory.settle([...this.#witnesses.values(), ...earlier]);
+    return subscriptions;
+  }
+
+  /**
+   * Deletes or orphans the children outside the namespace of a deleted owner. Returns those that are still terminating.
+   * @throws RuntimeError `CHILDREN_UNREACHABLE`
+   */
+  async finalize(): Promise<readonly KubeObject[]> {
+    const { owner, existence } = this.#parent;
+    // The previous leader may have stored an entry that the cache does not show yet.
+    const inventory = readInventory(await existence.confirm(), this.#ports.spec);
+    const resources = outsideNamespace(this.#owned(inventory), owner);
+    this.#watch(resources);
+    const { entries, failure } = await listLiveChildren(this.#ports, this.#parent, resources);
+    const terminating: KubeObject[] = [];
+    await forEachChild(entries, async (entry) => {
+      terminating.push(...(await finalizeFound(this.#ports, this.#parent, entry)));
+    });
+    if (failure !== undefined) throw failure;
+    return terminating;
+  }
+
+  /** Users can edit the inventory, so an entry outside the groups must not start a watch. */
+  #owned({ resources }: Inventory): readonly ListedChildren[] {
+    return resources.filter((listed) => includesKind(this.#ports.spec.ownedGroups, listed));
+  }
+
+  /** An apply that has failed may still create its child. */
+  #isUnused({ kind, key, children }: LiveEntry): boolean {
+    const isNeeded =
+      key === wildcardName ? this.#appliedKinds.has(resourceId(kind)) : this.#recorded.has(entryId(kind, key));
+    return children.length === 0 && !isNeeded;
+  }
+
+  /** A kind that is also owned by name has a watch already. */
+  #watch(resources: readonly ResourceKind[]): readonly Subscription[] {
+    const { spec, triggerWatches } = this.#ports;
+    const { owner } = this.#parent;
+    const subscriptions = resources
+      .map((listed) => this.#appliedKinds.get(resourceId(listed)) ?? plainKind(listed))
+      .filter((kind) => !isOwnedKind(spec, kind))
+      .map((kind) => ({ kind, reason: 'owned', target: owner.metadata.uid ?? '' }) as const);
+    for (const subscription of subscriptions) triggerWatches.subscribe(keyTextOf(owner), subscription);
+    return subscriptions;
+  }
+
+  /** The recorded witness, if this reconcile has not written it and it may still be a child. */
+  async #unwrittenWitness({ witness }: Inventory): Promise<readonly Witness[]> {
+    const { spec, client } = this.#ports;
+    const { owner, write } = this.#parent;
+    if (witness === undefined || witness.ownerUid !== owner.metadata.uid) return [];
+    if (this.#witnesses.has(witness.uid) || !includesKind(spec.ownedGroups, witness)) return [];
+    try {
+      const live = await client.get(witness, { ...keyOf(owner), name: witness.name }, { signal: write.signal });
+      return live?.metadata.uid === witness.uid && this.#isWitness(live) ? [witness] : [];
+    } catch (error) {
+      if (isStatusError(error, 404)) return [];
+      throw error;
+    }
+  }
+
+  #isWitness(object: KubeObject): boolean {
+    const isChild = findControllerRef(object)?.uid === this.#parent.owner.metadata.uid;
+    return isChild && includesKind(this.#ports.spec.ownedGroups, object);
+  }
+}
+
+/** @throws RuntimeError `OPTION_INVALID` for a group that the controller does not own. */
+export function assertOwnedGroups({ ownedGroups }: Ports['spec'], sets: readonly KindsIn[]): void {
+  const other = sets.flatMap(({ groups }) => groups).find((group) => !includesGroup(ownedGroups, group));
+  if (other === undefined) return;
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `ctx.prune(): the operator does not own the group '${other}'; declare .owns({ kind: kindsIn('${other}'), deletable: true })`,
+  );
+}
+
+function entryId(kind: ResourceKind, key: string): string {
+  return `${resourceId(kind)} ${key}`;
+}

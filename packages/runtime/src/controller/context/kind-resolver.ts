@@ -1,0 +1,62 @@
+/**
+ * Finds the plural and scope of a kind for one reconcile: from a declaration, the built-in table, or discovery of its `apiVersion`. No
+ * other API is asked, so a broken aggregated API affects only its own kinds.
+ */
+import { kindOf } from '@k8sop/builders/kinds';
+import type { KubeClient } from '../../client/kube-client.ts';
+import { RuntimeError } from '../../errors.ts';
+import { groupOf, isSameKind, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
+import { type ControllerSpec, declaredKinds, declaresGroups } from '../controller-spec.ts';
+import { includesKind } from '../kinds-in.ts';
+import { assertKindName } from './user-references.ts';
+
+interface KindResolverPorts {
+  readonly spec: ControllerSpec;
+  readonly client: Pick<KubeClient, 'servedKinds'>;
+}
+
+export class KindResolver {
+  readonly #ports: KindResolverPorts;
+  readonly #signal: AbortSignal;
+  /** By `apiVersion`. */
+  readonly #discoveries = new Map<string, Promise<readonly ResourceKind[]>>();
+
+  constructor(ports: KindResolverPorts, signal: AbortSignal) {
+    this.#ports = ports;
+    this.#signal = signal;
+  }
+
+  /** @throws RuntimeError `OPTION_INVALID`, `KIND_UNKNOWN`; the error of a failed discovery, which never means "absent". */
+  async resolve(reference: unknown): Promise<ResourceKind> {
+    assertKindName(reference);
+    const { spec } = this.#ports;
+    const { apiVersion, kind } = reference;
+    const declared = declaredKinds(spec).find((one) => isSameKind(one, reference));
+    if (declared !== undefined) return declared;
+    const builtIn = kindOf(apiVersion, kind) as ResourceKind | undefined;
+    if (includesKind(spec.ownedGroups, reference) || includesKind(spec.usedGroups, reference)) {
+      return builtIn ?? (await this.#discover({ apiVersion, kind }));
+    }
+    if (builtIn !== undefined && !declaresGroups(spec)) return builtIn;
+    throw new RuntimeError(
+      'KIND_UNKNOWN',
+      `${kind} in ${apiVersion} is outside the API groups of this operator; use another kind, or add '${groupOf(apiVersion)}' to kindsIn()`,
+    );
+  }
+
+  /** A miss is asked again, because this reconcile may have installed the CRD since. */
+  async #discover({ apiVersion, kind }: KindName): Promise<ResourceKind> {
+    const earlier = this.#discoveries.get(apiVersion)?.catch(() => []);
+    const known = earlier && (await earlier).find((served) => served.kind === kind);
+    if (known !== undefined) return known;
+    const discovery = this.#ports.client.servedKinds?.(apiVersion, { signal: this.#signal }) ?? Promise.resolve([]);
+    this.#discoveries.set(apiVersion, discovery);
+    const found = (await discovery).find((served) => served.kind === kind);
+    if (found !== undefined) return found;
+    throw new RuntimeError(
+      'KIND_UNKNOWN',
+      `the API server does not serve ${kind} in ${apiVersion}; install its CRD, or use a version that is served`,
+      { details: { apiVersion, kind } },
+    );
+  }
+}

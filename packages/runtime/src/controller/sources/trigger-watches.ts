@@ -1,0 +1,123 @@
+/**
+ * The watches that reconciles start: for children in the groups of `kindsIn`, and for `ctx.get` with `watch`.
+ *
+ * They only trigger reconciles. Their informers are outside the shared caches, so they never answer a read, delay a reconcile or affect
+ * readiness. A watch ends with its last user, with leadership, or when its resource disappears.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { SharedInformers } from '../../cache/shared-informers.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import type { Clock } from '../../clock.ts';
+import type { Leadership } from '../../leadership-gate.ts';
+import type { Logger } from '../../logger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { type ObjectKey, parseKey } from '../../object/object-key.ts';
+import { partOfLabel } from '../../object/owner-ref.ts';
+import { kindId } from '../../object/resource-kind.ts';
+import type { Random } from '../../random.ts';
+import { informerOfWatch } from '../controller-spec.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import { type Subscription, TriggerWatch, type TriggerWatchPorts } from './trigger-watch.ts';
+
+interface TriggerWatchesPorts extends Omit<TriggerWatchPorts, 'acquire' | 'warn'> {
+  readonly client: KubeClient;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly recorder: EventRecorder;
+  /** The cached object of the controller's own kind. */
+  readonly primary: (key: ObjectKey) => KubeObject | undefined;
+}
+
+export class TriggerWatches {
+  readonly #ports: TriggerWatchesPorts;
+  readonly #informers: SharedInformers;
+  readonly #watches = new Map<string, TriggerWatch>();
+  /** By the key of the reconciled object, then by `subscriptionId`. */
+  readonly #subscriptions = new Map<string, Map<string, Subscription>>();
+  /** A watch outlives the reconcile that starts it, so it must not inherit that reconcile's log fields and trace. */
+  readonly #outsideReconcile = AsyncLocalStorage.snapshot();
+  #leadership: Leadership | undefined;
+
+  constructor(ports: TriggerWatchesPorts) {
+    const { client, clock, random } = ports;
+    this.#ports = ports;
+    this.#informers = new SharedInformers({ client, clock, random });
+  }
+
+  get isEmpty(): boolean {
+    return this.#subscriptions.size === 0;
+  }
+
+  /** Accepts subscriptions until `stop` aborts, and then ends all watches. */
+  lead(leadership: Leadership, stop: AbortSignal): void {
+    this.#leadership = leadership;
+    const end = (): void => {
+      this.#leadership = undefined;
+      for (const key of this.#subscriptions.keys()) this.retain(key, []);
+    };
+    stop.addEventListener('abort', end, { once: true });
+  }
+
+  /** Call it before the read whose result must stay current. */
+  subscribe(key: string, subscription: Subscription): void {
+    if (this.#leadership === undefined || this.#ports.primary(parseKey(key)) === undefined) return;
+    const subscriptions = this.#subscriptions.get(key) ?? new Map<string, Subscription>();
+    subscriptions.set(subscriptionId(subscription), subscription);
+    this.#subscriptions.set(key, subscriptions);
+    const watch = this.#watches.get(watchId(subscription)) ?? this.#newWatch(subscription);
+    this.#watches.set(watchId(subscription), watch);
+    watch.add(key, subscription.target);
+  }
+
+  /** Ends the object's other subscriptions. */
+  retain(key: string, kept: readonly Subscription[]): void {
+    const subscriptions = this.#subscriptions.get(key);
+    if (subscriptions === undefined) return;
+    const keptIds = new Set(kept.map(subscriptionId));
+    for (const [id, subscription] of subscriptions) {
+      if (keptIds.has(id)) continue;
+      subscriptions.delete(id);
+      this.#leave(key, subscription);
+    }
+    if (subscriptions.size === 0) this.#subscriptions.delete(key);
+  }
+
+  #leave(key: string, subscription: Subscription): void {
+    const watch = this.#watches.get(watchId(subscription));
+    watch?.remove(key, subscription.target);
+    if (watch?.isUsed !== false) return;
+    watch.stop();
+    this.#watches.delete(watchId(subscription));
+  }
+
+  #newWatch(subscription: Subscription): TriggerWatch {
+    const { kind, reason } = subscription;
+    const selection = reason === 'owned' ? { labels: partOfLabel } : {};
+    const informer = informerOfWatch(this.#ports.spec, { kind, metadataOnly: true, ...selection });
+    const ports: TriggerWatchPorts = {
+      ...this.#ports,
+      acquire: () => this.#outsideReconcile(() => this.#informers.acquire(informer)),
+      warn: (key, message) => this.#warn(key, message),
+    };
+    return new TriggerWatch(ports, subscription);
+  }
+
+  #warn(key: string, message: string): void {
+    const { primary, recorder, logger } = this.#ports;
+    const object = primary(parseKey(key));
+    const fence = this.#leadership;
+    if (object === undefined || fence === undefined) return;
+    logger.warn('a watch that a reconcile has started cannot run', { key, detail: message });
+    void recorder.record(object, { type: 'Warning', reason: 'WatchFailed', message }, { signal: fence.signal, fence });
+  }
+}
+
+/** A CRD may be installed again with another plural or scope. */
+function watchId({ kind, reason }: Subscription): string {
+  return `${reason} ${kindId(kind)} ${kind.plural} ${kind.namespaced}`;
+}
+
+function subscriptionId(subscription: Subscription): string {
+  return `${watchId(subscription)} ${subscription.target}`;
+}
