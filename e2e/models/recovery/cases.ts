@@ -1,7 +1,8 @@
 /** A scenario for each operator of the manual and the samples that writes something. */
-import { ConfigMap, Container, Namespace, Pod, Secret } from '@k8sop/builders';
-import type { AnyKind, KubeObject } from '@k8sop/operator';
+import { ConfigMap, Container, Deployment, Namespace, Pod, Secret } from '@k8sop/builders';
+import { type AnyKind, customResource, type KubeObject } from '@k8sop/operator';
 import type { OperatorTest, RecoveryOptions } from '@k8sop/operator/testing';
+import { Type } from 'typebox';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- a code block has no types here
 export type Declarations = Readonly<Record<string, any>>;
@@ -36,6 +37,14 @@ const workloads = { workloads: true };
 const webApps = edits('WebApp', { image: 'nginx:1', replicas: 2 }, { image: 'nginx:2', replicas: 1 });
 const patterns = 'docs/how-to/patterns.md';
 const children = 'docs/guide/children-and-status.md';
+const runTimeKinds = 'docs/how-to/run-time-kinds.md';
+const policyType = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
+const policy = (namespace: string, app: string) => ({
+  ...policyType,
+  metadata: { namespace, name: 'web' },
+  spec: { podSelector: { matchLabels: { app } } },
+});
+const Issuer = customResource({ group: 'cert-manager.io', version: 'v1', kind: 'Issuer', spec: Type.Object({}) });
 
 export const recoveryCases: readonly RecoveryCase[] = [
   {
@@ -56,6 +65,34 @@ export const recoveryCases: readonly RecoveryCase[] = [
     options: workloads,
     async scenario(t) {
       await t.apply(new Pod('shop').label('example.com/inject', 'true').container(new Container('app', 'shop:1')));
+    },
+  },
+  {
+    file: runTimeKinds,
+    marker: 'new Operator(Bundle)',
+    options: { kinds: [Issuer] },
+    scenario: edits(
+      'Bundle',
+      { objects: [Issuer.manifest('web', { spec: {} })] },
+      { objects: [policy('default', 'a')] },
+    ),
+  },
+  {
+    file: runTimeKinds,
+    marker: 'new Operator(Floor)',
+    async scenario(t, { Floor }) {
+      await put(t, Floor, { targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, replicas: 3 });
+      await t.apply(new Deployment('web').container(new Container('web', 'nginx:1')));
+      await t.until(Deployment, 'web', ({ spec }) => spec?.replicas === 3);
+    },
+  },
+  {
+    file: runTimeKinds,
+    marker: 'new Operator(Mirror)',
+    async scenario(t, { Mirror }) {
+      await t.apply(policy('platform', 'a'));
+      await put(t, Mirror, { source: { ...policyType, name: 'web' } }, 'main', 'platform');
+      await t.apply(policy('platform', 'b'));
     },
   },
   { file: 'docs/guide/first-operator.md', marker: 'new Operator(WebApp)', scenario: webApps },

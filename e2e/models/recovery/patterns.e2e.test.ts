@@ -8,12 +8,16 @@ import { nodeArguments } from '../../harness/package-sources.ts';
 const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 
 // Invariant `samples-recover`.
-it('the patterns of the manual pass checkRecovery', async () => {
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    ...nodeArguments,
-    program,
-    'patterns.md',
-    '--json',
-  ]).catch((error: { readonly stdout: string }) => error);
-  expect(stdout).toMatch(/\n{"operators":5,"runs":\d+,"violations":0}\n$/);
-}, 300_000);
+it.each([
+  ['patterns.md', 5],
+  ['run-time-kinds.md', 3],
+])(
+  'the operators of %s pass checkRecovery',
+  async (page, count) => {
+    const { stdout } = await promisify(execFile)(process.execPath, [...nodeArguments, program, page, '--json']).catch(
+      (error: { readonly stdout: string }) => error,
+    );
+    expect(stdout).toMatch(new RegExp(`\\n{"operators":${count},"runs":\\d+,"violations":0}\\n$`));
+  },
+  300_000,
+);
