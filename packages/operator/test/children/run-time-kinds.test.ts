@@ -3,6 +3,8 @@ import { ConfigMap, CustomResourceDefinition, kindOf, Namespace, Role, Secret } 
 import { type AnyKind, type HandlerContext, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
 import { type OperatorTest, planUpdate, testOperator } from '@k8sop/operator/testing';
 import { describe, expect, it, vi } from 'vitest';
+import { startTestCluster } from '../../src/testing/test-cluster.ts';
+import { runOperator } from '../../src/testing/test-operator.ts';
 import { ApiClient } from '../api-client.ts';
 import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf } from '../bundles.ts';
 
@@ -115,6 +117,17 @@ describe("users' input", () => {
       await expect(ctx.prune(allowed)).rejects.toMatchObject({ code: 'OPTION_INVALID' });
       await expect(ctx.client.get(Gadget, { ...away, name: 'one/status' }, ctx)).rejects.toThrow('is not valid');
     }));
+
+  it('does not let an owner reference of the Bundle exempt a manifest from the rules for children', async () => {
+    await using t = await testOperator(bundleOperator(allowed), options);
+    const { uid } = (await t.until(Namespace, 'away')).metadata;
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Namespace', name: 'away', uid }];
+    const manifest = manifestOf(Namespace, 'away', { labels: { changed: 'yes' } });
+    await t.apply({ ...bundle('a', [manifest]), ...manifestOf(Bundle, 'a', { ownerReferences }) });
+    await t.idle();
+    expect((await t.until(Namespace, 'away')).metadata.labels).not.toHaveProperty('changed');
+    await untilEvent(t, 'cannot also be its child');
+  });
 
   it('rejects watch: true outside .namespaces()', () =>
     inReconcile(async (ctx) => {
@@ -275,6 +288,31 @@ describe('watches', () => {
     await t.until(Bundle, 'b', (owner) => inventoryOf(owner) === undefined);
     await t.idle();
     expect(t.api.closeWatches({ resource: gadgets })).toBe(0);
+  });
+
+  it('ends a watch with leadership', async () => {
+    const operator = bundleOperator(allowed);
+    const running = runOperator(await startTestCluster(operator, options), operator, operator);
+    await using t = running.t;
+    await t.apply(bundle('a', [gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    running.current().stepDown();
+    await t.idle();
+    expect(t.api.closeWatches({ resource: gadgets })).toBe(0);
+  });
+
+  it('ends a watch with its CRD, and starts it again when the CRD returns', async () => {
+    await using t = await testOperator(bundleOperator(allowed), options);
+    await t.apply(bundle('a', [], [toGadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    await t.delete(CustomResourceDefinition, gadgets);
+    await untilEvent(t, 'install its CRD');
+    t.api.trace.clear();
+    await t.advance('1m');
+    await t.idle();
+    expect(t.api.trace.requests({ resource: gadgets })).toEqual([]);
+    await t.apply(Gadget.crd().toJSON());
+    await untilWatches(t, gadgets, 1);
   });
 
   it('records a Warning for a forbidden watch, and reconciles again when it first syncs', async () => {

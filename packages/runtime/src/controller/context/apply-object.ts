@@ -1,5 +1,6 @@
 /** `ctx.apply`: decides whether an object is a child, marks and admits it, and reports what the write has taken over. */
 import { hash } from 'node:crypto';
+import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-key.ts';
 import { refersToKind } from '../../object/owner-ref.ts';
@@ -63,7 +64,17 @@ export class ObjectApplier {
       inherited: adopts ? await this.#inherited(given.kind, keyOf(desired)) : undefined,
     };
     const isChild = options.owned !== false && !isSelfOrOwner(desired, this.#object);
+    if (!isChild && options.owned !== false) this.#assertNoOwnerInGroups(desired);
     return isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options);
+  }
+
+  /** Users write both the manifests and their object's owner references. Together, these would bypass the rules for children. */
+  #assertNoOwnerInGroups(desired: KubeObject): void {
+    if (refersToKind(desired, this.#object) || !includesKind(this.#environment.spec.ownedGroups, desired)) return;
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `${desired.kind} ${keyTextOf(desired)} owns this ${this.#object.kind}, so it cannot also be its child; omit it, or apply it with { owned: false }`,
+    );
   }
 
   async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {

@@ -104,9 +104,7 @@ export class TriggerWatch {
 
   #onState(informer: Informer<KubeObject>): void {
     if (informer.state.phase === 'absent') {
-      this.stop();
-      if (!this.#isAbsent) this.#requeueUsers(); // only once, because their reconciles may start the watch again
-      this.#isAbsent = true;
+      queueMicrotask(() => this.#endWithResource()); // the watcher sets its retry timer after this call
       return;
     }
     if (informer.hasSynced) this.#noteListed(informer);
@@ -115,6 +113,12 @@ export class TriggerWatch {
       for (const key of this.#keys()) this.#ports.warn(key, problem);
     }
     this.#problem = problem;
+  }
+
+  #endWithResource(): void {
+    this.stop();
+    if (!this.#isAbsent) this.#requeueUsers(); // only once, because their reconciles may start the watch again
+    this.#isAbsent = true;
   }
 
   /** An object may have changed between a reconcile's read and the first list of its namespace. */
