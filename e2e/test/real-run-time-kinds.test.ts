@@ -1,0 +1,181 @@
+/**
+ * Cases that other operators' users have reported, for an operator that has only its generated RBAC permissions. A broken aggregated API
+ * would disturb other tests, so these have a control plane of their own.
+ */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
+import { ConfigMap, kindOf, Namespace, Secret } from '@k8sop/builders/kinds';
+import { type AnyKind, kindsIn, type KubeObject } from '@k8sop/operator';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { ApiClient } from '../../packages/operator/test/api-client.ts';
+import {
+  Bundle,
+  bundle,
+  bundleOperator,
+  Gadget,
+  inventoryName,
+  manifestOf,
+} from '../../packages/operator/test/bundles.ts';
+import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { collectionPath } from '../../packages/runtime/src/client/api-paths.ts';
+import { ControlPlane } from '../harness/control-plane.ts';
+import { kubeconfigText } from '../harness/kubeconfig-text.ts';
+
+const operator = bundleOperator(kindsIn('', 'apiextensions.k8s.io', 'gadgets.example.com', 'late.example.com'));
+const away = { namespace: 'away' };
+const patience = { timeout: 90_000, interval: 100 };
+
+describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
+  const resources = new AsyncDisposableStack();
+  let api: ApiClient;
+  let kubeconfig: string;
+  /** What the API server has sent to the operator. */
+  let receivedBytes = 0;
+
+  const pathOf = (kind: AnyKind, name: string, namespace = 'default') => `${collectionPath(kind, namespace)}/${name}`;
+  const put = (kind: AnyKind, object: KubeObject) =>
+    api.patch(
+      `${pathOf(kind, object.metadata.name ?? '', object.metadata.namespace)}?fieldManager=test`,
+      object,
+      'apply',
+    );
+  const appears = (path: string, shape: object = {}) =>
+    vi.waitFor(async () => expect(await api.get(path)).toMatchObject({ metadata: {}, ...shape }), patience);
+  const disappears = (path: string) => vi.waitFor(async () => expect(await api.get(path)).toBeUndefined(), patience);
+  const launch = () => RunningOperator.launch(kubeconfig, operator.probes(false));
+
+  /** Returns the port of a relay that counts `receivedBytes`. */
+  async function relayTo(port: number): Promise<number> {
+    const relay = createServer((socket) => {
+      const server = connect(port, '127.0.0.1').on('data', (chunk) => (receivedBytes += chunk.length));
+      pipeline(socket, server, socket, () => {});
+    });
+    await once(relay.listen(0, '127.0.0.1'), 'listening');
+    resources.defer(() => void relay.close());
+    return (relay.address() as AddressInfo).port;
+  }
+
+  beforeAll(async () => {
+    const plane = resources.use(await ControlPlane.start(AbortSignal.timeout(170_000)));
+    api = resources.use(new ApiClient(plane.access));
+    const { objects } = await operator.manifests();
+    for (const object of [...objects, Gadget.crd().toJSON(), manifestOf(Namespace, 'away')]) {
+      if (object.kind !== 'Deployment') await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
+    }
+    const { status } = await api.create('/api/v1/namespaces/bundle-operator/serviceaccounts/bundle-operator/token', {
+      spec: {},
+    });
+    const server = `https://127.0.0.1:${await relayTo(Number(new URL(plane.access.url).port))}`;
+    const cluster = { server, 'certificate-authority-data': Buffer.from(plane.access.ca).toString('base64') };
+    kubeconfig = `${plane.kubeconfig}-operator`;
+    await writeFile(kubeconfig, kubeconfigText(cluster, (status as { token: string }).token), { mode: 0o600 });
+    for (const kind of [Bundle, Gadget]) await vi.waitFor(() => api.list(collectionPath(kind)), patience);
+  }, 180_000);
+  afterAll(() => resources.disposeAsync(), 60_000);
+
+  it('prunes the children of a kind that leaves the spec while the operator is down', async () => {
+    await using first = launch();
+    const kept = manifestOf(ConfigMap, 'kept');
+    await put(Bundle, bundle('down', [manifestOf(Gadget, 'near'), manifestOf(Gadget, 'far', away), kept]));
+    await appears(pathOf(ConfigMap, 'kept'));
+    await first.stop();
+    const before = await api.get(pathOf(ConfigMap, 'kept'));
+    await put(Bundle, bundle('down', [kept]));
+    await using _second = launch();
+    await disappears(pathOf(Gadget, 'near'));
+    await disappears(pathOf(Gadget, 'far', 'away'));
+    await appears(pathOf(Bundle, 'down'), {
+      metadata: { annotations: { [inventoryName]: expect.not.stringContaining('gadgets') } },
+    });
+    expect(await api.get(pathOf(ConfigMap, 'kept'))).toEqual(before);
+  });
+
+  it('applies a CRD and an object of it from one spec without a restart, and prunes both', async () => {
+    await using _running = launch();
+    const crd = JSON.parse(
+      JSON.stringify(Gadget.crd()).replaceAll('gadgets.example.com', 'late.example.com'),
+    ) as KubeObject;
+    const late = { apiVersion: 'late.example.com/v1', kind: 'Gadget', plural: 'gadgets', namespaced: true };
+    await put(Bundle, bundle('crd', [crd, manifestOf(late, 'one')]));
+    await appears(pathOf(late, 'one'));
+    await put(Bundle, bundle('crd', []));
+    await vi.waitFor(
+      async () =>
+        expect(await api.get(pathOf(Bundle, 'crd'))).not.toHaveProperty(['metadata', 'annotations', inventoryName]),
+      patience,
+    );
+    expect(
+      await api.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.late.example.com'),
+    ).toBeUndefined();
+  });
+
+  it('updates a copy whenever the referenced object changes, long before the periodic requeue', async () => {
+    await using _running = launch();
+    await put(Bundle, bundle('copy', [], [{ apiVersion: Gadget.apiVersion, kind: 'Gadget', name: 'source', ...away }]));
+    for (const value of ['1', '2', '3', '4', '5']) {
+      await put(Gadget, manifestOf(Gadget, 'source', { ...away, labels: { value } }));
+      await appears(pathOf(Gadget, 'source-copy'), { metadata: { labels: { value } } });
+    }
+    await api.delete(pathOf(Gadget, 'source', 'away'));
+    await vi.waitFor(async () => expect(await api.get(pathOf(Gadget, 'source-copy'))).toBeUndefined(), patience);
+  });
+
+  it("receives none of 2,000 foreign objects of a child's kind", async () => {
+    const createForeign = async (prefix: string): Promise<void> => {
+      for (let batch = 0; batch < 50; batch++) {
+        // Random, so that a compressed list is as large.
+        const maps = Array.from({ length: 20 }, (_, index) =>
+          manifestOf(ConfigMap, `${prefix}-${batch}-${index}`, {
+            annotations: { padding: randomBytes(1_000).toString('base64') },
+          }),
+        );
+        await Promise.all(maps.map((map) => api.create(collectionPath(ConfigMap, 'default'), map)));
+      }
+    };
+    await createForeign('listed');
+    receivedBytes = 0;
+    await using _running = launch();
+    await put(Bundle, bundle('crowded', [manifestOf(ConfigMap, 'mine')]));
+    await appears(pathOf(ConfigMap, 'mine'));
+    await createForeign('watched');
+    await api.delete(pathOf(ConfigMap, 'mine'));
+    await appears(pathOf(ConfigMap, 'mine'));
+    expect(receivedBytes).toBeLessThan(300_000); // either half of the foreign objects has over 1 MB
+  });
+
+  it('deletes the first two children with an owner whose third manifest is invalid', async () => {
+    await using running = launch();
+    const objects = [
+      manifestOf(Secret, 'first'),
+      manifestOf(Gadget, 'second', away),
+      manifestOf(ConfigMap, 'In Valid'),
+    ];
+    await put(Bundle, bundle('invalid', objects));
+    await appears(pathOf(Gadget, 'second', 'away'));
+    await running.log.logged(({ err }) => err instanceof Error && err.message.includes('In Valid'));
+    await api.delete(pathOf(Bundle, 'invalid'));
+    await disappears(pathOf(Bundle, 'invalid'));
+    expect(await api.get(pathOf(Gadget, 'second', 'away'))).toBeUndefined();
+    await disappears(pathOf(Secret, 'first'));
+  });
+
+  it('applies, prunes and finalizes while an unrelated aggregated API is broken', async () => {
+    const services = '/apis/apiregistration.k8s.io/v1/apiservices';
+    const service = { namespace: 'default', name: 'missing' };
+    const spec = { group: 'broken.example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1, service };
+    await api.create(services, { metadata: { name: 'v1.broken.example.com' }, spec });
+    await appears(`${services}/v1.broken.example.com`, { status: { conditions: [{ status: 'False' }] } });
+    await using running = launch();
+    await put(Bundle, bundle('broken', [manifestOf(Gadget, 'old', away)]));
+    await appears(pathOf(Gadget, 'old', 'away'));
+    await put(Bundle, bundle('broken', [manifestOf(Gadget, 'new', away)]));
+    await disappears(pathOf(Gadget, 'old', 'away'));
+    await api.delete(pathOf(Bundle, 'broken'));
+    await disappears(pathOf(Bundle, 'broken'));
+    expect(await api.get(pathOf(Gadget, 'new', 'away'))).toBeUndefined();
+    expect(running.log.lines.filter(({ level }) => level === 'error')).toEqual([]);
+  });
+});
