@@ -34,8 +34,9 @@ export function valueProblem(value: unknown): string | undefined {
 
 /** Reports illegal keys and values. */
 export function checkLabels(labels: Readonly<Record<string, string>> | undefined, path: string, report: Report): void {
-  for (const [key, value] of Object.entries(labels ?? {})) {
-    const problem = keyProblem(key) ?? valueProblem(value);
+  if (!labels) return;
+  for (const key of Object.keys(labels)) {
+    const problem = keyProblem(key) ?? valueProblem(labels[key]);
     if (problem !== undefined) report('LABEL', `${path}.${key}`, problem);
   }
 }
@@ -46,8 +47,9 @@ export function checkAnnotations(
   path: string,
   report: Report,
 ): void {
+  if (!annotations) return;
   let size = 0;
-  for (const [key, value] of Object.entries(annotations ?? {})) {
+  for (const [key, value] of Object.entries(annotations)) {
     const problem =
       keyProblem(key.toLowerCase()) ??
       (typeof value === 'string' ? undefined : `the value must be a string, not ${typeof value}`);

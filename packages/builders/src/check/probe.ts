@@ -46,12 +46,14 @@ export function checkSingleSuccess(probe: V1Probe | undefined, path: string, rep
 
 /** Probes of port names that the container does not declare: the API server accepts them, but they never succeed. */
 export function undeclaredPorts(container: V1Container): readonly { readonly path: string; readonly name: string }[] {
-  return (['livenessProbe', 'readinessProbe', 'startupProbe'] as const).flatMap((role) =>
-    (['httpGet', 'tcpSocket'] as const).flatMap((action) => {
+  const undeclared: { path: string; name: string }[] = [];
+  for (const role of ['livenessProbe', 'readinessProbe', 'startupProbe'] as const) {
+    for (const action of ['httpGet', 'tcpSocket'] as const) {
       const name = container[role]?.[action]?.port;
-      const isName = typeof name === 'string' && !/^\d+$/.test(name);
-      const isDeclared = !isName || container.ports?.some((port) => port.name === name) === true;
-      return isDeclared ? [] : [{ path: `${role}.${action}.port`, name }];
-    }),
-  );
+      if (typeof name !== 'string' || /^\d+$/.test(name)) continue;
+      if (!container.ports?.some((port) => port.name === name))
+        undeclared.push({ path: `${role}.${action}.port`, name });
+    }
+  }
+  return undeclared;
 }

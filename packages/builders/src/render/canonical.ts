@@ -6,10 +6,12 @@
  */
 import { setField } from '../own-field.ts';
 
+const maxInsertionSort = 16;
+
 /** A fresh copy of `value` in canonical order. A date becomes its ISO string. */
 export function canonical<T>(value: T): T {
-  if (Array.isArray(value)) return value.filter((item) => item !== undefined).map(canonical) as T;
   if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return canonicalItems(value) as T;
   if (value instanceof Date) return value.toJSON() as T;
   const source = value as Record<string, unknown>;
   const copy: Record<string, unknown> = {};
@@ -20,10 +22,19 @@ export function canonical<T>(value: T): T {
   return copy as T;
 }
 
-/** Most objects are in order already; sorting copies. */
+function canonicalItems(list: readonly unknown[]): unknown[] {
+  const items = list.includes(undefined) ? list.filter((item) => item !== undefined) : list;
+  return items.map(canonical);
+}
+
+/** Most objects have a few keys, nearly in order. An insertion sort needs no memory for them, while `sort` allocates 1 kB. */
 function sorted(keys: string[]): string[] {
-  for (let i = 1; i < keys.length; i++) {
-    if (byRank(keys[i - 1] as string, keys[i] as string) > 0) return keys.toSorted(byRank);
+  if (keys.length > maxInsertionSort) return keys.sort(byRank);
+  for (let next = 1; next < keys.length; next++) {
+    const key = keys[next] as string;
+    let at = next;
+    for (; at > 0 && byRank(keys[at - 1] as string, key) > 0; at--) keys[at] = keys[at - 1] as string;
+    keys[at] = key;
   }
   return keys;
 }

@@ -17,17 +17,21 @@ const msPerUnit: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 };
-const term = /(\d+(?:\.\d*)?|\.\d+)(ns|[u\u00b5\u03bc]s|ms|s|m|h)/gy;
+const term = /(\d+(?:\.\d*)?|\.\d+)(ns|[u\u00b5\u03bc]s|ms|s|m|h)/y;
 /** Further digits are errors of binary fractions: 1.1 × 3,600,000 is not an integer. */
 const exactDigits = 15;
 
 /** The milliseconds of `text`, which may be negative. Undefined if it is not a duration. */
 export function parseGoDuration(text: string): number | undefined {
-  const terms = text.replace(/^[-+]/, '');
+  const terms = text.startsWith('-') || text.startsWith('+') ? text.slice(1) : text;
   if (terms === '0') return 0;
-  if (terms === '' || terms.replace(term, '') !== '') return undefined;
   let sum = 0;
-  for (const [, amount, unit = ''] of terms.matchAll(term)) sum += Number(amount) * Number(msPerUnit[unit]);
-  const ms = Number(sum.toPrecision(exactDigits));
+  term.lastIndex = 0;
+  do {
+    const [, amount, unit] = term.exec(terms) ?? [];
+    if (unit === undefined) return undefined;
+    sum += Number(amount) * Number(msPerUnit[unit]);
+  } while (term.lastIndex < terms.length);
+  const ms = Number.isInteger(sum) ? sum : Number(sum.toPrecision(exactDigits));
   return text.startsWith('-') ? -ms : ms;
 }
