@@ -10,7 +10,6 @@ import { type Duration, parseDuration } from '@k8sop/runtime';
 import type { CertificateSource, Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readRaftEnvironment } from '../../env.ts';
 import { assertSettings } from './main-thread/assert-settings.ts';
-import { openRaftElection } from './main-thread/raft-election.ts';
 import type { RaftSettings } from './protocol/raft-settings.ts';
 
 interface Choices {
@@ -169,7 +168,10 @@ export class RaftConfig implements Election {
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const settings = this.settings();
     const { tlsSecret: secretName } = readRaftEnvironment();
-    if (secretName === undefined || settings.tls.mode === 'disabled') return await openRaftElection(settings, ports);
+    if (secretName === undefined || settings.tls.mode === 'disabled') {
+      const { openRaftElection } = await import('./main-thread/raft-election.ts');
+      return await openRaftElection(settings, ports);
+    }
     const { openWithManagedCertificates } = await import('./main-thread/managed-certificates.ts');
     return await openWithManagedCertificates(settings, { secretName, files: settings.tls.files }, ports);
   }
