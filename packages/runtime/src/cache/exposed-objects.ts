@@ -30,8 +30,8 @@ export function copyForAuthor<T extends KubeObject>(object: T): T {
 function copyOf(value: object): object {
   if (Array.isArray(value)) return value.map((item: unknown) => (isNested(item) ? copyOf(item) : item));
   const copy: Record<string, unknown> = { ...value };
-  for (const name of Object.keys(copy)) {
-    const held = copy[name];
+  for (const name in value) {
+    const held = (value as Record<string, unknown>)[name];
     if (isNested(held)) copy[name] = copyOf(held);
   }
   return copy;

@@ -28,6 +28,7 @@ export const maxTriggers = 16;
 
 /** Appends `added` unless an equal cause is present or the list is full. */
 export function mergeTriggers(present: readonly Trigger[], added: readonly Trigger[]): readonly Trigger[] {
+  if (present.length === 0 && added.length === 1) return added;
   let merged = present;
   for (const trigger of added) {
     if (merged.length >= maxTriggers) break;

@@ -66,7 +66,7 @@ export function configurationOf<T extends KubeObject>(request: ApplyRequest<T>):
   return {
     subject: subjectOf(kind as ResourceKind, keyOf(desired), request),
     // Yielding is part of it: a field that was yielded is applied again when it is to be forced.
-    digest: hash('sha256', `${onConflict === 'yield'} ${text}`, 'base64'),
+    digest: hash('sha256', onConflict === 'yield' ? `yield ${text}` : text, 'base64'),
     text,
   };
 }
@@ -94,7 +94,7 @@ export class AppliedConfigurations {
   /** The last apply is intact in `live`. That spares the comparison until the object changes again. */
   confirm(subject: string, { metadata: { resourceVersion } }: KubeObject): void {
     const last = this.#entries.get(subject);
-    if (last === undefined || !isNewerVersion(resourceVersion, last.resourceVersion)) return;
+    if (last === undefined || last.resourceVersion === resourceVersion) return;
     this.#entries.delete(subject);
     this.#entries.set(subject, { ...last, resourceVersion });
   }

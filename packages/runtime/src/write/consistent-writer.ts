@@ -42,6 +42,7 @@ export class ConsistentWriter implements ObjectWriter {
   }
 
   apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {
+    if (!applyChannel.hasSubscribers) return this.#applies.apply(request);
     const { kind, controller, desired, subresource } = request;
     const { namespace, name = '' } = desired.metadata;
     const context = { controller, kind: kind.kind, resource: resourceName(kind), subresource, namespace, name };

@@ -84,10 +84,13 @@ type Place = Root | { readonly parent: Place; readonly name: string };
 function comparable(desired: KubeObject): JsonObject {
   const { apiVersion: _version, kind: _kind, metadata, ...rest } = asJson(desired);
   const { name: _name, namespace: _namespace, uid: _uid, resourceVersion: _rv, ...meta } = metadata as JsonObject;
-  const { annotations, ...others } = meta;
-  const { [fenceAnnotation]: fence, ...kept } = (annotations ?? {}) as JsonObject;
-  const applied = fence === undefined ? meta : { ...others, ...(isEmpty(kept) ? {} : { annotations: kept }) };
+  const applied = desired.metadata.annotations?.[fenceAnnotation] === undefined ? meta : withoutStamp(meta);
   return isEmpty(applied) ? rest : { ...rest, metadata: applied };
+}
+
+function withoutStamp({ annotations, ...others }: JsonObject): JsonObject {
+  const { [fenceAnnotation]: _stamp, ...kept } = annotations as JsonObject;
+  return isEmpty(kept) ? others : { ...others, annotations: kept };
 }
 
 function withoutFence(owned: FieldSet): FieldSet {
@@ -106,7 +109,8 @@ function withoutFence(owned: FieldSet): FieldSet {
 }
 
 function isEmpty(value: object): boolean {
-  return Object.keys(value).length === 0;
+  for (const _ in value) return false;
+  return true;
 }
 
 function valueMatches(
@@ -185,12 +189,16 @@ function isEmptyValue(value: JsonValue): boolean {
 }
 
 function objectMatches(desired: JsonObject, live: JsonObject, owned: FieldSet, at: Place): boolean {
-  const applied = Object.entries(desired).filter(([, value]) => value !== undefined) as [string, JsonValue][];
-  return (
-    applied.every(([name, value]) => valueMatches(value, live[name], owned[`f:${name}`], { parent: at, name })) &&
-    // An apply would remove what we own and no longer set.
-    Object.keys(owned).every((name) => name === '.' || (name.startsWith('f:') && desired[name.slice(2)] !== undefined))
-  );
+  let stillOwned = owned['.'] === undefined ? 0 : 1;
+  for (const name of Object.keys(desired)) {
+    const value = desired[name];
+    if (value === undefined) continue;
+    const node = owned[`f:${name}`];
+    if (!valueMatches(value, live[name], node, { parent: at, name })) return false;
+    if (node !== undefined) stillOwned++;
+  }
+  // An apply would remove what we own and no longer set.
+  return stillOwned === Object.keys(owned).length;
 }
 
 function listMatches(desired: JsonArray, live: JsonArray, owned: FieldSet, at: Place): boolean {

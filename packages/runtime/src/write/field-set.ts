@@ -177,7 +177,9 @@ export function hasKeys(
     return false;
   }
   const fields = item as JsonObject;
-  return Object.entries(keys).every(
-    ([name, value]) => fields[name] === value || (defaulted && fields[name] === undefined),
-  );
+  for (const name in keys) {
+    const isDefault = defaulted && fields[name] === undefined;
+    if (fields[name] !== keys[name] && !isDefault) return false;
+  }
+  return true;
 }

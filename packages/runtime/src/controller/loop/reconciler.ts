@@ -12,6 +12,7 @@ import { adoptFields } from '../children/adopted-fields.ts';
 import { mayHoldUnseen } from '../controller-spec.ts';
 import { finalizeObject, reportUnfinalizedChildren } from '../finalizers/finalization.ts';
 import { ensureFinalizer, releaseFinalizers } from '../finalizers/finalizer.ts';
+import { addFinalizerPatch } from '../finalizers/finalizer-patch.ts';
 import { logBlockingFinalizers } from '../finalizers/blocking-finalizers.ts';
 import { ownFinalizers, selectionMark } from '../finalizers/own-finalizers.ts';
 import { reportUnconverted, writableKind } from '../finalizers/unconverted-object.ts';
@@ -93,12 +94,20 @@ export class Reconciler {
 
   /** The finalizer comes first, so that `.onDelete()` also runs for an object that was always paused. */
   async #reconcileSelected(facts: ReconcileFacts, finalizers: readonly string[]): Promise<Result> {
-    const held = await this.#hold(facts, finalizers);
+    const held = this.#isHeld(facts.object, finalizers) ? facts.object : await this.#hold(facts, finalizers);
     if (held === undefined) return 'gone';
     const paused = pauseReason(held);
     if (paused !== undefined) return this.#pause.show({ ...facts, object: held }, paused).then(() => 'skipped');
     const object = this.#pause.isShownOn(held) ? await this.#resume({ ...facts, object: held }) : held;
     return object === undefined ? 'skipped' : this.#handle({ ...facts, object });
+  }
+
+  /** Whether `#hold` has nothing to do, as in most reconciles. */
+  #isHeld(object: KubeObject, finalizers: readonly string[]): boolean {
+    const { spec } = this.#environment;
+    const { finalizer, earlier } = spec;
+    if (earlier !== undefined || finalizers.some((name) => name !== finalizer)) return false;
+    return finalizer === undefined || addFinalizerPatch(object, finalizer, selectionMark(spec)) === undefined;
   }
 
   /** The object with our finalizer, and without what an earlier version left; undefined if it no longer exists. */
