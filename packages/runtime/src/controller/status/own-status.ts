@@ -40,16 +40,31 @@ function ownPart(value: JsonValue | undefined, place: Place): JsonValue | undefi
   const { applied, ours, schema } = place;
   if (ours === undefined || value === undefined) return undefined;
   // A content patch owns the defaults that the server has added to it.
-  if (applied === undefined && sameJson(value, schema?.default)) return undefined;
-  if (isLeaf(ours)) return isObject(value) && isGranular(place) ? {} : value;
+  if (applied === undefined && isDefault(value, schema)) return undefined;
+  if (isLeaf(ours)) return isObject(value) && wasAppliedEmpty(value, place) ? {} : value;
   if (Array.isArray(value)) return ownItems(value as JsonArray, ours, place);
   return isObject(value) ? ownEntries(value, place) : value;
 }
 
-/** Whether the entries of a map have separate owners. The leaf of such a map means that it was applied empty. */
-function isGranular({ theirs, schema }: Place): boolean {
-  if (schema === undefined) return !theirs.every(isLeaf);
-  return schema['x-kubernetes-map-type'] !== 'atomic';
+/**
+ * A leaf owns an atomic map with all its entries, or another map without any. The installed CRD may call a map atomic although the
+ * kind's schema does not, so only entries that are known not to be ours are left out.
+ */
+function wasAppliedEmpty(map: JsonObject, { theirs, schema }: Place): boolean {
+  if (!theirs.every(isLeaf)) return true;
+  if (schema === undefined || schema['x-kubernetes-map-type'] === 'atomic') return false;
+  return hasOnlyDefaults(map, schema);
+}
+
+function hasOnlyDefaults(map: JsonObject, { properties }: Schema): boolean {
+  return Object.keys(map).every((name) => isDefault(map[name], properties?.[name]));
+}
+
+/** A default of `{}` gets the defaults of its fields. */
+function isDefault(value: JsonValue | undefined, schema: Schema | undefined): boolean {
+  if (schema?.default === undefined) return false;
+  if (sameJson(value, schema.default)) return true;
+  return sameJson(schema.default, {}) && isObject(value) && hasOnlyDefaults(value, schema);
 }
 
 function ownEntries(map: JsonObject, place: Place): JsonObject {
