@@ -149,3 +149,12 @@ describe('with adoption off, a new owner of the same name reclaims', { timeout: 
     expect(repaired.get('a')?.metadata).toMatchObject({ uid: child.metadata.uid, ownerReferences: [{ uid }] });
   });
 });
+
+it("takes over the finalizer that a child's manifest sets, so that a later apply removes it, and no other", async () => {
+  const operator = sites(async (ctx) => void (await ctx.apply(map('a', { finalizers: ctx.resource.spec.pages }))));
+  await using t = await testOperator(operator.adoptFrom({ fieldManagers: ['test'] }), options);
+  await after(t, map('a', { finalizers: ['example.com/ours', 'example.com/theirs'] }));
+  await after(t, site('example.com/ours'));
+  await after(t, site());
+  expect((await t.get(ConfigMap, 'a'))?.metadata.finalizers).toEqual(['example.com/theirs']);
+});

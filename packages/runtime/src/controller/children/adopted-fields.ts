@@ -9,23 +9,24 @@ import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { derivedManager, type FieldSet, isLeaf, unionOf } from '../../write/field-set.ts';
+import { derivedManager, type FieldSet, isLeaf, setItems, unionOf } from '../../write/field-set.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import { type FinalizerPorts, patchWithRetry } from '../finalizers/finalizer.ts';
 import { accessTo, type Actor } from './object-access.ts';
 
 /**
  * The object after `actor` has taken over the fields that it may; undefined if it no longer exists. Sends nothing if
- * there are none.
+ * there are none. `finalizers`: those that our manifest sets, which are the only ones that it takes over.
  */
 export async function adoptFields<T extends KubeObject>(
   ports: FinalizerPorts,
   kind: ResourceKind<T>,
   object: T,
   actor: Actor,
-  options: WriteOptions,
+  options: WriteOptions & { readonly finalizers?: readonly string[] | undefined },
 ): Promise<T | undefined> {
-  const build = (present: KubeObject): readonly JsonPatchOperation[] | undefined => adoptionPatch(present, actor);
+  const build = (present: KubeObject): readonly JsonPatchOperation[] | undefined =>
+    adoptionPatch(present, actor, options.finalizers);
   if (actor.spec.earlier?.fieldManagers === undefined || build(object) === undefined) return object;
   // The cache lacks some entries of other managers, which have to stay.
   const live = await ports.client.get(kind, keyOf(object), { signal: options.signal });
@@ -34,18 +35,25 @@ export async function adoptFields<T extends KubeObject>(
 }
 
 /** Undefined when there is no entry to take over. */
-function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOperation[] | undefined {
+function adoptionPatch(
+  object: KubeObject,
+  actor: Actor,
+  finalizers: readonly string[] = [],
+): readonly JsonPatchOperation[] | undefined {
   const { managedFields = [], resourceVersion, creationTimestamp = '' } = object.metadata;
   const { fieldManager: own, earlier } = actor.spec;
   const { takeOver, claim } = accessTo(object, actor);
   const isTaken = ({ manager = '', subresource, fieldsV1 }: ManagedFieldsEntry): boolean =>
     earlier?.fieldManagers?.some((name) => manager === name || manager === derivedManager(name, 'apply')) === true &&
     takeOver === (subresource === 'status' ? 'status' : 'all') &&
-    !isLeaf(withoutFinalizers(fieldsV1 as FieldSet));
+    !isLeaf(split(fieldsV1 as FieldSet, finalizers).taken);
   const isOwn = ({ manager, operation }: ManagedFieldsEntry): boolean => manager === own && operation === 'Apply';
   const taken = managedFields.filter(isTaken);
   if (taken.length === 0) return undefined;
-  const adopted = taken.map((entry) => ({ ...entry, fieldsV1: withoutFinalizers(entry.fieldsV1 as FieldSet) }));
+  const adopted = taken.map((entry) => ({ ...entry, fieldsV1: split(entry.fieldsV1 as FieldSet, finalizers).taken }));
+  const left = taken
+    .map((entry) => ({ ...entry, fieldsV1: split(entry.fieldsV1 as FieldSet, finalizers).left }))
+    .filter(({ fieldsV1 }) => !isLeaf(fieldsV1));
   // Until the apply has added the owner, only the time of our entry shows that the object is ours.
   const time = claim === 'reclaimed' ? { time: creationTimestamp } : {};
   const merged = new Map<string, ManagedFieldsEntry>();
@@ -60,17 +68,25 @@ function adoptionPatch(object: KubeObject, actor: Actor): readonly JsonPatchOper
     {
       op: 'replace',
       path: '/metadata/managedFields',
-      value: [...merged.values(), ...taken.flatMap(onlyFinalizers), ...others],
+      value: [...merged.values(), ...left, ...others],
     },
   ];
 }
 
-function withoutFinalizers({ 'f:metadata': metadata = {}, ...rest }: FieldSet = {}): FieldSet {
-  const { 'f:finalizers': _, ...kept } = metadata;
-  return isLeaf(kept) ? rest : { ...rest, 'f:metadata': kept };
+/** Leaves the finalizers that are not `ours`, and takes all else. */
+function split(fields: FieldSet | undefined, ours: readonly string[]): Record<'taken' | 'left', FieldSet> {
+  const { 'f:metadata': { 'f:finalizers': finalizers = {}, ...metadata } = {}, ...rest } = fields ?? {};
+  const names = setItems(finalizers) as string[];
+  const others = isLeaf(metadata) ? rest : { ...rest, 'f:metadata': metadata };
+  return {
+    taken: unionOf(others, finalizerFields(names.filter((name) => ours.includes(name)))),
+    left: finalizerFields(names.filter((name) => !ours.includes(name))),
+  };
 }
 
-function onlyFinalizers(entry: ManagedFieldsEntry): ManagedFieldsEntry[] {
-  const finalizers = (entry.fieldsV1 as FieldSet)['f:metadata']?.['f:finalizers'];
-  return finalizers === undefined ? [] : [{ ...entry, fieldsV1: { 'f:metadata': { 'f:finalizers': finalizers } } }];
+function finalizerFields(names: readonly string[]): FieldSet {
+  if (names.length === 0) return {};
+  return {
+    'f:metadata': { 'f:finalizers': Object.fromEntries(names.map((name) => [`v:${JSON.stringify(name)}`, {}])) },
+  };
 }

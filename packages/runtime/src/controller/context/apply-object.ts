@@ -106,7 +106,8 @@ export class ObjectApplier {
     try {
       if (inherited !== undefined) {
         await admit(inherited);
-        await adoptFields(this.#environment, kind, inherited, actor, this.#reconcile.write);
+        const { finalizers } = desired.metadata;
+        await adoptFields(this.#environment, kind, inherited, actor, { ...this.#reconcile.write, finalizers });
       }
       ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead }));
     } catch (rejection) {
