@@ -62,3 +62,17 @@ it('deletes what another client keeps creating without a delay', async () => {
   for (const _ of [1, 2, 3, 4]) expect(await after(t, map('p0'))).toEqual([]);
   expect(log.lines.filter(isBackoff)).toEqual([]);
 });
+
+it('runs different tasks in turn under one name without a delay', async () => {
+  const log = new CapturedLog();
+  let task = 0;
+  const operator = sites(async (ctx) => {
+    for (const _ of await ctx.list(ConfigMap, { labels: 'done' })) await deleteFirst(ctx).then(() => task++);
+    await ctx.apply(new ConfigMap('p0').data('task', String(task)));
+  });
+  await using t = await testOperator(operator.logger(log.logger()), options);
+  await after(t, site());
+  for (const _ of [1, 2, 3, 4]) await after(t, map('p0', { labels: { done: 'yes' } }));
+  expect(task).toBe(4);
+  expect(log.lines.filter(isBackoff)).toEqual([]);
+});

@@ -124,12 +124,12 @@ export class ApplyWriter {
     return { object, outcome, undoneBy };
   }
 
-  #noteCreation<T extends KubeObject>({ request, configuration: { subject } }: Apply<T>, object: T): void {
-    const { deletedBy } = this.#ports;
-    const deleter = deletedBy.get(subject);
-    if (deleter === undefined || request.dryRun === true) return;
-    deletedBy.delete(subject);
-    if (deleter === request.runOf) request.onRecreated?.(object);
+  #noteCreation<T extends KubeObject>({ request, configuration: { subject, digest } }: Apply<T>, object: T): void {
+    const { deletedApplies } = this.#ports;
+    const deleted = deletedApplies.get(subject);
+    if (deleted === undefined || request.dryRun === true) return;
+    deletedApplies.delete(subject);
+    if (deleted.runOf === request.runOf && deleted.digest === digest) request.onRecreated?.(object);
   }
 
   /** Sends the rare requests that have to precede an apply. Returns the object after them. */

@@ -15,6 +15,7 @@ import type { OwnWrites } from './own-writes.ts';
 import { PatchWriter } from './patch-writer.ts';
 import { WriteCaches } from './write-caches.ts';
 import { WriteMetrics } from './write-metrics.ts';
+import type { DeletedApply } from './write-ports.ts';
 
 export interface ConsistentWriterOptions {
   readonly client: KubeClient;
@@ -34,8 +35,8 @@ export class ConsistentWriter implements ObjectWriter {
     this.#metrics = new WriteMetrics(metrics);
     const caches = new WriteCaches(informers);
     const configurations = new AppliedConfigurations((kind, key) => caches.mayExist(kind, key));
-    const deletedBy = new BoundedMap<string>(10_000);
-    const ports = { client, caches, ownWrites, configurations, deletedBy, metrics: this.#metrics };
+    const deletedApplies = new BoundedMap<DeletedApply>(10_000);
+    const ports = { client, caches, ownWrites, configurations, deletedApplies, metrics: this.#metrics };
     this.#applies = new ApplyWriter(ports);
     this.#patches = new PatchWriter(ports);
     this.#deletes = new DeleteWriter(ports);

@@ -24,20 +24,21 @@ export class DeleteWriter {
     key: ObjectKey,
     options: WriteOptions & DeleteOptions,
   ): Promise<DeleteResult<T>> {
-    const { client, caches, configurations, deletedBy } = this.#ports;
+    const { client, caches, configurations, deletedApplies } = this.#ports;
     const { dryRun, uid, runOf, propagationPolicy = 'Background' } = options;
     const id = subjectOf(kind as ResourceKind, key, {});
     const maySkip = dryRun !== true && uid === undefined;
     if (maySkip && this.#absent.get(id) === true && caches.isAbsent(kind, key)) return { outcome: 'absent' };
 
     const subject = subjectOf(kind as ResourceKind, key, options);
+    const digest = configurations.last(subject)?.digest;
     configurations.forget(subject);
     const cachedUid = caches.get(kind, key)?.metadata.uid;
     const result = await client.delete(kind, key, { ...options, propagationPolicy });
     if (dryRun === true) return result;
 
     const { outcome, object } = result;
-    if (outcome !== 'absent' && runOf !== undefined) deletedBy.set(subject, runOf);
+    if (outcome !== 'absent' && digest !== undefined) deletedApplies.set(subject, { runOf, digest });
     if (outcome !== 'terminating') this.#absent.set(id, true);
     if (outcome === 'terminating' && object !== undefined) caches.show(kind, object);
     else caches.hide(kind, key, result.uid ?? uid ?? (outcome === 'absent' ? cachedUid : undefined));

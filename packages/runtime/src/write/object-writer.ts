@@ -30,7 +30,7 @@ export interface WriteOptions extends MutationOptions {
   readonly runOf?: string;
   /** Called when the write has restored what another writer had undone. */
   readonly onUndone?: (undone: Undone) => void;
-  /** Called when an apply has created an object that a reconcile of `runOf` had deleted. */
+  /** Called when an apply has created an object that a reconcile of `runOf` had deleted, from the same manifest. */
   readonly onRecreated?: (object: KubeObject) => void;
 }
 

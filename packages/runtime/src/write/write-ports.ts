@@ -5,13 +5,19 @@ import type { OwnWrites } from './own-writes.ts';
 import type { WriteCaches } from './write-caches.ts';
 import type { WriteMetrics } from './write-metrics.ts';
 
+/** The reconcile of `runOf` has deleted an object that had the applied configuration `digest`. */
+export interface DeletedApply {
+  readonly runOf: string | undefined;
+  readonly digest: string;
+}
+
 /** The parts that applies, patches and deletes share. */
 export interface WritePorts {
   readonly client: KubeClient;
   readonly caches: WriteCaches;
   readonly ownWrites: OwnWrites;
   readonly configurations: AppliedConfigurations;
-  /** By the subject of an apply: the key of the object whose reconcile has deleted it. */
-  readonly deletedBy: BoundedMap<string>;
+  /** By the subject of the apply. */
+  readonly deletedApplies: BoundedMap<DeletedApply>;
   readonly metrics: WriteMetrics;
 }
