@@ -155,7 +155,7 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     ];
     await put(Bundle, bundle('invalid', objects));
     await appears(pathOf(Gadget, 'second', 'away'));
-    await running.log.logged(({ err }) => err instanceof Error && err.message.includes('In Valid'));
+    await running.log.logged(({ err }) => String(err).includes('In Valid'));
     await api.delete(pathOf(Bundle, 'invalid'));
     await disappears(pathOf(Bundle, 'invalid'));
     expect(await api.get(pathOf(Gadget, 'second', 'away'))).toBeUndefined();

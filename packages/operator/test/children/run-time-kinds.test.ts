@@ -148,6 +148,12 @@ describe('discovery', () => {
       expect(paths.filter((path) => path === `/apis/${Gadget.apiVersion}`)).toHaveLength(1);
     }));
 
+  it('makes ctx.prune wait for an apply whose kind is not resolved yet', () =>
+    inReconcile(async (ctx) => {
+      const results = await Promise.allSettled([ctx.apply({ ...gadget('one'), kind: 'Other' }), ctx.prune(allowed)]);
+      expect(results[1]).toMatchObject({ reason: { code: 'KIND_UNKNOWN' } });
+    }));
+
   it('remembers neither a failure nor a miss', () =>
     inReconcile(async (ctx, t) => {
       t.api.inject({ path: `/apis/${Gadget.apiVersion}` }, { status: 403, times: 1 });
