@@ -104,6 +104,16 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
+  it('warns who can use the permissions of kindsIn, and uninstalls their wildcard role', async () => {
+    await using t = await startCluster();
+    const bundles = join(import.meta.dirname, 'fixtures/bundle-operator.ts');
+    expect(await t.run('deploy', bundles, '--no-build', '--image=bundle:1')).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^k8sop deploy: warning: whoever can write a Bundle .* Secrets and pods\/exec/),
+    });
+    expect(await t.run('uninstall', bundles, '--yes')).toMatchObject({ code: 0 });
+  });
+
   it('asks about ctx.replicated by name, but not in a release that only scales', async () => {
     await using t = await startCluster();
     const replicated = join(import.meta.dirname, 'fixtures/replicated-operator.ts');

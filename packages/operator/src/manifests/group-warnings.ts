@@ -1,6 +1,11 @@
 /** Warns that `kindsIn` lends the operator's RBAC permissions to its users. */
-import type { DeployedSpec } from '../operator-settings.ts';
+import { type DeployedSpec, partsOf } from '../operator-settings.ts';
 import { groupPermissionsOf } from './rbac.ts';
+
+/** The warnings of an operator, or of all operators of a manager. */
+export function permissionWarnings(operator: object): readonly string[] {
+  return partsOf(operator).controllers.flatMap(({ spec }) => groupWarnings(spec));
+}
 
 export function groupWarnings(spec: DeployedSpec): readonly string[] {
   const permissions = groupPermissionsOf(spec);

@@ -6,6 +6,7 @@ export { openDefaultLogger } from '../default-logger.ts';
 export { readEnvironment } from '../env.ts';
 export { finalizersAnnotation, namespaceSelectorsAnnotation } from '../manifests/scope-annotations.ts';
 export { electionRoles, keepsElection, lockOf } from '../manifests/election-role.ts';
+export { permissionWarnings } from '../manifests/group-warnings.ts';
 export { withoutBaseline } from './baseline.ts';
 export { describeFields, fieldChanges } from './findings/field-changes.ts';
 export { assertHarmlessEntries } from './findings/harmless.ts';

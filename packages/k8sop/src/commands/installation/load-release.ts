@@ -2,7 +2,14 @@
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { DeployOptions } from '@k8sop/operator';
-import { environmentOf, type Finder, type OperatorNeeds, operatorNeeds, SecretMask } from '@k8sop/operator/plan';
+import {
+  environmentOf,
+  type Finder,
+  type OperatorNeeds,
+  operatorNeeds,
+  permissionWarnings,
+  SecretMask,
+} from '@k8sop/operator/plan';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { literalVariables, loadWithEnvironment, variableList, withEnvironment } from '../manifest-options.ts';
@@ -10,7 +17,7 @@ import { HandlerProcess } from '../plan/handler-process.ts';
 import { type Cluster, ignoring } from './cluster.ts';
 
 /**
- * Returns the operator's kinds, and a function that makes the manifests for an image. The module also sees the user's shell, so a second
+ * Returns the operator's kinds and warnings, and a function that makes the manifests for an image. The module also sees the user's shell, so a second
  * load without it checks that the shell does not change what the operator watches.
  * @throws CommandError `MODULE_INVALID`
  */
@@ -19,7 +26,11 @@ export async function loadManifests(
   options: DeployOptions,
   cluster: Cluster,
   allowRead: readonly string[] = [],
-): Promise<{ kinds: OperatorNeeds['kinds']; manifestsFor: (image: string | undefined) => Promise<Manifests> }> {
+): Promise<{
+  kinds: OperatorNeeds['kinds'];
+  warnings: readonly string[];
+  manifestsFor: (image: string | undefined) => Promise<Manifests>;
+}> {
   const { envFrom = [], namespace = options.name } = options;
   const env = variableList(options.env).filter(
     ({ valueFrom }) => valueFrom?.secretKeyRef ?? valueFrom?.configMapKeyRef,
@@ -67,6 +78,7 @@ export async function loadManifests(
   }
   return {
     kinds: inShell.kinds,
+    warnings: permissionWarnings(operator),
     manifestsFor: (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) })),
   };
 }

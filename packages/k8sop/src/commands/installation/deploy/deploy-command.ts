@@ -31,11 +31,11 @@ export const deployCommand: Command = {
 async function deploy(args: DeployArguments, output: Output, signal: AbortSignal): Promise<void> {
   await using connection = await connect('deploy', args, output, signal);
   const { cluster } = connection;
-  const { kinds, manifestsFor } = await loadManifests(args.file, args.manifests, cluster, args.allowRead);
+  const { kinds, warnings, manifestsFor } = await loadManifests(args.file, args.manifests, cluster, args.allowRead);
   const bundle = await manifestsFor(args.manifests.image);
   const unbuilt = releaseOf(bundle);
   connection.announce(nameOf(unbuilt.workload));
-  for (const line of args.warnings) cluster.session.warn(line);
+  for (const line of [...args.warnings, ...warnings]) cluster.session.warn(line);
   for (const line of remindersOf(bundle, args.manifests)) output.err(`k8sop deploy: ${line}\n`);
 
   const version = await cluster.request((options) => cluster.client.serverVersion(options));
