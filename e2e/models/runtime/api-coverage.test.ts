@@ -46,12 +46,8 @@ function membersOf(type: string): readonly (readonly [name: string, declaration:
     const name = /^(?:readonly )?(\w+)[?:(<]/.exec(declaration)?.[1];
     return name === undefined || name === 'constructor' ? [] : [[name, declaration] as const];
   });
-  const base = /^(?:<.*?>)? extends (\w+)(?:<K>)? $/.exec(heritage)?.[1];
-  return [
-    ...own,
-    ...pickedIn(heritage).map((name) => [name, ''] as const),
-    ...(base === undefined ? [] : membersOf(base)),
-  ];
+  const bases = /^(?:<.*?>)? extends ([\w, ]+)(?:<K>)? $/.exec(heritage)?.[1]?.split(', ') ?? [];
+  return [...own, ...pickedIn(heritage).map((name) => [name, ''] as const), ...bases.flatMap(membersOf)];
 }
 
 function pickedIn(text: string): readonly string[] {

@@ -11,6 +11,7 @@ import {
 } from '@k8sop/runtime';
 import type { ManualClock } from '@k8sop/runtime/testing';
 import { partsOf } from '../../../packages/operator/src/operator-settings.ts';
+import { LocalRaft } from '../../../packages/operator/src/testing/local-raft.ts';
 import { MovableClock } from '../../../packages/operator/src/testing/movable-clock.ts';
 import type { Interference } from '../../../packages/operator/src/testing/operator-client.ts';
 import { OperatorLog } from '../../../packages/operator/src/testing/operator-log.ts';
@@ -94,7 +95,7 @@ export class RestartingOperator implements AsyncDisposable {
     const controllers = operators().flatMap((operator) => partsOf(operator).controllers);
     using _mode = withNodeEnv(isProduction === true ? 'production' : 'test');
     return new OperatorProcess(
-      { log, auth, webhooks: undefined, withinMs: 60_000, clock: new MovableClock(clock) },
+      { log, auth, webhooks: undefined, withinMs: 60_000, clock: new MovableClock(clock), raft: new LocalRaft() },
       { controllers, settings: { name: 'model' } },
       {
         write: (_, send) => send(),
