@@ -102,11 +102,14 @@ class Run implements AsyncDisposable {
   async finish(): Promise<void> {
     const { writes, violations } = this.#invariants;
     await this.#rest();
-    for (const round of [0, 1, 2, 3]) {
-      if (round === 1) writes.length = 0;
+    const resyncAndWait = (seconds: number): Promise<void> => {
       for (const resync of this.#journal.resyncs) resync();
-      await this.#wait(5);
-    }
+      return this.#wait(seconds);
+    };
+    await resyncAndWait(5);
+    writes.length = 0;
+    // Briefly, because `Condition.readyAs` changes once a child has been silent for a minute.
+    for (const seconds of [1, 2, 2]) await resyncAndWait(seconds);
     if (writes.length > 0)
       violations.push({ invariant: 'quiet-at-rest', detail: `at rest it writes ${writes.join()}` });
   }
