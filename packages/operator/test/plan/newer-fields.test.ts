@@ -1,6 +1,11 @@
 /** `no-false-all-clear` on a cluster whose built-in kinds have fields that k8sop does not know. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Container, Deployment } from '@k8sop/builders';
+import { kubernetesMinor } from '@k8sop/builders/schema';
 import { customResource, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
+import { saveSnapshot } from '@k8sop/operator/plan';
 import { planUpdate, testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { beforeAll, expect, it } from 'vitest';
@@ -47,8 +52,24 @@ it.each<[string, Step]>([
   ['an apply whose error is caught', (ctx) => ctx.apply(web.patch(addition)).catch(() => {})],
   ['a merge patch', ({ client, signal }) => client.mergePatch(Deployment, key, { spec: { future: 1 } }, { signal })],
   ['a JSON patch', ({ client, signal }) => client.jsonPatch(Deployment, key, addition, { signal })],
-])('reports a newer field in %s as unknown', async (_, step) => {
-  expect(await findings(step, stored)).toEqual([
+])('reports a newer field in %s as unknown if an object has it', async (_, step) => {
+  expect(await findings(step, stored.replace('"minReadySeconds":', '"future":1,$&'))).toEqual([
     expect.stringMatching(/^unknown: sets spec.future of a Deployment, which Kubernetes 1\.\d+, /),
   ]);
+});
+
+it.each([
+  ['fails', undefined],
+  ['fails', `v${kubernetesMinor}.9`],
+  ['unknown', 'v1.100.0-eks'],
+])('reports a field that no object has as %s on Kubernetes %s', async (action, serverVersion) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'k8sop-plan-'));
+  const from = join(folder.path, 'snapshot.json');
+  const snapshot = { source: '', objects: JSON.parse(stored) as KubeObject[], coverage: undefined, serverVersion };
+  await saveSnapshot(from, snapshot, { secrets: false, signal: new AbortController().signal });
+  const plan = await planUpdate(
+    release((ctx) => ctx.apply(web.patch(addition))),
+    { from },
+  );
+  expect(plan.findings.filter(({ summary }) => summary.includes('future'))).toMatchObject([{ action }]);
 });

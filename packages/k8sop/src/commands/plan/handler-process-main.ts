@@ -93,13 +93,14 @@ export const planHandlersCommand: Command = {
       const objects: KubeObject[] = [];
       let request = await next();
       for (; 'objects' in request; request = await next()) objects.push(...request.objects);
-      const { source, coverage, findings, asksServer, logs, ...settings } = (request as { simulate: SimulateRequest })
-        .simulate;
+      const { source, coverage, serverVersion, findings, asksServer, logs, ...settings } = (
+        request as { simulate: SimulateRequest }
+      ).simulate;
       for (const object of objects) mask.addObject(object);
       const knownSecrets = mask.values.length;
       const plan = await simulate(
         operator,
-        { source, coverage, objects },
+        { source, coverage, serverVersion, objects },
         {
           ...settings,
           findings: [...findings, ...ofGuard],

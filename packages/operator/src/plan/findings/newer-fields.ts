@@ -6,6 +6,7 @@ import type { KubeObject as Manifest } from '@k8sop/builders';
 import { kubernetesMinor, unknownFields } from '@k8sop/builders/schema';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
 import type { WriteRequest } from '../input/server-dry-run.ts';
+import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, subjectOf } from '../plan.ts';
 
 const notKnown = `which Kubernetes ${kubernetesMinor}, the version that the plan simulates, does not have`;
@@ -23,11 +24,27 @@ export function ownedNewerFields(objects: readonly KubeObject[], specs: readonly
   });
 }
 
+type FieldTest = (path: string) => boolean;
+
+/** Whether the cluster may have a field that the embedded API server lacks. Otherwise the field is misspelled, and the copy is right. */
+export function newerFieldTest({ serverVersion = '', objects }: Snapshot): FieldTest {
+  const minorOf = (version: string): number => Number(version.split('.')[1]);
+  if (minorOf(serverVersion) > minorOf(kubernetesMinor)) return () => true;
+  // Kinds share types at different paths, such as the spec of a pod.
+  const nameOf = (path: string): string | undefined => path.split('.').at(-1);
+  let stored: ReadonlySet<string | undefined> | undefined;
+  return (path) => {
+    stored ??= new Set(objects.flatMap((object) => unknownFields(object as Manifest)).map((one) => nameOf(one.path)));
+    return stored.has(nameOf(path));
+  };
+}
+
 /** One reason for each such field that `request` sets or removes. */
-export function writtenNewerFields(request: WriteRequest): readonly string[] {
+export function writtenNewerFields(request: WriteRequest, isNewer: FieldTest): readonly string[] {
   const { apiVersion, kind } = request.kind;
   return contentsOf(request)
     .flatMap((content) => unknownFields({ ...(content as Manifest), apiVersion, kind }))
+    .filter(({ path }) => isNewer(path))
     .map(({ path }) => `sets ${path} of a ${kind}, ${notKnown}; check the spelling, or upgrade k8sop`);
 }
 

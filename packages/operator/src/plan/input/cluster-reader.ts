@@ -2,7 +2,14 @@
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import * as builtIn from '@k8sop/builders/kinds';
 import { CustomResourceDefinition, Deployment, kindOf, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
-import { isStatusError, type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
+import {
+  isStatusError,
+  type HttpKubeClient,
+  type KubeClient,
+  type KubeObject,
+  type ResourceKind,
+  RuntimeError,
+} from '@k8sop/runtime';
 import { gateKinds } from '../findings/admission-gates.ts';
 import { apiGroup, groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, grantKinds, installedGrants, scopeCoverage } from './installed-scope.ts';
@@ -14,7 +21,8 @@ import type { Coverage, Snapshot } from './snapshot.ts';
 
 const pageSize = 500;
 
-type ReadOnlyClient = Pick<KubeClient, 'listPage' | 'get' | 'servedVersions'>;
+type ReadOnlyClient = Pick<KubeClient, 'listPage' | 'get' | 'servedVersions'> &
+  Partial<Pick<HttpKubeClient, 'serverVersion'>>;
 type Scope = Pick<Coverage, 'namespaces' | 'names'>;
 
 export interface ClusterReaderOptions {
@@ -97,6 +105,7 @@ export class ClusterReader {
     return {
       source,
       objects: distinct([...copies, ...scope].flatMap(({ objects }) => objects)),
+      serverVersion: await this.#client.serverVersion?.({ signal: this.#options.signal }),
       coverage: [
         ...copies.map(({ coverage }) => coverage),
         ...(denied ? [{ kind: scopeCoverage, ...everything, result: 'forbidden' } as const] : []),

@@ -18,7 +18,7 @@ const fixedAdvice =
   /^(this line|this is a template|this command needs|lines end|Tabs are|aliases expand|values are nested)/;
 
 interface SnapshotFile {
-  readonly k8sop?: { readonly format?: unknown; readonly coverage?: unknown };
+  readonly k8sop?: { readonly format?: unknown; readonly coverage?: unknown; readonly serverVersion?: unknown };
   readonly items?: unknown;
 }
 
@@ -30,8 +30,8 @@ export interface SaveOptions {
 
 /** Writes the file completely or not at all. Only its owner can read it. @throws RuntimeError `PLAN_FAILED` */
 export async function saveSnapshot(file: string, snapshot: Snapshot, { secrets, signal }: SaveOptions): Promise<void> {
-  const { source, coverage, objects } = snapshot;
-  const header = { format: formatVersion, source, savedAt: new Date().toISOString(), coverage };
+  const { source, coverage, serverVersion, objects } = snapshot;
+  const header = { format: formatVersion, source, savedAt: new Date().toISOString(), serverVersion, coverage };
   function* lines(): Generator<string> {
     yield `{"apiVersion":"v1","kind":"List","k8sop":${JSON.stringify(header)},"items":[`;
     for (const [index, object] of objects.entries()) {
@@ -64,7 +64,8 @@ export async function readSnapshot(path: string): Promise<Snapshot> {
     if (objects.length === 0) throw invalid(`${path} has no objects; ${howToSave}`);
     assertManagedFields(path, objects);
   }
-  return { source: path, objects, coverage: recorded.length === 0 ? undefined : recorded.flat() };
+  const serverVersion = parts.find((part) => part.serverVersion !== undefined)?.serverVersion;
+  return { source: path, serverVersion, objects, coverage: recorded.length === 0 ? undefined : recorded.flat() };
 }
 
 /** Without managedFields, server-side apply removes nothing, so a field that the new version omits would look unchanged. */
@@ -110,7 +111,8 @@ async function readOne(file: string): Promise<Snapshot> {
   if (header === undefined && objects.some(wasWritten)) assertManagedFields(file, objects);
   const coverage = header?.coverage;
   if (coverage === undefined || (Array.isArray(coverage) && coverage.every(isCoverage))) {
-    return { source: file, objects, coverage };
+    const serverVersion = typeof header?.serverVersion === 'string' ? header.serverVersion : undefined;
+    return { source: file, serverVersion, objects, coverage };
   }
   throw invalid(`${file} has a corrupt header; save it again`);
 }

@@ -19,6 +19,8 @@ export interface Snapshot {
   readonly objects: readonly KubeObject[];
   /** Undefined for the output of kubectl, which does not record what was requested. */
   readonly coverage: readonly Coverage[] | undefined;
+  /** Such as `v1.34.3`, if it is known. */
+  readonly serverVersion?: string | undefined;
 }
 
 export interface SecretObject extends KubeObject {

@@ -22,7 +22,7 @@ import { type DraftFinding, maskedFinding, uncertain } from '../findings/draft-f
 import { Harmless } from '../findings/harmless.ts';
 import { InputGaps } from '../findings/input-gaps.ts';
 import { installationFindings, ownConfigurations } from '../findings/installation-findings.ts';
-import { ownedNewerFields, writtenNewerFields } from '../findings/newer-fields.ts';
+import { newerFieldTest, ownedNewerFields, writtenNewerFields } from '../findings/newer-fields.ts';
 import { nextEditFindings } from '../findings/next-edits.ts';
 import { objectFinding } from '../findings/object-findings.ts';
 import { predecessorFindings } from '../findings/predecessor-findings.ts';
@@ -216,6 +216,7 @@ class Simulation {
   }
 
   #runOperator({ copy, webhooks, onSynced, signal }: OperatorStart): Promise<void> {
+    const isNewer = newerFieldTest(this.#subject.snapshot);
     const Client = reportingClient(
       (write) => {
         this.#monitor.noteWrite();
@@ -224,7 +225,7 @@ class Simulation {
       },
       (object, { details }) => this.#changes.rejections.set(objectId(object), details.causes ?? []),
       (request) => {
-        for (const reason of writtenNewerFields(request)) this.#unknowns.add(reason);
+        for (const reason of writtenNewerFields(request, isNewer)) this.#unknowns.add(reason);
       },
     );
     const lacksData = this.#gaps.hasUnread || this.#omitted.size > 0;
