@@ -24,11 +24,11 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 /** The engine fails for the subcommand `failing`, and for a push to that image. */
-async function install(engine: string, failing = ''): Promise<void> {
+async function install(engine: string, failing = '', rejection = 'the tag is immutable'): Promise<void> {
   const script = `#!/bin/sh
     (IFS='|'; echo "${engine}|$*") >>"$PATH/calls"
     [ "$1" != '${failing}' ] || { echo 'step 1'; echo '${failing} has failed' >&2; exit 1; }
-    case "$*" in *push*' ${failing}' | *push*'//${failing}') echo 'the tag is immutable' >&2; exit 1 ;; esac
+    case "$*" in *push*' ${failing}' | *push*'//${failing}') echo '${rejection}' >&2; exit 1 ;; esac
     for arg; do case $arg in --digestfile=*) echo ${digest} >"\${arg#*=}" ;; esac; done
     echo '1: digest: ${digest} size: 1234'`;
   await writeFile(join(folder, engine), script, { mode: 0o755 });
@@ -119,6 +119,15 @@ it.each([
   const built = await build({ platform, onWarning: (text) => warnings.push(text) });
   expect(built.image).toBe(`registry.example.com/shop@${digest}`);
   expect(warnings).toEqual([expect.stringContaining('the tag is immutable')]);
+});
+
+it.each([
+  [image, 'received unexpected HTTP status: 503 Service Unavailable'],
+  [image, '5f70bf18a086: Layer already exists\nunauthorized: authentication required'],
+  ['example.com/immutable:1', 'Put https://example.com/v2/immutable/manifests/1: EOF'],
+])('fails if the push of %s fails with %j', async (name, rejection) => {
+  await install('docker', name, rejection);
+  await expect(build({ image: name })).rejects.toMatchObject({ code: 'PUSH_FAILED' });
 });
 
 it('skips an engine whose daemon is stopped, unless --engine names it', async () => {

@@ -44,6 +44,8 @@ export interface PushedImage {
 type Purpose = readonly [code: CommandErrorCode, verb: string];
 
 const building: Purpose = ['BUILD_FAILED', 'build the image'];
+/** How registries word the rejection. The space keeps the name of an image from matching. */
+const immutableTag = / immutab(le|ility)(?![\w/-]|[.:]\w)|cannot be overwritten|does not allow updating/i;
 
 /**
  * Unchanged sources give the same digest, as long as the engine keeps its cache. The digest is that of a push under a tag of the build's
@@ -96,10 +98,11 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
 async function pushOwnTag(engine: string, args: readonly string[], options: ImageOptions): Promise<string> {
   const { image, signal, onWarning } = options;
   try {
-    await run(engine, args, options, ['PUSH_FAILED', `move the tag of ${image}, which may be immutable`]);
+    await run(engine, args, options, ['PUSH_FAILED', `move the tag of ${image}`]);
     return image;
   } catch (error) {
     signal.throwIfAborted();
+    if (!immutableTag.test(messageOf(error))) throw error;
     onWarning(`the image is deployed by its digest alone, because ${messageOf(error)}`);
     return repositoryOf(image);
   }
