@@ -48,6 +48,33 @@ describe('a deploy succeeds after the printed commands', () => {
     await expect(t.deploy(next)).resolves.toBeUndefined();
   });
 
+  it.each([
+    [{}, { storageClass: 'standard' }, false],
+    [{ storageClass: 'misspelled' }, {}, true],
+  ])('for the unbound claim of a first install with %j', async (from, to, hasDefault) => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    await project.paste(
+      `kubectl annotate sc standard --overwrite storageclass.kubernetes.io/is-default-class=${hasDefault}`,
+    );
+    await expect(t.deploy(await release({ ELECTION: 'raft' }, from))).rejects.toThrow('data-shop-0');
+    const next = await release({ ELECTION: 'raft' }, to);
+    await project.paste(await adviceOf(t.deploy(next)));
+    const advice = await adviceOf(t.deploy(next));
+    await project.paste(advice.replace(/npx k8sop uninstall.*/, ''));
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+
+  it('for the unbound claim that an uninstall has kept', async () => {
+    await using t = await simulatedCluster({ tls: true });
+    await using project = await UserProject.create(t.api.kubeconfig());
+    await expect(t.deploy(await release({ ELECTION: 'raft' }, { storageClass: 'absent' }))).rejects.toThrow('pending');
+    await t.uninstall();
+    const next = await release({ ELECTION: 'raft' }, { storageClass: 'standard' });
+    await project.paste(await adviceOf(stepsFor(next, t.cluster)));
+    await expect(t.deploy(next)).resolves.toBeUndefined();
+  });
+
   it('for a missing namespace', async () => {
     await using t = await simulatedCluster({ tls: true });
     await using project = await UserProject.create(t.api.kubeconfig());
@@ -95,6 +122,26 @@ it.each(['lease', 'raft'])(
     const next = await release(env, { image: 'shop:2' });
     const rejection = await stepsFor(next, cluster).then(String, String);
     await project.paste(`${/kubectl apply.*/.exec(rejection)?.[0]} -f installed.yaml`);
+    await expect(stepsFor(next, cluster)).resolves.toBeDefined();
+  },
+  240_000,
+);
+
+it.each([true, false])(
+  'takes over its own chart with --server-side=%s after the printed commands, on a real API server',
+  async (isServerSide) => {
+    await using plane = await sharedControlPlane();
+    await using project = await UserProject.create(await readFile(plane.kubeconfig, 'utf8'));
+    await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: plane.kubeconfig }) });
+    const cluster = clusterOf({ client, clock: systemClock, signal });
+    const name = `from-helm-${isServerSide}`;
+    const env = { NAME: name, ELECTION: 'raft' };
+    const operator = join(import.meta.dirname, '../../packages/k8sop/test/fixtures/shop-operator.ts');
+    await project.configure({ operator, env });
+    await project.paste('npx k8sop manifests --helm chart');
+    await project.paste(`helm install ${name} chart -n ${name} --create-namespace --server-side=${isServerSide}`);
+    const next = await release(env, { image: 'shop:2' });
+    await project.paste(await adviceOf(stepsFor(next, cluster)));
     await expect(stepsFor(next, cluster)).resolves.toBeDefined();
   },
   240_000,

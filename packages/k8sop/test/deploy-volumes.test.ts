@@ -55,3 +55,20 @@ it('does not adopt the pods of another Raft cluster', async () => {
   await expect(t.deploy(other)).rejects.toThrow('kubectl delete pod shop-0 --namespace shop');
   expect(await t.cluster.list(StatefulSet)).toEqual([]);
 });
+
+it('does not name the image of orphans that never ran as the way back', async () => {
+  await using t = await simulatedCluster();
+  const storageClass = 'absent';
+  await expect(t.deploy(await release(raft, { storageClass }))).rejects.toThrow('shop-0 is pending');
+  await orphanPods(t);
+  await expect(t.deploy(await release(raft, { storageClass, image: 'shop:2' }))).rejects.toThrow('No earlier release');
+});
+
+it('warns of kept claims that differ from the settings', async () => {
+  await using t = await simulatedCluster();
+  await t.deploy(await release(raft));
+  expect(t.lines.join()).not.toContain('data-shop-0');
+  await t.uninstall();
+  await t.deploy(await release(raft, { storageClass: 'fast', volumeSize: '5Gi' }));
+  expect(t.lines.join()).toContain('data-shop-0 (1Gi, class standard)');
+});

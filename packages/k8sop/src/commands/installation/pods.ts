@@ -6,6 +6,7 @@ import { messageOf } from '../command.ts';
 import { readableLine } from '../readable-line.ts';
 import { printable } from '../terminal.ts';
 import { type Cluster, ignoring, keyOf } from './cluster.ts';
+import { explainClaim } from './volume-claims.ts';
 
 export type Pod = V1Pod & KubeObject;
 
@@ -77,6 +78,7 @@ export async function explainPod(pod: Pod, cluster: Cluster): Promise<string> {
       ? `, and has the finalizers ${metadata.finalizers.join(', ')}`
       : unscheduled?.message && `: ${unscheduled.message}`;
   const line = `\n${printable(`the pod ${metadata.name} is ${state}${node}${reason ?? ''}`)}`;
+  if (unscheduled?.message?.includes('PersistentVolumeClaim')) return line + (await explainClaim(pod, cluster));
   return reason || isTerminating ? line : line + (await lastWarning([pod], cluster)) + (await logOf(pod, cluster));
 }
 

@@ -16,6 +16,11 @@ function imageOfPod({ spec }: Pod): string | undefined {
   return spec?.containers.find(({ name }) => name === 'operator')?.image;
 }
 
+/** A Raft member is unready while it lacks a leader. */
+function isRunningOrphan(pod: Pod): boolean {
+  return isOrphan(pod) && pod.status?.phase === 'Running' && restartsOf(pod) === 0;
+}
+
 export function previousImageOf({ metadata }: KubeObject): string | undefined {
   return metadata.annotations?.[previousAnnotation];
 }
@@ -25,7 +30,7 @@ export function workingImage(
   { workload }: Release,
   { workloads: [installed], pods }: Installation,
 ): string | undefined {
-  if (installed === undefined) return pods.filter((pod) => isReady(pod) || isOrphan(pod)).map(imageOfPod)[0];
+  if (installed === undefined) return [...pods.filter(isReady), ...pods.filter(isRunningOrphan)].map(imageOfPod)[0];
   const isResumed = isUnverified(installed) && imageOf(installed) === imageOf(workload);
   const ready = pods.filter(isReady).map(imageOfPod);
   // `kubectl rollout undo` restores the annotations from before the verification, and a killed command leaves them.

@@ -8,9 +8,10 @@ import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import { immutableChange } from './immutable-fields.ts';
 import { type Installation, isCrd, isOfK8sop, nameOf, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
-import { managingTool, unmarkCommands } from './other-tools.ts';
+import { isOfOwnChart, managingTool, unmarkCommands } from './other-tools.ts';
 import { stoppedWorkloads } from './rollout-steps.ts';
 import { pauseOf } from './rollout-watch.ts';
+import { blockingClaims } from './volume-claims.ts';
 
 export type Crd = V1CustomResourceDefinition & KubeObject;
 type Verb = 'deploy' | 'uninstall';
@@ -23,9 +24,11 @@ const rejection = (message: string): CommandError => new CommandError('DEPLOY_RE
 export async function assertDeployable(release: Release, installation: Installation, cluster: Cluster): Promise<void> {
   const { current, dropped } = installation;
   const name = nameOf(release.workload);
-  assertOurs([...current.values(), ...dropped], name, 'deploy', cluster);
-  const foreign = installation.workloads.find((one) => !isOfK8sop(one) && !one.metadata.labels?.[inventoryLabel]);
+  const foreign = installation.workloads.find(
+    (one) => !isOfK8sop(one) && !isOfOwnChart(one) && !one.metadata.labels?.[inventoryLabel],
+  );
   if (foreign !== undefined) throw rejection(`${titleOf(foreign)} belongs to another program; pass another --name`);
+  assertOurs([...current.values(), ...dropped], name, 'deploy', cluster);
   assertTarget(installation.workloads, cluster);
   const terminating = [...current.values()].find((one) => one.metadata.deletionTimestamp && !isWorkload(one));
   if (terminating !== undefined) throw rejection(`${titleOf(terminating)} is terminating; wait until it is gone`);
@@ -35,6 +38,8 @@ export async function assertDeployable(release: Release, installation: Installat
   const isKept = installed && !stoppedWorkloads(release, installation).some(({ kind }) => kind === installed.kind);
   const change = isKept ? immutableChange(installed, release.workload, cluster) : undefined;
   if (change !== undefined) throw rejection(`nothing was changed, because ${change}`);
+  const claims = await blockingClaims(release.workload, cluster);
+  if (claims !== undefined) throw rejection(`nothing was changed, because ${claims}`);
   for (const crd of release.objects.filter(isCrd)) {
     const found = current.get(titleOf(crd));
     if (found !== undefined) await assertMigrated(crd as Crd, found as Crd, cluster);
@@ -58,8 +63,10 @@ export function assertOurs(
     const tool = managingTool(object);
     if (tool === undefined) continue;
     const advice = `${verb} with ${tool}. If it no longer does, remove its marks from the labels, annotations and managedFields:`;
-    const commands = objects.flatMap((one) => unmarkCommands(one, cluster));
-    throw rejection([`${tool} manages ${titleOf(object)}; ${advice}`, ...commands].join('\n  '));
+    const commands = unmarkCommands(objects, cluster);
+    const caution =
+      tool === 'Helm' ? '\nDo not run helm uninstall afterwards, because it can still delete these objects.' : '';
+    throw rejection([`${tool} manages ${titleOf(object)}; ${advice}`, ...commands].join('\n  ') + caution);
   }
   for (const object of objects) assertOfInstallation(object, installation, verb);
 }

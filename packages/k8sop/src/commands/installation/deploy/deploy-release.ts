@@ -10,6 +10,7 @@ import { imageOf, previousImageOf, workingImage } from '../previous-image.ts';
 import { stoppedWorkloads } from '../rollout-steps.ts';
 import { RolloutWatch } from '../rollout-watch.ts';
 import { runSteps } from '../run-steps.ts';
+import { differingClaims } from '../volume-claims.ts';
 
 export interface ReleaseOptions {
   readonly force: boolean;
@@ -47,6 +48,8 @@ async function roll(rollout: Rollout, lock: DeployLock, cluster: Cluster, option
     warn(
       `${image} is installed already, and nodes do not pull the same tag again; for a new build, use a new tag or its digest`,
     );
+  const claims = await differingClaims(release.workload, cluster);
+  if (claims !== undefined) warn(claims);
   for (const old of stoppedWorkloads(release, installation))
     print('stop', `${titleOf(old)}, before the new pods start`);
 
