@@ -30,7 +30,7 @@ export type {
   UntypedObject,
 } from './controller/context/context.ts';
 export { type KindsIn, kindsIn } from './controller/kinds-in.ts';
-export { type Duration, parseDelay, parseDuration } from './controller/duration.ts';
+export { type Duration, parseDuration } from './controller/duration.ts';
 export { type CachedListQuery, CachedObjects } from './controller/context/cached-objects.ts';
 export { parseLabelSelector } from './object/label-selector.ts';
 export { anyChange, desiredStateChanged, Predicate } from './controller/sources/predicates.ts';

@@ -9,7 +9,7 @@ import {
   type Duration,
   type KubeObject,
   type Manifestable,
-  parseDelay,
+  parseDuration,
   type ResourceKind,
   type StatusOf,
 } from '@k8sop/runtime';
@@ -138,7 +138,7 @@ export function runOperator<K extends AnyKind>(
     idle,
     async advance(by) {
       await idle();
-      clock.advance(parseDelay(by, 'advance'));
+      clock.advance(parseDuration(by, 'advance'));
     },
     restart: () => (restarting ??= restart()),
     writes: () =>

@@ -154,8 +154,9 @@ describe('durations', () => {
       '10m0s': 600_000,
       '1.1h': 3_960_000,
       '1m500ms': 60_500,
-      '500µs': 0.5,
-      '0': 0,
+      '1500µs': 1.5,
+      '0.5ms': 0.5,
+      '0s': 0,
     }),
   )('%s is %d ms', (after, afterMs) => {
     expect([Action.requeue(after), new RequeueError('later', { after })]).toMatchObject([{ afterMs }, { afterMs }]);
@@ -163,6 +164,11 @@ describe('durations', () => {
 
   it.each(['', '5', '1d', '-5s', '1h 5m', '5m3', 'x5m'])('rejects "%s"', (after) => {
     expect(() => Action.requeue(after)).toThrow('is not a duration');
+  });
+
+  it.each(['0', '100us', '1ns', '0h0m', '-0s'])('rejects "%s", which would requeue without a pause', (after) => {
+    expect(() => Action.requeue(after)).toThrow('is less than 1 ms');
+    expect(() => new RequeueError('later', { after })).toThrow('is less than 1 ms');
   });
 
   it('checks a literal at compile time', () => {

@@ -5,7 +5,7 @@
  * the scenario cannot wait for the operator, so its reads return what they returned in the run without faults.
  */
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
-import { type AnyKind, type KubeObject, parseDelay, RuntimeError, StatusError, systemClock } from '@k8sop/runtime';
+import { type AnyKind, type KubeObject, parseDuration, RuntimeError, StatusError, systemClock } from '@k8sop/runtime';
 import { partsOf } from '../../operator-settings.ts';
 import { MovableClock } from '../movable-clock.ts';
 import type { Interference } from '../operator-client.ts';
@@ -219,7 +219,8 @@ export class ScenarioRun implements AsyncDisposable {
         this.#step('delete', () => t.delete(kind, name, options), target(kind, name, options)),
       setStatus: (kind, name, status, options) =>
         this.#step('setStatus', () => t.setStatus(kind, name, status, options), target(kind, name, options)),
-      advance: (by) => this.#step(`advance ${by}`, async () => this.#cluster.clock.advance(parseDelay(by, 'advance'))),
+      advance: (by) =>
+        this.#step(`advance ${by}`, async () => this.#cluster.clock.advance(parseDuration(by, 'advance'))),
       // An operator that is down starts after the early step.
       restart: () =>
         this.#step('restart', async () =>

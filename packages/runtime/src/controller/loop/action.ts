@@ -3,7 +3,7 @@
  */
 
 import type { GoDuration } from '@k8sop/builders/syntax';
-import { type Duration, parseDelay } from '../duration.ts';
+import { type Duration, parseDuration } from '../duration.ts';
 
 /** The result of a handler. After a handler that returns nothing, the object is requeued after `requeueAfter`. */
 export type Action =
@@ -31,7 +31,7 @@ export const Action: {
 } = {
   requeue: (after, options) => ({
     type: 'requeue',
-    afterMs: parseDelay(after, 'Action.requeue()'),
+    afterMs: parseDuration(after, 'Action.requeue()'),
     exact: options?.exact ?? false,
   }),
   awaitChange: () => ({ type: 'awaitChange' }),

@@ -1,7 +1,7 @@
 /** Errors that authors throw to control requeueing. Any other error is retried with backoff. */
 
 import type { GoDuration } from '@k8sop/builders/syntax';
-import { type Duration, parseDelay } from '../duration.ts';
+import { type Duration, parseDuration } from '../duration.ts';
 
 /** Requeues the object after a delay of the author's choice; the failure count stays as it is. */
 export class RequeueError<D extends string = never> extends Error {
@@ -10,7 +10,7 @@ export class RequeueError<D extends string = never> extends Error {
 
   constructor(message: string, options: { readonly after: Duration | GoDuration<D>; readonly cause?: unknown }) {
     super(message, { cause: options.cause });
-    this.afterMs = parseDelay(options.after, 'RequeueError');
+    this.afterMs = parseDuration(options.after, 'RequeueError');
   }
 }
 
