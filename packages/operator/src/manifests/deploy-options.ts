@@ -192,13 +192,19 @@ export function resolveDeployment(
   };
 }
 
+function assertVolumeSize(volumeSize: string): void {
+  const setting = `volumeSize ${JSON.stringify(volumeSize)}`;
+  const size = parseQuantity(String(volumeSize));
+  if (size === undefined || size.amount <= 0n) throw invalid(`${setting} must be a positive quantity, as in "2Gi"`);
+  const bytes = Number(size.amount) * 10 ** size.exponent;
+  if (bytes < 1e6) throw invalid(`${setting} is less than 1M (${bytes} bytes); use Mi or Gi, as in "500Mi"`);
+}
+
 function assertVolume({ volumeSize, storageClass }: DeployOptions, hasVolumes: boolean): void {
   if (!hasVolumes && (volumeSize ?? storageClass) !== undefined) {
     throw invalid('volumeSize and storageClass need RaftConfig, because only its pods have volumes; omit them');
   }
-  if (volumeSize !== undefined && (parseQuantity(String(volumeSize))?.amount ?? 0n) <= 0n) {
-    throw invalid(`volumeSize ${JSON.stringify(volumeSize)} must be a positive quantity, as in "2Gi"`);
-  }
+  if (volumeSize !== undefined) assertVolumeSize(volumeSize);
   if (storageClass !== undefined && !isDnsSubdomain(storageClass)) {
     throw invalid(
       `storageClass ${JSON.stringify(storageClass)} must name a StorageClass; omit it for the default class`,

@@ -228,6 +228,8 @@ it.each([
   [sites, { volumeSize: '2Gi' }, 'volumeSize and storageClass need RaftConfig'],
   [withVolumes, { volumeSize: '2GB' }, 'volumeSize "2GB" must be a positive quantity'],
   [withVolumes, { volumeSize: '0' }, 'volumeSize "0" must be a positive quantity'],
+  [withVolumes, { volumeSize: '500m' }, 'volumeSize "500m" is less than 1M'],
+  [withVolumes, { volumeSize: '2' }, 'volumeSize "2" is less than 1M'],
   [withVolumes, { storageClass: 'Fast SSD' }, 'storageClass "Fast SSD" must name a StorageClass'],
   [sites, { replicas: 0 }, 'replicas 0 must be an integer of at least 1'],
   [sites, { name: 'My Operator' }, 'name "My Operator" must have at most 52 of a-z, 0-9 and "-"'],

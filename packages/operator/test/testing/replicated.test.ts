@@ -41,6 +41,13 @@ it('returns copies, and counts both values of a cas toward the size limit', asyn
   expect(await t.map().cas('a', large, undefined, options)).toBe(true);
 });
 
+it('rejects a value that is not a Uint8Array', async () => {
+  await using t = await start(raft);
+  const message = 'replicated key "a": a value must be a Uint8Array';
+  await expect(t.map().put('a', 'x' as never, options)).rejects.toThrow(message);
+  await expect(t.map().cas('a', 'x' as never, undefined, options)).rejects.toThrow(message);
+});
+
 it('has no map without a RaftConfig, as in a cluster', async () => {
   await using t = await start();
   await expect(t.map().get('a', options)).rejects.toMatchObject({ code: 'REPLICATION_UNAVAILABLE' });

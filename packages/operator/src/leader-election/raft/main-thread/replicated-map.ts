@@ -32,6 +32,8 @@ export class ReplicatedMap implements ReplicatedState {
   }
 
   async #change(command: KvCommand, signal: AbortSignal): Promise<number> {
+    assertBytes(command.key, command.value);
+    if (command.op === 'cas') assertBytes(command.key, command.expected);
     const encoded = encodeCommand(command);
     if (encoded.byteLength > maxEntryBytes) {
       throw new RuntimeError(
@@ -64,4 +66,10 @@ export class ReplicatedMap implements ReplicatedState {
       signal.removeEventListener('abort', abort);
     }
   }
+}
+
+function assertBytes(key: string, value: unknown): void {
+  if (value === undefined || ArrayBuffer.isView(value)) return;
+  const problem = `a value must be a Uint8Array, but has the type ${typeof value}; encode it, as with Buffer.from(string)`;
+  throw new RuntimeError('OPTION_INVALID', `replicated key ${JSON.stringify(key)}: ${problem}`);
 }
