@@ -19,6 +19,26 @@ const definition = {
   status: Type.Object({ ...shared, error: Optional(Type.String()) }),
 };
 const Pool = customResource({ ...definition, version: 'v1' });
+const v1 = { spec: definition.spec, status: Type.Object({ ...shared, problem: Optional(Type.String()) }) };
+const Renamed = customResource({
+  ...definition,
+  version: 'v2',
+  stored: 'v1',
+  versions: {
+    v1: {
+      ...v1,
+      up: ({ spec, status: { problem, ...rest } = {} }) => ({
+        spec,
+        status: { ...rest, error: problem },
+      }),
+      down: ({ spec, status: { error, ...rest } = {} }) => ({
+        spec,
+        status: { ...rest, problem: error },
+      }),
+    },
+  },
+});
+const statusPath = '/apis/example.com/v1/namespaces/default/pools/main/status?fieldManager=pools.example.com';
 const members = [{ name: 'a' }];
 const states = [{ joining: { a: '1' } }, { joining: {}, members, error: 'disk full' }, { joining: {}, members }];
 const ofStatus = 'patch pools.example.com/status default/main';
@@ -89,34 +109,51 @@ it('sends nothing at rest for a status whose only field is an empty keyed list',
 });
 
 it('removes an omitted field that the entry of an earlier API version holds under another name', async () => {
-  const v1 = { spec: definition.spec, status: Type.Object({ ...shared, problem: Optional(Type.String()) }) };
-  const Renamed = customResource({
-    ...definition,
-    version: 'v2',
-    stored: 'v1',
-    versions: {
-      v1: {
-        ...v1,
-        up: ({ spec, status: { problem, ...rest } = {} }) => ({
-          spec,
-          status: { ...rest, error: problem },
-        }),
-        down: ({ spec, status: { error, ...rest } = {} }) => ({
-          spec,
-          status: { ...rest, problem: error },
-        }),
-      },
-    },
-  });
   await using t = await testOperator(new Operator(Renamed).reconcile((ctx) => ctx.setStatus({ members })));
   await using api = new ApiClient({ url: t.api.url, ca: t.api.ca, token: t.api.token() });
   await go(t, 0);
-  const path = '/apis/example.com/v1/namespaces/default/pools/main/status?fieldManager=pools.example.com';
   const status = { members, problem: 'disk full' };
-  await api.patch(`${path}/apply`, { status });
-  await api.patch(path, { ...Pool.manifest('main', { spec: {} }), status }, 'apply');
+  await api.patch(`${statusPath}/apply`, { status });
+  await api.patch(statusPath, { ...Pool.manifest('main', { spec: {} }), status }, 'apply');
   await t.restart();
   await t.idle();
   expect((await t.until(Renamed, 'main')).status).toEqual({ members: [{ name: 'a', role: 'replica' }] });
   expect(await managersOf(t)).not.toContain('pools.example.com/apply');
+});
+
+it('keeps a field that the operator has set in an earlier API version under another name, when it sets a condition', async () => {
+  await using t = await testOperator(
+    new Operator(Renamed).reconcile((ctx) => ctx.setCondition(Condition.ready(true, 'Running'))),
+  );
+  await using api = new ApiClient({ url: t.api.url, ca: t.api.ca, token: t.api.token() });
+  await go(t, 0);
+  await api.patch(statusPath, { ...Pool.manifest('main', { spec: {} }), status: { problem: 'disk full' } }, 'apply');
+  await t.restart();
+  await t.idle();
+  expect((await t.until(Renamed, 'main')).status).toMatchObject({
+    error: 'disk full',
+    conditions: [{ type: 'Ready' }],
+  });
+  expect(await writesAtRest(t)).toEqual([]);
+});
+
+it('reconciles the spec that a mutator changes in the removal, and does not remove again', async () => {
+  let stamp = 0;
+  const Stamped = customResource({
+    ...definition,
+    version: 'v1',
+    spec: Type.Object({ stamp: Optional(Type.Integer()) }),
+  });
+  const generations: unknown[] = [];
+  const operator = new Operator(Stamped)
+    .defaults(({ object }) => void (object.spec.stamp = stamp))
+    .reconcile(async (ctx) => {
+      stamp++;
+      generations.push(ctx.resource.metadata.generation);
+      for (const state of states) await ctx.setStatus(state);
+    });
+  await using t = await testOperator(operator);
+  await t.apply(Stamped.manifest('main', { spec: {} }));
+  await t.idle();
+  expect(generations).toEqual([1, 2]);
 });

@@ -43,3 +43,10 @@ describe('times', () => {
     expect(formatMicroTime(wallMs)).toBe('2026-01-01T12:00:00.007250Z');
   });
 });
+
+it('adds a lastTransitionTime that the stored condition lacks', () => {
+  const stored = { type: 'Ready', status: 'True', reason: 'Running' } as const;
+  expect(mergeConditions([stored as never], [stored], { now: '2030-01-01T00:00:00Z' })).toMatchObject([
+    { lastTransitionTime: '2030-01-01T00:00:00Z' },
+  ]);
+});

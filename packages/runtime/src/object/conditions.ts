@@ -54,12 +54,13 @@ export function mergeConditions(
   for (const change of changes) {
     const at = merged.findIndex((condition) => condition.type === change.type);
     const before = at < 0 ? undefined : merged[at];
+    const since = before?.status === change.status ? before.lastTransitionTime : undefined; // another writer may have omitted it
     const next: StoredCondition = {
       type: change.type,
       status: change.status,
       reason: change.reason,
       message: fitText(change.message ?? '', maxMessageBytes),
-      lastTransitionTime: before?.status === change.status ? before.lastTransitionTime : options.now,
+      lastTransitionTime: since ?? options.now,
       ...(options.observedGeneration === undefined ? {} : { observedGeneration: options.observedGeneration }),
     };
     merged.splice(at < 0 ? merged.length : at, at < 0 ? 0 : 1, next);

@@ -63,7 +63,7 @@ export class PatchEntries {
     live: T,
     entries: readonly ManagedFieldsEntry[],
   ): Promise<T> {
-    const { uid, resourceVersion, managedFields = [] } = live.metadata;
+    const { uid, resourceVersion, generation, managedFields = [] } = live.metadata;
     const operations = [
       { op: 'test', path: '/metadata/uid', value: uid },
       { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
@@ -73,9 +73,9 @@ export class PatchEntries {
     const options = { ...ofMainResource, fieldManager: derivedManager(request.fieldManager, 'apply') };
     try {
       const { object } = await client.jsonPatch(request.kind, keyOf(live), operations, options);
-      // A mutator may have restored them.
-      if (patchEntries(object, request).length === patchEntries(live, request).length)
-        this.#staying.set(idOf(request, live), true);
+      // A mutator may have restored them, or changed the spec. Either would lead to the next removal.
+      const isRestored = patchEntries(object, request).length === patchEntries(live, request).length;
+      if (isRestored || object.metadata.generation !== generation) this.#staying.set(idOf(request, live), true);
       return object;
     } catch (error) {
       if (!isStatusError(error)) throw error;

@@ -14,11 +14,14 @@ const examples = [
   { rule: 'keeps a map whose schema is unknown', stored: { a: 3 }, ours: {}, result: { a: 3 } },
   { rule: 'omits the default key of an item', stored: [{ port: 80, protocol: 'TCP' }], ours: { [tcp]: { '.': {}, 'f:port': {} } }, result: [{ port: 80 }] },
   { rule: 'keeps what a content patch has written, without its default', stored: { a: 3, b: 1 }, patched: { 'f:a': {}, 'f:b': {} }, schema: withDefault, result: { b: 1 } },
+  { rule: 'omits a field without an owner', stored: { a: 1, b: 1 }, ours: { 'f:a': {} }, result: { a: 1 } },
+  { rule: "keeps a renamed field, but no default and no other manager's field", version: 'v0', stored: { a: 3, b: 1, c: 1 }, ours: { 'f:old': {} }, theirs: { 'f:c': {} }, schema: withDefault, result: { b: 1 } },
+  { rule: 'keeps an item whose key was renamed', version: 'v0', stored: [{ id: 1 }, { id: 2 }], ours: { 'k:{"old":1}': {} }, theirs: { 'k:{"id":2}': {} }, result: [{ id: 1 }] },
 ];
 
-it.for(examples)('$rule', ({ stored, ours, patched, theirs, schema = {}, result }) => {
+it.for(examples)('$rule', ({ stored, ours, patched, theirs, schema = {}, version = 'v1', result }) => {
   const managedFields = [
-    { manager: 'ours', operation: 'Apply', node: ours },
+    { manager: 'ours', operation: 'Apply', apiVersion: `example.com/${version}`, node: ours },
     { manager: 'ours/apply', operation: 'Update', node: patched },
     { manager: 'theirs', operation: 'Update', node: theirs },
   ]

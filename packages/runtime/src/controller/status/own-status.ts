@@ -23,27 +23,39 @@ interface Place {
   readonly theirs: readonly FieldSet[];
   /** Undefined if the kind does not carry its CRD. */
   readonly schema: Schema | undefined;
+  /** Whether we last applied in another API version. Our fields may have other names here, so those without an owner count as ours. */
+  readonly isConverted: boolean;
 }
 
 export function ownStatus(object: KubeObject, fieldManager: string, schema: Schema | undefined): JsonObject {
   const by = { fieldManager, subresource: 'status' };
+  const entry = applyEntry(object, by);
   const root = {
-    applied: applyEntry(object, by)?.fieldsV1 as FieldSet | undefined,
+    applied: entry?.fieldsV1 as FieldSet | undefined,
     ours: ownFields(object, by),
     theirs: otherManagersFields(object, by),
     schema: undefined,
+    isConverted: entry !== undefined && entry.apiVersion !== object.apiVersion,
   };
   return (ownPart(asJson(object)['status'], below(root, 'f:status', schema)) ?? {}) as JsonObject;
 }
 
 function ownPart(value: JsonValue | undefined, place: Place): JsonValue | undefined {
   const { applied, ours, schema } = place;
-  if (ours === undefined || value === undefined) return undefined;
+  if (value === undefined) return undefined;
   // A content patch owns the defaults that the server has added to it.
   if (applied === undefined && isDefault(value, schema)) return undefined;
+  if (ours === undefined) return place.isConverted ? unownedPart(value, place) : undefined;
   if (isLeaf(ours)) return isObject(value) && wasAppliedEmpty(value, place) ? {} : value;
   if (Array.isArray(value)) return ownItems(value as JsonArray, ours, place);
   return isObject(value) ? ownEntries(value, place) : value;
+}
+
+function unownedPart(value: JsonValue, place: Place): JsonValue | undefined {
+  if (place.theirs.length === 0) return value;
+  if (!isObject(value) || place.theirs.every(isLeaf)) return undefined;
+  const entries = ownEntries(value, place);
+  return Object.keys(entries).length === 0 ? undefined : entries;
 }
 
 /**
@@ -82,7 +94,10 @@ function ownItems(list: JsonArray, ours: FieldSet, place: Place): JsonArray {
   const members = setItems(ours);
   return list.flatMap((item) => {
     const entry = keyed.find(({ keys }) => hasKeys(item, keys));
-    if (entry === undefined) return members.some((member) => sameJson(member, item)) ? [item] : [];
+    if (entry === undefined) {
+      const isRenamed = place.isConverted && !place.theirs.some((node) => isLeaf(node) || ownsItem(node, item));
+      return isRenamed || members.some((member) => sameJson(member, item)) ? [item] : [];
+    }
     const itemPlace = below(place, entry.name, place.schema?.items);
     const part = ownPart(item, itemPlace) as JsonObject;
     // In an item that we have added, a key that we do not own is a default.
@@ -90,6 +105,12 @@ function ownItems(list: JsonArray, ours: FieldSet, place: Place): JsonArray {
   });
 }
 
-function below({ applied, ours, theirs }: Place, node: string, schema: Schema | undefined): Place {
-  return { applied: applied?.[node], ours: ours?.[node], theirs: nodesAt(theirs, node), schema };
+function ownsItem(list: FieldSet, item: JsonValue): boolean {
+  return (
+    keyedItems(list).some(({ keys }) => hasKeys(item, keys)) || setItems(list).some((member) => sameJson(member, item))
+  );
+}
+
+function below({ applied, ours, theirs, isConverted }: Place, node: string, schema: Schema | undefined): Place {
+  return { applied: applied?.[node], ours: ours?.[node], theirs: nodesAt(theirs, node), schema, isConverted };
 }
