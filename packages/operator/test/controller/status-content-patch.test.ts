@@ -146,7 +146,7 @@ it('reconciles the spec that a mutator changes in the removal, and does not remo
   });
   const generations: unknown[] = [];
   const operator = new Operator(Stamped)
-    .defaults(({ object }) => void (object.spec.stamp = stamp))
+    .mutate(Stamped, { on: ['UPDATE'] }, ({ object }) => void (object.spec.stamp = stamp))
     .reconcile(async (ctx) => {
       stamp++;
       generations.push(ctx.resource.metadata.generation);

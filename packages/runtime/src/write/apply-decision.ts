@@ -14,7 +14,7 @@
  * | 6. is not comparable and has our entry, but this process has         | read     | a no-op apply costs more: webhooks see it, and  |
  * |    recorded no apply of it                                           |          | it records the new leadership in the object     |
  * | 7. is covered by no cache, and the request has `admit`               | read     | `admit` checks whose object it is               |
- * | 8. is in any other state, or absent                                  | send     | `send-apply.ts` has the requests                |
+ * | 8. is in any other state, or absent                                  | send     | `#send` in `apply-writer.ts` has the requests   |
  *
  * Current: a working watch or a read shows it. Comparable: it has its content, and no handler can have edited it. A dry run is never
  * skipped, and reads only for `admit`.
