@@ -84,6 +84,8 @@ describe('refuses', () => {
     await expect(t.deploy(await release({ VERSION: 'v2' }))).rejects.toThrow(
       'removes v1 from shops.shop.example.com, but objects may still be stored in it; first deploy a release with served: false for v1, and run:\n  npx k8sop migrate',
     );
+    const withFile = new Cluster(t.cluster.client, signal, { ...t.cluster.session, file: 'my shop.ts' });
+    await expect(stepsFor(await release({ VERSION: 'v2' }), withFile)).rejects.toThrow("k8sop migrate 'my shop.ts'");
   });
 
   it('to remove a version that managedFields still name', async () => {

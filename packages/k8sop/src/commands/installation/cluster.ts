@@ -17,6 +17,8 @@ export interface Session {
   readonly timeoutMs: number;
   /** The flags that make a printed command reach this cluster. */
   readonly flags: readonly string[];
+  /** The operator's module. */
+  readonly file?: string | undefined;
   readonly target: string | undefined;
   /** The configuration's targets that have a context. */
   readonly boundTargets: readonly string[];

@@ -18,12 +18,13 @@ export async function connect(
   output: Output,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const { kubeconfig, context, target, boundTargets, configFile, timeoutMs } = settings;
+  const { kubeconfig, context, file, target, boundTargets, configFile, timeoutMs } = settings;
   const progress = (text: string): void => showProgress(text, output);
   const session: Session = {
     clock: systemClock,
     timeoutMs,
     flags: flagsOf({ kubeconfig, context }),
+    file,
     target,
     boundTargets,
     progress,

@@ -10,6 +10,9 @@ const otherTools: readonly (readonly [tool: string, mark: RegExp])[] = [
   ['Argo CD', /^argocd\.argoproj\.io\/(tracking-id|instance)$|^argocd-(application-)?controller$/],
 ];
 
+/** It marks nothing alone, but a deploy would report its removal as a lost setting. */
+const helmNamespace = 'meta.helm.sh/release-namespace';
+
 export function managingTool({
   metadata: { labels, annotations, managedFields = [] },
 }: KubeObject): string | undefined {
@@ -51,7 +54,7 @@ function commandsFor(object: KubeObject, transfer: readonly object[], cluster: C
   const { labels = {}, annotations = {}, managedFields = [] } = object.metadata;
   const removals = (verb: string, map: object): string[] =>
     Object.keys(map)
-      .filter(isMark)
+      .filter((key) => isMark(key) || key === helmNamespace)
       .map((key) => cluster.kubectl(verb, object, `${key}-`));
   // A field manager is renamed, because the API server ignores a patch that removes the only one.
   const renames = managedFields.flatMap(({ manager = '' }, index) => {

@@ -118,10 +118,12 @@ export function storedKind({ spec }: Crd): Kind<KubeObject> {
 async function assertMigrated(wanted: Crd, installed: Crd, cluster: Cluster): Promise<void> {
   const { metadata, spec, status } = installed;
   const removed = spec.versions.filter(({ name }) => !wanted.spec.versions.some((one) => one.name === name));
+  const { file } = cluster.session;
+  const migrate = cluster.k8sop(file === undefined ? ['migrate'] : ['migrate', file], {});
   for (const { name, served } of removed) {
     const refuse = (why: string): Error =>
       rejection(
-        `this release removes ${name} from ${metadata.name}, but ${why}; first ${served ? `deploy a release with served: false for ${name}, and ` : ''}run:\n  ${cluster.k8sop(['migrate'], {})}`,
+        `this release removes ${name} from ${metadata.name}, but ${why}; first ${served ? `deploy a release with served: false for ${name}, and ` : ''}run:\n  ${migrate}`,
       );
     if (status?.storedVersions?.includes(name)) throw refuse('objects may still be stored in it');
     const user = (await cluster.list(storedKind(installed), { metadataOnly: true })).find((object) =>
