@@ -65,7 +65,7 @@ describe.concurrent('the commands of the manual', () => {
     await t.paste(apply);
     await t.configure({ env: { ELECTION: 'raft' } });
     const stop = deploying('--cascade=foreground');
-    expect(await adviceOf(t.paste('npx k8sop plan --target staging'))).toBe(stop.trim());
+    expect(await adviceOf(t.paste('npx k8sop plan --target staging'))).toBe(`${stop.trim()} --context k8sop`);
     await t.paste(`${stop}${apply}`);
 
     await t.paste('kubectl config set-context --current --namespace shop; kubectl rollout status sts shop');
@@ -76,6 +76,34 @@ describe.concurrent('the commands of the manual', () => {
     await t.paste('kubectl scale statefulset shop --replicas 5');
     await t.configure({ env: { ELECTION: 'raft' }, replicas: 5 });
     expect(await t.paste(deploy)).toMatch(/^ready +5 of 5/m);
+  });
+
+  it('enlarge the volumes with Helm without replacing a pod, and then leave Helm', async () => {
+    await using t = await openProject();
+    await t.configure({ env: { ELECTION: 'raft' } });
+    await t.paste('npx k8sop manifests --helm chart; kubectl config set-context --current --namespace shop');
+    await t.paste(`kubectl patch storageclass standard --patch '{"allowVolumeExpansion":true}'`);
+    await t.paste('helm install shop chart --create-namespace; kubectl rollout status sts shop');
+    const pods = 'kubectl get pods -o jsonpath={.items[*].metadata.uid}';
+    const before = await t.paste(pods);
+    await t.paste(operating('kubectl patch pvc'));
+    await t.paste('helm upgrade shop chart --set volumeSize=2Gi; kubectl rollout status sts shop');
+    expect(await t.paste('kubectl get sts,pvc -o jsonpath={..requests.storage}')).toBe('2Gi 2Gi 2Gi 2Gi');
+    expect(await t.paste(pods)).toBe(before);
+
+    await t.configure({ env: { ELECTION: 'raft' }, volumeSize: '2Gi' });
+    await t.paste(await adviceOf(t.paste(deploy)));
+    expect(await t.paste(deploy)).toMatch(/^ready +3 of 3/m);
+  });
+
+  it('plan from the output of kubectl, with a warning for a rounded integer', async () => {
+    await using t = await openProject();
+    await t.paste('kubectl create deployment web --image web:1');
+    const enlarge = `sed 's/"terminationGracePeriodSeconds": 30/&000000000000001/'`;
+    await t.paste(`kubectl get deployments -o json --show-managed-fields | ${enlarge} >dump.json`);
+    expect(await t.paste('npx k8sop plan --target staging --from dump.json')).toContain(
+      'warning: Deployment default/web: spec.template.spec.terminationGracePeriodSeconds exceeds 2^53',
+    );
   });
 
   it('find a failing object, pause it and resume it', async () => {

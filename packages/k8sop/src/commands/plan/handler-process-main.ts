@@ -32,6 +32,7 @@ export interface SimulateRequest extends Omit<Snapshot, 'objects'> {
   readonly horizonMs: number;
   readonly findings: readonly Finding[];
   readonly harmless: readonly string[];
+  readonly clusterFlags: string;
   readonly startMs?: number;
   /** The command sends dry runs for this process. */
   readonly asksServer: boolean;

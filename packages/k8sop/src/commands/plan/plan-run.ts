@@ -23,12 +23,14 @@ import { CommandError } from '../command-error.ts';
 import type { Output } from '../command.ts';
 import { variableList } from '../manifest-options.ts';
 import { readableLine } from '../readable-line.ts';
+import { shellWord } from '../shell-word.ts';
 import { isWorkload } from '../workload.ts';
 import { HandlerProcess } from './handler-process.ts';
 import type { PlanOptions } from './plan-arguments.ts';
 import { numberText } from './plan-rows.ts';
 import { printable, showProgress } from '../terminal.ts';
 import { openSource, type PlanSource } from './plan-source.ts';
+import { roundingWarnings } from './rounding-warnings.ts';
 
 /** The variables that the manifests of every operator set. */
 const defaultEnvironment = { NODE_ENV: 'production', POD_NAME: 'operator-0' };
@@ -62,7 +64,7 @@ class PlanRun implements AsyncDisposable {
     const { horizonMs, logs, harmless } = this.#options;
     const { handlers, objects, dryRun, ...input } = await this.#prepare();
     this.#show(`Loading ${numberText(objects.length)} objects`);
-    const request = { ...input, horizonMs, harmless, logs };
+    const request = { ...input, horizonMs, harmless, logs, clusterFlags: clusterFlagsOf(this.#options) };
     if (this.#baseline === undefined) return handlers.simulate(objects, request, dryRun);
     const startMs = Date.now();
     const baseline = await this.#baseline.simulate([...objects], { ...request, startMs, logs: false }, dryRun);
@@ -89,6 +91,7 @@ class PlanRun implements AsyncDisposable {
     const read = await source.snapshot(needsOfBoth(needs, await this.#loadBaseline(installed)));
     const snapshot = { ...read, objects: [...distinct([...read.objects, ...(pod?.objects ?? [])])] };
     for (const object of snapshot.objects) this.#mask.addObject(object);
+    if (this.#options.from !== undefined) this.#warn(read.objects.flatMap(roundingWarnings));
     if (save !== undefined) await saveSnapshot(save, snapshot, { secrets: saveSecrets, signal });
     const findings: Finding[] = [...(pod?.unresolved ?? [])].flatMap(([name, finding]) =>
       name in env ? [] : [finding],
@@ -165,9 +168,20 @@ class PlanRun implements AsyncDisposable {
     );
   }
 
+  #warn(warnings: readonly string[]): void {
+    this.#show('');
+    for (const text of warnings) this.#output.err(`k8sop plan: warning: ${printable(this.#mask.text(text))}\n`);
+  }
+
   #show(progress: string): void {
     showProgress(progress, this.#output);
   }
+}
+
+function clusterFlagsOf({ kubeconfig, context }: PlanOptions): string {
+  return Object.entries({ kubeconfig, context })
+    .map(([name, value]) => (value === undefined ? '' : ` --${name} ${shellWord(value)}`))
+    .join('');
 }
 
 /** The installed environment, with the Secrets and ConfigMaps that the configuration names for the next release. */

@@ -84,5 +84,6 @@ function styleOf(action: PlanAction): Style {
 }
 
 function shortened(text: string): string {
+  if (text.includes(' kubectl ')) return text; // a truncated command would lose its --context
   return text.length <= maxSummaryCharacters ? text : `${text.slice(0, maxSummaryCharacters - 1)}…`;
 }

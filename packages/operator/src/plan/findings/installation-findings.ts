@@ -22,6 +22,8 @@ export interface Installation {
   readonly manifests: readonly KubeObject[];
   readonly specs: readonly ControllerSpec[];
   readonly workload: OperatorNeeds['workload'];
+  /** The end of each printed command, such as ` --context prod`. */
+  readonly clusterFlags?: string;
 }
 
 export function installationFindings(installation: Installation, harmless: Harmless): readonly Finding[] {
@@ -38,7 +40,7 @@ export function ownConfigurations(objects: readonly KubeObject[], name: string):
 }
 
 function webhookFindings(
-  { snapshot, manifests, specs, workload }: Installation,
+  { snapshot, manifests, specs, workload, clusterFlags = '' }: Installation,
   harmless: Harmless,
 ): readonly Finding[] {
   const installed = ownConfigurations(snapshot.objects, workload.name);
@@ -56,7 +58,7 @@ function webhookFindings(
     .filter(({ kind }) => !wanted.some((one) => one.kind === kind))
     .map((configuration) => {
       const [subject, resources] = [subjectOf(configuration), listed(guarded(configuration))];
-      const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}`;
+      const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}${clusterFlags}`;
       // Pods that serve any webhook allow the requests for a handler that they do not have.
       if (wanted.length > 0) return note('changes', `stays, and allows every write; run ${command}`, subject);
       const effect = resources === '' ? 'some writes may fail' : `writes to ${resources} fail`;
@@ -110,7 +112,8 @@ function conversionFindings({ snapshot, manifests, workload }: Installation): re
   });
 }
 
-function electionFindings({ snapshot, manifests, workload: { name, namespace } }: Installation): readonly Finding[] {
+function electionFindings({ snapshot, manifests, workload, clusterFlags = '' }: Installation): readonly Finding[] {
+  const { name, namespace } = workload;
   const named = (objects: readonly KubeObject[], kinds: RegExp, names: readonly string[]): readonly KubeObject[] =>
     objects.filter(
       (one) =>
@@ -123,7 +126,7 @@ function electionFindings({ snapshot, manifests, workload: { name, namespace } }
   const isCovered = snapshot.coverage?.some(({ kind, result }) => kind === groupKind(Role) && result === 'copied');
   return named(snapshot.objects, workloads, [name]).flatMap((installed) => {
     if (keepsElection({ workload: installed, role: installedRole }, { workload: wanted, role })) return [];
-    const command = `kubectl delete ${installed.kind.toLowerCase()} ${name} --namespace ${namespace} --cascade=foreground`;
+    const command = `kubectl delete ${installed.kind.toLowerCase()} ${name} --namespace ${namespace} --cascade=foreground${clusterFlags}`;
     if (installed.kind === wanted?.kind && installedRole === undefined && isCovered !== true) {
       const summary = `the input lacks Role ${role?.metadata.name}; if the leader election changes, first run ${command}`;
       return [note('unknown', summary, subjectOf(installed))];

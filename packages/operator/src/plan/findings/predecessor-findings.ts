@@ -21,7 +21,7 @@ export function predecessorFindings(
   objects: readonly KubeObject[],
   manifests: readonly KubeObject[],
   specs: readonly ControllerSpec[],
-  ownName: string,
+  { ownName, clusterFlags }: { readonly ownName: string; readonly clusterFlags: string },
 ): readonly Finding[] {
   const configurations = objects.filter(({ kind }) => kind.endsWith('WebhookConfiguration')) as (Configuration &
     KubeObject)[];
@@ -35,7 +35,7 @@ export function predecessorFindings(
     .map(({ kind }) => kind)
     .filter(({ apiVersion, kind }) => kindOf(apiVersion, kind) === undefined);
   return [
-    ...foreign.flatMap((configuration) => admissionFindings(configuration, taken)),
+    ...foreign.flatMap((configuration) => admissionFindings(configuration, taken, clusterFlags)),
     ...crdsIn(objects).flatMap((installed) => {
       const { name } = installed.metadata;
       const wanted = crdsIn(manifests).find(({ metadata }) => metadata.name === name);
@@ -53,16 +53,22 @@ export function predecessorFindings(
         return [note('unknown', summary, subjectOf(installed))];
       }
       if (wanted !== undefined && !sameJson(targetOf(addressOf(wanted)), targetOf(address))) {
-        const keep = `to keep it, generate the kind from kubectl get crd ${name} -o yaml`;
+        const keep = `to keep it, generate the kind from kubectl get crd ${name} -o yaml${clusterFlags}`;
         const summary = `the release overwrites spec.conversion, which ${serverOf(address)} serves; ${keep}`;
         return [note('drops', summary, subjectOf(installed))];
       }
-      return taken.some((kind) => resourceName(kind) === name) ? [conversionFinding(installed, address)] : [];
+      return taken.some((kind) => resourceName(kind) === name)
+        ? [conversionFinding(installed, address, clusterFlags)]
+        : [];
     }),
   ];
 }
 
-function admissionFindings(configuration: Configuration & KubeObject, kinds: readonly AnyKind[]): Finding[] {
+function admissionFindings(
+  configuration: Configuration & KubeObject,
+  kinds: readonly AnyKind[],
+  clusterFlags: string,
+): Finding[] {
   // A rule for all groups belongs to a policy engine.
   const covers = ({ rules = [] }: Webhook, kind: AnyKind): boolean =>
     rules.some(
@@ -79,13 +85,13 @@ function admissionFindings(configuration: Configuration & KubeObject, kinds: rea
   const effect = hooks.some(({ failurePolicy }) => failurePolicy !== 'Ignore') ? 'fail' : 'skip it';
   const subject = subjectOf(configuration);
   const others = hooks.length < webhooks.length ? 'it also covers other kinds; ' : '';
-  const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}`;
+  const command = `kubectl delete ${subject.kind.toLowerCase()} ${subject.name}${clusterFlags}`;
   const summary = `once ${serverOf(hooks[0]?.clientConfig)} stops, writes to ${[...names].join(', ')} ${effect}; ${others}if that is the predecessor, first run ${command}`;
   return [note('unknown', summary, subject)];
 }
 
-function conversionFinding(crd: Crd & KubeObject, address: Address): Finding {
-  const command = `kubectl patch crd ${crd.metadata.name} --type=json -p '[{"op":"remove","path":"/spec/conversion"}]'`;
+function conversionFinding(crd: Crd & KubeObject, address: Address, clusterFlags: string): Finding {
+  const command = `kubectl patch crd ${crd.metadata.name} --type=json -p '[{"op":"remove","path":"/spec/conversion"}]'${clusterFlags}`;
   const summary = `once ${serverOf(address)} stops, requests that need its conversion fail; first stop serving the old versions, run k8sop migrate, and then ${command}`;
   return note('unknown', summary, subjectOf(crd));
 }

@@ -66,6 +66,8 @@ export interface SimulateOptions {
   readonly dryRun?: DryRun | undefined;
   /** The name and namespace of the installation. */
   readonly deploy?: DeployOptions;
+  /** The end of each printed command, such as ` --context prod`. */
+  readonly clusterFlags?: string;
   /** What is known before the simulation, such as an unresolved environment variable. */
   readonly findings?: readonly Finding[];
   /** Pass one to add blocked calls to it. */
@@ -138,7 +140,7 @@ class Simulation {
 
   async run(): Promise<Plan> {
     const { snapshot, specs, kinds, manifests } = this.#subject;
-    const { horizonMs, findings: known = [] } = this.#options;
+    const { horizonMs, findings: known = [], clusterFlags = '' } = this.#options;
     const stop = new AbortController();
     await using webhooks = await this.#serveWebhooks();
     await using copy = await ClusterCopy.start({
@@ -169,8 +171,11 @@ class Simulation {
         ...this.#gaps.findings,
         ...ownedNewerFields(snapshot.objects, specs),
         ...ofCrds,
-        ...installationFindings(this.#subject, this.#harmless),
-        ...predecessorFindings(snapshot.objects, this.#subject.manifests, specs, this.#subject.workload.name),
+        ...installationFindings({ ...this.#subject, clusterFlags }, this.#harmless),
+        ...predecessorFindings(snapshot.objects, manifests, specs, {
+          ownName: this.#subject.workload.name,
+          clusterFlags,
+        }),
         ...(await this.#nextEdits(copy, stop.signal)),
         ...reconcileFindings({
           specs: specs.filter(reconciles),
