@@ -1,4 +1,6 @@
-/** A cluster with memory storage permanently loses its majority. `raft-command.test.ts` has the same for disk storage. */
+/** A cluster loses its majority. `raft-command.test.ts` has the recovery of disk storage without a backup. */
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Stage } from '../../harness/stage.ts';
 import { openBusyStage, writeOfGeneration } from './busy-stage.ts';
@@ -42,3 +44,24 @@ describe('with memory storage', { timeout: 120_000 }, () => {
     await stage.replica(2).logged(({ msg }) => msg.includes('joining the next one as a new member'));
   });
 });
+
+it('continues the same generation after all volumes are restored while the replicas are stopped', async () => {
+  const stage = await openBusyStage();
+  const all = [0, 1, 2];
+  const backupOf = (ordinal: number): string => join(stage.directory, `backup-${ordinal}`);
+  const loseVolume = (ordinal: number): Promise<void> => rm(stage.dataDirectory(ordinal), { recursive: true });
+  stage.start(...all);
+  const voters = await expectGeneration(stage, 1);
+  await stage.kill(...all);
+  for (const ordinal of all) await stage.copyData(ordinal, backupOf(ordinal));
+
+  await Promise.all([0, 1].map(loseVolume));
+  stage.start(...all);
+  await stage.replica(0).logged(({ msg }) => msg.includes('restore the volumes'));
+
+  await stage.kill(...all);
+  await Promise.all(all.map(loseVolume));
+  for (const ordinal of all) await rename(backupOf(ordinal), stage.dataDirectory(ordinal));
+  stage.start(...all);
+  expect(await expectGeneration(stage, 1)).toEqual(voters);
+}, 180_000);

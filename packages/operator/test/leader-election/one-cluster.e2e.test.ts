@@ -6,8 +6,8 @@ import { paths } from '../test-cluster.ts';
 
 const path = `${paths.configmaps}/raft-group`;
 
-it('a sole voter that restarts beside a second cluster does not lead until that cluster is gone', async () => {
-  await using group = await NodeGroup.open(3);
+/** Node 0 is the stopped sole voter of the first cluster. Nodes 1 and 2 run the second. */
+async function bootstrapTwice(group: NodeGroup) {
   await group.scale(1);
   await group.start(0);
   const first = await group.record();
@@ -19,7 +19,12 @@ it('a sole voter that restarts beside a second cluster does not lead until that 
   ); // an administrator allows a new bootstrap by mistake
   await group.start(1);
   await group.start(2);
-  const second = await group.record();
+  return { first, second: await group.record() };
+}
+
+it('a sole voter that restarts beside a second cluster does not lead until that cluster is gone', async () => {
+  await using group = await NodeGroup.open(3);
+  const { first, second } = await bootstrapTwice(group);
 
   const { election } = await group.start(0);
   let led = false;
@@ -32,6 +37,17 @@ it('a sole voter that restarts beside a second cluster does not lead until that 
   await Promise.all([group.start(1, 'memory'), group.start(2, 'memory')]);
   await leading;
   expect(await group.record()).toMatchObject({ clusterId: first.clusterId });
+}, 120_000);
+
+it('the leader of an earlier cluster joins the cluster in the ConfigMap once its storage is replaced', async () => {
+  await using group = await NodeGroup.open(3);
+  const { second } = await bootstrapTwice(group);
+  await group.start(0);
+  await group.problem('has stopped writing');
+  await group.stop(0);
+  await group.start(0, 'memory');
+  await group.membership([0, 1, 2]);
+  expect(await group.record()).toMatchObject({ clusterId: second.clusterId });
 }, 120_000);
 
 it('a leader overwrites a ConfigMap of an earlier install that was restored from a backup, and keeps leading', async () => {
