@@ -201,6 +201,19 @@ describe('the inventory', () => {
     expect(t.writes()).toContain(`delete ${gadgets} default/one`);
   });
 
+  it('prunes at the applied version while the recorded one cannot be listed', async () => {
+    await using t = await testOperator(bundleOperator(allowed), options);
+    const second = { ...Gadget, apiVersion: 'gadgets.example.com/v2' } as AnyKind;
+    await t.apply(gadgetCrd({ v1: true, v2: true }));
+    await t.apply(bundle('a', [gadget('one'), gadget('two')]));
+    await t.until(Gadget, 'two');
+    await t.idle();
+    t.api.inject({ verb: 'list', path: '/apis/gadgets.example.com/v1' }, { status: 500 });
+    await t.apply(bundle('a', [manifestOf(second, 'one')]));
+    await t.untilGone(second, 'two');
+    expect(await t.get(second, 'one')).toBeDefined();
+  });
+
   it('prunes the other entries and keeps the finalizer while a CRD serves no version', async () => {
     await using t = await testOperator(bundleOperator(allowed), options);
     await t.apply(bundle('a', [gadget('one', away), manifestOf(Secret, 'one')]));

@@ -76,7 +76,12 @@ export class GroupChildren {
     const { resources } = await this.#inventory.read();
     const selected = resources.filter((listed) => includesKind(sets, listed));
     this.#watch(selected);
-    return listLiveChildren(this.#ports, this.#parent, selected);
+    // The recorded version may need a conversion webhook that the applied one does not.
+    const current = selected.map((listed) => {
+      const { apiVersion } = this.#appliedKinds.get(resourceId(listed)) ?? listed;
+      return { ...listed, apiVersion };
+    });
+    return listLiveChildren(this.#ports, this.#parent, current);
   }
 
   /** Drops the entries without children, and records the versions that are served. */

@@ -98,11 +98,16 @@ async function currentVersion(
 }
 
 function unreachable(spec: ControllerSpec, kind: ResourceKind, key: string, cause: Error): RuntimeError {
-  const remedy = isStatusError(cause, 403) ? "apply the operator's RBAC manifests again" : 'serve one of its versions';
   return new RuntimeError(
     'CHILDREN_UNREACHABLE',
     `the object may have children among ${resourceName(kind)} (${key}), which cannot be listed (${cause.message}); ` +
-      `${remedy}, or abandon them by removing their entry from the annotation ${inventoryAnnotation(spec)}`,
+      `${remedyFor(cause)}, or abandon them by removing their entry from the annotation ${inventoryAnnotation(spec)}`,
     { cause },
   );
+}
+
+function remedyFor(cause: Error): string {
+  if (isStatusError(cause, 403))
+    return 'keep their namespace in .namespaces() until they are pruned, and apply the RBAC manifests again';
+  return isStatusError(cause, 404) ? 'serve one of its versions' : 'correct that error';
 }

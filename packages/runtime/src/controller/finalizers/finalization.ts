@@ -59,7 +59,8 @@ export async function finalizeObject(
   if (terminating.length > 0) {
     cleanedUp.add(uid);
     const children = terminating.map((child) => `${child.kind} ${keyTextOf(child)}`);
-    logger.info('deleted object waits for its children', { key: keyTextOf(object), children });
+    const remedy = 'if they stay, restore the controller that handles their finalizers, or remove those finalizers';
+    logger.info('deleted object waits for its children', { key: keyTextOf(object), children, remedy });
     return { action: { type: 'requeue', afterMs: childCheckMs, exact: false } }; // a child's deletion requeues its owner earlier
   }
   cleanedUp.delete(uid);
