@@ -29,11 +29,11 @@ const Renamed = customResource({
       ...v1,
       up: ({ spec, status: { problem, ...rest } = {} }) => ({
         spec,
-        status: { ...rest, error: problem },
+        status: { ...rest, ...(problem && { error: problem }) },
       }),
       down: ({ spec, status: { error, ...rest } = {} }) => ({
         spec,
-        status: { ...rest, problem: error },
+        status: { ...rest, ...(error && { problem: error }) },
       }),
     },
   },

@@ -17,16 +17,21 @@ const examples = [
   { rule: 'omits a field without an owner', stored: { a: 1, b: 1 }, ours: { 'f:a': {} }, result: { a: 1 } },
   { rule: "keeps a renamed field, but no default and no other manager's field", version: 'v0', stored: { a: 3, b: 1, c: 1 }, ours: { 'f:old': {} }, theirs: { 'f:c': {} }, schema: withDefault, result: { b: 1 } },
   { rule: 'keeps an item whose key was renamed', version: 'v0', stored: [{ id: 1 }, { id: 2 }], ours: { 'k:{"old":1}': {} }, theirs: { 'k:{"id":2}': {} }, result: [{ id: 1 }] },
+  { rule: "omits another manager's renamed field", version: 'v0', theirVersion: 'v0', stored: { a: 1, b: 1 }, ours: { 'f:a': {} }, theirs: { 'f:old': {} }, result: { a: 1 } },
+  { rule: "shares another manager's renamed field rather than lose its own", version: 'v0', theirVersion: 'v0', stored: { a: 1, b: 1 }, ours: { 'f:oldA': {} }, theirs: { 'f:oldB': {} }, result: { a: 1, b: 1 } },
 ];
 
-it.for(examples)('$rule', ({ stored, ours, patched, theirs, schema = {}, version = 'v1', result }) => {
-  const managedFields = [
-    { manager: 'ours', operation: 'Apply', apiVersion: `example.com/${version}`, node: ours },
-    { manager: 'ours/apply', operation: 'Update', node: patched },
-    { manager: 'theirs', operation: 'Update', node: theirs },
-  ]
-    .filter(({ node }) => node !== undefined)
-    .map(({ node, ...entry }) => ({ ...entry, subresource: 'status', fieldsV1: { 'f:status': { 'f:x': node } } }));
-  const object = { apiVersion: 'example.com/v1', kind: 'Pool', metadata: { managedFields }, status: { x: stored } };
-  expect(ownStatus(object, 'ours', { properties: { x: schema } })).toEqual({ x: result });
-});
+it.for(examples)(
+  '$rule',
+  ({ stored, ours, patched, theirs, schema = {}, version = 'v1', theirVersion = 'v1', result }) => {
+    const managedFields = [
+      { manager: 'ours', operation: 'Apply', apiVersion: `example.com/${version}`, node: ours },
+      { manager: 'ours/apply', operation: 'Update', node: patched },
+      { manager: 'theirs', operation: 'Update', apiVersion: `example.com/${theirVersion}`, node: theirs },
+    ]
+      .filter(({ node }) => node !== undefined)
+      .map(({ node, ...entry }) => ({ ...entry, subresource: 'status', fieldsV1: { 'f:status': { 'f:x': node } } }));
+    const object = { apiVersion: 'example.com/v1', kind: 'Pool', metadata: { managedFields }, status: { x: stored } };
+    expect(ownStatus(object, 'ours', { properties: { x: schema } })).toEqual({ x: result });
+  },
+);

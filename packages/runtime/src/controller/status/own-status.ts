@@ -1,10 +1,19 @@
 /** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
 import { sameJson } from '@k8sop/builders/syntax';
-import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
+import {
+  asJson,
+  type JsonArray,
+  type JsonObject,
+  type JsonValue,
+  type KubeObject,
+  type ManagedFieldsEntry,
+} from '../../object/kube-object.ts';
 import { isObject } from '../../write/desired-match.ts';
 import {
   applyEntry,
   type FieldSet,
+  fitsVersion,
+  foreignEntries,
   hasKeys,
   isLeaf,
   keyedItems,
@@ -23,7 +32,7 @@ interface Place {
   readonly theirs: readonly FieldSet[];
   /** Undefined if the kind does not carry its CRD. */
   readonly schema: Schema | undefined;
-  /** Whether we last applied in another API version. Our fields may have other names here, so those without an owner count as ours. */
+  /** Whether the fields without an owner count as ours. */
   readonly isConverted: boolean;
 }
 
@@ -35,9 +44,25 @@ export function ownStatus(object: KubeObject, fieldManager: string, schema: Sche
     ours: ownFields(object, by),
     theirs: otherManagersFields(object, by),
     schema: undefined,
-    isConverted: entry !== undefined && entry.apiVersion !== object.apiVersion,
+    isConverted: entry !== undefined && ownsRenamedFields(object, entry, foreignEntries(object, by)),
   };
   return (ownPart(asJson(object)['status'], below(root, 'f:status', schema)) ?? {}) as JsonObject;
+}
+
+/**
+ * `managedFields` names a field as the API version of its last write did, so a renamed field seems to have no owner. If another manager
+ * has also written in another version, it may be theirs. Then we take it only if one of ours is missing, and would otherwise be lost.
+ */
+function ownsRenamedFields(
+  object: KubeObject,
+  own: ManagedFieldsEntry,
+  others: readonly ManagedFieldsEntry[],
+): boolean {
+  if (own.apiVersion === object.apiVersion) return false;
+  const mayBeTheirs = others.some(
+    ({ subresource, apiVersion }) => subresource === 'status' && apiVersion !== object.apiVersion,
+  );
+  return !mayBeTheirs || !fitsVersion(own, object);
 }
 
 function ownPart(value: JsonValue | undefined, place: Place): JsonValue | undefined {
