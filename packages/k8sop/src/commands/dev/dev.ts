@@ -29,7 +29,7 @@ FILE is a module that exports the operator, or that calls .run() on it. Leader e
 RBAC permissions that k8sop manifests would grant.
 
   --samples PATH    a YAML file or a folder of them (default: the folder samples, if it exists)
-  --once            exit with 0 when the samples have settled: the queue is empty, and no Ready condition is false.
+  --once            exit with 0 when the samples have settled: the queue is empty, and every Ready condition is true.
                     Exit with 1 if a sample is skipped, a reconcile fails or a request is denied
   --timeout DURATION
                     with --once: how long the samples may take to settle, such as 2m; a number is seconds (default: 60s)
