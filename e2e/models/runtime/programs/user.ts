@@ -19,6 +19,8 @@ export interface Warning {
 export class User {
   /** UIDs of the Teams that were deleted while they held the operator's finalizer. */
   readonly finalizing: Set<string | undefined> = new Set();
+  /** UIDs of the objects whose finalizers the user removes. A second delete can overtake that. */
+  readonly #forced = new Set<string | undefined>();
   readonly #client: KubeClient;
   readonly #namespace: string;
   readonly #kinds: readonly KindName[];
@@ -134,8 +136,13 @@ export class User {
   async #delete(target: Target, { force }: { readonly force: boolean }): Promise<void> {
     const { outcome, object } = await this.#client.delete(kinds[target.kind], this.#key(target.name), options);
     if (outcome !== 'terminating') return;
-    if (!force) return void this.finalizing.add(object?.metadata.uid);
-    this.finalizing.delete(object?.metadata.uid);
+    const uid = object?.metadata.uid;
+    if (!force) {
+      if (!this.#forced.has(uid)) this.finalizing.add(uid);
+      return;
+    }
+    this.#forced.add(uid);
+    this.finalizing.delete(uid);
     await this.patch(target, { metadata: { finalizers: null } });
   }
 
