@@ -101,12 +101,13 @@ function unreachable(spec: ControllerSpec, kind: ResourceKind, key: string, caus
   return new RuntimeError(
     'CHILDREN_UNREACHABLE',
     `the object may have children among ${resourceName(kind)} (${key}), which cannot be listed (${cause.message}); ` +
-      `${remedyFor(cause)}, or abandon them by removing their entry from the annotation ${inventoryAnnotation(spec)}`,
+      `${remedyFor(kind, cause)}, or abandon them by removing their entry from the annotation ${inventoryAnnotation(spec)}`,
     { cause },
   );
 }
 
-function remedyFor(cause: Error): string {
+function remedyFor({ kind, namespaced }: ResourceKind, cause: Error): string {
+  if (isStatusError(cause, 403) && !namespaced) return `declare ${kind} by name, and apply the RBAC manifests again`;
   if (isStatusError(cause, 403))
     return 'keep their namespace in .namespaces() until they are pruned, and apply the RBAC manifests again';
   return isStatusError(cause, 404) ? 'serve one of its versions' : 'correct that error';

@@ -144,7 +144,8 @@ export class TriggerWatch {
 function problemOf({ kind, state }: Informer<KubeObject>): string | undefined {
   const effect = `changes of ${resourceName(kind)} trigger no reconcile`;
   if (state.phase === 'denied') {
-    return `${effect}, because the operator may not ${state.verb} them; declare 'list' and 'watch' with .uses(), and apply its manifests again`;
+    const byName = kind.namespaced ? '' : ` (under .namespaces(), for ${kind.kind} by name)`;
+    return `${effect}, because the operator may not ${state.verb} them; declare 'list' and 'watch' with .uses()${byName}, and apply its manifests again`;
   }
   const lastError = 'lastError' in state ? state.lastError : undefined;
   if (!isBlocked({ state }) && lastError !== 'http-405') return undefined;
