@@ -150,8 +150,9 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         full: { tied: { enabled: true, headers: { a: '1' } } },
         empty: { tied: { enabled: false, headers: {} } },
       },
-      { name: 'list', full: { group: { ports: [{ port: 53 }] } }, empty: { group: { ports: [] } } },
       { name: 'spec', full: { size: 1 }, empty: {} },
+      // Last, because the cases share one status, and no apply removes an empty keyed list.
+      { name: 'list', full: { group: { ports: [{ port: 53 }] } }, empty: { group: { ports: [] } } },
     ])('removes the last entry of a $name, in a child and in the status', ({ name, full, empty }) =>
       inReconcile(async (ctx) => {
         const created = await ctx.apply(thing(`new-${name}`, empty));
