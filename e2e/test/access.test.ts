@@ -128,8 +128,12 @@ it('the manifests grant exactly what the operator uses', async () => {
   // finalizers.
   const service = await api.get(`${services}/shop`);
   expect(service?.metadata.ownerReferences).toMatchObject([{ kind: 'WebApp', blockOwnerDeletion: true }]);
-  // WebApps have a status, which this operator could write.
-  const status = ['ClusterRole: get webapps.example.com', 'ClusterRole: patch webapps.example.com/status'];
+  // WebApps have a status, which this operator could write. The removal of a content patch's entry patches the WebApp itself.
+  const status = [
+    'ClusterRole: get webapps.example.com',
+    'ClusterRole: patch webapps.example.com',
+    'ClusterRole: patch webapps.example.com/status',
+  ];
   const needed = new Set([...used(server), ...status, 'ClusterRole: update webapps.example.com/finalizers']);
   expect([...granted()].sort()).toEqual([...needed].sort());
   await api[Symbol.asyncDispose]();
