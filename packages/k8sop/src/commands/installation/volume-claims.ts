@@ -35,7 +35,8 @@ export async function differingClaims(workload: KubeObject, cluster: Cluster): P
 export async function explainClaim({ metadata }: KubeObject, cluster: Cluster): Promise<string> {
   const claim = await claimOfPod(metadata, cluster);
   if (claim === undefined || !isEmpty(claim)) return '';
-  const fix = 'check storageClass in k8sop.config.ts. A claim keeps its class, so after a change of that setting, run:';
+  const fix =
+    'check storageClass in k8sop.config.ts, and deploy again. If the StatefulSet has the right class already, run:';
   return [`\nits claim ${describe(claim)} is unbound; ${fix}`, ...deleteCommands(claim, cluster)].join('\n  ');
 }
 
