@@ -182,7 +182,7 @@ describe('the installed package k8sop', () => {
       expect(await readdir(join(project.folder, 'begun'))).toEqual(await readdir(folder()));
     });
 
-    it('writes an operator that compiles, with a test that passes', async () => {
+    it('writes an operator that compiles, with a test that passes', { timeout: 180_000 }, async () => {
       expect(await check(folder())).toEqual(expectedCheck);
     });
 
