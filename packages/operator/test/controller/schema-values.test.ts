@@ -147,6 +147,19 @@ it('passes each value on, in a manager whose operators of different kinds are ad
   await t.advance(example.every);
 }, 60_000);
 
+it('copies a stored condition with ctx.setCondition, and checks a literal status at compile time', async () => {
+  const operator = new Operator(App).reconcile(async (ctx) => {
+    const spec: Spec = ctx.resource.spec;
+    // @ts-expect-error the status is capitalised
+    await expect(ctx.setCondition({ type: 'Ready', status: 'true', reason: 'Ready' })).rejects.toThrow('Unsupported');
+    await ctx.setCondition(...spec.conditions);
+  });
+  await using t = await testOperator(operator, { within });
+  await t.apply(App.manifest('shop', { spec: example }));
+  const app = await t.until(App, 'shop', ({ status }) => status?.conditions !== undefined);
+  expect(app.status?.conditions).toMatchObject([{ type: 'Paid', status: 'True', observedGeneration: 1 }]);
+}, 60_000);
+
 describe('durations', () => {
   it.each(
     Object.entries({

@@ -6,7 +6,7 @@ import type { OnConflict } from '../../write/object-writer.ts';
 import type { DeleteOptions as ClientDeleteOptions, KubeClient } from '../../client/kube-client.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import type { ConditionInput } from '../../object/conditions.ts';
+import type { ConditionInput, StoredCondition } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import type { SelectorOption } from '../../object/label-selector.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
@@ -166,6 +166,9 @@ export interface PatchOptions {
   readonly subresource?: 'status';
 }
 
+/** A condition as the types of Kubernetes declare it. */
+type ReadCondition = Omit<StoredCondition, 'status'> & { readonly status: string };
+
 /**
  * The context that k8sop passes to handlers: a `Context`, and the calls that a hand-written one need not implement. An inline handler
  * gets this type automatically.
@@ -179,6 +182,10 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
    * @throws RequeueError when such a list has changed since `object` was read, or the object was deleted.
    */
   patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
+  /** As in `Context`, but also accepts the items of a `Conditions()` field. Their transition times and generations are not copied. */
+  setCondition(...conditions: (ConditionInput | ReadCondition)[]): Promise<void>;
+  /** The signature of `Context`, which `Parameters<>` and mocks infer. */
+  setCondition(...conditions: ConditionInput[]): Promise<void>;
   /** Removes the conditions of these types, whoever set them. Sends nothing when the object has none of them. */
   removeCondition(...types: string[]): Promise<void>;
   /**
