@@ -8,19 +8,21 @@
  * the same mutations, 32 in flight; so the operator reconciles 32 objects concurrently, each of which has one request
  * in flight (the default of `.queue()` is 10). The operator runs with the options of Node that the start command of
  * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower; a
- * higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds. `--against` measures another clone
- * in the same rounds, as `before`; it must be built (`node packages/k8sop/build.ts`), and `toBefore` holds the ratios.
+ * higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds.
+ *
+ * `--against` also measures another clone, as `before`; it must be built (`node packages/k8sop/build.ts`). A machine's speed changes by the
+ * second, so both clones run concurrently on one CPU, each with its own server, and `toBefore` holds the medians of each pair's ratios. They
+ * slow each other down: take absolute figures from a run without `--against`. Only Linux pins them to a CPU, with `taskset`.
  *
  * `floor` is a bare program that lists, watches and writes the same objects. `noOpCpuUs` is the CPU time of one reconcile that changes
- * nothing, in a warm process. `serverCpuSeconds` includes etcd, and needs Linux. `cpuToServer` divides the operator's CPU time by it, which
- * cancels most changes in the machine's speed. For the same reason, the clones take turns at each restart and each resync.
+ * nothing, in a warm process. `serverCpuSeconds` includes etcd, and needs Linux. `cpuToServer` divides the operator's CPU time by it.
  *
  * `--control-plane` uses the `etcd` and `kube-apiserver` on the PATH instead of the embedded server, with 2,000 objects
  * by default and without the bare client. `--restart` also restarts the operator, and measures until it has
  * reconciled each object once. One object is edited before each restart; `editedCpuSeconds` is the operator's CPU time
  * until it has reconciled that object.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,7 +38,9 @@ import { type Access, Load, webappPath } from './reconcile-load.ts';
 
 const restarts = 9;
 /** No-op reconciles in one process. The first half warms it up. */
-const noOps = 80_000;
+const noOps = 60_000;
+/** V8 optimises each process a little differently. */
+const warmProcesses = 3;
 /** Stands for the floor among the folders of the clones. */
 const floor = '';
 /** The unit of CPU times in /proc. */
@@ -55,7 +59,9 @@ interface Server extends Access {
 }
 
 /** A server with its WebApps. */
-interface Stage {
+interface Stage extends AsyncDisposable {
+  /** The folder of the clone that uses this server, or `floor`. */
+  readonly subject: string;
   readonly objects: number;
   readonly load: Load;
   readonly server: Server;
@@ -64,12 +70,16 @@ interface Stage {
 
 /** An operator that has reconciled every object, and what that took. */
 interface Started extends AsyncDisposable {
+  readonly stage: Stage;
   readonly process: ChildProcess;
   readonly figures: Figures;
 }
 
-/** Receives one measurement of a clone or of the floor. */
-type Recorder = (subject: string, phase: 'first' | 'restart' | 'warm', figures: Figures) => void;
+/** One measurement of the subjects that ran concurrently, in their order. */
+interface Sample {
+  readonly phase: 'first' | 'restart' | 'warm';
+  readonly figures: readonly Figures[];
+}
 
 /** What the operator reports when it has reconciled every object. */
 interface Done {
@@ -102,28 +112,30 @@ const { values: options } = parseArgs({
 buildPackage();
 const clones = [here, ...(options.against === undefined ? [] : [resolve(options.against)])];
 const isReal = options['control-plane'];
+const pinning = clones.length > 1 && process.platform === 'linux' ? ['taskset', '--cpu-list', await allowedCpu()] : [];
 const runs: object[] = [];
 for (const objects of (options.objects ?? (isReal ? '2000' : '1000,10000')).split(',').map(Number)) {
   const ceilings: number[] = [];
-  const samples: { readonly subject: string; readonly phase: string; readonly figures: Figures }[] = [];
+  const ofFloor: Sample[] = [];
+  const ofClones: Sample[] = [];
   for (let round = 0; round < Number(options.rounds); round++) {
-    if (!isReal) ceilings.push(await withServer(objects, ({ load }) => load.ceiling(objects)));
-    await measureRound(objects, inTurn(round), (subject, phase, figures) => samples.push({ subject, phase, figures }));
+    if (!isReal) ceilings.push(await measureCeiling(objects));
+    ofFloor.push(...(await measureRound(objects, [floor])));
+    ofClones.push(...(await measureRound(objects, clones)));
   }
   const ceilingSeconds = round(median(ceilings));
-  const [ofFloor, now = {}, before] = [floor, ...clones].map((subject): Figures => {
-    const of = (phase: string): Figures =>
-      mediansOf(samples.filter((one) => one.subject === subject && one.phase === phase).map(({ figures }) => figures));
-    const ratio = round(ceilingSeconds / Number(of('first')['seconds']));
-    return {
-      ...of('first'),
-      ...of('warm'),
-      ...(options.restart && { restart: of('restart') }),
-      ...(!isReal && { ratio }),
-    };
-  });
-  const compared = before === undefined ? {} : { before, toBefore: ratiosOf(now, before) };
-  const run = { objects, ...now, ...(isReal ? {} : { ceilingSeconds }), floor: ofFloor, ...compared };
+  const withRatio = (figures: Figures): Figures =>
+    isReal ? figures : { ...figures, ratio: round(ceilingSeconds / Number(figures['seconds'])) };
+  const run = {
+    objects,
+    ...withRatio(summary(ofClones, ([now = {}]) => now)),
+    ...(!isReal && { ceilingSeconds }),
+    floor: withRatio(summary(ofFloor, ([only = {}]) => only)),
+    ...(clones.length > 1 && {
+      before: withRatio(summary(ofClones, ([, before = {}]) => before)),
+      toBefore: summary(ofClones, ratiosOf),
+    }),
+  };
   runs.push(run);
   if (!options.json) console.dir(run, { depth: null });
 }
@@ -142,104 +154,128 @@ function combine(all: readonly Figures[], into: (values: number[]) => number): F
   return Object.fromEntries(entries) as Figures;
 }
 
-function mediansOf(figures: readonly Figures[]): Figures {
-  return combine(figures, median);
+/** The medians of what `select` takes from each sample. */
+function summary(samples: readonly Sample[], select: (figures: readonly Figures[]) => Figures): Figures {
+  const mediansOf = (wanted: Sample['phase']): Figures => {
+    const selected = samples.filter(({ phase }) => phase === wanted).map(({ figures }) => select(figures));
+    return combine(selected, median);
+  };
+  return { ...mediansOf('first'), ...mediansOf('warm'), ...(options.restart && { restart: mediansOf('restart') }) };
 }
 
-function ratiosOf(now: Figures, before: Figures): Figures {
-  return combine([now, before], ([dividend = 0, divisor = 0]) => round(dividend / divisor));
+function ratiosOf(pair: readonly Figures[]): Figures {
+  return combine(pair, ([dividend = 0, divisor = 0]) => round(dividend / divisor));
 }
 
-/** Starts a file of this folder. */
+async function allowedCpu(): Promise<string> {
+  const status = await readFile('/proc/self/status', 'utf8');
+  return /^Cpus_allowed_list:\s*(\d+)/m.exec(status)?.[1] ?? '0';
+}
+
+/** Starts a file of this folder. `node` is the command up to that file. */
 function launch(
   file: string,
-  options: { readonly args?: string[]; readonly env?: object; readonly node: string[] },
+  options: { readonly args: string[]; readonly env?: object; readonly node: string[] },
 ): ChildProcess {
   const { PATH = '', HOME = '' } = process.env;
-  return fork(fileURLToPath(new URL(file, import.meta.url)), options.args ?? [], {
-    execArgv: options.node,
+  const [program = '', ...flags] = options.node;
+  return spawn(program, [...flags, fileURLToPath(new URL(file, import.meta.url)), ...options.args], {
     env: { PATH, HOME, NODE_ENV: 'production', K8SOP_LOG_LEVEL: 'warn', ...options.env },
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
 }
 
 /** A fresh server with `objects` WebApps. */
-async function withServer<T>(objects: number, body: (stage: Stage) => Promise<T>): Promise<T> {
-  const server = launch('./reconcile-server.ts', {
+async function openStage(objects: number, subject: string): Promise<Stage> {
+  await using opening = new AsyncDisposableStack();
+  const child = launch('./reconcile-server.ts', {
     args: isReal ? ['control-plane'] : [],
-    node: ['--conditions=@k8sop/source'],
+    node: [process.execPath, '--conditions=@k8sop/source'],
   });
-  const access = await nextMessage<Server>(server, () => true);
-  const load = new Load(access);
+  const server = await nextMessage<Server>(child, () => true);
+  opening.defer(async () => {
+    child.disconnect();
+    await once(child, 'exit');
+  });
+  const load = new Load(server);
+  opening.defer(() => load.close());
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-bench-'));
+  opening.defer(() => rm(directory, { recursive: true }));
   const kubeconfigFile = join(directory, 'kubeconfig');
-  try {
-    await writeFile(kubeconfigFile, access.kubeconfig);
-    await load.install(crd.toJSON());
-    await load.createWebApps(objects);
-    return await body({ objects, load, server: access, kubeconfigFile });
-  } finally {
-    await rm(directory, { recursive: true });
-    await load.close();
-    server.disconnect();
-    await once(server, 'exit');
+  await writeFile(kubeconfigFile, server.kubeconfig);
+  await load.install(crd.toJSON());
+  await load.createWebApps(objects);
+  return Object.assign(opening.move(), { subject, objects, load, server, kubeconfigFile });
+}
+
+async function measureCeiling(objects: number): Promise<number> {
+  await using stage = await openStage(objects, floor);
+  return await stage.load.ceiling(objects);
+}
+
+/** The subjects take each step concurrently, except for the latencies. */
+async function measureRound(objects: number, subjects: readonly string[]): Promise<Sample[]> {
+  await using open = new AsyncDisposableStack();
+  const stages: Stage[] = [];
+  for (const subject of subjects) stages.push(open.use(await openStage(objects, subject)));
+  const samples: Sample[] = [{ phase: 'first', figures: await measureConvergence(stages) }];
+  for (let turn = 0; options.restart && turn < restarts; turn++) {
+    samples.push({ phase: 'restart', figures: await Promise.all(stages.map((stage) => measureRestart(stage, turn))) });
   }
-}
-
-/** The clones, so that none is always first. */
-function inTurn(turn: number): readonly string[] {
-  return turn % 2 === 0 ? clones : clones.toReversed();
-}
-
-/** Each first convergence needs a fresh server. The last of them serves the other measurements. */
-async function measureRound(objects: number, order: readonly string[], record: Recorder): Promise<void> {
-  for (const subject of [floor, ...order]) {
-    await withServer(objects, async (stage) => {
-      record(subject, 'first', await measureConvergence(stage, subject));
-      if (subject !== order.at(-1)) return;
-      if (options.restart) await measureRestarts(stage, record);
-      await measureNoOps(stage, record);
-    });
+  if (subjects.includes(floor)) return samples;
+  for (let turn = 0; turn < warmProcesses; turn++) {
+    samples.push({ phase: 'warm', figures: await measureNoOps(objects, stages) });
   }
+  return samples;
 }
 
-async function measureConvergence(stage: Stage, subject: string): Promise<Figures> {
-  await using operator = await start(stage, subject);
-  if (subject === floor) return operator.figures;
-  const latencies = await editLatencies(stage.objects, stage.load, operator.process);
-  return { ...operator.figures, startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
+async function measureConvergence(stages: readonly Stage[]): Promise<Figures[]> {
+  await using running = new AsyncDisposableStack();
+  const operators = await Promise.all(stages.map(async (stage) => running.use(await start(stage))));
+  const all: Figures[] = [];
+  for (const operator of operators) all.push({ ...operator.figures, ...(await measureLatency(operator)) });
+  return all;
 }
 
-async function measureRestarts(stage: Stage, record: Recorder): Promise<void> {
+async function measureLatency({ stage, process: operator }: Started): Promise<Figures> {
+  if (stage.subject === floor) return {};
+  const latencies = await editLatencies(stage.objects, stage.load, operator);
+  return { startP50Ms: percentile(latencies, 0.5), startP99Ms: percentile(latencies, 0.99) };
+}
+
+async function measureRestart(stage: Stage, turn: number): Promise<Figures> {
   const { objects, load } = stage;
   const names = Array.from({ length: objects }, (_, i) => `app-${i}`).sort();
-  for (let turn = 0; turn < restarts; turn++) {
-    const edited = names[Math.floor(((turn + 0.5) * objects) / restarts)] ?? ''; // spread evenly over the order of a list
-    for (const [index, subject] of [floor, ...inTurn(turn)].entries()) {
-      const body = { spec: { replicas: 4 + index } };
-      await load.call({ method: 'PATCH', path: `${webappPath}/${edited}`, type: 'application/merge-patch+json', body });
-      await using operator = await start(stage, subject, edited);
-      record(subject, 'restart', operator.figures);
-    }
-  }
+  const edited = names[Math.floor(((turn + 0.5) * objects) / restarts)] ?? ''; // spread evenly over the order of a list
+  const body = { spec: { replicas: 4 } };
+  await load.call({ method: 'PATCH', path: `${webappPath}/${edited}`, type: 'application/merge-patch+json', body });
+  await using operator = await start(stage, edited);
+  return operator.figures;
 }
 
-async function measureNoOps(stage: Stage, record: Recorder): Promise<void> {
+async function measureNoOps(objects: number, stages: readonly Stage[]): Promise<Figures[]> {
   await using running = new AsyncDisposableStack();
-  const operators = new Map<string, ChildProcess>();
-  for (const clone of clones) operators.set(clone, running.use(await start(stage, clone)).process);
-  const resyncs = Math.max(4, noOps / stage.objects);
-  for (let turn = 0; turn < resyncs; turn++) {
-    for (const [clone, operator] of operators) {
-      operator.send('resync');
-      const { cpuUs } = await nextMessage<Done>(operator, ({ type }) => type === 'done');
-      if (turn >= resyncs / 2) record(clone, 'warm', { noOpCpuUs: round(cpuUs / stage.objects) });
-    }
+  const operators = await Promise.all(stages.map(async (stage) => running.use(await start(stage))));
+  const resyncs = Math.ceil(noOps / 2 / objects);
+  const resyncAll = (): Promise<number[]> => Promise.all(operators.map((operator) => resync(operator, resyncs)));
+  await resyncAll();
+  return (await resyncAll()).map((cpuUs) => ({ noOpCpuUs: round(cpuUs / resyncs / objects) }));
+}
+
+/** Reconciles every object that often, and returns the CPU time in microseconds. */
+async function resync({ process: operator }: Started, times: number): Promise<number> {
+  let totalUs = 0;
+  for (let turn = 0; turn < times; turn++) {
+    operator.send('resync');
+    const { cpuUs } = await nextMessage<Done>(operator, ({ type }) => type === 'done');
+    totalUs += cpuUs;
   }
+  return totalUs;
 }
 
 /** Starts the operator of a clone, or the floor, and waits until it has reconciled every object. */
-async function start({ objects, server, kubeconfigFile }: Stage, subject: string, edited = ''): Promise<Started> {
+async function start(stage: Stage, edited = ''): Promise<Started> {
+  const { subject, objects, server, kubeconfigFile } = stage;
   const env = {
     KUBECONFIG: kubeconfigFile,
     ACCESS: JSON.stringify(server),
@@ -247,7 +283,7 @@ async function start({ objects, server, kubeconfigFile }: Stage, subject: string
     OBJECTS: String(objects),
   };
   const file = subject === floor ? './reconcile-floor.mjs' : './reconcile-operator.mjs';
-  const node = await startOptions(subject === floor ? here : subject);
+  const node = [...pinning, process.execPath, ...(await startOptions(subject === floor ? here : subject))];
   const serverCpuBefore = await cpuSeconds(server.pids);
   const startedMs = performance.now();
   const operator = launch(file, { args: [subject, edited], env, node });
@@ -256,6 +292,7 @@ async function start({ objects, server, kubeconfigFile }: Stage, subject: string
   const seconds = (performance.now() - startedMs) / 1000;
   const serverCpuSeconds = (await cpuSeconds(server.pids)) - serverCpuBefore;
   return {
+    stage,
     process: operator,
     figures: {
       seconds: round(seconds),
