@@ -114,6 +114,12 @@ export class Cluster implements AsyncDisposable {
     );
   }
 
+  /** Copies the files of a claim to where `addLocalDisks` will find them. */
+  async backUp(namespace: string, claim: string): Promise<void> {
+    const volume = await this.kubectl('get', 'pvc', claim, '-n', namespace, '--output=jsonpath={.spec.volumeName}');
+    await this.options.node?.asRoot('cp', '-a', `/var/lib/volumes/${volume}`, `/var/lib/volumes/${claim}`);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#proxy.kill();
     await rm(this.scratch, { recursive: true, force: true });

@@ -12,7 +12,7 @@ export interface Scenario {
   readonly needsPreviousRelease?: boolean;
   /** It builds images, and pushes them to the registry of the own nodes. */
   readonly needsRegistry?: boolean;
-  /** It adds StorageClasses with volumes on the own nodes. */
+  /** It adds StorageClasses or copies volumes on the own nodes. */
   readonly needsOwnVolumes?: boolean;
   /** It opens the `Workers`, which one scenario at a time may do. All other scenarios share one node. */
   readonly needsAllNodes?: boolean;

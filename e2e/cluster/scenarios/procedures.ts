@@ -20,6 +20,10 @@ async function containers(install: Install): Promise<unknown[]> {
   return (await install.pods()).map(({ status }) => status.containerStatuses?.[0]?.containerID);
 }
 
+function trustedCas(install: Install, ordinal: number): Promise<string> {
+  return install.kubectl('exec', `${install.name}-${ordinal}`, '--', 'sh', '-c', 'cat "$K8SOP_RAFT_TLS_DIR/ca.crt"');
+}
+
 async function useNewClass(install: Install, suffix: string): Promise<void> {
   const name = `${install.name}-${suffix}`;
   await install.cluster.addStorageClass(name);
@@ -81,6 +85,25 @@ export const scenarios: readonly Scenario[] = [
       await sleep(5 * 60_000, undefined, { signal: install.cluster.options.signal }); // a step of the procedure
       await install.paste(procedure('how-to/certificates.md', 'rollout restart'));
       await install.rolledOut();
+      await deployRaft(install);
+      await traffic.verify();
+    },
+  },
+  {
+    name: 'raft-stolen-managed-key',
+    async run(install) {
+      await prepareDatabase(install, 'raft');
+      await deployRaft(install);
+      const stolen = await trustedCas(install, 0);
+      await install.paste(procedure('how-to/certificates.md', 'kubectl delete secret'));
+      await sleep(15 * 60_000, undefined, { signal: install.cluster.options.signal }); // a step of the procedure
+      await using traffic = await Traffic.start(install);
+      await install.paste(procedure('how-to/certificates.md', 'rollout restart'));
+      await install.rolledOut();
+      for (const ordinal of [0, 1, 2]) {
+        const trusted = await trustedCas(install, ordinal);
+        assert.ok(!trusted.includes(stolen.trim()), `pod ${ordinal} still trusts the stolen CA`);
+      }
       await deployRaft(install);
       await traffic.verify();
     },
