@@ -184,7 +184,7 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
   patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
   /** As in `Context`, but also accepts the items of a `Conditions()` field. Their transition times and generations are not copied. */
   setCondition(...conditions: (ConditionInput | ReadCondition)[]): Promise<void>;
-  /** The signature of `Context`, which `Parameters<>` and mocks infer. */
+  /** Merges these conditions by type, as in `Context`. `Parameters<>` and mocks infer this signature. */
   setCondition(...conditions: ConditionInput[]): Promise<void>;
   /** Removes the conditions of these types, whoever set them. Sends nothing when the object has none of them. */
   removeCondition(...types: string[]): Promise<void>;
