@@ -34,7 +34,7 @@ export const scenarios: readonly Scenario[] = [
       await traffic.use(['v1', 'v2']);
       await deploy(install, { RELEASE: '2' });
       await traffic.use(['v2']);
-      await assert.rejects(deploy(install, { RELEASE: '4' }, '--yes'), /removes v1 .* run k8sop migrate/);
+      await assert.rejects(deploy(install, { RELEASE: '4' }, '--yes'), /removes v1 .*\n +npx k8sop migrate /);
       await migrate(install);
       await deploy(install, { RELEASE: '3' }, '--yes'); // the plan cannot know who still uses v1
       await migrate(install);
