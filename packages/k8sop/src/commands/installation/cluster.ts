@@ -4,6 +4,7 @@ import { type Kind, kindOf } from '@k8sop/builders/kinds';
 import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, RuntimeError, sleep } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
+import { shellWord } from '../shell-word.ts';
 import { printable } from '../terminal.ts';
 import { isWorkload } from '../workload.ts';
 import { type InstallationName, inventoryKinds } from './inventory.ts';
@@ -168,7 +169,7 @@ export function flagsOf(values: Readonly<Record<string, string | undefined>>): r
 
 /** For pasting into a shell. */
 function commandLine(words: readonly string[]): string {
-  return words.map((word) => (/^[\w@:=./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
+  return words.map(shellWord).join(' ');
 }
 
 export function ignoring(code: number): (error: unknown) => undefined {
