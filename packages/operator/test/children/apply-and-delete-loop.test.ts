@@ -27,9 +27,26 @@ it.for([
   await after(t, site('p0', 'old'));
   await t.apply(site(...Array.from({ length: pages }, (_, index) => `p${index}`)));
   expect(await log.logged(({ delayMs }) => delayMs === 800)).toMatchObject({
-    msg: expect.stringContaining('keep applying and deleting a child'),
+    msg: expect.stringContaining('deleted a child and applied it again'),
     kind: 'ConfigMap',
   });
+});
+
+it('waits at most 2 s, however often the handler replaces a child that has failed', async () => {
+  const log = new CapturedLog();
+  const operator = sites(async (ctx) => {
+    for (const _ of await ctx.list(ConfigMap, { labels: 'failed' })) await deleteFirst(ctx);
+    await applyPages(ctx);
+  });
+  await using t = await testOperator(operator.logger(log.logger()), options);
+  await after(t, site('p0'));
+  for (let failure = 0; failure < 8; failure++) {
+    await t.advance('3s');
+    await after(t, map('p0', { labels: { failed: 'yes' } }));
+  }
+  expect(log.lines.filter(isBackoff).map(({ delayMs }) => delayMs)).toEqual([
+    400, 800, 1_600, 2_000, 2_000, 2_000, 2_000,
+  ]);
 });
 
 it('follows a spec that keeps switching a child on and off without a delay', async () => {

@@ -2,60 +2,83 @@
  * How long changes of children and watched objects are delayed before they trigger a reconcile of a key; updates of its
  * own object are delayed only by a fight over that object.
  *
- * A reconcile may request such a delay. And when another client keeps reverting what reconciles restore, the delay
- * doubles each round, so that the two do not fight in a hot loop.
+ * A reconcile may request such a delay. And when another client keeps reverting what reconciles restore, the delay of that object's
+ * events doubles each round, so that the two do not fight in a hot loop. The events of all other objects wait 2 s at most: one of them
+ * may call for a failover.
  */
+import { formatKey } from '../object/object-key.ts';
 import { baseBackoffMs } from './backoff.ts';
 import type { Trigger } from './trigger.ts';
 
 /** A revert within this time after a delay counts as the next round of the same fight. */
 const undoneSoonMs = 10_000;
+/** The longest delay of an event that is not known to be part of a fight. */
+export const briefDelayMs = 2_000;
 
-export interface EventDelay {
+interface Fight {
   readonly untilMs: number;
-  /** How many times in a row another client has quickly reverted what a reconcile restored. */
-  readonly undone: number;
-  /** The objects that reconciles restored recently. One edit of each is not a fight. */
-  readonly restored: ReadonlySet<string>;
-  /** Whether the fight is over the key's own object, and its updates drive the fight. */
-  readonly isOverOwn?: boolean;
+  /** How many times in a row the object had to be restored again. One edit is not a fight. */
+  readonly rounds: number;
 }
 
-const none: ReadonlySet<string> = new Set();
+export interface EventDelay {
+  /** For the events of any child or watched object. */
+  readonly othersUntilMs: number;
+  /** For the updates of the key's own object. */
+  readonly ownUntilMs: number;
+  /** By `fightId`: the objects that reconciles have restored recently. */
+  readonly fights: ReadonlyMap<string, Fight>;
+}
+
+/** What one reconcile has restored. */
+export interface Restoration {
+  /** The `fightId` of each object. */
+  readonly objects: readonly string[];
+  /** The key's own object, if it is among them and its updates drive the fight. */
+  readonly own?: string | undefined;
+  /** The longest delay, if that is shorter than the longest backoff. */
+  readonly capMs?: number;
+}
+
+export function fightId(kind: string, key: string): string {
+  return `${kind} ${key}`;
+}
 
 /** A delay that a reconcile requests. */
 export function delayUntil(untilMs: number): EventDelay {
-  return { untilMs, undone: 0, restored: none };
+  return { othersUntilMs: untilMs, ownUntilMs: 0, fights: new Map() };
 }
 
-/**
- * The state after a reconcile has restored `object`, which another client had changed. `delayMs`: the new delay,
- * undefined for the first time.
- */
+/** The state after a restoration. `longest`: the restored object with the longest fight, undefined if each was restored for the first time. */
 export function afterRestoring(
-  eventDelay: EventDelay | undefined,
-  object: string,
-  { nowMs, capMs, isOverOwn }: { readonly nowMs: number; readonly capMs: number; readonly isOverOwn: boolean },
-): { readonly eventDelay: EventDelay; readonly delayMs: number | undefined } {
-  const recent = isOver(eventDelay, nowMs) ? undefined : eventDelay;
-  const { undone: before = 0, restored = none } = recent ?? {};
-  const isRepeated = restored.has(object);
-  const undone = isRepeated ? before + 1 : before;
-  const delayMs = Math.min(capMs, baseBackoffMs * 2 ** Math.min(undone, 40));
-  return {
-    eventDelay: {
-      untilMs: nowMs + delayMs,
-      undone,
-      restored: isRepeated ? restored : new Set([...restored, object]),
-      isOverOwn: isOverOwn && isRepeated,
-    },
-    delayMs: isRepeated ? delayMs : undefined,
-  };
+  before: EventDelay | undefined,
+  { objects, own }: Restoration,
+  { nowMs, capMs }: { readonly nowMs: number; readonly capMs: number },
+): { readonly eventDelay: EventDelay; readonly longest: LongestFight | undefined } {
+  const fights = new Map([...(before?.fights ?? [])].filter(([, { untilMs }]) => nowMs < untilMs + undoneSoonMs));
+  let longest: LongestFight | undefined;
+  let ownUntilMs = 0;
+  for (const object of new Set(objects)) {
+    const rounds = (fights.get(object)?.rounds ?? -1) + 1;
+    const delayMs = Math.min(capMs, baseBackoffMs * 2 ** Math.min(rounds, 40));
+    fights.set(object, { untilMs: nowMs + delayMs, rounds });
+    if (rounds === 0) continue;
+    if (object === own) ownUntilMs = nowMs + delayMs;
+    if (delayMs >= (longest?.delayMs ?? 0)) longest = { object, delayMs };
+  }
+  const othersUntilMs = nowMs + Math.min(longest?.delayMs ?? baseBackoffMs, capMs, briefDelayMs);
+  return { eventDelay: { othersUntilMs, ownUntilMs, fights }, longest };
 }
 
-/** Whether the fight is over, so that a later revert starts a new one. */
+export interface LongestFight {
+  readonly object: string;
+  readonly delayMs: number;
+}
+
+/** Whether all fights are over, so that a later revert starts a new one. */
 export function isOver(eventDelay: EventDelay | undefined, nowMs: number): boolean {
-  return eventDelay === undefined || eventDelay.untilMs + undoneSoonMs <= nowMs;
+  if (eventDelay === undefined) return true;
+  return Math.max(eventDelay.othersUntilMs, fightDelayUntilMs(eventDelay)) + undoneSoonMs <= nowMs;
 }
 
 /** Whether an object other than that of the key changed. */
@@ -63,19 +86,18 @@ export function isOfOthers({ reason }: Trigger): boolean {
   return reason === 'owned' || reason === 'watched';
 }
 
-/** Whether the delay applies to this trigger. */
-export function isDelayed({ isOverOwn }: EventDelay, trigger: Trigger): boolean {
-  return isOfOthers(trigger) || (isOverOwn === true && trigger.reason === 'updated');
-}
-
-/** When an event that could trigger a reconcile at `readyAtMs` may do so. */
-export function allowedAtMs(eventDelay: EventDelay | undefined, trigger: Trigger, readyAtMs: number): number {
-  return eventDelay === undefined || !isDelayed(eventDelay, trigger)
-    ? readyAtMs
-    : Math.max(readyAtMs, eventDelay.untilMs);
+/** Until when `trigger` may not start a reconcile. */
+export function delayedUntilMs(eventDelay: EventDelay | undefined, trigger: Trigger): number {
+  if (eventDelay === undefined) return 0;
+  if (!isOfOthers(trigger)) return trigger.reason === 'updated' ? eventDelay.ownUntilMs : 0;
+  const { kind = '', name = '' } = trigger;
+  const fight = eventDelay.fights.get(fightId(kind, formatKey({ ...trigger, name })));
+  return Math.max(eventDelay.othersUntilMs, fight?.untilMs ?? 0);
 }
 
 /** A fight with another client also delays the requeues that the handler returns. */
 export function fightDelayUntilMs(eventDelay: EventDelay | undefined): number {
-  return eventDelay !== undefined && eventDelay.undone > 0 ? eventDelay.untilMs : 0;
+  if (eventDelay === undefined) return 0;
+  const repeated = [...eventDelay.fights.values()].filter(({ rounds }) => rounds > 0);
+  return repeated.reduce((latestMs, { untilMs }) => Math.max(latestMs, untilMs), 0);
 }

@@ -46,7 +46,7 @@ describe('another client that reverts what a reconcile restores', () => {
   const child: Trigger = { reason: 'owned', kind: 'Deployment', name: 'x' };
   const again: QueueOutcome = { type: 'again', afterMs: 3_600_000, trigger: retry };
 
-  it('delays changes of other objects exponentially, but no change of the object itself', () => {
+  it('delays changes of that child exponentially, but no change of the reconciled object', () => {
     const { clock, queue } = queueOf(5_000);
     const waits: number[] = [];
     queue.add('a', { trigger: child });
@@ -54,12 +54,45 @@ describe('another client that reverts what a reconcile restores', () => {
       const startedMs = clock.nowMs();
       while (queue.tryTake() === undefined) clock.advance(100);
       waits.push(clock.nowMs() - startedMs);
-      queue.restored('a', 'x');
+      queue.restored('a', { objects: ['Deployment x'] });
       queue.done('a', again);
       queue.add('a', { trigger: child });
     }
     expect(waits).toEqual([0, 200, 400, 800, 1_600, 3_200, 5_000, 5_000]);
     queue.add('a', { trigger: event });
+    expect(keysOf(drain(queue))).toEqual(['a']);
+  });
+
+  it('delays the event of any other object by at most 2 s, whichever children are contested', () => {
+    const rounds = fc.array(fc.tuple(fc.subarray(['x', 'y', 'z'], { minLength: 1 }), fc.nat(12_000)), { minLength: 1 });
+    fc.assert(
+      fc.property(rounds, fc.constantFrom(['primary', 'x'], ['x', 'primary']), (history, [during, later]) => {
+        const { clock, queue } = queueOf();
+        queue.add('a', { trigger: event });
+        drain(queue);
+        for (const [names, pauseMs] of history) {
+          clock.advance(pauseMs);
+          queue.add('a', { trigger: { ...child, name: during } });
+          queue.restored('a', { objects: names.map((name) => `Deployment ${name}`) });
+          queue.done('a', again);
+          queue.add('a', { trigger: { ...child, name: later } });
+          clock.advance(2_000);
+          expect(keysOf(drain(queue))).toEqual(['a']);
+        }
+      }),
+    );
+  });
+
+  it.for(['x', 'y'])('backs off for the child %s when each reconcile restores two children', (name) => {
+    const { clock, queue } = queueOf();
+    queue.add('a', { trigger: event });
+    drain(queue);
+    for (let round = 0; round < 6; round++) queue.restored('a', { objects: ['Deployment x', 'Deployment y'] });
+    queue.done('a', again);
+    queue.add('a', { trigger: { ...child, name } });
+    clock.advance(6_399);
+    expect(drain(queue)).toEqual([]);
+    clock.advance(1);
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
@@ -71,7 +104,7 @@ describe('another client that reverts what a reconcile restores', () => {
       const startedMs = clock.nowMs();
       while (queue.tryTake() === undefined) clock.advance(100);
       waits.push(clock.nowMs() - startedMs);
-      queue.restored('a', 'x');
+      queue.restored('a', { objects: ['Deployment x'] });
       queue.done('a', { ...again, afterMs: 100 });
     }
     expect(waits).toEqual([0, 100, 400, 800, 1_600]);
@@ -95,7 +128,7 @@ describe('another client that reverts what a reconcile restores', () => {
     for (const name of ['x', 'y', 'z', 'u', 'v']) {
       queue.add('a', { trigger: { ...child, name } });
       expect(keysOf(drain(queue))).toEqual(['a']);
-      expect(queue.restored('a', name)).toBeUndefined();
+      expect(queue.restored('a', { objects: [`Deployment ${name}`] })).toBeUndefined();
       queue.done('a', again);
       clock.advance(200);
     }
@@ -106,7 +139,7 @@ describe('another client that reverts what a reconcile restores', () => {
     for (let round = 0; round < 5; round++) {
       queue.add('a', { trigger: child });
       expect(keysOf(drain(queue))).toEqual(['a']);
-      expect(queue.restored('a', 'x')).toBeUndefined();
+      expect(queue.restored('a', { objects: ['Deployment x'] })).toBeUndefined();
       queue.done('a', again);
       clock.advance(11_000);
     }

@@ -23,13 +23,14 @@ import { MinHeap } from './min-heap.ts';
 import { Pacing, type PacingOptions } from './pacing.ts';
 import {
   afterRestoring,
-  allowedAtMs,
+  delayedUntilMs,
   fightDelayUntilMs,
-  isDelayed,
   isOfOthers,
   isOver,
   type EventDelay,
   delayUntil,
+  type LongestFight,
+  type Restoration,
 } from './event-delay.ts';
 import { mergeTriggers, type Trigger } from './trigger.ts';
 
@@ -187,7 +188,9 @@ export class WorkQueue {
     const nowMs = this.#clock.nowMs();
     const entry = this.#entry(key);
     const readyAtMs =
-      afterMs > 0 ? nowMs + afterMs : allowedAtMs(entry.eventDelay, trigger, eventReadyAtMs(entry.backoff, nowMs));
+      afterMs > 0
+        ? nowMs + afterMs
+        : Math.max(eventReadyAtMs(entry.backoff, nowMs), delayedUntilMs(entry.eventDelay, trigger));
     this.#observer?.added();
     this.#pacing?.added(key, trigger, nowMs);
     const score = standby === 'changed' ? -nowMs : readyAtMs - msPerPriority * priority;
@@ -210,24 +213,21 @@ export class WorkQueue {
   }
 
   /**
-   * Before `done`: the reconcile has restored `object`, which another client had changed. When that happens to the same one again soon, further
-   * changes of other objects wait, each time twice as long, up to the longest backoff. Returns that delay, undefined for the first time.
-   * `isOverOwn`: updates of the key's own object wait, too.
+   * Before `done`: the reconcile has restored objects. When that happens to the same one again soon, its further changes wait, each time
+   * twice as long, up to the longest backoff (`event-delay.ts`). Returns the longest such delay, undefined for the first time.
    */
-  restored(key: string, object: string, isOverOwn = false): number | undefined {
+  restored(key: string, restoration: Restoration): LongestFight | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;
-    const nowMs = this.#clock.nowMs();
-    const { eventDelay, delayMs } = afterRestoring(entry.eventDelay, object, {
-      nowMs,
-      capMs: this.#backoffCapMs,
-      isOverOwn,
-    });
+    const limits = { nowMs: this.#clock.nowMs(), capMs: Math.min(this.#backoffCapMs, restoration.capMs ?? Infinity) };
+    const { eventDelay, longest } = afterRestoring(entry.eventDelay, restoration, limits);
     entry.eventDelay = eventDelay;
     const { request } = entry;
-    if (request?.triggers.every((trigger) => isDelayed(eventDelay, trigger)) === true)
-      request.readyAtMs = Math.max(request.readyAtMs, eventDelay.untilMs);
-    return delayMs;
+    if (request !== undefined) {
+      const earliestMs = Math.min(...request.triggers.map((trigger) => delayedUntilMs(eventDelay, trigger)));
+      request.readyAtMs = Math.max(request.readyAtMs, earliestMs);
+    }
+    return longest;
   }
 
   /** Makes every key that waits after a failure due within half a second, with a fresh backoff: the outage is over. */

@@ -24,7 +24,7 @@ export class ActiveReconcile {
   #stuckTimer: Timer | undefined;
   #settled = false;
   #outlives = false;
-  #restored: Undone | undefined;
+  readonly #restored: Undone[] = [];
   readonly #recreated: KubeObject[] = [];
 
   constructor(options: {
@@ -80,13 +80,13 @@ export class ActiveReconcile {
     this.#outlives = true;
   }
 
-  /** The last object that the reconcile restored. */
-  get restored(): Undone | undefined {
+  /** The objects on which the reconcile has reverted the change of another client. */
+  get restored(): readonly Undone[] {
     return this.#restored;
   }
 
   noteRestored(restored: Undone): void {
-    this.#restored = restored;
+    this.#restored.push(restored);
   }
 
   /** The objects that the reconcile created after it, or an earlier reconcile of its key, had deleted them. */

@@ -13,7 +13,7 @@ import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, parseKey } from '../../object/object-key.ts';
-import { isOfOthers } from '../../queue/event-delay.ts';
+import { briefDelayMs, fightId, isOfOthers } from '../../queue/event-delay.ts';
 import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
 import {
   backgroundPriority,
@@ -150,7 +150,7 @@ export class Workers {
     if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
-    if (reconcile.restored !== undefined) this.#reportFight(item, reconcile.restored);
+    if (reconcile.restored.length > 0) this.#reportFight(item, reconcile.restored);
     else this.#reportOwnLoop(item, reconcile.recreated);
 
     let next: QueueOutcome;
@@ -252,36 +252,42 @@ export class Workers {
     return reconcileChannel.tracePromise(fn, { controller: this.#options.spec.name, key, reconcileId, attempt });
   }
 
-  #reportFight({ key, triggers }: QueueItem, { kind, object, manager }: Undone): void {
+  #reportFight({ key, triggers }: QueueItem, restored: readonly Undone[]): void {
     const { spec, queue, logger } = this.#options;
-    const isOverOwn = kind === spec.kind.kind && object === key && triggers.some(({ reason }) => reason === 'updated');
-    const delayMs = queue.restored(key, `${kind} ${object}`, isOverOwn);
-    if (delayMs === undefined) return;
+    const byId = new Map(restored.map((undone) => [fightId(undone.kind, undone.object), undone]));
+    const own = triggers.some(({ reason }) => reason === 'updated') ? fightId(spec.kind.kind, key) : undefined;
+    const longest = queue.restored(key, { objects: [...byId.keys()], own });
+    if (longest === undefined) return;
+    const { kind, object, manager } = byId.get(longest.object) as Undone;
     const fields = {
       key,
       kind,
       object,
       manager: manager || 'a client that deletes it',
-      delayMs: Math.round(delayMs),
+      delayMs: Math.round(longest.delayMs),
       ...(manager === spec.fieldManager ? { remedy: sameNameHint } : {}),
     };
     logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
   }
 
-  /** Only a child's own events make a loop. The spec or a watched object may switch a child on and off as often as it likes. */
+  /**
+   * Only a child's own events make a loop. The spec or a watched object may switch a child on and off as often as it likes. A handler
+   * that replaces a pod after each eviction looks the same, so the delay is brief, and is counted apart from a fight over that child.
+   */
   #reportOwnLoop({ key, triggers }: QueueItem, recreated: readonly KubeObject[]): void {
     const child = recreated.find((one) => triggers.some((trigger) => isEventOf(trigger, one)));
     if (child === undefined || !triggers.every(isOfOthers)) return;
     const { queue, logger } = this.#options;
     const object = keyTextOf(child);
-    const delayMs = queue.restored(key, `${child.kind} ${object}`);
-    if (delayMs === undefined) return;
-    logger.warn('the reconciles of an object keep applying and deleting a child; the next reconcile waits', {
+    const loop = queue.restored(key, { objects: [`recreated ${fightId(child.kind, object)}`], capMs: briefDelayMs });
+    if (loop === undefined) return;
+    logger.warn('the handler has repeatedly deleted a child and applied it again; the next reconcile waits', {
       key,
       kind: child.kind,
       object,
-      delayMs: Math.round(delayMs),
-      remedy: 'call ctx.prune after the last ctx.apply, and delete only children that the handler does not apply',
+      delayMs: Math.round(loop.delayMs),
+      remedy:
+        'if the child keeps failing, look at its events; otherwise the handler may call ctx.prune before its last ctx.apply, or delete a child that it applies',
     });
   }
 
