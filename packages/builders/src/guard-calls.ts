@@ -4,7 +4,7 @@
  *
  * A builder class opts in with a static `guardedCalls`. Each method of that class is then wrapped, so that it
  *
- * 1. throws for `null`, and for too few arguments;
+ * 1. throws for `null`, for a promise, and for too few arguments;
  * 2. returns the builder unchanged, without running its body, for `undefined`, as in `.privileged(spec.privileged)`;
  * 3. turns whatever its body throws into a `BuilderError`.
  */
@@ -55,6 +55,8 @@ function guard(method: Method, name: string, needed: number): Method {
   const guarded: Method = function guarded(this: unknown, ...args) {
     const wrong = args.indexOf(null);
     if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or omit the call`);
+    const pending = args.findIndex(isPromise);
+    if (pending >= 0) throw refusal(`.${name}()`, `argument ${pending + 1} is a promise; missing await?`);
     if (args.length > 0 && args.length < needed && args.every(isDefined)) {
       throw refusal(`.${name}()`, `argument ${args.length + 1} is missing; pass a value, or omit the call`);
     }
@@ -100,6 +102,10 @@ export function listOf<T>(values: readonly T[]): T[] {
 export function optionsOf<T extends object | undefined>(options: T, call = 'options'): T {
   if (isObject(options)) return options;
   throw new ArgumentError(call, `${show(options)} is not an object; write { field: value }`);
+}
+
+function isPromise(value: unknown): boolean {
+  return value instanceof Promise;
 }
 
 function isDefined(value: unknown): boolean {

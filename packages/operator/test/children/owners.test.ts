@@ -203,7 +203,7 @@ it('a child in another namespace needs the delete permission, and a missing one 
     .owns(ConfigMap)
     .withFinalizer()
     .logger(log.logger());
-  const remedy = ".uses(ConfigMap, ['delete'])";
+  const remedy = '.owns({ kind: ConfigMap, deletable: true })';
   const told: number[] = [];
   for (const author of [operator, operator.uses(ConfigMap, ['delete'])]) {
     await using t = await testOperator(author, { rights: 'manifests', within: '40s' });

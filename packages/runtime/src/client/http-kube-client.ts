@@ -36,6 +36,7 @@ import { RequestSender } from './request-sender.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from './status-error.ts';
 import { WatchOpener } from './watch-opener.ts';
 import { assertNotRounded } from './rounded-integers.ts';
+import { failedDiscovery } from './failed-discovery.ts';
 
 export interface HttpKubeClientOptions {
   readonly auth: ClusterAuth;
@@ -291,7 +292,7 @@ export class HttpKubeClient implements KubeClient {
       return resources.map(({ name, kind, namespaced }) => ({ apiVersion, kind, plural: name, namespaced }));
     } catch (error) {
       if (isStatusError(error, 404)) return [];
-      throw error;
+      throw failedDiscovery(apiVersion, error);
     }
   }
 
@@ -317,7 +318,7 @@ export class HttpKubeClient implements KubeClient {
       return versions.map(({ groupVersion }) => groupVersion);
     } catch (error) {
       if (isStatusError(error, 404)) return [];
-      throw error;
+      throw failedDiscovery(group, error);
     }
   }
 

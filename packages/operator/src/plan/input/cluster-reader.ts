@@ -150,7 +150,7 @@ export class ClusterReader {
   async #copyGates(kind: ResourceKind, namespaces: readonly string[]): Promise<Copy> {
     const copy = await this.#copy(kind, { namespaces, names: [] });
     if (copy.coverage.result !== 'absent') return copy;
-    const [apiVersion] = (await this.#client.servedVersions?.(kind, this.#options)) ?? [];
+    const [apiVersion] = await this.#servedVersions(kind);
     return apiVersion === undefined ? copy : this.#copy({ ...kind, apiVersion }, { namespaces, names: [] });
   }
 
@@ -161,9 +161,17 @@ export class ClusterReader {
       .filter((version) => version.served)
       .toSorted((a, b) => Number(b.storage) - Number(a.storage))
       .map(({ name }) => `${apiGroup(kind)}/${name}`);
-    const versions = served ?? (await this.#client.servedVersions?.(kind, this.#options)) ?? [];
+    const versions = served ?? (await this.#servedVersions(kind));
     const prefersStored = kind.ownCrd && crd !== undefined;
     return !prefersStored && versions.includes(kind.apiVersion) ? kind.apiVersion : (versions[0] ?? kind.apiVersion);
+  }
+
+  async #servedVersions(kind: ResourceKind): Promise<readonly string[]> {
+    try {
+      return (await this.#client.servedVersions?.(kind, this.#options)) ?? [];
+    } catch (error) {
+      throw this.#failure(kind, error);
+    }
   }
 
   async #copy(kind: ResourceKind, { namespaces, names }: Scope): Promise<Copy> {

@@ -49,7 +49,7 @@ describe('ownership markers', () => {
   });
 
   it('also reports the RBAC permission needed to delete a child in another namespace', () => {
-    const message = "call .withFinalizer() and .uses(ConfigMap, ['delete'])";
+    const message = 'call .withFinalizer() and .owns({ kind: ConfigMap, deletable: true })';
     expect(() => withOwner(child('b'), owner('a'), bare)).toThrow(message);
   });
 

@@ -181,7 +181,9 @@ function missingDeclaration(
   const isInGroups = includesKind(ownedGroups, child);
   if (finalizer === undefined) {
     const permission =
-      child.metadata.namespace === undefined || isInGroups ? '' : ` and .uses(${child.kind}, ['delete'])`;
+      child.metadata.namespace === undefined || isInGroups
+        ? ''
+        : ` and .owns({ kind: ${child.kind}, deletable: true })`;
     return `call .withFinalizer()${permission}`;
   }
   const owned = owns.find(({ kind }) => refersToKind(child, kind));

@@ -9,6 +9,7 @@ import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
+import { assertAwaited } from '../../object/assert-awaited.ts';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
@@ -106,6 +107,7 @@ function outdated(object: KubeObject, what: string, cause?: unknown): RequeueErr
 export function capturePatch(object: KubeObject, given: object): JsonObject {
   assertArguments(object, given);
   const text = JSON.stringify(withoutStringData(object, given, null), (name, value: unknown) => {
+    assertAwaited(value, `ctx.patch(): ${name}`);
     if (typeof value !== 'number' || Number.isFinite(value)) return value;
     throw new RuntimeError(
       'OPTION_INVALID',
@@ -116,6 +118,8 @@ export function capturePatch(object: KubeObject, given: object): JsonObject {
 }
 
 function assertArguments(object: KubeObject, patch: unknown): void {
+  assertAwaited(object, 'ctx.patch(): the object');
+  assertAwaited(patch, 'ctx.patch(): the patch');
   const { uid, resourceVersion } = Object(Object(object).metadata) as KubeObject['metadata'];
   if (uid === undefined || resourceVersion === undefined) {
     const fix = 'pass ctx.resource, or a result of ctx.get, ctx.list or ctx.apply';

@@ -9,6 +9,7 @@ import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
+import { assertAwaited } from '../../object/assert-awaited.ts';
 import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
@@ -468,6 +469,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     discovered: ResourceKind | undefined,
   ): { readonly kind: ResourceKind<T>; readonly placed: T } {
     try {
+      assertAwaited(manifest, 'ctx.apply(): the manifest');
       const given = toObject(manifest);
       const object = withoutStringData(given, given, undefined);
       const kind = (discovered ?? this.#environment.kinds.resolve(object)) as ResourceKind<T>;

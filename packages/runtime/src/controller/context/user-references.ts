@@ -2,11 +2,13 @@
 import { isDnsLabel } from '@k8sop/builders/syntax';
 import { isPathSegment } from '../../client/api-paths.ts';
 import { RuntimeError } from '../../errors.ts';
+import { assertAwaited } from '../../object/assert-awaited.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { apiVersionPattern, kindPattern, type KindName } from '../../object/resource-kind.ts';
 
 /** @throws RuntimeError `OPTION_INVALID` */
 export function assertKindName(reference: unknown): asserts reference is KindName {
+  assertAwaited(reference, 'the manifest or reference');
   const { apiVersion, kind } = (reference ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof kind !== 'string' || !kindPattern.test(kind)) {
     throw invalid('kind of a manifest or reference', kind, 'Deployment');
@@ -25,6 +27,7 @@ export function assertKey({ kind }: KindName, name: unknown, namespace: unknown)
 
 /** A copy, because the caller may mutate the manifest during discovery. @throws RuntimeError `OPTION_INVALID` */
 export function captureManifest(manifest: unknown): KubeObject {
+  assertAwaited(manifest, 'ctx.apply(): the manifest');
   const copy: unknown = JSON.parse(JSON.stringify(manifest ?? null));
   assertKindName(copy);
   const { metadata } = copy as Partial<KubeObject>;

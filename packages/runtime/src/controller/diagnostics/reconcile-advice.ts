@@ -99,8 +99,8 @@ export class ReconcileAdvice {
     const { advice, client } = this.#ports;
     if (!advice.begins(`may delete ${kindId(kind)}`)) return;
     if (await mayDelete(client, kind, namespace, this.#facts.active.signal)) return;
-    const remedy = `add .uses(${kind.kind}, ['delete']) and apply the manifests again`;
-    const message = `children outside the namespace could not be deleted with their owner; ${remedy}`;
+    const remedy = `declare .owns({ kind: ${kind.kind}, deletable: true }) and apply the manifests again`;
+    const message = `the operator has no permission to delete children outside their owner's namespace, so a deleted owner would stay Terminating; ${remedy}`;
     advice.give(`delete ${kindId(kind)}`, message, kind);
   }
 }

@@ -12,6 +12,7 @@ import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
 import { orphansChildren } from './orphan-deletion.ts';
+import { reportWaitingOwner } from './waiting-owner.ts';
 import { GroupChildren } from '../children/group-children.ts';
 import { type ListedChildren, outsideNamespace, readInventory } from '../children/inventory.ts';
 import { InventoryWriter } from '../children/inventory-writer.ts';
@@ -58,9 +59,7 @@ export async function finalizeObject(
   const terminating = groups === undefined ? declared : [...declared, ...(await groups.finalize())];
   if (terminating.length > 0) {
     cleanedUp.add(uid);
-    const children = terminating.map((child) => `${child.kind} ${keyTextOf(child)}`);
-    const remedy = 'if they stay, restore the controller that handles their finalizers, or remove those finalizers';
-    logger.info('deleted object waits for its children', { key: keyTextOf(object), children, remedy });
+    await reportWaitingOwner(environment, facts, terminating);
     return { action: { type: 'requeue', afterMs: childCheckMs, exact: false } }; // a child's deletion requeues its owner earlier
   }
   cleanedUp.delete(uid);

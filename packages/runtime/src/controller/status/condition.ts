@@ -2,6 +2,7 @@
  * Builders for status conditions: `Condition.ready(true, 'Rolled', 'all replicas are up')`.
  */
 
+import { assertAwaited } from '../../object/assert-awaited.ts';
 import type { ConditionInput, ConditionStatus } from '../../object/conditions.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { readyConditionOf } from '../children/child-readiness.ts';
@@ -12,6 +13,7 @@ export type Condition = ConditionInput;
 type State = boolean | ConditionStatus;
 
 function statusOf(state: State): ConditionStatus {
+  assertAwaited(state, 'the status of a condition');
   if (typeof state === 'string') return state;
   return state ? 'True' : 'False';
 }
@@ -37,8 +39,11 @@ export const Condition: {
 } = {
   ready: (state, reason, message) => Condition.custom('Ready', state, reason, message),
   // `children.map(Condition.readyAs)` passes an index as the second argument.
-  readyAs: (...children: readonly KubeObject[]) =>
-    readyConditionOf(typeof children[1] === 'number' ? children.slice(0, 1) : children),
+  readyAs: (...given: readonly KubeObject[]) => {
+    const children = typeof given[1] === 'number' ? given.slice(0, 1) : given;
+    for (const child of children) assertAwaited(child, 'Condition.readyAs(): a child');
+    return readyConditionOf(children);
+  },
   available: (state, reason, message) => Condition.custom('Available', state, reason, message),
   progressing: (state, reason, message) => Condition.custom('Progressing', state, reason, message),
   custom: (type, state, reason, message = '') => ({ type, status: statusOf(state), reason, message }),

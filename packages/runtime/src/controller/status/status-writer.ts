@@ -27,6 +27,7 @@ import { isNewerVersion } from '../../object/resource-version.ts';
 import { isPermanentlyInvalid } from '../loop/reconcile-outcome.ts';
 import { ownStatus } from './own-status.ts';
 import { statusSchemaOf, takesGeneration } from './status-schema.ts';
+import { assertAwaited } from '../../object/assert-awaited.ts';
 
 export interface StatusWriterOptions<T extends KubeObject> {
   readonly writer: Pick<ObjectWriter, 'apply'>;
@@ -94,6 +95,8 @@ export class StatusWriter<T extends KubeObject> {
    * reconciled object is ignored if it is another manager's or the reconcile has changed it: merging would date it to this generation.
    */
   setStatus(status: object): Promise<void> {
+    assertAwaited(status, 'ctx.setStatus(): the status');
+    for (const [name, value] of Object.entries(status)) assertAwaited(value, `ctx.setStatus(): status.${name}`);
     const { conditions = [], ...fields } = status as Status;
     const { object } = this.#options;
     const isOutdatedCopy = (given: StoredCondition): boolean =>
@@ -111,6 +114,7 @@ export class StatusWriter<T extends KubeObject> {
 
   /** Where the status has required fields and none is there yet, the conditions wait for `setStatus`. */
   setConditions(conditions: readonly ConditionInput[]): Promise<void> {
+    for (const condition of conditions) assertAwaited(condition, 'ctx.setCondition(): a condition');
     return this.#serialized(async () => {
       try {
         await this.#write(conditions);

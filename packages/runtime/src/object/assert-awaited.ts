@@ -1,0 +1,9 @@
+import { RuntimeError } from '../errors.ts';
+
+/**
+ * Rejects a promise where an object belongs. Without this check it would fail later with a `TypeError`, or be written as `{}`.
+ * @throws RuntimeError `OPTION_INVALID`
+ */
+export function assertAwaited(value: unknown, subject: string): void {
+  if (value instanceof Promise) throw new RuntimeError('OPTION_INVALID', `${subject} is a promise; missing await?`);
+}
