@@ -12,6 +12,7 @@ export type WriteClient = Pick<KubeClient, 'get' | 'listPage' | 'apply' | 'jsonP
 /** The preconditions that the server checks before it writes. */
 export type Lock = Pick<KubeObject['metadata'], 'uid' | 'resourceVersion'>;
 
+/** `send-apply.ts` has the table of its states. */
 export interface Attempt<T extends KubeObject> extends SeenObject<T> {
   /** The manifest, without the fields that have been yielded. */
   readonly desired: T;

@@ -1,4 +1,28 @@
-/** Sends an apply, and after each response the attempt that a repair proposes. `apply-decision.ts` decides whether to skip it. */
+/**
+ * Sends an apply, and after each response the attempt that a repair proposes. `apply-decision.ts` decides whether to skip it.
+ *
+ * Four members of `Attempt` are the state. A fresh attempt has neither `force` nor `isPatched`, and is a probe if the apply could miss
+ * content (`missed-content.ts`). The first attempt is fresh, with the lock of `firstLock`, or for a status with a version that was seen.
+ * After each response the first row that fits decides. A repair that cannot help passes to the next row. "=" keeps the value.
+ *
+ * | The response                          | And the attempt         | Repair or end       | isProbe | isPatched | force | lock         |
+ * |---------------------------------------|-------------------------|---------------------|---------|-----------|-------|--------------|
+ * | 1. is a 409 that names fields         | has no `force`, and is  | field conflict      | =       | =         | set   | =            |
+ * |                                       | not create-only         |                     |         |           |       |              |
+ * | 2. is any 409                         | has a lock of ours      | outdated read       | fresh   | unset     | unset | see below    |
+ * | 3. misses content, or is a 422 after  | is not patched, and the | content patch,      | fresh   | unset     | unset | version read |
+ * |    a removal, for a custom resource   | object has changed      | which starts over   |         |           |       |              |
+ * | 4. is as in row 3                     | is not patched          | content patch       | false   | true      | unset | the patch's  |
+ * | 5. is a 422 for a default             | is of the main resource | conflicting default | fresh   | unset     | unset | the patch's  |
+ * | 6. is any other error                 |                         | fails               |         |           |       |              |
+ * | 7. is a success                       | is a probe              | the same, for real  | false   | =         | =     | =            |
+ * | 8. is a success                       |                         | returns             |         |           |       |              |
+ *
+ * Row 1 sets `force` to false if it yields all conflicting fields, and throws under `onConflict: 'fail'`. Row 2 locks on the version that it
+ * reads; an apply with `admit` has only the UID in its last retry, and any other apply outside the status has no lock. Row 1 needs a
+ * fresh attempt or row 4 before it fits again, and the other repairs count their uses, so the loop ends. After row 8,
+ * `patch-entries.ts` uses `isPatched`.
+ */
 import type { WriteResult } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import {
