@@ -21,14 +21,17 @@ export interface OmitEmptyWebhook extends Disposable {
 /** The labels of a namespace in which the webhook acts. */
 export const omitEmptyLabels: Readonly<Record<string, string>> = { 'omit-empty': 'yes' };
 
-/** Serves the webhook for all kinds of an API group. */
-export async function serveOmitEmptyWebhook(group: string): Promise<OmitEmptyWebhook> {
+/** Returns the operations of a JSON patch. */
+type Mutator = (object: object) => readonly object[];
+
+/** Serves the webhook for all kinds of an API group. `also` mutates further. */
+export async function serveOmitEmptyWebhook(group: string, also: Mutator = () => []): Promise<OmitEmptyWebhook> {
   const authority = createCertificateAuthority(Date.now());
   const { certificate: cert, key } = await authority.issueServing('127.0.0.1');
   const server = createServer({ cert, key, keepAliveTimeout: 0 }, (request, response) => {
     response.setHeader('content-type', 'application/json');
     json(request).then(
-      (review) => response.end(JSON.stringify(responseTo(review as Review))),
+      (review) => response.end(JSON.stringify(responseTo(review as Review, also))),
       () => response.destroy(),
     );
   });
@@ -53,9 +56,9 @@ export async function serveOmitEmptyWebhook(group: string): Promise<OmitEmptyWeb
   return { configuration, [Symbol.dispose]: () => server.close().closeAllConnections() };
 }
 
-function responseTo({ request: { uid, object }, ...review }: Review): object {
+function responseTo({ request: { uid, object }, ...review }: Review, also: Mutator): object {
   const parts = ['spec', 'status'].filter((part) => object[part]?.omitEmpty?.length === 0);
   const operations = parts.map((part) => ({ op: 'remove', path: `/${part}/omitEmpty` }));
-  const patch = btoa(JSON.stringify(operations));
+  const patch = btoa(JSON.stringify([...operations, ...also(object)]));
   return { ...review, response: { uid, allowed: true, patchType: 'JSONPatch', patch } };
 }

@@ -7,8 +7,8 @@ import { Condition, type HandlerContext, type KubeObject } from '@k8sop/operator
 import type { Answer, Thing } from '../../../packages/operator/test/api-client.ts';
 import type { Violation } from '../run-seeds.ts';
 import type { Apply, Edit, History, Step } from './history.ts';
-import { kinds, manager } from './kinds.ts';
-import { explained, oneWrite, repaired, sameAsPlain, type Write } from './rule.ts';
+import { group, kinds, manager } from './kinds.ts';
+import { explained, oneWrite, repaired, sameAsPlain, statusOnly, type Write } from './rule.ts';
 import { type Cluster, Site } from './site.ts';
 
 type Counts = Record<'same' | 'repaired' | 'rejected', number>;
@@ -30,7 +30,7 @@ export class Differential implements AsyncDisposable {
     return new Differential(await Site.start(cluster));
   }
 
-  /** The first violation of `plain-write` or `quiet-at-rest`. */
+  /** The first violation of `plain-write`, `quiet-at-rest` or `status-only`. */
   run(history: History): Promise<Violation | undefined> {
     return new Pair(this.#site, this.counts, history).run();
   }
@@ -48,13 +48,15 @@ class Pair {
   readonly #steps: readonly Step[];
   readonly #kind: keyof typeof kinds;
   readonly #isStatus: boolean;
+  readonly #specChanger: History['specChanger'];
   readonly #name: string;
   readonly #twin: string;
 
-  constructor(site: Site, counts: Counts, { subject, steps }: History) {
+  constructor(site: Site, counts: Counts, { subject, specChanger, steps }: History) {
     this.#site = site;
     this.#counts = counts;
     this.#steps = steps;
+    this.#specChanger = specChanger;
     this.#isStatus = subject === 'status';
     this.#kind = subject === 'status' ? 'Policy' : subject;
     this.#name = this.#isStatus ? this.#owner : `${this.#owner}-child`;
@@ -62,15 +64,31 @@ class Pair {
   }
 
   async run(): Promise<Violation | undefined> {
-    const { apiVersion, kind } = kinds.Policy;
-    const owner = { apiVersion, kind, metadata: { name: this.#owner, labels: { reconciled: '' } } };
-    await this.#site.delivery((await this.#site.api.create(this.#site.pathOf('Policy'), owner)).metadata);
+    await this.#site.delivery((await this.#createOwner()).metadata);
     if (this.#isStatus) await this.#site.api.create(this.#site.pathOf('Policy'), this.#manifest(this.#twin, {}));
+    const created = await this.#outsideStatus();
     for (const [index, step] of this.#steps.entries()) {
       const violation = await (step.type === 'edit' ? this.#edit(step) : this.#write(step));
-      if (violation) return { ...violation, detail: `step ${index}: ${violation.detail}` };
+      const first = statusOnly(created, await this.#outsideStatus()) ?? violation;
+      if (first) return { ...first, detail: `step ${index}: ${first.detail}` };
     }
     return undefined;
+  }
+
+  /** In the stored version, which has no default for the spec. */
+  #createOwner(): Promise<Thing> {
+    const spec = this.#specChanger && { default: { release: {} }, mutator: { updates: 0 } }[this.#specChanger];
+    const metadata = { name: this.#owner, labels: { reconciled: '' } };
+    const owner = { apiVersion: `${group}/v2`, kind: kinds.Policy.kind, metadata, spec };
+    return this.#site.api.create(this.#site.pathOf('Policy').replace('/v1/', '/v2/'), owner);
+  }
+
+  /** Undefined unless the history writes the status. */
+  async #outsideStatus(): Promise<unknown> {
+    if (!this.#isStatus) return undefined;
+    const { status: _, metadata, ...content } = (await this.#get(this.#owner)) as Thing;
+    const managedFields = metadata.managedFields?.filter((entry) => !Object.hasOwn(entry, 'subresource'));
+    return { ...content, metadata: { ...metadata, resourceVersion: undefined, managedFields } };
   }
 
   /** An edit that the state rules out has no effect. */
@@ -152,7 +170,10 @@ class Pair {
     const sent = this.#site.patches(this.#name) - before;
     if (sent > 0) return notQuiet(`${reconcilesAtRest} reconciles at rest send ${sent} writes`);
     const hasEntry = (await this.#get(this.#name))?.metadata.managedFields?.some(isContentPatch);
-    return hasEntry ? { invariant: 'repair', detail: 'the entry of a content patch stays' } : undefined;
+    // The removal of the entry would change the spec.
+    return hasEntry && this.#specChanger === undefined
+      ? { invariant: 'repair', detail: 'the entry of a content patch stays' }
+      : undefined;
   }
 
   /** Applies the step to the twin, and judges `write` by the result. */

@@ -32,6 +32,8 @@ export type Step =
 
 export interface History {
   readonly subject: Subject;
+  /** For the status: what would change the spec in any update of the main resource. */
+  readonly specChanger?: 'default' | 'mutator' | undefined;
   readonly steps: readonly Step[];
 }
 
@@ -219,10 +221,11 @@ export function generateHistory(seed: number): History {
   const again = (): Step => steps.findLast(({ type }) => type === 'apply') as Step;
   const other = (): Step => of.edit(dice);
   while (steps.length < 10) steps.push(dice.pick(apply, apply, apply, apply, again, other, other, patch)());
-  return { subject, steps };
+  const specChanger = subject === 'status' ? formsDice.pick(undefined, undefined, 'default', 'mutator') : undefined;
+  return { subject, specChanger, steps };
 }
 
 /** Histories with one step less. The first step creates the object. */
-export function smallerHistories({ subject, steps }: History): readonly History[] {
-  return steps.slice(1).map((_, at) => ({ subject, steps: steps.toSpliced(steps.length - 1 - at, 1) }));
+export function smallerHistories({ steps, ...rest }: History): readonly History[] {
+  return steps.slice(1).map((_, at) => ({ ...rest, steps: steps.toSpliced(steps.length - 1 - at, 1) }));
 }

@@ -65,6 +65,12 @@ const content = {
   },
 };
 
+/** The operator's version has a default that the stored version lacks. The mutator counts the updates in `updates`. */
+function specIn(version: string): object {
+  const release = { type: 'object', properties: { channel: version === 'v1' ? { ...text, default: 'latest' } : text } };
+  return { ...content, properties: { ...content.properties, release, updates: { type: 'integer' } } };
+}
+
 export const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -76,9 +82,9 @@ export const crd = {
     versions: ['v1', 'v2'].map((name) => ({
       name,
       served: true,
-      storage: name === 'v1',
+      storage: name === 'v2',
       subresources: { status: {} },
-      schema: { openAPIV3Schema: { type: 'object', properties: { spec: content, status: content } } },
+      schema: { openAPIV3Schema: { type: 'object', properties: { spec: specIn(name), status: content } } },
     })),
   },
 } as KubeObject;

@@ -13,7 +13,7 @@ await runSeeds('writes', { jobs: 4 }, async (_, signal): Promise<Model<History>>
     generate: generateHistory,
     run: (history) => differential.run(history),
     smaller: smallerHistories,
-    describe: ({ subject, steps }) => [subject, ...steps.map((step) => JSON.stringify(step))],
+    describe: ({ steps, ...rest }) => [JSON.stringify(rest), ...steps.map((step) => JSON.stringify(step))],
     summary: () => ({ applies: { ...differential.counts } }),
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };

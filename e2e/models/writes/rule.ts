@@ -20,6 +20,12 @@ export function oneWrite({ before, watched, after, error }: Write): Violation | 
   return failed('one-write', `the write changed the object, and failed: ${error.message}`);
 }
 
+/** Invariant `status-only`. Both arguments are the object without its status. */
+export function statusOnly(before: unknown, after: unknown): Violation | undefined {
+  if (isDeepStrictEqual(before, after)) return undefined;
+  return failed('status-only', `a write of the status changed ${json(before)} to ${json(after)}`);
+}
+
 /** The plain write has succeeded, and left `twin`. */
 export function sameAsPlain({ after, error }: Write, twin: unknown): Violation | undefined {
   if (error !== undefined) return failed('same-as-plain', `only k8sop failed: ${error.message}`);

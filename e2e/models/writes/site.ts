@@ -72,7 +72,7 @@ export class Site implements AsyncDisposable {
   }
 
   async #install(): Promise<void> {
-    const { configuration } = this.#resources.use(await serveOmitEmptyWebhook(group));
+    const { configuration } = this.#resources.use(await serveOmitEmptyWebhook(group, countUpdate));
     const webhookPath = `/apis/${configuration.apiVersion}/mutatingwebhookconfigurations/${configuration.metadata.name}`;
     await this.api.patch(`${webhookPath}?fieldManager=test`, configuration, 'apply');
     const crdPath = `/apis/${crd.apiVersion}/customresourcedefinitions/${crd.metadata.name}`;
@@ -117,4 +117,9 @@ export class Site implements AsyncDisposable {
     this.#pending.delete(ctx.name);
     await step?.(ctx);
   }
+}
+
+/** A mutator that is not idempotent. It leaves a spec without `updates` alone. */
+function countUpdate({ spec }: { readonly spec?: { readonly updates?: number } }): readonly object[] {
+  return spec?.updates === undefined ? [] : [{ op: 'replace', path: '/spec/updates', value: spec.updates + 1 }];
 }

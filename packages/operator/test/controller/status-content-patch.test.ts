@@ -75,7 +75,7 @@ const managersOf = async (t: OperatorTest) =>
 it('removes the entry of a content patch with the generated RBAC, which t.rbac() does not count as a use', async () => {
   await using t = await testOperator(pools, { rights: 'manifests' });
   await go(t, 0, 1);
-  expect(t.writes().slice(-2)).toEqual([ofStatus, removal]);
+  expect(t.writes().slice(-3)).toEqual([ofStatus, removal, removal]); // the first is a dry run
   expect(await managersOf(t)).not.toContain('pools.example.com/apply');
   expect(await writesAtRest(t)).toEqual([]);
 
@@ -137,23 +137,24 @@ it('keeps a field that the operator has set in an earlier API version under anot
   expect(await writesAtRest(t)).toEqual([]);
 });
 
-it('reconciles the spec that a mutator changes in the removal, and does not remove again', async () => {
-  let stamp = 0;
-  const Stamped = customResource({
-    ...definition,
-    version: 'v1',
-    spec: Type.Object({ stamp: Optional(Type.Integer()) }),
-  });
-  const generations: unknown[] = [];
+const Stamped = customResource({
+  ...definition,
+  version: 'v1',
+  spec: Type.Object({ stamp: Optional(Type.Integer()) }),
+});
+
+// Invariant `status-only`.
+it('leaves the spec and the entry alone if a mutator would change the spec in the removal, and asks once', async () => {
   const operator = new Operator(Stamped)
-    .mutate(Stamped, { on: ['UPDATE'] }, ({ object }) => void (object.spec.stamp = stamp))
+    .mutate(Stamped, { on: ['UPDATE'] }, ({ object }) => void (object.spec.stamp = 1))
     .reconcile(async (ctx) => {
-      stamp++;
-      generations.push(ctx.resource.metadata.generation);
-      for (const state of states) await ctx.setStatus(state);
+      for (const state of [...states, ...states]) await ctx.setStatus(state);
     });
   await using t = await testOperator(operator);
   await t.apply(Stamped.manifest('main', { spec: {} }));
   await t.idle();
-  expect(generations).toEqual([1, 2]);
+  const { metadata, spec, status } = await t.until(Stamped, 'main');
+  expect([metadata.generation, spec]).toEqual([1, {}]);
+  expect(t.writes().filter((write) => write === removal)).toHaveLength(1);
+  expect(status).toEqual({ joining: {}, members: [{ name: 'a', role: 'replica' }] });
 });

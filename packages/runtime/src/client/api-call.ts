@@ -9,6 +9,8 @@ export interface ApiCall {
   /** Includes the query. */
   readonly path: string;
   readonly repeatability: Repeatability;
+  /** False: the first attempt is the last. @default true */
+  readonly retry?: boolean | undefined;
   /** For one attempt, body included. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;

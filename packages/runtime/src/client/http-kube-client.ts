@@ -334,7 +334,7 @@ export class HttpKubeClient implements KubeClient {
     path: string,
     options: MutationOptions,
     query: Readonly<Record<string, string | boolean | undefined>> = {},
-  ): Pick<ApiCall, 'path' | 'timeoutMs' | 'signal' | 'fence'> {
+  ): Pick<ApiCall, 'path' | 'timeoutMs' | 'signal' | 'fence' | 'retry'> {
     const text = queryText({
       fieldManager: options.fieldManager,
       ...query,
@@ -342,7 +342,8 @@ export class HttpKubeClient implements KubeClient {
       // The server uses the same timeout, so it abandons the write when the client does.
       timeout: `${Math.ceil(this.#mutationTimeoutMs / 1_000)}s`,
     });
-    return { path: path + text, timeoutMs: this.#mutationTimeoutMs, signal: options.signal, fence: options.fence };
+    const { signal, fence, retry } = options;
+    return { path: path + text, timeoutMs: this.#mutationTimeoutMs, signal, fence, retry };
   }
 
   async #write<T extends KubeObject>(kind: ResourceKind<T>, call: ApiCall): Promise<WriteResult<T>> {

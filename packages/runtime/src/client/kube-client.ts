@@ -28,6 +28,8 @@ export interface MutationOptions extends CallOptions {
   readonly fieldManager?: string;
   /** Checked by the server, never stored. @default false */
   readonly dryRun?: boolean;
+  /** Whether the client retries the request after a 429, a 503 or a lost connection, where that is safe. @default true */
+  readonly retry?: boolean;
 }
 
 /** The scope of a list or watch. */

@@ -17,7 +17,7 @@ import type { ConnectionPool } from './connection-pool.ts';
 import { fenceCheck } from './fence-check.ts';
 import { exchange, type ExchangeControl, ExchangeError, type HttpResponse, type HttpRequest } from './http-exchange.ts';
 import { RequestSlots } from './request-slots.ts';
-import { decideRetry, isOutcomeUnknown, parseRetryAfter, type RequestFailure } from './retry-policy.ts';
+import { decideRetry, isOutcomeUnknown, maxAttempts, parseRetryAfter, type RequestFailure } from './retry-policy.ts';
 import { isCertificateError, serverCertificateHint } from './server-certificate-hint.ts';
 import { ServerWarnings } from './server-warnings.ts';
 import { parseStatusError } from './status-body.ts';
@@ -78,7 +78,12 @@ export class RequestSender {
         }
       }
       if (isCertificateError(error.cause)) auth.reload?.();
-      const decision = decideRetry(failure, attempt, call.repeatability, wasUnknown);
+      const decision = decideRetry(
+        failure,
+        call.retry === false ? maxAttempts : attempt,
+        call.repeatability,
+        wasUnknown,
+      );
       wasUnknown ||= isOutcomeUnknown(failure);
       if (decision.type === 'throw') throw finalError(decision.as, error, { call, attempt });
       metrics.retries.inc({ method: call.method });

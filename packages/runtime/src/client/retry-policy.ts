@@ -13,7 +13,7 @@
  */
 
 /** Attempts of one call, the first included. */
-const maxAttempts = 5;
+export const maxAttempts = 5;
 const baseDelayMs = 100;
 const maxWaitMs = 30_000;
 /** 429 without Retry-After. */

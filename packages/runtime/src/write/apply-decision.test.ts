@@ -23,14 +23,24 @@ const stored = (level: string, managedFields = [ours], resourceVersion = '7') =>
   ...manifest(level),
   metadata: { ...manifest(level).metadata, uid: 'u', resourceVersion, managedFields },
 });
+const { signal } = new AbortController();
 const admit = async () => {};
 const read = { type: 'read' };
 const send = { type: 'send' };
 const skip = (reason: string) => ({ type: 'skip', reason });
 
+interface Facts {
+  readonly request?: object;
+  readonly known?: object;
+  /** The level that this process has applied. */
+  readonly recorded?: string;
+  readonly mayRead?: boolean;
+  readonly isRemovalDue?: boolean;
+}
+
 /** By default the manifest has the level `info`, and a working watch shows the whole object with that level. */
-function decide({ request: options = {}, known = {}, recorded = undefined, ...facts }) {
-  const request = { kind, desired: manifest('info'), fieldManager: 'sites', controller: 'sites', ...options };
+function decide({ request: options, known, recorded, ...facts }: Facts) {
+  const request = { kind, desired: manifest('info'), fieldManager: 'sites', controller: 'sites', signal, ...options };
   const configuration = configurationOf(request);
   const records = new AppliedConfigurations(() => true);
   for (const level of [recorded ?? []].flat()) {
@@ -53,7 +63,7 @@ const shared = { live: stored('info', [ours, entry('other', 'color')]), metadata
 const changed = { live: stored('debug') };
 const uncached = { live: undefined, isCovered: false, isCurrent: false };
 
-it.for([
+it.for<[row: number, behaviour: string, Facts, decision: object]>([
   [1, 'reads metadata-only data that another manager shares', { known: shared, recorded: 'info' }, read],
   [2, 'sends an equal manifest while a removal is due', { isRemovalDue: true, recorded: 'info' }, send],
   [3, 'skips what only repeats this version', { request: { unchangedAt: '7' }, known: changed }, skip('unchanged')],

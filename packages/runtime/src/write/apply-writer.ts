@@ -28,11 +28,12 @@ interface Apply<T extends KubeObject> {
 export class ApplyWriter {
   readonly #ports: WritePorts;
   readonly #forms = new StoredForms();
-  readonly #patchEntries = new PatchEntries();
+  readonly #patchEntries: PatchEntries;
   readonly #locks = new KeyedMutex();
 
   constructor(ports: WritePorts) {
     this.#ports = ports;
+    this.#patchEntries = new PatchEntries(ports.clock);
   }
 
   async apply<T extends KubeObject>(request: ApplyRequest<T>): Promise<ApplyResult<T>> {

@@ -3,6 +3,7 @@ import { BoundedMap } from '../bounded-map.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import type { DeleteOptions, DeleteResult, JsonPatchOperation, KubeClient } from '../client/kube-client.ts';
 import { applyChannel, deleteChannel } from '../client/trace-channels.ts';
+import { type Clock, systemClock } from '../clock.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
@@ -21,6 +22,8 @@ export interface ConsistentWriterOptions {
   readonly client: KubeClient;
   readonly informers: InformerRegistry;
   readonly ownWrites: OwnWrites;
+  /** @default the system clock */
+  readonly clock?: Clock;
   readonly metrics?: Metrics;
 }
 
@@ -31,12 +34,12 @@ export class ConsistentWriter implements ObjectWriter {
   readonly #deletes: DeleteWriter;
 
   constructor(options: ConsistentWriterOptions) {
-    const { client, informers, ownWrites, metrics = noMetrics } = options;
+    const { client, informers, ownWrites, clock = systemClock, metrics = noMetrics } = options;
     this.#metrics = new WriteMetrics(metrics);
     const caches = new WriteCaches(informers);
     const configurations = new AppliedConfigurations((kind, key) => caches.mayExist(kind, key));
     const deletedApplies = new BoundedMap<DeletedApply>(10_000);
-    const ports = { client, caches, ownWrites, configurations, deletedApplies, metrics: this.#metrics };
+    const ports = { client, clock, caches, ownWrites, configurations, deletedApplies, metrics: this.#metrics };
     this.#applies = new ApplyWriter(ports);
     this.#patches = new PatchWriter(ports);
     this.#deletes = new DeleteWriter(ports);

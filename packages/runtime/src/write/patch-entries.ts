@@ -2,12 +2,23 @@
  * Removes the entries that content patches leave in `managedFields`, one for each API version. While such an entry is there, a plain
  * apply cannot remove its fields, so each omitted field takes another content patch.
  *
- * The status subresource ignores changes of `managedFields`, so the removal always patches the main resource. RBAC or a validator may
- * deny that. The entries then stay and count as ours, and this process does not try again for that object.
+ * The status subresource ignores changes of `managedFields`, so the removal always patches the main resource. That is a full update, in
+ * which defaults and mutators can change the spec. So a dry run comes first. The removal is optional, and never fails the write: an entry
+ * that stays counts as ours.
+ *
+ * | The dry run, or the removal after it                       | The entries | This process tries again for the object |
+ * |------------------------------------------------------------|-------------|-----------------------------------------|
+ * | removes them, and changes nothing else                     | are gone    | after the next content patch            |
+ * | gets 409, 429 or 503, or the reconcile or leadership ends  | stay        | in the next apply                       |
+ * | changes anything else, or keeps them                       | stay        | never                                   |
+ * | is denied, fails otherwise, or both take over 2 s together | stay        | never                                   |
  */
+import { sameJson } from '@k8sop/builders/syntax';
 import { BoundedMap } from '../bounded-map.ts';
-import { isServerStatus, isStatusError } from '../client/status-error.ts';
-import type { KubeObject, ManagedFieldsEntry } from '../object/kube-object.ts';
+import { isServerStatus } from '../client/status-error.ts';
+import type { Clock } from '../clock.ts';
+import { isRuntimeError } from '../errors.ts';
+import { asJson, type JsonObject, type KubeObject, type ManagedFieldsEntry } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { type Attempt, manifestOf, optionsOf, type WriteClient } from './attempt.ts';
 import { derivedManager, fitsVersion, patchEntries } from './field-set.ts';
@@ -17,9 +28,16 @@ import { readIfPermitted } from './same-object.ts';
 
 /** An evicted object costs one more denied request. */
 const maxObjects = 100_000;
+/** A webhook that does not respond would otherwise delay the write by its timeout, 10 s by default. */
+const timeLimitMs = 2_000;
 
 export class PatchEntries {
+  readonly #clock: Clock;
   readonly #staying = new BoundedMap<true>(maxObjects);
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   /** Whether `live` has an entry whose removal is still to be tried. */
   isRemovalDue<T extends KubeObject>(request: ApplyRequest<T>, live: T | undefined): boolean {
@@ -52,8 +70,7 @@ export class PatchEntries {
     const { removed } = mergedContent({ ...request, desired: manifestOf(request, attempt) }, applied);
     if (attempt.isPatched === true || removed.length === 0)
       return this.#remove(client, request, applied, patchEntries(applied, request));
-    this.#staying.set(idOf(request, applied), true);
-    return applied;
+    return this.#keep(request, applied);
   }
 
   /** `live` must be a response, because a cache lacks some entries of other managers. */
@@ -63,27 +80,60 @@ export class PatchEntries {
     live: T,
     entries: readonly ManagedFieldsEntry[],
   ): Promise<T> {
-    const { uid, resourceVersion, generation, managedFields = [] } = live.metadata;
-    const operations = [
-      { op: 'test', path: '/metadata/uid', value: uid },
-      { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
-      { op: 'replace', path: '/metadata/managedFields', value: managedFields.filter((one) => !entries.includes(one)) },
-    ] as const;
-    const { subresource: _, ...ofMainResource } = optionsOf(request);
-    const options = { ...ofMainResource, fieldManager: derivedManager(request.fieldManager, 'apply') };
+    const managedFields = (live.metadata.managedFields ?? []).filter((one) => !entries.includes(one));
+    const wanted = { ...live, metadata: { ...live.metadata, managedFields } };
+    const deadline = new AbortController();
+    const timer = this.#clock.setTimer(timeLimitMs, () => deadline.abort());
+    const limited = { ...request, signal: AbortSignal.any([request.signal, deadline.signal]) };
     try {
-      const { object } = await client.jsonPatch(request.kind, keyOf(live), operations, options);
-      // A mutator may have restored them, or changed the spec. Either would lead to the next removal.
-      const isRestored = patchEntries(object, request).length === patchEntries(live, request).length;
-      if (isRestored || object.metadata.generation !== generation) this.#staying.set(idOf(request, live), true);
-      return object;
+      const preview = await writeEntries(client, { ...limited, dryRun: true }, wanted);
+      if (!isAsWanted(preview, wanted)) return this.#keep(request, live);
+      const object = await writeEntries(client, limited, wanted);
+      // A mutator may act differently in a dry run.
+      return isAsWanted(object, wanted) ? object : this.#keep(request, object);
     } catch (error) {
-      if (!isStatusError(error)) throw error;
-      const isTransient = [409, 429, 503].some((code) => isServerStatus(error, code));
-      if (!isTransient) this.#staying.set(idOf(request, live), true);
-      return live;
+      return isTransient(error) || request.signal.aborted ? live : this.#keep(request, live);
+    } finally {
+      timer.cancel();
     }
   }
+
+  /** Gives up the removal for `object`, and returns it. */
+  #keep<T extends KubeObject>(request: ApplyRequest<T>, object: T): T {
+    this.#staying.set(idOf(request, object), true);
+    return object;
+  }
+}
+
+/** Without retries, because the wait after a 429 would look like a timeout. */
+async function writeEntries<T extends KubeObject>(
+  client: WriteClient,
+  request: ApplyRequest<T>,
+  wanted: T,
+): Promise<T> {
+  const { uid, resourceVersion, managedFields } = wanted.metadata;
+  const operations = [
+    { op: 'test', path: '/metadata/uid', value: uid },
+    { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
+    { op: 'replace', path: '/metadata/managedFields', value: managedFields },
+  ] as const;
+  const { subresource: _, ...ofMainResource } = optionsOf(request);
+  const options = { ...ofMainResource, fieldManager: derivedManager(request.fieldManager, 'apply'), retry: false };
+  return (await client.jsonPatch(request.kind, keyOf(wanted), operations, options)).object;
+}
+
+function isAsWanted(object: KubeObject, wanted: KubeObject): boolean {
+  return sameJson(comparable(object), comparable(wanted));
+}
+
+/** The server may reorder `managedFields`. */
+function comparable(object: KubeObject): JsonObject {
+  const { resourceVersion: _, managedFields = [], ...metadata } = object.metadata;
+  return { ...asJson({ ...object, metadata }), entryCount: managedFields.length };
+}
+
+function isTransient(error: unknown): boolean {
+  return [409, 429, 503].some((code) => isServerStatus(error, code)) || isRuntimeError(error, 'LEADERSHIP_LOST');
 }
 
 function idOf<T extends KubeObject>({ fieldManager, subresource }: ApplyRequest<T>, { metadata }: T): string {

@@ -1,5 +1,6 @@
 import type { BoundedMap } from '../bounded-map.ts';
 import type { KubeClient } from '../client/kube-client.ts';
+import type { Clock } from '../clock.ts';
 import type { AppliedConfigurations } from './applied-configurations.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { WriteCaches } from './write-caches.ts';
@@ -14,6 +15,7 @@ export interface DeletedApply {
 /** The parts that applies, patches and deletes share. */
 export interface WritePorts {
   readonly client: KubeClient;
+  readonly clock: Clock;
   readonly caches: WriteCaches;
   readonly ownWrites: OwnWrites;
   readonly configurations: AppliedConfigurations;
